@@ -19,15 +19,16 @@ from playground.teaching.slides.diagram.summary import (
     list_messages,
     list_words,
 )
-from playground.teaching.slides.diagram.wording import Rows, Wording, measure_label
+from playground.teaching.slides.diagram.wording import Rows, Wording, measure_label, repeats
+from playground.teaching.slides.prose import space_out
 from playground.text.styled_text import Line, line, plain_text
 
 FLAT_GAP = 85
 """Between closer lifelines, the caption of a message is one row."""
 
-MAX_DETAILED_BATCHES = 9
-"""The overview of a run with more batches of messages is an outline: it names their kinds, and has
-values only where they count its attempts."""
+MAX_DETAILED_BATCHES, MAX_DETAILED_ARROWS = 9, 20
+"""The overview of a larger run is an outline: it names the kinds of its messages, and has values
+only where they count its attempts."""
 
 ATTEMPTS = range(3, 9)
 """How many attempts, such as ballots or terms, an outline counts."""
@@ -133,7 +134,11 @@ class Captioner:
         self.rings = find_rings(steps, focus)
         self._labels = wording.label_messages(self._messages, beat)
         self._batches = list_batches(self._messages, self._labels)
-        self._is_outline = self._is_overview and len(self._batches) > MAX_DETAILED_BATCHES
+        is_large = (
+            len(self._batches) > MAX_DETAILED_BATCHES or len(self._messages) > MAX_DETAILED_ARROWS
+        )
+        self._is_outline = self._is_overview and is_large
+        self._last_output: Event | None = None
 
     def list_captions(self) -> list[Caption]:
         """Return the captions, the most needed first."""
@@ -182,10 +187,12 @@ class Captioner:
         on_card = self._on_cards.get(event.pid, ())
         is_cited = event.n in self._focus.cited
         is_complete = self._focus.view == "row"
-        outputs = self._wording.describe_outputs(event, self._rows)
+        outputs = self._describe_outputs(event)
         is_status_on_card = ("", event.view.status) in on_card and not event.is_mishap
         status = [] if is_status_on_card else self._wording.describe_status(event)
         changes = [row for row in self._changes[event] if (row.name, row.now) not in on_card]
+        sent = [part for message in event.sent for part in message.parts]
+        changes = [row for row in changes if is_complete or not repeats(row, sent)]
         notes = [self._wording.format_row(row, "") for row in changes]
         if outputs:
             rank = Rank.ESSENTIAL if event in self.rings or is_cited else Rank.STORY
@@ -203,19 +210,32 @@ class Captioner:
         if rows:
             yield Caption(rank, "below", [event], rows)
 
+    def _describe_outputs(self, event: Event) -> list[Line]:
+        """Abbreviate a long output that is the same as the last one, at another node."""
+        if not event.outputs:
+            return []
+        previous = self._last_output
+        self._last_output = event
+        is_echo = previous and previous.outputs == event.outputs and previous.pid != event.pid
+        is_long = len(" ".join(event.outputs).split()) > 3
+        is_needed = event in self.rings or event.n in self._focus.cited or self._focus.view == "row"
+        if is_echo and is_long and not is_needed:
+            return [line((f"→ {event.outputs[-1].split()[0]} …", "good"))]
+        return self._wording.describe_outputs(event, self._rows)
+
     # ---- messages
 
     def _caption_messages(self) -> Iterator[Caption]:
         kinds: set[str] = set()
-        said: set[Rows] = set()
+        said: set[object] = set()
         attempts = self._find_attempts() if self._is_outline else ()
         for batch in self._batches:
             first = batch[0]
             label = self._labels[first]
-            rank = self._rank_batch(batch, first.kind in kinds, label in said)
+            rank = self._rank_batch(batch, first.kind in kinds, (label, _find_round(first)) in said)
             if first not in self.idle:
                 kinds.add(first.kind)
-                said.add(label)
+                said.add((label, _find_round(first)))
             if first in attempts:
                 rank = min(rank, Rank.STORY)
                 label = self._wording.stack(first, first.parts[:1])
@@ -225,6 +245,8 @@ class Captioner:
 
     def _find_attempts(self) -> Collection[Message]:
         """Return the messages with which timers begin one attempt after another, if any do."""
+        if any(event.status and event.view.leads for event in self._events):
+            return ()  # the elections count them
         by_kind: dict[str, dict[tuple[str, ...], Message]] = defaultdict(dict)
         for first, *_ in self._batches:
             if first.source.action and first not in self.idle:
@@ -257,9 +279,9 @@ def caption_batch(batch: Sequence[Message], label: Rows, rank: Rank, gap: int) -
     first = batch[0]
     marks = [line(("late", "now"))] if first.late else []
     marks += [line((first.origin, "bad"))] if first.origin else []
-    rows = [*marks, *label]
+    rows = [space_out([*marks, label[0]], 1), *label[1:]]
     if gap < FLAT_GAP:
-        rows = [tuple(cell for row in rows for cell in (*row, (" ", "")))[:-1]]
+        rows = [space_out(rows, 1)]
     return Caption(rank, "arrows", batch, rows, len(rows) if marks else 1)
 
 
@@ -280,5 +302,11 @@ def list_batches(
         look = labels[message], message.origin, message.late
         sendings = senders[look, message.link]
         wave = sendings.setdefault(message.source, len(sendings))
-        batches[look, hops[message], wave].append(message)
+        batches[look, hops[message], wave, _find_round(message)].append(message)
     return [*batches.values()]
+
+
+def _find_round(message: Message) -> int:
+    """Return the step that sent a message at the start of a round, or 0 if another cause did."""
+    source = message.source
+    return 0 if source.received or source.action else source.n

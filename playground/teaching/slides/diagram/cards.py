@@ -6,6 +6,7 @@ the script chooses. Neighbours with equal cards share one.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from enum import IntEnum
 from itertools import groupby
@@ -30,8 +31,8 @@ MAX_ROW_WIDTH, CARD_PADDING = 420, 16
 MAX_ROWS, USUAL_ROWS = 5, 2
 """The most rows on a card, and the most fields that are there only because they have changed."""
 
-BLANKS = ("none", "(0,none)", "{}", "()")
-"""Values that say as little as an empty one. The second is the ballot before any other."""
+_BLANK = re.compile(r"none|\(0,none\)|\{\}|\(\)|0/\d+")
+"""Values that say as little as an empty one, such as the ballot before any other, or no votes."""
 
 STATUS_RANK = 3
 """A status matters more than a field with a value, and less than one that the script checks."""
@@ -84,8 +85,14 @@ def list_names(views: Sequence[NodeView], has_roles: bool) -> dict[Pid, list[Lin
         for n, view in enumerate(group):
             names[view.pid] = [_shorten_name(make_visible(view.pid))]
             if has_roles and not n and role != view.pid.rstrip("0123456789"):
-                names[view.pid].append(shorten(line((role, "dim")), SIZE, MAX_NAME_WIDTH))
+                names[view.pid].append(_shorten_role(role))
     return names
+
+
+def _shorten_role(role: str) -> Line:
+    """Of a long name such as "at most once server", keep the noun."""
+    fits = measure(line(role), SIZE) <= MAX_NAME_WIDTH
+    return shorten(line((role if fits else role.split()[-1], "dim")), SIZE, MAX_NAME_WIDTH)
 
 
 def _shorten_name(name: str) -> Line:
@@ -152,7 +159,7 @@ class CardWriter:
         return [
             row._replace(
                 cells=shorten(paint(row.cells), SIZE, MAX_ROW_WIDTH),
-                is_new=row.is_new and self._focus.view == "step",
+                is_new=row.is_new and self._focus.view == "step" and not self._is_still,
             )
             for row in rows
         ]
@@ -248,14 +255,18 @@ class CardWriter:
         """Return why a card has a field, or None. An empty one shows only as a loss."""
         is_asked = self._beat.fields is not None or self._is_mentioned(view, row)
         events = self._events[view.pid]
-        if row.is_empty or row.now in BLANKS:
+        if row.is_empty or _BLANK.fullmatch(row.now):
             has_ended = any(event.outputs for event in events)  # and so it has tidied up
-            is_loss = self._has_done(view.pid, "recover") or (is_asked and not has_ended)
+            is_loss = self._has_done(view.pid, "recover") or (
+                is_asked and not has_ended and row.is_empty
+            )
             return Need.NEWS if is_new and is_loss and self._focus.view == "step" else None
         if is_asked:
             return Need.NEWS if is_new else Need.ASKED
         if self._wording.is_told(view, row, events, self._state):
             return None
+        if self._beat.mentions(row.name):  # of another node, with which it may be compared
+            return Need.CHANGED if is_new else Need.CONTEXT
         if not self._wording.is_telling(view, row):
             return None
         if is_new and view.up:

@@ -60,6 +60,7 @@ class Scene(NamedTuple):
     past     earlier steps, which show if the layout has room for them
     carried  earlier messages that show in any case
     idle     routine messages, which are faint
+    has_band its own steps are new, and shaded if there is a past
     """
 
     run: Sequence[Step]
@@ -70,6 +71,7 @@ class Scene(NamedTuple):
     idle: Collection[Message]
     rings: Mapping[Event, Sequence[Line]]
     focus: Focus
+    has_band: bool
 
 
 class Drawing:
@@ -85,6 +87,7 @@ class Drawing:
         self._shown = [step for step in scene.steps if step.n not in self._omitted]
         self._around = Surroundings(window.area, [], [], [], [], [*window.ys.values()])
         self._arrows = self._route_arrows()
+        self._tampered = {message.source for message in self._arrows if message.is_tampered}
 
     def finish(self) -> Figure:
         marks = [*self._draw_arrows(), *self._draw_events()]
@@ -116,7 +119,7 @@ class Drawing:
     def _draw_background(self) -> Iterator[Shape]:
         layout = self._layout
         left, top, right, bottom = self._window.area
-        if layout.start > left and self._scene.focus.view == "step":
+        if layout.start > left and self._scene.has_band:
             band = trace_box(layout.start, top, layout.end - layout.start, bottom - top, 12)
             yield Shape("step", band, fill="step")
         for y in (y for pid, y in self._window.ys.items() if pid in self._scene.focus.marked):
@@ -196,7 +199,7 @@ class Drawing:
         faded = event.n < self._first
         if event.action == "crash":
             yield Shape("crash", trace_cross(x, y, CRASH_RADIUS), "bad", width=8, faded=faded)
-        elif not event.is_forgery:  # the node itself did nothing
+        elif event not in self._tampered:  # these have diamonds
             fill = "paper" if event.action == "fire" else hue
             radius = DOT_RADIUS if self._layout.scale > 0.6 else 4  # so that close dots stay apart
             yield Shape("event", trace_circle(x, y, radius), hue, fill, faded=faded)
@@ -214,7 +217,7 @@ class Drawing:
     def _measure_mark(self, event: Event) -> int:
         if event in self._scene.rings:
             return RING_RADIUS + 3
-        is_large = event.action == "crash" or event.is_forgery
+        is_large = event.action == "crash" or event in self._tampered
         return (CRASH_RADIUS if is_large else DOT_RADIUS) + 3
 
     # ---- labels

@@ -39,7 +39,7 @@ WORD_LIMITS = {
     Rank.OPENING: 32,
     Rank.VALUE: 28,
     Rank.CHANGE: 18,
-    Rank.REPEAT: 8,
+    Rank.REPEAT: 10,
 }
 """A caption of such a rank is added only if the figure then has at most this many words."""
 
@@ -81,21 +81,23 @@ class Layout:
 class Past:
     """What came before a figure's own steps.
 
-    steps     those that are drawn if there is room
-    messages  earlier ones that are drawn in any case, because they end in the figure or outlast it
-    captions  those of forgeries, violations, and messages that the narration mentions
-    is_cut    it is left out of an overview, and needs a break
+    steps      those that are drawn if there is room
+    messages   earlier ones that are drawn in any case, as they end in the figure or outlast it
+    captions   those of forgeries, violations, and messages that the narration mentions
+    overtaken  messages in flight that reach across the whole figure
+    is_cut     it is left out of an overview, and needs a break
     """
 
     steps: Sequence[Step] = ()
     messages: Sequence[Message] = ()
     captions: Sequence[Caption] = ()
+    overtaken: Sequence[Message] = ()
     is_cut: bool = False
 
     @property
     def least_width(self) -> float:
-        if self.captions:
-            return max(CAPTIONED_PAST_WIDTH, *(each.width + PAST_WIDTH for each in self.captions))
+        if own := [each for each in self.captions if each.subjects[0] not in self.overtaken]:
+            return max(CAPTIONED_PAST_WIDTH, *(each.width + PAST_WIDTH for each in own))
         return PAST_WIDTH if self.steps or self.messages or self.is_cut else 0
 
 
@@ -137,6 +139,7 @@ class Fitter:
         layout.add(positions, layout.start, zoom)
         layout.end = layout.start + positions.width * zoom
         layout.scale = scale * zoom
+        layout.tips |= dict.fromkeys(past.overtaken, layout.end - PAST_WIDTH / 2)
         layout.captions += chosen
         return layout
 
@@ -179,7 +182,7 @@ class Fitter:
         for n, event in enumerate(sorted(senders, key=lambda event: event.n), 1):
             layout.events[event] = self._left + n * (first_free - self._left) / len(senders)
         for message in past.messages:
-            reach = max(layout.events[message.source] + STUB, layout.start - PAST_WIDTH / 4)
+            reach = max(layout.events[message.source] + STUB, layout.start + PAST_WIDTH / 3)
             layout.tips[message] = reach
         if past.is_cut:
             layout.breaks.append(Break((first_free + layout.start) / 2, []))
@@ -196,7 +199,8 @@ def _choose_captions(
     chosen: list[Caption] = []
     words = 0
     for caption in tried:
-        if words + caption.words > WORD_LIMITS.get(caption.rank, inf):
+        is_cheap = caption.words == 1 and caption.rank <= Rank.KIND
+        if words + caption.words > WORD_LIMITS.get(caption.rank, inf) and not is_cheap:
             continue
         allowed = room * SQUEEZES.get(caption.rank, 1)
         if do_all_fit or place([*chosen, caption]).width <= allowed:

@@ -55,9 +55,8 @@ def space_lifelines(lanes: Sequence[Pid], top: int, bottom: int) -> tuple[dict[P
 
 
 def draw_lifelines(window: Window, start: State, steps: Sequence[Step]) -> Iterator[Shape]:
-    """Draw the lifelines from the state `start` on. What a node is doing ends with the steps."""
+    """Draw the lifelines from the state `start` on."""
     left, _, right, _ = window.area
-    now = window.layout.end
     for pid, y in window.ys.items():
         joined = pid in start.world.nodes
         modes = [(left, find_mode(node_view(pid, None, start), start) if joined else "up")]
@@ -65,22 +64,21 @@ def draw_lifelines(window: Window, start: State, steps: Sequence[Step]) -> Itera
         modes += [(window.locate(event), event.mode) for event in events]
         starts = [next(same) for _, same in groupby(modes, key=lambda each: each[1])]
         for (a, mode), (b, _) in pairwise([*starts, (right, starts[-1][1])]):
-            yield from _draw_stretch(mode, a, b, min(b, now), y) if b > a else ()
+            yield from _draw_stretch(mode, a, b, y, is_over=b < right) if b > a else ()
 
 
-def _draw_stretch(mode: Mode, left: float, right: float, now: float, y: int) -> Iterator[Shape]:
+def _draw_stretch(mode: Mode, left: float, right: float, y: int, is_over: bool) -> Iterator[Shape]:
     """Each mode differs in shape as well as in colour. A request is open until it returns."""
-    band = trace_line((left, y), (now, y))
+    band = trace_line((left, y), (right, y))
     if mode == "leads":
         yield Shape("leader", band, "leader", width=18)
     elif mode == "traitor":
         yield Shape("traitor", band, "traitor", width=20, dashes="7 5")
     elif mode == "waits":
-        sides = trace_line((now, y - 9), (left, y - 9), (left, y + 9), (now, y + 9))
-        yield Shape("request", sides._replace(closed=right < now), "message", width=2)
-    whole = trace_line((left, y), (right, y))
+        sides = trace_line((right, y - 9), (left, y - 9), (left, y + 9), (right, y + 9))
+        yield Shape("request", sides._replace(closed=is_over), "message", width=2)
     name, dashes = ("down", "2 10") if mode == "down" else ("lifeline", "")
-    yield Shape(name, whole, "wire", dashes=dashes)
+    yield Shape(name, band, "wire", dashes=dashes)
 
 
 def draw_partitions(window: Window, start: State, steps: Sequence[Step]) -> Iterator[Shape]:

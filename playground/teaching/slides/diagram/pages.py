@@ -44,6 +44,9 @@ MAX_BYSTANDERS = 9
 
 MAX_PAST_CAPTIONS = 3
 
+MAX_SPARSE_ARROWS = 7
+"""Among so few arrows, a delayed message can cross the whole figure without hiding any."""
+
 MAX_STEPS_WITH_CARDS = 30
 """The overview of a longer run needs the cards' room."""
 
@@ -173,32 +176,45 @@ class Diagram:
         rings = find_rings(past.steps, focus) | captioner.rings
         idle = () if is_complete else captioner.idle
         before = self._get_state_before(page)
+        has_band = focus.view == "step" and not page.is_still
         return Scene(
-            self.steps, steps, before, past.steps, past.messages, idle, rings, focus
+            self.steps, steps, before, past.steps, past.messages, idle, rings, focus, has_band
         ), layout
 
     def _recall(self, page: Page, focus: Focus, gap: int) -> Past:
         """Return what a page shows of the time before it."""
-        own = self.list_steps(page)
-        now = own[-1].n
+        own_steps = self.list_steps(page)
+        own = list_messages(own_steps)
         # An edited message or a copy starts where the original did.
-        arriving = [m for m in list_messages(own) if m.source.n < own[0].n]
+        arriving = [message for message in own if message.source.n < own_steps[0].n]
         if focus.view != "step":
             has_more = self._get_state_before(page).step > 0
             return Past((), arriving, is_cut=focus.view == "overview" and has_more)
-        flying = [message for message in page.carried if message.end > now]
-        mentioned = find_mentioned(flying, page.beat, self.lanes, focus.is_question)
-        bystanders = flying if len(flying) <= MAX_BYSTANDERS else []
+        flying = [message for message in page.carried if message.end > own_steps[-1].n]
+        mentioned = find_mentioned(flying, own, page.beat, focus.is_question)
+        is_sparse = len(mentioned) + len(own) <= MAX_SPARSE_ARROWS
+        bystanders = [m for m in flying if m.is_tampered or len(flying) <= MAX_BYSTANDERS]
         steps = self.steps[page.past : page.steps.start]
-        ended = (m for step in steps for m in step.ended if m.fate != "withdrawn")
-        forged = [message for message in (*ended, *flying) if message.is_tampered]
-        labels = self.wording.label_messages([*dict.fromkeys([*mentioned, *forged])], page.beat)
-        batches = list_batches([*labels], labels)[-MAX_PAST_CAPTIONS:]
-        captions = [caption_batch(batch, labels[batch[0]], Rank.STORY, gap) for batch in batches]
+        steps = steps if any(step.is_visible for step in steps) else []
+        ended = [m for step in steps for m in step.ended if m.fate != "withdrawn"]
+        captions = self._caption_earlier(mentioned, [*ended, *flying], page.beat, gap)
         for event, words in find_rings(steps, focus).items():
             captions += [Caption(Rank.STORY, "above", [event], words)] if words else []
-        messages = [*arriving, *mentioned, *bystanders, *(m for m in flying if m.is_tampered)]
-        return Past(steps, [*dict.fromkeys(messages)], captions)
+        messages = [*dict.fromkeys([*arriving, *mentioned, *bystanders])]
+        return Past(steps, messages, captions, mentioned if is_sparse else ())
+
+    def _caption_earlier(
+        self, mentioned: Sequence[Message], earlier: Sequence[Message], beat: Beat, gap: int
+    ) -> list[Caption]:
+        """Caption the mentioned messages, and briefly any earlier forgery."""
+        labels = {
+            m: self.wording.stack(m, [part for part in m.parts[:1] if " " not in part])
+            for m in earlier
+            if m.is_tampered
+        }
+        labels |= self.wording.label_messages(mentioned, beat)
+        batches = list_batches([*labels], labels)[-MAX_PAST_CAPTIONS:]
+        return [caption_batch(batch, labels[batch[0]], Rank.STORY, gap) for batch in batches]
 
     def _describe_unseen(self, page: Page, carried: Sequence[Message]) -> Iterator[str]:
         state = self.steps[page.steps.stop - 1].state

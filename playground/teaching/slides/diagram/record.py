@@ -60,10 +60,6 @@ class Event:
     hue: str = ""  # which `wording` sets
 
     @property
-    def is_forgery(self) -> bool:
-        return self.action == "forge" or any(message.origin == "forged" for message in self.sent)
-
-    @property
     def is_visible(self) -> bool:
         """Whether anything happens. Time may pass without effect."""
         has_changed = any(row.was is not None for row in self.view.rows)

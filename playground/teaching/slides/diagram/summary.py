@@ -12,7 +12,7 @@ from typing import Literal, NamedTuple
 from playground.protocol import Pid
 from playground.teaching.slides.diagram.record import Message, Step
 
-UNDER_WAY_WORDS = frozenset(["flight", "way", "delayed", "slow", "held", "late", "arrive"])
+UNDER_WAY_WORDS = frozenset(["flight", "way", "delayed", "slow", "held", "late"])
 """Narration with one of these may be about messages that an earlier step sent."""
 
 
@@ -119,18 +119,22 @@ def find_idle(
 
 
 def find_mentioned(
-    flying: Sequence[Message], beat: Beat, nodes: Collection[Pid], is_question: bool
+    flying: Sequence[Message], own: Sequence[Message], beat: Beat, is_question: bool
 ) -> list[Message]:
-    """Return those of some earlier messages in flight that the narration talks about."""
-    is_about_flight = not beat.words.isdisjoint(UNDER_WAY_WORDS)
-    named_nodes = beat.words.intersection(nodes)
+    """Return those of some earlier messages in flight that the narration talks about.
+
+    The name of a kind means the figure's `own` messages, unless the narration is about delay.
+    """
+    is_about_delay = not beat.words.isdisjoint(UNDER_WAY_WORDS)
+    named_nodes = beat.words.intersection(pid for m in (*flying, *own) for pid in m.link)
     near = [m for m in flying if not named_nodes or not named_nodes.isdisjoint(m.link)]
-    named = [m for m in near if m.kind in beat.words]
-    if not named and (is_about_flight or is_question):
-        named = [m for m in near if beat.mentions(m.kind)]
-    if not named and not beat.words.isdisjoint(("flight", "delayed")):
-        return near
-    return named
+    own_kinds = {message.kind for message in own}
+    candidates = [m for m in near if is_about_delay or m.kind not in own_kinds]
+    named = [m for m in candidates if m.kind in beat.words]
+    if not named and (is_about_delay or is_question):
+        named = [m for m in candidates if beat.mentions(m.kind)]
+    is_explained = named or any(message.end > beat.last for message in own)
+    return near if "flight" in beat.words and not is_explained else named
 
 
 def choose_shown(steps: Sequence[Step], most: int, needed: Collection[int]) -> set[int]:

@@ -23,7 +23,7 @@ from playground.views.view import REFUSAL_WORDS, NodeView, event_text, is_refusa
 
 SIZE, ROW_HEIGHT = MIN_SIZE, 34
 
-PART_WIDTH, JOINED_WIDTH, NOTE_WIDTH = 300, 170, 400
+PART_WIDTH, JOINED_WIDTH, NOTE_WIDTH = 320, 200, 460
 """The widest part of a message, the widest row that holds two parts, and the widest note."""
 
 Rows = tuple[Line, ...]
@@ -217,7 +217,7 @@ class Wording:
         said = [*(event.cause for event in events), *(o for event in events for o in event.outputs)]
         if (operation := find_operation(view.pid, now)) is not None:
             said.append(event_text(operation))
-        return _repeats(row, said)
+        return repeats(row, said)
 
     def list_changes(self, event: Event, fields: Sequence[str] | None) -> list[VariableRow]:
         """Return the fields of interest that an event changes, the most telling first."""
@@ -230,7 +230,7 @@ class Wording:
             return []  # a client's fields only repeat its request
         rows = [row for row in view.rows if row.was is not None]
         rows = [row for row in rows if self.is_telling(view, row)]
-        rows = [row for row in rows if not _repeats(row, [event.cause, *event.outputs])]
+        rows = [row for row in rows if not repeats(row, [event.cause, *event.outputs])]
         return sorted(rows, key=lambda row: -self.rank(view, row))
 
     def describe_cause(self, event: Event, most: int) -> list[Line]:
@@ -251,14 +251,18 @@ class Wording:
         return self._wrap(event.status, "dim" if event.status == "ignored" else "now", 1)
 
     def _wrap(self, text: str, tag: str, most: int) -> list[Line]:
-        """Break a text that is too long between its parts, or else between its words."""
-        cells = self.hues.paint(line((text, tag)))
-        if most > 1 and measure(cells, SIZE) > NOTE_WIDTH:
-            if SEPARATOR in text:
-                first, rest = text.split(SEPARATOR, 1)
-                return self._wrap(first, tag, 1) + self._wrap(rest, tag, 1)
-            return [row.cells for row in abridge(cells, SIZE, most, NOTE_WIDTH)]
-        return [shorten(cells, SIZE, NOTE_WIDTH)] if text else []
+        """Fit a text into `most` rows, by whole parts if it has several. Later ones may be lost."""
+        rows: list[Line] = []
+        for part in filter(None, text.split(SEPARATOR)):
+            cells = self.hues.paint(line((part, tag)))
+            joined = line(*rows[-1], (SEPARATOR, tag), *cells) if rows else cells
+            if measure(joined, SIZE) <= NOTE_WIDTH:
+                rows[-1:] = [joined]
+            elif len(rows) < most:
+                rows += [row.cells for row in abridge(cells, SIZE, most - len(rows), NOTE_WIDTH)]
+            else:
+                break
+        return rows
 
     def format_row(self, row: VariableRow, tag: str, room: int = NOTE_WIDTH) -> Line:
         """Return a field's name and as much of its value as fits."""
@@ -278,7 +282,7 @@ class Wording:
         return [rows[name] for name in names if name in rows]
 
 
-def _repeats(row: VariableRow, texts: Iterable[str]) -> bool:
+def repeats(row: VariableRow, texts: Iterable[str]) -> bool:
     """Check whether some texts have every word of a field's value."""
     words = {*re.findall(r"\w+", row.now.lower())}
     return bool(words) and words <= {*re.findall(r"\w+", " ".join(texts).lower())}
