@@ -26,6 +26,9 @@ from playground.text.styled_text import Line, line, plain_text
 FLAT_GAP = 85
 """Between closer lifelines, the caption of a message is one row."""
 
+MAX_ECHOED_OUTPUTS = 5
+"""In a figure with more outputs, one that another node has had is hardly worth a caption."""
+
 MAX_DETAILED_BATCHES, MAX_DETAILED_ARROWS = 9, 20
 """The overview of a larger run is an outline: it names the kinds of its messages, and has values
 only where they count its attempts."""
@@ -138,7 +141,8 @@ class Captioner:
             len(self._batches) > MAX_DETAILED_BATCHES or len(self._messages) > MAX_DETAILED_ARROWS
         )
         self._is_outline = self._is_overview and is_large
-        self._last_output: Event | None = None
+        self._first_outputs = {tuple(e.outputs): e for e in reversed(self._events) if e.outputs}
+        self._output_count = sum(bool(event.outputs) for event in self._events)
 
     def list_captions(self) -> list[Caption]:
         """Return the captions, the most needed first."""
@@ -146,7 +150,9 @@ class Captioner:
         said: set[tuple[Pid, str]] = set()
         for event in self._events:
             captions += self._caption_cause(event, is_repeat=(event.pid, event.cause) in said)
-            captions += self._caption_effect(event)
+            captions += (
+                [self._caption_outputs(event)] if event.outputs else self._caption_changes(event)
+            )
             said.add((event.pid, event.cause))
         if self._is_outline:
             captions = [caption for caption in captions if caption.rank <= Rank.KIND]
@@ -182,46 +188,35 @@ class Captioner:
             return Rank.REPEAT
         return Rank.VALUE if self._is_outline else Rank.KIND
 
-    def _caption_effect(self, event: Event) -> Iterator[Caption]:
-        """Say an output, or else what the node's card does not show."""
+    def _caption_outputs(self, event: Event) -> Caption:
+        rows = self._wording.describe_outputs(event, self._rows)
+        if event in self.rings or event.n in self._focus.cited:
+            return Caption(Rank.ESSENTIAL, "below", [event], rows)
+        is_echo = self._first_outputs[tuple(event.outputs)].pid != event.pid
+        if not is_echo or self._focus.view == "row":
+            return Caption(Rank.STORY, "below", [event], rows)
+        if len(event.outputs) == 1:
+            rows = self._wording.abbreviate_output(event.outputs[0])
+        is_one_of_many = self._output_count > MAX_ECHOED_OUTPUTS and len(self._first_outputs) > 1
+        return Caption(Rank.REPEAT if is_one_of_many else Rank.STORY, "below", [event], rows)
+
+    def _caption_changes(self, event: Event) -> Iterator[Caption]:
+        """Say what an event changes, if neither its node's card nor a message shows that."""
         on_card = self._on_cards.get(event.pid, ())
-        is_cited = event.n in self._focus.cited
         is_complete = self._focus.view == "row"
-        outputs = self._describe_outputs(event)
         is_status_on_card = ("", event.view.status) in on_card and not event.is_mishap
         status = [] if is_status_on_card else self._wording.describe_status(event)
-        changes = [row for row in self._changes[event] if (row.name, row.now) not in on_card]
         sent = [part for message in event.sent for part in message.parts]
+        changes = [row for row in self._changes[event] if (row.name, row.now) not in on_card]
         changes = [row for row in changes if is_complete or not repeats(row, sent)]
         notes = [self._wording.format_row(row, "") for row in changes]
-        if outputs:
-            rank = Rank.ESSENTIAL if event in self.rings or is_cited else Rank.STORY
-            rows = outputs
-        elif status and (event.view.leads or event.is_mishap):
-            rank = Rank.KIND
-            rows = status
-        elif is_cited or is_complete:
-            rank = Rank.STORY
-            rows = [*notes, *status][: self._rows]
-        else:
-            is_wanted = self._beat.fields or any(self._beat.mentions(row.name) for row in changes)
-            rank = Rank.CHANGE
-            rows = notes[: self._rows] if is_wanted and not self._is_overview else []
-        if rows:
-            yield Caption(rank, "below", [event], rows)
-
-    def _describe_outputs(self, event: Event) -> list[Line]:
-        """Abbreviate a long output that is the same as the last one, at another node."""
-        if not event.outputs:
-            return []
-        previous = self._last_output
-        self._last_output = event
-        is_echo = previous and previous.outputs == event.outputs and previous.pid != event.pid
-        is_long = len(" ".join(event.outputs).split()) > 3
-        is_needed = event in self.rings or event.n in self._focus.cited or self._focus.view == "row"
-        if is_echo and is_long and not is_needed:
-            return [line((f"→ {event.outputs[-1].split()[0]} …", "good"))]
-        return self._wording.describe_outputs(event, self._rows)
+        is_wanted = self._beat.fields or any(self._beat.mentions(row.name) for row in changes)
+        if status and (event.view.leads or event.is_mishap):
+            yield Caption(Rank.KIND, "below", [event], status)
+        elif (notes or status) and (event.n in self._focus.cited or is_complete):
+            yield Caption(Rank.STORY, "below", [event], [*notes, *status][: self._rows])
+        elif notes and is_wanted and not self._is_overview:
+            yield Caption(Rank.CHANGE, "below", [event], notes[: self._rows])
 
     # ---- messages
 

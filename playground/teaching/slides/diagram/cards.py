@@ -17,7 +17,7 @@ from playground.protocol.labels import SEPARATOR
 from playground.session.state import State
 from playground.teaching.slides.diagram.record import Event, Step, find_operation
 from playground.teaching.slides.diagram.summary import Focus, Page
-from playground.teaching.slides.diagram.wording import ROW_HEIGHT, SIZE, Wording
+from playground.teaching.slides.diagram.wording import ROW_HEIGHT, SIZE, Wording, repeats
 from playground.teaching.slides.geometry import trace_box
 from playground.teaching.slides.prose import measure, shorten
 from playground.teaching.slides.slide import Element, Shape, Text
@@ -37,7 +37,7 @@ _BLANK = re.compile(r"none|\(0,none\)|\{\}|\(\)|0/\d+")
 STATUS_RANK = 3
 """A status matters more than a field with a value, and less than one that the script checks."""
 
-WORD_LIMIT = 14
+WORD_LIMIT = 11
 """Rows that the narration does not need are left out, until the cards have this many words."""
 
 NAME_SIZE, MAX_NAME_WIDTH = 34, 230
@@ -72,6 +72,12 @@ class Row(NamedTuple):
 class Card(NamedTuple):
     pids: Sequence[Pid]
     rows: Sequence[Row]
+
+    @property
+    def all_rows(self) -> list[Row]:
+        """Its rows, below the names of its nodes if they are several."""
+        names = shorten(line((node_list(self.pids), "title")), SIZE, MAX_ROW_WIDTH)
+        return [Row("names", names, Need.FAULT), *self.rows] if self.pids[1:] else [*self.rows]
 
 
 # ---- names
@@ -261,6 +267,9 @@ class CardWriter:
                 is_asked and not has_ended and row.is_empty
             )
             return Need.NEWS if is_new and is_loss and self._focus.view == "step" else None
+        outputs = (output for event in events for output in event.outputs)
+        if repeats(row, (each for each in outputs if each.lower()[:4] == row.name[:4])):
+            return None  # such as "decision: A" after "Decided A"
         if is_asked:
             return Need.NEWS if is_new else Need.ASKED
         if self._wording.is_told(view, row, events, self._state):
@@ -285,9 +294,8 @@ def _group(rows: Mapping[Pid, Sequence[Row]], gap: int) -> list[Card]:
         pids = [*group]
         shared = rows[pids[0]]
         if (len(pids) - 1) * sum(map(_count_row_words, shared)) > 3:
-            names = shorten(line((node_list(pids), "title")), SIZE, MAX_ROW_WIDTH)
             kept = _keep_needed(shared, gap * len(pids) - ROW_HEIGHT)
-            cards.append(Card(pids, [Row("names", names, Need.FAULT), *kept]))
+            cards.append(Card(pids, kept))
         elif shared:
             cards += [Card([pid], _keep_needed(rows[pid], gap)) for pid in pids]
     return cards
@@ -307,7 +315,7 @@ def _count_row_words(row: Row) -> int:
 
 
 def _count_words(cards: Sequence[Card]) -> int:
-    return sum(_count_row_words(row) for card in cards for row in card.rows)
+    return sum(_count_row_words(row) for card in cards for row in card.all_rows)
 
 
 def _keep_needed(rows: Sequence[Row], height: int) -> list[Row]:
@@ -321,7 +329,7 @@ def _keep_needed(rows: Sequence[Row], height: int) -> list[Row]:
 
 
 def measure_cards(cards: Sequence[Card]) -> int:
-    widths = [measure(row.cells, SIZE) for card in cards for row in card.rows]
+    widths = [measure(row.cells, SIZE) for card in cards for row in card.all_rows]
     return round(max(widths)) + 2 * CARD_PADDING if widths else 0
 
 
@@ -333,13 +341,13 @@ def draw_cards(
     for card in reversed(cards):
         first = ys[card.pids[0]]
         last = ys[card.pids[-1]]
-        text_height = ROW_HEIGHT * len(card.rows)
+        text_height = ROW_HEIGHT * len(card.all_rows)
         height = max(text_height, last - first + ROW_HEIGHT)
         y = max(min((first + last - height) // 2, bottom - height - 2), top + 2)
         bottom = y + 2
         yield Shape("card", trace_box(x, y - 1, width, height + 2), fill="card")
         y += (height - text_height) // 2
-        for row in card.rows:
+        for row in card.all_rows:
             if row.is_new:
                 yield Shape("changed", trace_box(x, y + 3, 7, ROW_HEIGHT - 6, 0), fill="now")
             yield Text(x + CARD_PADDING, y + SIZE - 3, SIZE, row.cells)

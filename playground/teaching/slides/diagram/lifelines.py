@@ -24,8 +24,8 @@ MAX_GAP = 300
 MARGINS = ((104, 66), (76, 46), (58, 22))
 """The room above the first lifeline and below the last, for fewer and fewer rows of labels."""
 
-ROOMY_GAP = 90
-"""Lifelines that would be closer get narrower margins."""
+ROOMY_GAP = 80
+"""Lifelines that would be closer get narrower margins, and no roles below their names."""
 
 
 class Window(NamedTuple):

@@ -15,10 +15,11 @@ from playground.teaching.slides.diagram.captions import (
     find_rings,
     list_batches,
 )
+from playground.teaching.slides.diagram.cast import CAST_CARD_HEIGHT, draw_cast
 from playground.teaching.slides.diagram.cuts import number_sides
 from playground.teaching.slides.diagram.drawing import Drawing, Scene
 from playground.teaching.slides.diagram.layout import Fitter, Layout, Past
-from playground.teaching.slides.diagram.lifelines import Window, space_lifelines
+from playground.teaching.slides.diagram.lifelines import ROOMY_GAP, Window, space_lifelines
 from playground.teaching.slides.diagram.placement import Box
 from playground.teaching.slides.diagram.record import Message, Step
 from playground.teaching.slides.diagram.summary import (
@@ -32,9 +33,8 @@ from playground.teaching.slides.diagram.summary import (
 from playground.teaching.slides.diagram.wording import Wording
 from playground.teaching.slides.slide import MARGIN, TEXT_WIDTH, WIDTH, Figure
 from playground.text.english import format_count
-from playground.text.styled_text import Line
 from playground.views.hues import Hues
-from playground.views.view import node_view
+from playground.views.view import NodeView, node_view
 
 MAX_PAST_STEPS = 9
 """The most earlier steps that a page shows faintly. It has all of an earlier page's, or none."""
@@ -53,7 +53,8 @@ MAX_STEPS_WITH_CARDS = 30
 MAX_ROW_STEPS = 30
 """The most steps in one row of a figure that labels everything."""
 
-MIN_GAP_FOR_ROLES = 75
+ROLE_DEPTH = 46
+"""How far below its lifeline the name of a role ends."""
 
 SPACING = 16
 """The room between the names, the lifelines and the cards."""
@@ -120,9 +121,16 @@ class Diagram:
         right: int = WIDTH - MARGIN,
     ) -> Figure:
         """Draw a page within these bounds: the names, then the lifelines, and then the cards."""
+        if focus.view == "step" and not any(step.is_visible for step in self.list_steps(page)):
+            cast = draw_cast(
+                self._list_views(page), self._list_cards(page, focus, CAST_CARD_HEIGHT), top, bottom
+            )
+            if cast:
+                return cast
         ys, gap = space_lifelines(self.lanes, top, bottom)
         is_wide = right - left > TEXT_WIDTH / 2
-        names = self._list_names(page, has_roles=is_wide and gap > MIN_GAP_FOR_ROLES)
+        has_roles = is_wide and gap >= ROOMY_GAP and ys[self.lanes[-1]] + ROLE_DEPTH <= bottom
+        names = cards.list_names(self._list_views(page), has_roles)
         shown_cards = self._list_cards(page, focus, gap) if is_wide else []
         start = left + cards.measure_names(names) + SPACING
         end = right - cards.measure_cards(shown_cards)
@@ -138,10 +146,9 @@ class Diagram:
     def _get_state_before(self, page: Page) -> State:
         return self.steps[max(page.steps.start - 1, 0)].state
 
-    def _list_names(self, page: Page, has_roles: bool) -> dict[Pid, list[Line]]:
+    def _list_views(self, page: Page) -> list[NodeView]:
         state = self.steps[page.steps.stop - 1].state
-        views = [node_view(pid, None, state) for pid in self.lanes if pid in state.world.nodes]
-        return cards.list_names(views, has_roles)
+        return [node_view(pid, None, state) for pid in self.lanes if pid in state.world.nodes]
 
     def _list_cards(self, page: Page, focus: Focus, gap: int) -> list[cards.Card]:
         is_short = len(page.steps) <= MAX_STEPS_WITH_CARDS and not focus.cited

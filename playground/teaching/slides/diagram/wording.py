@@ -28,6 +28,8 @@ PART_WIDTH, JOINED_WIDTH, NOTE_WIDTH = 320, 200, 460
 
 Rows = tuple[Line, ...]
 
+MAX_SPARSE_LABELS = 2
+
 MAX_CUTS_WIDTH = 640
 
 _OMITTED_ENTRIES = re.compile(r"(?<![^ ])\+\d+(?=,? |$)")
@@ -138,23 +140,21 @@ class Wording:
     def label_messages(self, messages: Sequence[Message], beat: Beat) -> dict[Message, Rows]:
         """Label the messages of one figure with their kinds, and with one or two parts.
 
-        The second must be a value, be narrated or forged, or tell the message from another here.
+        Unless the figure is sparse, the second must be a value, be narrated or forged, or tell the
+        message from another on its link.
         """
         others: dict[object, set[tuple[str, ...]]] = defaultdict(set)
         for message in messages:
             others[message.kind, message.parts[:1], message.link].add(message.parts[1:])
+        is_sparse = len({(m.kind, m.parts) for m in messages}) <= MAX_SPARSE_LABELS
         labels = {}
         for message in messages:
-            first, rest = message.parts[:1], message.parts[1:]
+            first = message.parts[:1]
+            rest = message.parts[1:]
             alike = others[message.kind, first, message.link]
-            needed = [
-                part
-                for part in rest
-                if self.hues.find(part)
-                or message.is_tampered
-                or beat.mentions(part)
-                or not all(part in parts for parts in alike)
-            ]
+            needed = [part for part in rest if not all(part in parts for parts in alike)]
+            needed += [part for part in rest if self.hues.find(part) or _is_named(part, beat)]
+            needed += rest if is_sparse or message.is_tampered else ()
             labels[message] = self.stack(message, [*first, *needed[:1]])
         return labels
 
@@ -247,6 +247,12 @@ class Wording:
             texts = [texts[-1], f"after {len(texts) - 1} other outputs"]
         return [row for each in texts for row in self._wrap(each, "good", 1 if texts[1:] else most)]
 
+    def abbreviate_output(self, output: str) -> list[Line]:
+        """Return an output's first part if that is short, and else its kind."""
+        first = output.partition(SEPARATOR)[0]
+        words = first.split()
+        return self._wrap(f"→ {first if len(words) <= 3 else words[0]}", "good", 1)
+
     def describe_status(self, event: Event) -> list[Line]:
         return self._wrap(event.status, "dim" if event.status == "ignored" else "now", 1)
 
@@ -280,6 +286,12 @@ class Wording:
         if not self._card_rows.issuperset(names):
             rows |= {row.name: row for row in view.fields if row.name not in self._card_rows}
         return [rows[name] for name in names if name in rows]
+
+
+def _is_named(part: str, beat: Beat) -> bool:
+    """Check whether the narration has a part such as "term 2", or the name of a collection."""
+    name, _, value = part.partition(" ")
+    return beat.mentions(part) or (not value.isdigit() and beat.mentions(name))
 
 
 def repeats(row: VariableRow, texts: Iterable[str]) -> bool:
