@@ -22,6 +22,7 @@ from playground.teaching.compare.partition_status import find_stale_reads
 from playground.teaching.slides.lane_standing import LaneStanding
 from playground.teaching.slides.snapshots import Snapshot
 from playground.text.styled_text import Cell, Line, line
+from playground.values import naturally
 from playground.views.hues import Hues
 from playground.views.requests import is_refused
 from playground.views.view import event_text, group_by
@@ -50,7 +51,15 @@ def list_answers(lane: LaneStanding, asking: bool) -> list[Answer]:
         return [*_list_operations(lane, since, asking)]
     requests = [each for each in run.state.requests if _is_current(each, run, since)]
     outputs = _list_outputs(lane, phase_start, since)
-    return [*(_describe_request(each, lane) for each in requests), *outputs]
+    return [*_merge([_describe_request(each, lane) for each in requests]), *outputs]
+
+
+def _merge(requests: Sequence[Answer]) -> Sequence[Answer]:
+    """Let equal requests share a line, unless a node has several, whose order then matters."""
+    if len({each.pids[0] for each in requests}) < len(requests):
+        return requests
+    groups = group_by(lambda each: each.cells, requests).values()
+    return [same[0]._replace(pids=naturally(each.pids[0] for each in same)) for same in groups]
 
 
 def list_stale_reads(lane: LaneStanding, asking: bool) -> set[Operation]:
@@ -79,7 +88,7 @@ def _list_operations(lane: LaneStanding, since: int, asking: bool) -> Iterator[A
 
 def _describe_wait(lane: LaneStanding) -> Cell:
     """Without a partition or a failure, the reply may simply be on its way."""
-    return ("waits", "warn") if lane.is_split or lane.failures else ("…", "dim")
+    return ("waits", "warn") if lane.is_split or lane.is_stuck else ("…", "dim")
 
 
 def _describe_call(op: Operation, has_keys: bool) -> str:

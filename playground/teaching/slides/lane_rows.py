@@ -114,6 +114,8 @@ def _fill_box(
     chips = [chip._replace(cells=paint(chip.cells)) for chip in _list_chips(standing, lane, pids)]
     if not (lane.has_clients_news or standing.has_partition):
         lines += _describe_traffic(lane)
+    if not (chips or lane.run.state.step):
+        chips = [Chip(line((pid, "dim"))) for pid in pids]  # nothing has happened yet
     if any(each.is_stale for each in own):
         return SideBox(label, chips, lines, "alarm")
     is_held_up = standing.has_partition and any(each.waits for each in own)
@@ -270,7 +272,11 @@ def _judge(
     elif stuck and not is_about_service:
         word = failures[stuck[0]]
         yield line((f"{VERDICT_SYMBOLS[word]} {lane.summary.short_title(stuck[0])}: {word}", "bad"))
-    if stuck and is_about_service and any(answer.waits for answer in answers):
+    if violated and lane.run.outside:
+        yield line(("! outside the model", "warn"))
+    known = standing.previous if asking else standing
+    is_stuck = known is not None and known.lanes[index].is_stuck
+    if is_about_service and is_stuck and any(answer.waits for answer in answers):
         yield line(("✗ unavailable", "warn"))
     if not (asking or failures or is_about_service):
         yield from _name_contrast(standing, lane)

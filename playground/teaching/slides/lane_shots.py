@@ -21,7 +21,7 @@ def shoot_lanes(frame: Frame, runs: Sequence[Snapshot], asking: bool) -> list[Sh
     assert frame.standing
     standing = frame.standing.show(runs)
     featured = _choose_featured(frame, standing)
-    shots = _shoot_featured(standing, featured, frame.figures, asking)
+    shots = [*_shoot_featured(standing, featured, frame.figures, asking)]
     if not shots or standing.is_chosen or (not frame.figures and _has_news(standing, featured)):
         shots += _shoot_overview(standing, asking)
     return shots
@@ -30,13 +30,17 @@ def shoot_lanes(frame: Frame, runs: Sequence[Snapshot], asking: bool) -> list[Sh
 def shoot_last_lanes(frame: Frame) -> list[Shot]:
     """Return the figures of a conclusion.
 
-    These are the runs that the last step has called indistinguishable, or else the overview.
-    Stores are shown in their last partition, where they differ most.
+    Two lanes that the last step has shown side by side stay, if they are all or the twins that the
+    argument is about. Otherwise it is the overview; stores are shown in their last partition, where
+    they differ most.
     """
     assert frame.standing
     standing = frame.standing
-    if standing.twins and _can_pair(standing, standing.twins):
-        return [_shoot_runs(standing, standing.twins, asking=False)]
+    featured = _choose_featured(frame, standing)
+    if standing.twins or len(featured) == len(standing.lanes) == 2:
+        pair = _shoot_pair(standing, featured, frame.figures, asking=False)
+        if pair and not standing.is_about_cap:
+            return [pair]
     caption = ""
     if standing.is_about_cap:
         split = (each for each in standing.walk_back() if any(n.is_split for n in each.lanes))
@@ -48,34 +52,42 @@ def shoot_last_lanes(frame: Frame) -> list[Shot]:
 
 def _shoot_featured(
     standing: Standing, featured: Sequence[int], names: Sequence[FigureName], asking: bool
-) -> list[Shot]:
-    """Return a figure for each lane, or one for both if there are two and they fit."""
-    runs = [standing.lanes[n].run for n in featured]
-    if _can_pair(standing, featured) and [*names] in ([], ["diagram"], ["run"]):
-        if "run" in names or {*featured} == {*standing.twins}:
-            return [_shoot_runs(standing, featured, asking)]
-        if all(map(lane_pair.fits_half, runs)):
-            headings = _write_headings(standing, featured, asking)
-            return [Shot(partial(lane_pair.draw_steps, runs, headings, asking))]
-    return [shot for run in runs for shot in shoot(run, names, asking)]
+) -> Iterator[Shot]:
+    """Yield a figure for each two lanes, or for each one where two do not fit."""
+    for first in range(0, len(featured), 2):
+        lanes = featured[first : first + 2]
+        if pair := _shoot_pair(standing, lanes, names, asking):
+            yield pair
+        else:
+            yield from (shot for n in lanes for shot in shoot(standing.lanes[n].run, names, asking))
 
 
-def _can_pair(standing: Standing, featured: Sequence[int]) -> bool:
-    return len(featured) == 2 and all(has_diagram(standing.lanes[n].run) for n in featured)
+def _shoot_pair(
+    standing: Standing, lanes: Sequence[int], names: Sequence[FigureName], asking: bool
+) -> Shot | None:
+    runs = [standing.lanes[n].run for n in lanes]
+    are_diagrams = [*names] in ([], ["diagram"], ["run"]) and all(map(has_diagram, runs))
+    if len(runs) != 2 or not are_diagrams:
+        return None
+    if "run" in names or (standing.twins and "diagram" not in names):
+        return _shoot_runs(standing, lanes, asking)
+    if not all(map(lane_pair.fits_half, runs)):
+        return None
+    headings = _write_headings(standing, lanes, asking)
+    return Shot(partial(lane_pair.draw_steps, runs, headings, asking))
 
 
 def _shoot_runs(standing: Standing, pair: Sequence[int], asking: bool) -> Shot:
     """Show two whole runs. A question may be about the node that cannot tell them apart."""
     runs = [standing.lanes[n].run for n in pair]
-    is_claimed = {*pair} == {*standing.twins} and not asking
-    marked = lane_pair.find_blind_nodes(*runs) if is_claimed else []
+    marked = lane_pair.find_blind_nodes(*runs) if standing.twins and not asking else []
     headings = _write_headings(standing, pair, asking)
     return Shot(partial(lane_pair.draw_runs, runs, headings, marked))
 
 
 def _write_headings(standing: Standing, pair: Sequence[int], asking: bool) -> list[Line]:
     rows = (describe_lane(standing, n, asking) for n in pair)
-    return [lane_pair.write_heading(row.number, row.name, row.marks) for row in rows]
+    return [lane_pair.write_heading(row.number, row.name, row.marks[:1]) for row in rows]
 
 
 def _choose_featured(frame: Frame, standing: Standing) -> Sequence[int]:

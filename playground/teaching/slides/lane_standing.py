@@ -81,10 +81,14 @@ class LaneStanding(NamedTuple):
         return (self.run.paused or self.run).before
 
     @property
+    def is_stuck(self) -> bool:
+        return any(word in STUCK for _, word in self.summary.goals)
+
+    @property
     def failures(self) -> dict[str, Status]:
-        """The verdict on each property that is violated or stuck."""
+        """The violated properties, and the goals that are stuck where the script is about that."""
         violated: dict[str, Status] = dict.fromkeys(self.summary.alarms, "violated")
-        return violated | {goal: word for goal, word in self.summary.goals if word in STUCK}
+        return violated | {row.name: row.word for row in self.run.verdicts if row.word in STUCK}
 
 
 class Standing(NamedTuple):
