@@ -13,6 +13,7 @@ from playground.teaching.slides.diagram.summary import Focus, list_messages
 from playground.teaching.slides.run_figure import draw_run
 from playground.teaching.slides.slide import Figure
 from playground.teaching.slides.snapshots import Snapshot
+from playground.teaching.slides.stage import draw_stage
 
 MAX_LIFELINES = 12
 """The most nodes in a diagram. A larger run is shown on the stage."""
@@ -37,7 +38,7 @@ def shoot(run: Snapshot, names: Sequence[FigureName], asking: bool) -> Iterator[
         if name == "picture" and run.session.protocol.pictures:
             yield Shot(partial(figures.draw_picture, run, unjudged=asking), run)
         elif name == "stage" or not has_diagram(run):
-            yield Shot(partial(figures.draw_stage, run), run)
+            yield Shot(partial(draw_stage, run), run)
         elif name == "run":
             yield Shot(partial(draw_run, run), run)
         else:
@@ -55,7 +56,8 @@ def _choose_figures(run: Snapshot) -> Sequence[FigureName]:
         is_given = run.state.world.rules.given
         telling = (is_given or isinstance(now, Network) for now, _ in figures.list_pictures(run))
         return ["picture"] if any(telling) else ["diagram"]
-    if any(row.word == "livelock" and row not in run.known for row in run.verdicts):
+    is_still = run.state.step == run.before.step
+    if any(row.word == "livelock" and (is_still or row not in run.known) for row in run.verdicts):
         return ["run"]
     if has_diagram(run) and _count_arrows(run) > MAX_TRACEABLE_ARROWS:
         pictures = figures.list_pictures(run)
