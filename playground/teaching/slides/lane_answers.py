@@ -50,7 +50,7 @@ def list_answers(lane: LaneStanding, asking: bool) -> list[Answer]:
     if lane.whole.store:
         return [*_list_operations(lane, since, asking)]
     requests = [each for each in run.state.requests if _is_current(each, run, since)]
-    outputs = _list_outputs(lane, phase_start, since)
+    outputs = _list_outputs(lane, phase_start, since if requests else phase_start)
     return [*_merge([_describe_request(each, lane) for each in requests]), *outputs]
 
 

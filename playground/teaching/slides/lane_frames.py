@@ -77,6 +77,7 @@ def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]
         featured = _choose_lanes(step, runs)
         twins = _find_twins(step, featured, len(runs), standing)
         standing = _take_standing(runs, row.views, standing)._replace(
+            names_nodes=_names_nodes(step, runs),
             twins=twins,
             fields=fields,
             costs=_list_costs(step),
@@ -123,6 +124,12 @@ def _list_costs(step: ComparisonStep) -> list[str]:
     checked = {key for table in step.expect.values() for key in table}
     measures = [measure for measure in COST_NOUNS if measure in checked]
     return measures if measures or step.say.strip() or step.ask else ["total"]
+
+
+def _names_nodes(step: ComparisonStep, runs: Sequence[Snapshot]) -> bool:
+    text = f"{step.say} {step.ask.question} {step.ask.why}" if step.ask else step.say
+    words = set(re.findall(r"\w+", text or " ".join(step.do)))
+    return any(not words.isdisjoint(run.state.world.rules.pids) for run in runs)
 
 
 def _find_twins(

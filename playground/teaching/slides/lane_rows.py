@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 
@@ -28,9 +29,6 @@ MAX_COIN_LETTERS, MAX_COINS = 3, 7
 MAX_MESSAGE_KINDS = 3
 
 COST_NOUNS = {"total": "message", "delays": "delay"}
-
-MAX_FAILURES = 2
-"""Further failures of a lane mostly follow from the first."""
 
 _SELF_EXPLANATORY = re.compile(r"(?!true|false).*[^\W\d]{3}")
 """A value with a word in it, such as "prepared", needs no name before it."""
@@ -77,7 +75,7 @@ def describe_lane(standing: Standing, index: int, asking: bool) -> LaneRow:
     if any(pid in partition.bridges for answer in answers for pid in answer.pids):
         groups[BETWEEN_SIDES] = partition.bridges
     boxes = [_fill_box(standing, lane, label, pids, answers) for label, pids in groups.items()]
-    marks = [*_judge(standing, index, answers, asking), *_describe_network(lane)]
+    marks = [*_judge(standing, index, answers, asking), *_describe_network(lane, groups)]
     marks += _describe_cost(lane, () if asking else standing.costs)
     return LaneRow(index + 1, lane.run.name, marks, boxes)
 
@@ -101,18 +99,19 @@ def _fill_box(
     pids: Sequence[Pid],
     answers: Sequence[Answer],
 ) -> SideBox:
-    # The fields that a script chooses for a node stand for its outputs.
-    described = {pid for pid in pids if _choose_rows(lane, pid, standing.fields or ())}
+    # The fields that a script shows of a node stand for its outputs.
+    described = {pid for pid in pids if _choose_rows(lane, pid, standing.shown_fields)}
     own = []
     for answer in answers:
         shown = {*pids} if answer.is_request else {*pids} - described
         if here := [pid for pid in answer.pids if pid in shown]:
             own.append(answer._replace(pids=here))
     paint = lane.run.track.hues.paint
-    # In a comparison about a partition, a client's side says more than its name.
-    lines = [paint(_word_answer(each, standing.has_partition)) for each in own]
+    lines = [paint(_word_answer(each, standing.is_anonymous)) for each in own]
     chips = [chip._replace(cells=paint(chip.cells)) for chip in _list_chips(standing, lane, pids)]
-    if not (lane.has_clients_news or standing.has_partition):
+    if lane.is_split and not standing.is_anonymous:
+        chips += _name_idle(lane, pids, own)
+    if not (standing.has_partition or lane.has_clients_news):
         lines += _describe_traffic(lane)
     if not (chips or lane.run.state.step):
         chips = [Chip(line((pid, "dim"))) for pid in pids]  # nothing has happened yet
@@ -129,14 +128,17 @@ def _word_answer(answer: Answer, is_anonymous: bool) -> Line:
 
 
 def _describe_traffic(lane: LaneStanding) -> Iterator[Line]:
-    """Yield the messages of a step in which no client sees anything."""
-    earlier = lane.run.before.sent
-    counts = {kind: count - earlier.get(kind, 0) for kind, count in lane.run.state.sent.items()}
-    sent = [f"{count} {kind}" for kind, count in counts.items() if count > 0]
-    if len(sent) > MAX_MESSAGE_KINDS:
-        sent = [format_count(sum(counts.values()), "message")]
-    if sent:
-        yield line(("sent: ", "dim"), ", ".join(sent))
+    """Yield the messages between nodes that have arrived in a step."""
+    run = lane.run
+    first = max(run.before.step - run.track.start.step, 0) + 1
+    steps = run.track.steps[first : run.state.step - run.track.start.step + 1]
+    arrived = (m for step in steps for m in step.ended if m.fate == "delivered")
+    counts = Counter(m.kind for m in arrived if m.envelope.src != m.envelope.dst)
+    kinds = [f"{count} {kind}" for kind, count in counts.items()]
+    if len(kinds) > MAX_MESSAGE_KINDS:
+        kinds = [format_count(counts.total(), "message")]
+    if kinds:
+        yield line(("delivered: ", "dim"), ", ".join(kinds))
 
 
 # ---- nodes
@@ -145,12 +147,10 @@ def _describe_traffic(lane: LaneStanding) -> Iterator[Line]:
 def _list_chips(standing: Standing, lane: LaneStanding, pids: Sequence[Pid]) -> Iterator[Chip]:
     servers = [pid for pid in pids if pid in list_servers(lane.run.state.world)]
     if standing.fields or not lane.whole.store:
-        chips = {
-            pid: _describe_fields(lane, pid, standing.fields or standing.checked) for pid in pids
-        }
+        chips = {pid: _describe_fields(lane, pid, standing.shown_fields) for pid in pids}
     else:
         chips = {pid: _describe_server(lane, _view(lane, pid)) for pid in servers}
-        if standing.has_partition and _has_short_values(lane):
+        if standing.is_anonymous and _has_short_values(lane):
             yield from chips.values()
             return
     # Where there are sides, it matters which servers are on them.
@@ -160,6 +160,14 @@ def _list_chips(standing: Standing, lane: LaneStanding, pids: Sequence[Pid]) -> 
         names = node_list(group) + ("  " if chip.cells else "")
         is_changed = any(chips[pid].is_changed for pid in group)
         yield chip._replace(cells=line((names, "dim"), *chip.cells), is_changed=is_changed)
+
+
+def _name_idle(lane: LaneStanding, pids: Sequence[Pid], answers: Sequence[Answer]) -> list[Chip]:
+    """Return the clients of a side that no answer names."""
+    world = lane.run.state.world
+    named = {*list_servers(world), *world.down, *(pid for each in answers for pid in each.pids)}
+    idle = node_list(pid for pid in pids if pid not in named)
+    return [Chip(line((idle, "dim")))] if idle else []
 
 
 def _view(lane: LaneStanding, pid: Pid) -> NodeView:
@@ -207,10 +215,10 @@ def _describe_fields(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> Chip
     flag = _find_fault(view)
     if not view.up:
         return Chip((), flag, is_down=True)
-    if view.leads and _is_office_news(lane, view):
-        flag = flag or _name_office(view)
     chosen = _choose_rows(lane, pid, names)
     rows = [row for row in chosen if not row.is_empty]
+    if view.leads and (_has_rival(lane, view) or (not rows and _has_begun_to_lead(lane, view))):
+        flag = flag or _name_office(view)
     if not rows:
         return Chip((), flag)
     if len(chosen) == 1 and _SELF_EXPLANATORY.match(rows[0].now):
@@ -240,12 +248,14 @@ def _name_office(view: NodeView) -> Line:
     return line((view.status.partition(SEPARATOR)[0].lower(), "good")) if view.leads else ()
 
 
-def _is_office_news(lane: LaneStanding, leader: NodeView) -> bool:
-    """Return whether a node has just begun to lead, or is not the only one."""
-    run = lane.run
-    if leader.pid in run.before.world.nodes and not node_view(leader.pid, None, run.before).leads:
-        return True
-    return sum(_view(lane, pid).leads for pid in run.state.world.rules.pids) > 1
+def _has_begun_to_lead(lane: LaneStanding, leader: NodeView) -> bool:
+    before = lane.run.before
+    return leader.pid in before.world.nodes and not node_view(leader.pid, None, before).leads
+
+
+def _has_rival(lane: LaneStanding, leader: NodeView) -> bool:
+    others = (_view(lane, pid) for pid in lane.run.state.world.rules.pids if pid != leader.pid)
+    return any(view.leads and not view.corrupt for view in others)
 
 
 # ---- marks
@@ -267,7 +277,7 @@ def _judge(
     if standing.is_about_cap and list_stale_reads(lane, asking):
         yield line(("✗ inconsistent", "bad"))
     elif violated:
-        for name in violated[:MAX_FAILURES]:
+        for name in violated:
             yield line((f"✗ {lane.summary.short_title(name)}", "bad"))
     elif stuck and not is_about_service:
         word = failures[stuck[0]]
@@ -283,22 +293,21 @@ def _judge(
 
 
 def _name_contrast(standing: Standing, lane: LaneStanding) -> Iterator[Line]:
-    """Yield the first property that another lane violates, if this lane keeps it."""
+    """Yield the property that the most other lanes violate, of those that this lane keeps."""
     summary = lane.summary
-    goals = dict(summary.goals)
-    for other in standing.lanes:
-        for name in other.summary.alarms[:1]:
-            if name in summary.labels and name not in summary.broken and name not in goals:
-                yield line((f"✓ {summary.short_title(name)}", "good"))
-                return
+    kept = summary.labels.keys() - {*summary.broken, *dict(summary.goals)}
+    violated = (name for other in standing.lanes for name in other.summary.alarms)
+    for name, _ in Counter(name for name in violated if name in kept).most_common(1):
+        yield line((f"✓ {summary.short_title(name)}", "good"))
 
 
-def _describe_network(lane: LaneStanding) -> Iterator[Line]:
+def _describe_network(lane: LaneStanding, boxes: Sides) -> Iterator[Line]:
     """Yield the faults that no box shows."""
     world = lane.run.state.world
     partition = partition_of(world)
-    if down := [pid for pid in partition.bridges if pid in world.down]:
-        yield line((f"{node_list(down)} down", "dim"))
+    unboxed = () if BETWEEN_SIDES in boxes else partition.bridges
+    for is_down, pids in group_by(world.down.__contains__, unboxed).items():
+        yield line((f"{node_list(pids)} {'down' if is_down else BETWEEN_SIDES}", "dim"))
     if partition.links:
         yield line((f"cut {' '.join(partition.links)}", "warn"))
 

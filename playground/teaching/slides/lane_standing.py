@@ -10,6 +10,7 @@ from typing import NamedTuple
 from playground.core import World
 from playground.protocol import registers
 from playground.protocol.consistency.history import History
+from playground.protocol.services import Executed
 from playground.session.outlook import STUCK
 from playground.session.session import Session
 from playground.session.state import State
@@ -73,7 +74,8 @@ class LaneStanding(NamedTuple):
     def has_clients_news(self) -> bool:
         """Whether the step has had a request or an output."""
         before, after = self.start, self.run.state
-        return after.asks != before.asks or after.told != before.told
+        new = (each.output for each in after.told.values() if each.step > before.step)
+        return after.asks != before.asks or not all(isinstance(each, Executed) for each in new)
 
     @property
     def start(self) -> State:
@@ -100,6 +102,7 @@ class Standing(NamedTuple):
     costs          the measures of cost that the step checks
     is_chosen      the step's `figure` names the overview
     has_own_lanes  the step chooses its `lanes`, rather than only naming them in its narration
+    names_nodes    its narration names a node
     twins          the two lanes that it is about, if the script has called them indistinguishable
     """
 
@@ -110,7 +113,12 @@ class Standing(NamedTuple):
     costs: Sequence[str] = ()
     is_chosen: bool = False
     has_own_lanes: bool = False
+    names_nodes: bool = False
     twins: Sequence[int] = ()
+
+    @property
+    def shown_fields(self) -> Sequence[str]:
+        return self.fields or self.checked
 
     @property
     def has_partition(self) -> bool:
@@ -120,6 +128,11 @@ class Standing(NamedTuple):
     @property
     def is_about_cap(self) -> bool:
         return self.has_partition and all(lane.whole.store for lane in self.lanes)
+
+    @property
+    def is_anonymous(self) -> bool:
+        """In a comparison about a partition, a node's side says more than its name."""
+        return self.has_partition and not self.names_nodes
 
     def show(self, runs: Sequence[Snapshot]) -> Standing:
         """Return the standing with other snapshots of the step, such as a question has."""

@@ -43,7 +43,11 @@ def compare(tmp_path, *commands):
         (["cut {S1,w1,r1} | {S2,w2,r2}"], ["w1 w2 S1 S2 S3 r1 r2"], ""),
         (["cut {S1,w1,r1} | {S2,w2,r2}", "crash S3"], ["w1 S1 r1", "w2 S2 r2"], "S3"),
         ([CUT, "crash S1"], ["w1 S2 S3 r2", "S1 r1"], "w2"),
-        ([f"cut S1>{pid}" for pid in ("S2", "S3", "w1", "w2", "r1", "r2")], ["w1 w2 S1 S2 S3 r1 r2"], ""),
+        (
+            [f"cut S1>{pid}" for pid in ("S2", "S3", "w1", "w2", "r1", "r2")],
+            ["w1 w2 S1 S2 S3 r1 r2"],
+            "",
+        ),
     ],
 )
 def test_only_running_servers_join_sides(commands, sides, bridges):

@@ -1,0 +1,311 @@
+"""The figures of comparisons: the sides of a partition, and two runs side by side."""
+
+import json
+from functools import cache
+from pathlib import Path
+
+import pytest
+
+from playground.catalog import comparisons
+from playground.teaching.compare.lanes import SideBySide
+from playground.teaching.slides.deck import Deck
+from playground.teaching.slides.lane_frames import record_comparison
+from playground.teaching.slides.lane_rows import describe_lane
+from playground.teaching.slides.prose import measure
+from playground.teaching.slides.slide import MIN_SIZE, WIDTH, Shape, Text
+from playground.text.errors import BadInput
+from playground.text.styled_text import plain_text
+
+ABD = {"protocol": "registers/abd_mwmr", "setup": {"servers": 3, "writers": 2, "readers": 2}}
+WRITE_A = ["ask w1 Write value=A", "finish"]
+ROUND_TRIPS = ["deliver *"] * 4
+
+OWN_STORE = """
+from playground.protocol import *
+from playground.protocol.registers import Read, Returned, Write, Written, atomic
+
+class Copy(Message):
+    value: str
+
+class Node(Role):
+    all: tuple[Pid, ...]
+    journal: tuple[str, ...] = ()
+    cell: tuple[int, str] | None = None
+    draft: str | None = None
+
+    @upon(Write)
+    def write(self, value):
+        self.send(Copy(value), to=[pid for pid in self.all if pid != self.pid])
+        self.copy(self.pid, value)
+        self.output(Written(value))
+
+    @upon(Copy)
+    def copy(self, src, value):
+        self.journal += (value,)
+        KEEP
+
+    @upon(Read)
+    def read(self):
+        self.output(Returned(self.journal[-1]))
+
+def setup():
+    pids = ("n1", "n2", "n3")
+    return [Node(pid, all=pids) for pid in pids]
+
+def model(nodes):
+    return Model()
+
+def workload(nodes):
+    return []
+
+properties = [atomic]
+"""
+
+
+def format_toml(value):
+    if isinstance(value, dict):
+        return (
+            "{" + ", ".join(f"{json.dumps(k)} = {format_toml(v)}" for k, v in value.items()) + "}"
+        )
+    return json.dumps(value)
+
+
+def write_script(folder, lanes, steps, more=""):
+    tables = [("lane", {"name": name, **lane}) for name, lane in lanes.items()]
+    tables += [("step", step) for step in steps]
+    text = f'title = "T"\n{more}\n'
+    for kind, table in tables:
+        text += f"[[{kind}]]\n" + "".join(f"{k} = {format_toml(v)}\n" for k, v in table.items())
+    path = folder / "script.toml"
+    path.write_text(text)
+    return path
+
+
+@cache
+def make_pages(path):
+    deck = Deck()
+    deck.add_script(SideBySide(path))
+    assert not deck.unmet
+    return [page for page in deck.pages if page.kind == "figure"]
+
+
+def find_page(name, place):
+    [page] = [page for page in make_pages(comparisons.find(name)) if page.place == place]
+    return page
+
+
+def read_figure(page):
+    return [plain_text(each.cells) for each in page.figure.elements if isinstance(each, Text)]
+
+
+def count_shapes(page, name):
+    return sum(isinstance(each, Shape) and each.name == name for each in page.figure.elements)
+
+
+@cache
+def record(path, until=None):
+    return [*record_comparison(SideBySide(path), until)]
+
+
+def read_rows(frame):
+    """Return each lane's marks, and for each box its nodes and its answers."""
+    rows = (describe_lane(frame.standing, n, False) for n in range(len(frame.runs)))
+    return [
+        (
+            [*map(plain_text, row.marks)],
+            *(
+                (
+                    " ".join(plain_text(chip.cells) for chip in box.chips),
+                    *map(plain_text, box.lines),
+                )
+                for box in row.boxes
+            ),
+        )
+        for row in rows
+    ]
+
+
+def read_tour(place):
+    [frame] = [each for each in record(comparisons.find("cap_tour")) if each.place == place]
+    return read_rows(frame)
+
+
+def test_the_tour_shows_each_stores_values_and_answers_on_both_sides():
+    right = ("C C C", "write C → ok", "read → C")
+    waiting = (["✗ unavailable"], ("A A", "write B → waits", "read → waits"), right)
+    stale = (["✗ inconsistent"], ("B B", "write B → ok", "read → B ✗ stale"), right)
+    assert read_tour("5b of 8") == [waiting, stale, stale, waiting]
+
+
+def test_a_stale_read_still_counts_after_the_heal():
+    good = ([], ("B B B B B", "read → B", "read → B"))
+    bad = (["✗ inconsistent"], ("C C C C C", "read → C", "read → C"))
+    assert read_tour("8a of 8") == [good, bad, bad, good]
+    assert read_figure(find_page("cap_tour", "7b of 8")).count("conflict") == 1
+    assert "conflict" not in read_figure(find_page("cap_tour", "5b of 8"))
+
+
+def test_the_tour_has_one_slide_for_each_part_and_no_diagram():
+    pages = [p for p in make_pages(comparisons.find("cap_tour")) if count_shapes(p, "side")]
+    assert len({page.place for page in pages}) == len(pages) == 12 + 3 + 1  # answers, conclusion
+    assert not any(count_shapes(page, "lifeline") for page in pages)
+    assert count_shapes(find_page("cap_tour", "conclusion"), "partition") == 4
+
+
+def test_values_are_found_in_the_first_steps_of_a_run_too():
+    left_and_right = [
+        [box[0] for box in row[1:]]
+        for row in read_rows(record(comparisons.find("cap_tour"), 4)[-1])
+    ]
+    assert left_and_right == [[left, "C C C"] for left in ("A A", "B B", "B B", "A A")]
+
+
+def test_a_store_that_a_user_adds_to_the_tour_gets_its_row():
+    path = Path(__file__).parents[2] / "compatibility" / "version_0_1_late" / "voting.toml"
+    [frame] = [each for each in record(path) if each.place == "5b of 8"]
+    marks, left, right = read_rows(frame)[-1]
+    assert (marks, left[0], right[0]) == (["✗ unavailable"], "B", "C C")  # both writes wait
+
+
+@pytest.mark.parametrize(
+    ("keep", "left", "right"),
+    [
+        ("self.cell = (len(self.journal), value)", "B", "A A"),
+        ("pass", "n1", "n2,n3"),  # only a log
+        ("self.cell, self.draft = (1, value), self.journal[0]", "n1", "n2,n3  A"),  # they disagree
+    ],
+)
+def test_the_value_of_a_users_store_is_shown_only_if_it_is_certain(tmp_path, keep, left, right):
+    (tmp_path / "own.py").write_text(OWN_STORE.replace("KEEP", keep))
+    commands = ["ask n1 Write value=A", "finish", "cut {n1} | {n2,n3}", "ask n1 Write value=B"]
+    lanes = {name: {"protocol": "own.py"} for name in "XY"}
+    path = write_script(tmp_path, lanes, [{"say": "Go.", "do": [*commands, "ask n2 Read"]}])
+    rows = read_rows(record(path)[-1])
+    assert rows[0] == (["✗ inconsistent"], (left, "write B → ok"), (right, "read → A ✗ stale"))
+
+
+def test_each_lane_has_its_own_sides(tmp_path):
+    cuts = {
+        "three": "cut {S1,w1} | {S2,w2,r2} | {S3,r1}",
+        "bridged": "cut {S1,w1} | {S2,S3,r1,r2}",
+        "whole": "",
+    }
+    lanes = {name: {**ABD, "words": {"cut": cut}} for name, cut in cuts.items()}
+    commands = [*WRITE_A, "$cut", "ask w2 Write value=B", *ROUND_TRIPS]
+    path = write_script(tmp_path, lanes, [{"say": "Go.", "do": commands}])
+    assert [row[1:] for row in read_rows(record(path)[-1])] == [
+        (("A",), ("A", "write B → waits"), ("A",)),
+        (("B",), ("B B",), ("", "write B → ok")),
+        (("B B B", "write A → ok", "write B → ok"),),
+    ]
+    page = make_pages(path)[0]
+    assert count_shapes(page, "partition") == 3
+    assert {"side 3", "between the sides", "no partition"} <= {*read_figure(page)}
+
+
+def test_nodes_have_their_names_if_the_narration_names_one(tmp_path):
+    commands = [*WRITE_A, "cut {S1,r1} | {S2,S3,w1,r2}", "ask r1 Read"]
+    steps = [{"say": "S1 is cut off.", "do": commands}]
+    marks, *boxes = read_rows(record(write_script(tmp_path, dict.fromkeys("XY", ABD), steps))[-1])[
+        0
+    ]
+    assert "w2 between the sides" in marks
+    assert boxes == [("S2,S3  A w1,r2",), ("S1  A", "r1: read → waits")]
+
+
+def test_a_crashed_coordinator_does_not_hide_a_partition():
+    page = find_page("commit_in_partition", "2 of 3")
+    assert count_shapes(page, "partition") == 3
+    assert read_figure(page).count("c down") == 2
+
+
+def test_a_question_is_shown_no_verdict_of_its_own_step(tmp_path):
+    lanes = {name: {"protocol": "available/causal_store"} for name in "XY"}
+    commands = ["cut {p1} | {p2,p3}", "ask p1 Put key=x value=A", "ask p2 Get key=x"]
+    ask = {"question": "Why not?", "choices": ["late", "lost"], "answer": "late"}
+    path = write_script(tmp_path, lanes, [{"say": "Go.", "do": commands, "ask": ask}])
+    question, answer = ("\n".join(read_figure(page)) for page in make_pages(path)[:2])
+    assert "✗" not in question
+    assert "✗ stale" in answer and "✗ inconsistent" in answer
+
+
+@pytest.mark.parametrize(
+    ("keys", "more", "figures"),
+    [
+        ({}, "", ["side"]),
+        ({"lanes": ["X"]}, "", ["lifeline", "side"]),
+        ({"lanes": ["X"]}, 'figure = "overview"', ["side"]),
+        ({"lanes": ["X"], "figure": "diagram"}, 'figure = "overview"', ["lifeline"]),
+        ({"lanes": ["X", "Y"], "figure": ["diagram", "overview"]}, "", ["lifeline", "side"]),
+    ],
+)
+def test_a_partition_gets_diagrams_only_if_the_step_asks_for_them(tmp_path, keys, more, figures):
+    step = {"say": "X is cut.", "do": ["cut {S1,w1} | {S2,S3}", "ask w1 Write value=A"], **keys}
+    pages = make_pages(write_script(tmp_path, dict.fromkeys("XY", ABD), [step], more))
+    assert ["side" if count_shapes(page, "side") else "lifeline" for page in pages] == figures
+
+
+def test_an_unknown_figure_is_refused(tmp_path):
+    with pytest.raises(BadInput, match="figure"):
+        SideBySide(write_script(tmp_path, dict.fromkeys("XY", ABD), [{"figure": "sides"}]))
+
+
+def test_the_overview_follows_a_diagram_only_for_a_new_failure_elsewhere(tmp_path):
+    lanes = {"X": {"protocol": "two_phase_commit", "words": {"fault": ""}}}
+    lanes["Y"] = {"protocol": "two_phase_commit", "words": {"fault": "crash c"}}
+    steps = [
+        {"say": "X begins.", "do": ["ask c Begin", "deliver *"]},
+        {"say": "X ends.", "do": ["$fault", "finish"]},
+    ]
+    pages = make_pages(write_script(tmp_path, lanes, steps))
+    assert [page.title for page in pages] == ["T · X", "T · X", "T"]
+    assert "⊘ Termination: blocked" in read_figure(pages[-1])
+
+
+def test_indistinguishable_runs_share_a_slide_and_the_question_has_no_mark():
+    question = find_page("three_generals", "3b of 4 · question")
+    assert (count_shapes(question, "lifeline") > 0, count_shapes(question, "marked")) == (True, 0)
+    for place in ("3b of 4 · answer", "4a of 4", "conclusion"):
+        page = find_page("three_generals", place)
+        assert "l1 sees the same in both runs" in read_figure(page)
+        assert count_shapes(page, "marked") == 2
+    assert "p1 and p3 see the same in both runs" in read_figure(find_page("flp_initial", "3 of 3"))
+
+
+def test_a_claim_that_runs_are_indistinguishable_is_checked(tmp_path):
+    lanes = {value: {"protocol": "paxos", "words": {"value": value}} for value in "AB"}
+    say = "No acceptor can tell the two runs apart."
+    steps = [
+        {"say": say, "do": ["ask p1 Propose value=$value", "deliver Prepare p1>a1,a2"]},
+        {"say": say, "do": ["deliver Promise *>p1", "deliver Accept p1>a1"]},
+        {"say": say, "do": ["deliver Accept p1>a2"]},
+    ]
+    pages = make_pages(write_script(tmp_path, lanes, steps))
+    captions = [[text for text in read_figure(page) if "both runs" in text] for page in pages]
+    assert captions == [
+        ["a1 and a2 see the same in both runs"],
+        ["a2 sees the same in both runs"],
+        [],
+    ]
+
+
+def test_costs_are_shown_where_the_step_checks_them():
+    assert "18 messages, 2 delays" in read_figure(find_page("one_door", "1 of 2"))
+    assert not any("messages" in text for text in read_figure(find_page("one_door", "2 of 2")))
+
+
+@pytest.mark.parametrize("count", [2, 5, 12])
+def test_a_crowded_overview_stays_in_its_place_and_shows_every_lane(tmp_path, count):
+    lanes = {f"{n}. {'a long name ' * 6}": ABD for n in range(count)}
+    writes = [
+        each for n in range(6) for each in (f"ask w2 Write value={'v' * 40}{n}", *ROUND_TRIPS)
+    ]
+    commands = ["cut {S1,w1} | {S2,S3,w2,r2} | {r1}", *writes]
+    pages = make_pages(write_script(tmp_path, lanes, [{"say": "Go.", "do": commands}]))
+    assert sum(count_shapes(page, "side") for page in pages) == 3 * count
+    for page in pages:
+        assert page.figure.remarks
+        for text in (each for each in page.figure.elements if isinstance(each, Text)):
+            assert text.size >= MIN_SIZE
+            assert text.x + measure(text.cells, text.size) <= WIDTH
+            assert page.top <= text.y - text.size * 0.7 <= text.y <= page.bottom
