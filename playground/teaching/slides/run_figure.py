@@ -27,8 +27,7 @@ def draw_run(
     track = run.track
     beat = Beat(run.state.step, fields=track.beats[run.beat].fields)
     page = Page(range(run.state.step - track.start.step + 1), beat)
-    judged = max((row.step for row in run.verdicts), default=0)
-    focus = Focus("overview", judged=judged, marked=marked)
+    focus = Focus("overview", violations=run.violating_steps, marked=marked)
     return track.diagram.draw(page, top, bottom, focus, left, right)
 
 
@@ -42,7 +41,10 @@ def draw_cited(
     decisive: int | None = None,
     late: Collection[tuple[int | None, Envelope]] = (),
 ) -> Figure:
-    """Draw a run up to event `last`, with its `cited` events and `late` messages labelled."""
+    """Draw a run up to event `last`, with its `cited` events and `late` messages labelled.
+
+    Only a violation at that last event is marked, since it is the one to be explained.
+    """
     track = run.track
     start = track.start.step
     last = max(last, start)
@@ -50,5 +52,7 @@ def draw_cited(
     lead_in = min([*cited, last]) - start
     first = lead_in if lead_in > MAX_LEAD_IN else 0
     page = Page(range(first, last - start + 1), beat)
+    violations = {row.step for row in run.verdicts if row.word == "violated"} & {last}
     diagram = replace(track, late=late).diagram if late else track.diagram
-    return diagram.draw(page, top, bottom, Focus("overview", cited=cited, decisive=decisive))
+    focus = Focus("overview", violations=violations, cited=cited, decisive=decisive)
+    return diagram.draw(page, top, bottom, focus)

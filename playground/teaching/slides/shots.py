@@ -74,6 +74,5 @@ def _count_arrows(run: Snapshot) -> int:
 
 def _shoot_diagram(run: Snapshot, asking: bool) -> Shot:
     diagram = run.track.diagram
-    judged = max((row.step for row in run.verdicts), default=0)
-    focus = Focus(is_question=asking, judged=judged)
+    focus = Focus(is_question=asking, violations=run.violating_steps)
     return Shot(partial(diagram.draw, diagram.pages[run.beat], focus=focus), run)

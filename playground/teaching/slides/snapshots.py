@@ -103,6 +103,17 @@ class Snapshot(NamedTuple):
         return min(violated, key=lambda row: (row in self.known, not row.blame.bug), default=None)
 
     @property
+    def violating_steps(self) -> set[int]:
+        """The steps to mark. A property that was never promised counts once it is narrated."""
+        beats = self.track.beats[: self.beat + 1]
+        violated = (row for row in self.verdicts if row.word == "violated")
+        return {
+            row.step
+            for row in violated
+            if row.is_alarm or any(beat.mentions(row.caption) for beat in beats)
+        }
+
+    @property
     def only_event(self) -> StepRecord | None:
         beats, last = self.track.beats, self.state.step
         first = beats[self.beat - 1].last if self.beat else self.track.start.step

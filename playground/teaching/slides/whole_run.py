@@ -14,16 +14,25 @@ from playground.teaching.slides.frames import check_figures, explain_failure, fo
 from playground.teaching.slides.prose import (
     Row,
     abridge,
+    measure,
     measure_height,
     place_rows,
     space_out,
     wrap_paragraphs,
 )
-from playground.teaching.slides.slide import MARGIN, MIN_SIZE, WIDTH, Band, Element, Slide
+from playground.teaching.slides.slide import (
+    MARGIN,
+    MIN_SIZE,
+    TEXT_WIDTH,
+    WIDTH,
+    Band,
+    Element,
+    Slide,
+)
 from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.svg import render_figure
 from playground.teaching.slides.verdicts import describe_alarms
-from playground.text.styled_text import line
+from playground.text.styled_text import Line, line
 from playground.views.view import property_rows
 
 TITLE_SIZE, SPACING = 40, 16
@@ -56,8 +65,9 @@ def _add_run(elements: list[Element], run: Snapshot, y: int) -> int:
     gaps = len(diagram.lanes) - 1
     gap = min(max(LIFELINES_HEIGHT // max(gaps, 1), MIN_GAP), MAX_GAP)
     height = sum(MARGINS[0]) + gaps * gap
+    focus = Focus("row", violations=run.violating_steps)
     for page in diagram.list_rows(diagram.pages[0], gap):
-        elements += diagram.draw(page, y, y + height, Focus("row")).elements
+        elements += diagram.draw(page, y, y + height, focus).elements
         y += height + SPACING
     if passed := _wrap_passed(run):
         elements += place_rows(passed, MARGIN, y)
@@ -75,5 +85,12 @@ def _wrap_passed(run: Snapshot) -> list[Row]:
     """Return the verdicts that are no failures. Unlike a slide, this figure stands alone."""
     rows = property_rows(run.session, run.session.verdicts())
     passed = [row for row in rows if row.word not in ("violated", *STUCK)]
-    verdicts = [line((f"{row.sign} {row.caption}: {row.word}", row.verdict[1])) for row in passed]
-    return wrap_paragraphs([space_out(verdicts, 5)], MIN_SIZE) if verdicts else []
+    lines: list[Line] = []
+    for row in passed:
+        verdict = line((f"{row.sign} {row.caption}: {row.word}", row.verdict[1]))
+        joined = space_out([*lines[-1:], verdict], 5)
+        if measure(joined, MIN_SIZE) <= TEXT_WIDTH:
+            lines[-1:] = [joined]
+        else:
+            lines.append(verdict)
+    return wrap_paragraphs(lines, MIN_SIZE)

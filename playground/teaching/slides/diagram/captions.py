@@ -24,7 +24,7 @@ from playground.teaching.slides.prose import space_out
 from playground.text.styled_text import Line, line, plain_text
 
 FLAT_GAP = 85
-"""Between closer lifelines, the caption of a message is one row."""
+"""Between closer lifelines, a caption is one row."""
 
 MAX_ECHOED_OUTPUTS = 5
 """In a figure with more outputs, one that another node has had is hardly worth a caption."""
@@ -91,13 +91,20 @@ def find_rings(steps: Sequence[Step], focus: Focus) -> dict[Event, list[Line]]:
     rings: dict[Event, list[Line]] = {}
     for step in steps:
         words = [line(("decisive", "now"))] if step.n == focus.decisive else []
-        if step.violates and step.n <= focus.judged:
+        if step.violates and (step.n in focus.violations or step.n <= focus.judged):
             words.append(line(("✗ violation", "bad")))
         if words and step.events:
             *others, last = _list_blamed(step)
             rings |= {event: [] for event in others}
             rings[last] = words
     return rings
+
+
+def _find_unheard(steps: Sequence[Step]) -> set[Message]:
+    """Return the messages that are lost at the end of a round, because their receivers are down."""
+    ends = (step for step in steps if step.action == "tick")
+    lost = ((m, step) for step in ends for m in step.ended if m.fate == "lost")
+    return {message for message, step in lost if message.envelope.dst in step.state.world.down}
 
 
 def _list_blamed(step: Step) -> list[Event]:
@@ -134,6 +141,7 @@ class Captioner:
         self._changes = {e: wording.list_changes(e, beat.fields) for e in self._events}
         changing = {e for e in self._events if self._changes[e] or e.outputs or e.status}
         self.idle = find_idle(self._messages, beat, changing)
+        self.idle |= set() if "lost" in beat.words else _find_unheard(steps)
         self.rings = find_rings(steps, focus)
         self._labels = wording.label_messages(self._messages, beat)
         self._batches = list_batches(self._messages, self._labels)
@@ -141,8 +149,11 @@ class Captioner:
             len(self._batches) > MAX_DETAILED_BATCHES or len(self._messages) > MAX_DETAILED_ARROWS
         )
         self._is_outline = self._is_overview and is_large
-        self._first_outputs = {tuple(e.outputs): e for e in reversed(self._events) if e.outputs}
-        self._output_count = sum(bool(event.outputs) for event in self._events)
+        self._outputs = [event for event in self._events if event.outputs]
+        firsts = {tuple(event.outputs): event.pid for event in reversed(self._outputs)}
+        self._echoes = {e for e in self._outputs if firsts[tuple(e.outputs)] != e.pid}
+        is_varied = len({tuple(event.outputs) for event in self._echoes}) > 1
+        self._has_many_echoes = is_varied and len(self._outputs) > MAX_ECHOED_OUTPUTS
 
     def list_captions(self) -> list[Caption]:
         """Return the captions, the most needed first."""
@@ -179,8 +190,9 @@ class Captioner:
             rank = self._rank_timer(event, is_repeat)
         else:
             rank = Rank.STORY
-        if alarm or rows:
-            yield Caption(rank, "above", [event], [*alarm, *rows], len(alarm) + len(rows))
+        if rows := [*alarm, *rows]:
+            rows = [space_out(rows, 2)] if self._gap < FLAT_GAP else rows
+            yield Caption(rank, "above", [event], rows, len(rows))
 
     def _rank_timer(self, event: Event, is_repeat: bool) -> Rank:
         is_routine = self.idle.issuperset(event.sent) and not self._changes[event]
@@ -192,13 +204,12 @@ class Captioner:
         rows = self._wording.describe_outputs(event, self._rows)
         if event in self.rings or event.n in self._focus.cited:
             return Caption(Rank.ESSENTIAL, "below", [event], rows)
-        is_echo = self._first_outputs[tuple(event.outputs)].pid != event.pid
-        if not is_echo or self._focus.view == "row":
-            return Caption(Rank.STORY, "below", [event], rows)
+        if event not in self._echoes or self._focus.view == "row":
+            is_result = event is self._outputs[-1]
+            return Caption(Rank.ESSENTIAL if is_result else Rank.STORY, "below", [event], rows)
         if len(event.outputs) == 1:
             rows = self._wording.abbreviate_output(event.outputs[0])
-        is_one_of_many = self._output_count > MAX_ECHOED_OUTPUTS and len(self._first_outputs) > 1
-        return Caption(Rank.REPEAT if is_one_of_many else Rank.STORY, "below", [event], rows)
+        return Caption(Rank.REPEAT if self._has_many_echoes else Rank.STORY, "below", [event], rows)
 
     def _caption_changes(self, event: Event) -> Iterator[Caption]:
         """Say what an event changes, if neither its node's card nor a message shows that."""
@@ -228,7 +239,7 @@ class Captioner:
             first = batch[0]
             label = self._labels[first]
             rank = self._rank_batch(batch, first.kind in kinds, (label, _find_round(first)) in said)
-            if first not in self.idle:
+            if not self.idle.issuperset(batch):
                 kinds.add(first.kind)
                 said.add((label, _find_round(first)))
             if first in attempts:
@@ -254,13 +265,15 @@ class Captioner:
         first = batch[0]
         ended = [message for message in batch if message.end <= self._steps[-1].n]
         is_cited = any(message.end in self._focus.cited for message in ended)
-        if first.is_tampered or first.late or is_cited:
+        is_marked = any(message.envelope.dst in self._focus.marked for message in ended)
+        is_decisive = first.n == self._focus.decisive
+        if first.is_tampered or first.late or is_cited or is_marked or is_decisive:
             return Rank.ESSENTIAL
         if first.origin:
             return Rank.STORY
-        if first in self.idle:
+        if self.idle.issuperset(batch):
             return Rank.REPEAT
-        if any(message.fate == "lost" for message in ended) and not has_label:
+        if any(m.fate == "lost" and m not in self.idle for m in ended) and not has_label:
             return Rank.VALUE if has_kind and self._is_overview else Rank.STORY
         if has_label:
             return Rank.REPEAT

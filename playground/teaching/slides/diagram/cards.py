@@ -133,7 +133,7 @@ class CardWriter:
         self._focus = focus
         self._wording = wording
         self._is_still = page.is_still or not self._state.step
-        self._has_violation = any(step.violates and step.n <= focus.judged for step in steps)
+        self._has_violation = any(step.n in focus.violations for step in steps)
         self._named = page.beat.words.intersection(self._state.world.nodes)
         self._events: dict[Pid, list[Event]] = {pid: [] for pid in self._state.world.nodes}
         for event in (event for step in steps for event in step.events.values()):
@@ -193,8 +193,8 @@ class CardWriter:
         is_asked = is_named and self._is_addressed(view)
         # After the role, a status may have only the phase, which the messages show.
         is_phase = view.status.startswith(view.role + SEPARATOR) and not view.leads
-        if is_phase and self._beat.fields is not None and not any(map(str.isdigit, view.status)):
-            return
+        if is_phase and not any(map(str.isdigit, view.status)):
+            parts = [view.status] if is_asked and self._beat.fields is None else []
         if view.status_changed:
             need = Need.NEWS if is_asked or view.leads else Need.CHANGED
         elif view.leads or is_asked:
@@ -218,10 +218,12 @@ class CardWriter:
         elif output and not any(event.outputs for event in self._events[view.pid]):
             kind, *values = output.split()
             cells = line((f"→ {output}", "good"))
-            is_addressed = self._is_addressed(view) and not view.corrupt
-            if self._has_violation or (is_addressed and self._beat.mentions(kind)):
+            # An old output that the narration does not spell may no longer be true of the node.
+            has_value = not values or any(map(self._beat.mentions, values))
+            is_addressed = self._is_addressed(view) and view.up and not view.corrupt
+            if self._has_violation or (is_addressed and has_value and self._beat.mentions(kind)):
                 yield Row("output", cells, Need.ASKED)
-            elif is_addressed and self._is_still and any(map(self._beat.mentions, values)):
+            elif is_addressed and self._is_still and values and has_value:
                 yield Row("output", cells, Need.CONTEXT)
 
     def _list_times(self, view: NodeView) -> Iterator[Row]:

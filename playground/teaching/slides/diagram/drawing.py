@@ -18,7 +18,7 @@ from playground.teaching.slides.diagram.arrows import (
     list_spots_along,
     route,
 )
-from playground.teaching.slides.diagram.captions import Caption
+from playground.teaching.slides.diagram.captions import Caption, Rank
 from playground.teaching.slides.diagram.cuts import describe_cuts
 from playground.teaching.slides.diagram.lifelines import (
     Window,
@@ -95,7 +95,10 @@ class Drawing:
         elements += sorted(marks, key=lambda shape: not shape.faded)
         for each in self._layout.breaks:
             elements += draw_break(self._window, each.x)
-        captions = sorted(self._layout.captions, key=lambda caption: caption.rank)
+        # The label of an arrow has many more spots to choose from than any other.
+        captions = sorted(
+            self._layout.captions, key=lambda c: (c.rank > Rank.STORY, c.place == "arrows", c.rank)
+        )
         labels = [*self._label_breaks(), *self._label_cuts()]
         labels += filter(None, map(self._make_label, captions))
         placed = place_labels([*labels, *self._label_losses()], self._around)
@@ -173,7 +176,7 @@ class Drawing:
         """Return a word for each loss of equal messages."""
         labels: dict[object, Label] = {}
         for message, arrow in self._arrows.items():
-            if arrow.fate == "lost" and message.end >= self._first:
+            if arrow.fate == "lost" and arrow.weight != "faint" and message.end >= self._first:
                 x, y = arrow.points[-1]
                 spots = [Anchor(0, x + 16, y, 1), Anchor(3, x - 16, y, -1)]
                 spots += [Anchor(2, x, y + 14 * down, 0, down) for down in (1, -1)]
@@ -230,7 +233,7 @@ class Drawing:
         if isinstance(subject, Event):
             if subject.n < self._first and not self._past:
                 return None
-            spots = self._list_spots_around(subject, -1 if caption.place == "above" else 1)
+            spots = self._list_spots_around(subject, caption)
             return Label(caption.rows, spots, caption.least)
         arrows = [
             self._arrows[m]
@@ -268,19 +271,23 @@ class Drawing:
         spots = [Anchor(2 + abs(across), x, top, across, 1) for across in sides]
         return spots + [Anchor(9 + abs(across), x, bottom, across, -1) for across in sides]
 
-    def _list_spots_around(self, event: Event, side: int) -> list[Anchor]:
-        """Return the spots around an event, the cheapest on `side`: above if -1, and below if 1."""
+    def _list_spots_around(self, event: Event, caption: Caption) -> list[Anchor]:
+        """Return the spots around an event, except where a label would seem to be a neighbour's."""
+        ys = self._window.ys
+        gap = self._window.gap
         x = self._window.locate(event)
-        y = self._window.ys[event.pid]
+        y = ys[event.pid]
+        side = -1 if caption.place == "above" else 1
         near = self._measure_mark(event) + 2
-        is_tight = self._window.gap < TIGHT_GAP
-        beside = 0 if is_tight else 9
+        beside = 0 if gap < TIGHT_GAP else 9
         spots = [Anchor(beside + (s != side), x + s * (near + 3), y, s) for s in (1, -1)]
-        for away in (near, near + 14) if self._window.gap > 100 else (near,):
-            for down in (1, -1):
-                cost = (0 if down == side else 3) + (away - near) / 4 + (20 if is_tight else 0)
-                spots += [
-                    Anchor(cost + 4 * abs(across), x, y + down * away, across, down)
-                    for across in (0, 0.5, -0.5, 0.95, -0.95)
-                ]
+        half_height = len(caption.rows) * ROW_HEIGHT / 2
+        for down, outermost in ((-1, min(ys.values())), (1, max(ys.values()))):
+            for away in (near, near + 14):
+                if y == outermost or away + half_height < 0.6 * gap:
+                    cost = (0 if down == side else 3) + (away - near) / 4
+                    spots += [
+                        Anchor(cost + 4 * abs(across), x, y + down * away, across, down)
+                        for across in (0, 0.5, -0.5, 0.95, -0.95)
+                    ]
         return spots

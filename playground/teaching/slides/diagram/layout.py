@@ -46,10 +46,13 @@ WORD_LIMITS = {
 SQUEEZES = {Rank.ESSENTIAL: 1.8, Rank.STORY: 1.15, Rank.KIND: 1.1}
 """How much wider than its room a figure may get for such a caption. It is then squeezed."""
 
-PAST_WIDTH, CAPTIONED_PAST_WIDTH, MAX_PAST_SHARE = 70, 270, 0.36
-"""The least width of the past, without and with captions, and its greatest share of a figure."""
+PAST_WIDTH, CAPTIONED_PAST_WIDTH = 70, 270
+"""The least width of the past, without and with captions."""
 
-MIN_PAST_SCALE, PAST_STRETCH = 0.45, 1.3
+USUAL_PAST_SHARE, MIN_OWN_WIDTH = 0.36, 560
+"""The past's share of a figure, unless its own steps need little; and the least that those get."""
+
+MIN_PAST_SCALE, PAST_STRETCH = 0.45, 2
 """A past that would have to be squeezed more is not drawn, and one with room is stretched."""
 
 
@@ -134,7 +137,7 @@ class Fitter:
         while scale < 1 and (wider := place(chosen, scale * 1.2)).width <= room:
             scale *= 1.2  # which evens out the arrows with captions and those without
             positions = wider
-        layout = self._lay_out_past(past, spare=self._room - positions.width)
+        layout = self._lay_out_past(past, positions.width)
         zoom = min((self._left + self._room - layout.start) / positions.width, MAX_STRETCH)
         layout.add(positions, layout.start, zoom)
         layout.end = layout.start + positions.width * zoom
@@ -165,14 +168,19 @@ class Fitter:
     def _find_scale(self, steps: Sequence[Step], room: float) -> float:
         return BARE_SHARE * room / Positions(steps, self._lanes, self._gap).width
 
-    def _lay_out_past(self, past: Past, spare: float) -> Layout:
+    def _find_spare(self, own_width: float) -> float:
+        """Return the room for the past: half of what is left, and any that cannot be stretched."""
+        half = min((self._room - own_width) / 2, USUAL_PAST_SHARE * self._room)
+        return max(half, self._room - max(MAX_STRETCH * own_width, MIN_OWN_WIDTH))
+
+    def _lay_out_past(self, past: Past, own_width: float) -> Layout:
         """Place the senders of earlier messages in their order, and then the last steps."""
         layout = Layout(self._left + past.least_width)
         first_free = self._left + PAST_WIDTH / 2
         if past.steps:
             positions = Positions(past.steps, self._lanes, self._gap, past.captions)
-            wanted = min(PAST_STRETCH * positions.width + PAST_WIDTH, MAX_PAST_SHARE * self._room)
-            width = max(min(wanted, spare / 2), past.least_width)
+            wanted = PAST_STRETCH * positions.width + PAST_WIDTH
+            width = max(min(wanted, self._find_spare(own_width)), past.least_width)
             zoom = (self._left + width - first_free) / positions.width
             if zoom >= MIN_PAST_SCALE:
                 layout.start = self._left + width

@@ -121,14 +121,15 @@ class Diagram:
         right: int = WIDTH - MARGIN,
     ) -> Figure:
         """Draw a page within these bounds: the names, then the lifelines, and then the cards."""
-        if focus.view == "step" and not any(step.is_visible for step in self.list_steps(page)):
+        is_wide = right - left > TEXT_WIDTH / 2
+        is_empty = not any(step.is_visible for step in self.list_steps(page))
+        if focus.view == "step" and is_empty and is_wide:
             cast = draw_cast(
                 self._list_views(page), self._list_cards(page, focus, CAST_CARD_HEIGHT), top, bottom
             )
             if cast:
                 return cast
         ys, gap = space_lifelines(self.lanes, top, bottom)
-        is_wide = right - left > TEXT_WIDTH / 2
         has_roles = is_wide and gap >= ROOMY_GAP and ys[self.lanes[-1]] + ROLE_DEPTH <= bottom
         names = cards.list_names(self._list_views(page), has_roles)
         shown_cards = self._list_cards(page, focus, gap) if is_wide else []
@@ -170,8 +171,7 @@ class Diagram:
         steps = self.list_steps(page)
         past = self._recall(page, focus, gap)
         fitter = Fitter(self.lanes, gap, left, right)
-        violations = [step.n for step in steps if step.violates and step.n <= focus.judged]
-        shown = fitter.choose_steps(steps, past, needed={*focus.cited, *violations})
+        shown = fitter.choose_steps(steps, past, needed={*focus.cited, *focus.violations})
         on_cards = {
             pid: {row.field for row in card.rows if row.field}
             for card in shown_cards

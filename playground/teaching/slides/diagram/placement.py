@@ -36,6 +36,9 @@ class Box(NamedTuple):
     def around(x: float, y: float, r: float) -> Box:
         return Box(x - r, y - r, x + r, y + r)
 
+    def widen(self, by: float) -> Box:
+        return Box(self.left - by, self.top - by, self.right + by, self.bottom + by)
+
     def overlaps(self, other: Box) -> bool:
         return (
             self.left < other.right + 3
@@ -111,12 +114,13 @@ def _narrow(scene: Surroundings, label: Label) -> Surroundings:
     left = min(spot.x for spot in label.spots) - reach
     right = max(spot.x for spot in label.spots) + reach
     own = {*label.arrows}
+    margin = 6 if label.arrows else 0  # lest it seem to be the label of a dot
 
     def keep_near(arrows: list[Segment]) -> list[Segment]:
         return [(a, b) for a, b in arrows if a[0] < right and b[0] > left and (a, b) not in own]
 
     return scene._replace(
-        dots=[dot for dot in scene.dots if left < dot.left < right],
+        dots=[dot.widen(margin) for dot in scene.dots if left < dot.left < right],
         arrows=keep_near(scene.arrows),
         faint_arrows=keep_near(scene.faint_arrows) if label.border else [],
     )

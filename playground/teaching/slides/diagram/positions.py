@@ -47,6 +47,9 @@ TIGHT_GAP = 62
 OVERHANG = 0.3
 """The share of a caption that may reach beyond each end of its arrows, in a compressed figure."""
 
+MAX_STAGGERED_LANES = 5
+"""With more lifelines, arrows that avoid each other's ends would spread a broadcast too far."""
+
 LOSS_LABEL_WIDTH = 50
 
 BEFORE = -30
@@ -193,6 +196,8 @@ class Positions:
         if event.outputs:
             limits += [self._orders["input"] + order_gap, self._orders["output"]]
         x = max(limits)
+        if len(self._lanes) > MAX_STAGGERED_LANES or self._overhang:
+            return x
         return max((self._miss_copies(message, x) for message in event.received), default=x)
 
     def _find_start(self, message: Message) -> float:

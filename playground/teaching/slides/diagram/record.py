@@ -62,7 +62,7 @@ class Event:
     @property
     def is_visible(self) -> bool:
         """Whether anything happens. Time may pass without effect."""
-        has_changed = any(row.was is not None for row in self.view.rows)
+        has_changed = self.view.up and any(row.was is not None for row in self.view.rows)
         acts = self.received or self.sent or self.action or self.outputs
         return bool(acts or self.status or has_changed)
 
@@ -242,7 +242,9 @@ class _Recorder:
         if record.pid and record.src is None and (record.action != "crash" or crashed):
             event = self._event(record.pid)
             event.action = record.action
-            if record.what is None or isinstance(record.what, Oracle):
+            if record.action == "corrupt":
+                event.cause = "turns traitor"
+            elif record.what is None or isinstance(record.what, Oracle):
                 event.cause = record.command.replace(f" {record.pid}", "", 1)
             else:
                 event.cause = event_text(record.what)

@@ -6,7 +6,6 @@ import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Sequence
 from functools import lru_cache
-from math import inf
 from typing import Literal, NamedTuple
 
 from playground.protocol import Pid
@@ -54,18 +53,20 @@ class Focus(NamedTuple):
     view         as a "step" after a little of the past, as an "overview" with only the labels that
                  tell its story, or as a "row" of a larger figure, with all labels
     is_question  it may be about any message in flight that it mentions
-    judged       the last step at which a violation is marked, if not all are
+    violations   the steps at which a violation is marked
     cited        steps that are shown and labelled in any case
     decisive     a step to ring as the decisive one
+    judged       the last step up to which every violation is marked
     marked       nodes whose lifelines are highlighted
     """
 
     view: Literal["step", "overview", "row"] = "step"
     is_question: bool = False
-    judged: float = inf
+    violations: Collection[int] = ()
     cited: Collection[int] = ()
     decisive: int | None = None
     marked: Collection[Pid] = ()
+    judged: int = 0
 
 
 def list_words(text: str) -> frozenset[str]:
@@ -79,7 +80,7 @@ def _stem(word: str) -> str:
     return re.sub(r"(?<=...)(e|es|s|ed|ing)$", "", word.lower()) if len(word) > 1 else word
 
 
-@lru_cache(maxsize=16)
+@lru_cache(maxsize=512)
 def _list_stems(words: frozenset[str]) -> frozenset[str]:
     return frozenset(_stem(part) for word in words for part in word.split("_"))
 
@@ -143,7 +144,7 @@ def choose_shown(steps: Sequence[Step], most: int, needed: Collection[int]) -> s
     last = steps[-1].n
     if len(steps) <= most:
         return {*range(first, last + 1)}
-    ends = [*sorted(needed)[:most], last]
+    ends = [*sorted(n for n in needed if first <= n < last), last]
     share = max(most // (len(ends) + 1), 1)
     shown = {*range(first, first + share)}
     for end in ends:
