@@ -15,10 +15,11 @@ from playground.teaching.slides.diagram.captions import (
     find_rings,
     list_batches,
 )
+from playground.teaching.slides.diagram.cast import CAST_CARD_HEIGHT, draw_cast
 from playground.teaching.slides.diagram.cuts import number_sides
 from playground.teaching.slides.diagram.drawing import Drawing, Scene
 from playground.teaching.slides.diagram.layout import Fitter, Layout, Past
-from playground.teaching.slides.diagram.lifelines import Window, space_lifelines
+from playground.teaching.slides.diagram.lifelines import ROOMY_GAP, Window, space_lifelines
 from playground.teaching.slides.diagram.placement import Box
 from playground.teaching.slides.diagram.record import Message, Step
 from playground.teaching.slides.diagram.summary import (
@@ -32,9 +33,8 @@ from playground.teaching.slides.diagram.summary import (
 from playground.teaching.slides.diagram.wording import Wording
 from playground.teaching.slides.slide import MARGIN, TEXT_WIDTH, WIDTH, Figure
 from playground.text.english import format_count
-from playground.text.styled_text import Line
 from playground.views.hues import Hues
-from playground.views.view import node_view
+from playground.views.view import NodeView, node_view
 
 MAX_PAST_STEPS = 9
 """The most earlier steps that a page shows faintly. It has all of an earlier page's, or none."""
@@ -44,13 +44,17 @@ MAX_BYSTANDERS = 9
 
 MAX_PAST_CAPTIONS = 3
 
+MAX_SPARSE_ARROWS = 7
+"""Among so few arrows, a delayed message can cross the whole figure without hiding any."""
+
 MAX_STEPS_WITH_CARDS = 30
 """The overview of a longer run needs the cards' room."""
 
 MAX_ROW_STEPS = 30
 """The most steps in one row of a figure that labels everything."""
 
-MIN_GAP_FOR_ROLES = 75
+ROLE_DEPTH = 46
+"""How far below its lifeline the name of a role ends."""
 
 SPACING = 16
 """The room between the names, the lifelines and the cards."""
@@ -117,9 +121,17 @@ class Diagram:
         right: int = WIDTH - MARGIN,
     ) -> Figure:
         """Draw a page within these bounds: the names, then the lifelines, and then the cards."""
-        ys, gap = space_lifelines(self.lanes, top, bottom)
         is_wide = right - left > TEXT_WIDTH / 2
-        names = self._list_names(page, has_roles=is_wide and gap > MIN_GAP_FOR_ROLES)
+        is_empty = not any(step.is_visible for step in self.list_steps(page))
+        if focus.view == "step" and is_empty and is_wide:
+            cast = draw_cast(
+                self._list_views(page), self._list_cards(page, focus, CAST_CARD_HEIGHT), top, bottom
+            )
+            if cast:
+                return cast
+        ys, gap = space_lifelines(self.lanes, top, bottom)
+        has_roles = is_wide and gap >= ROOMY_GAP and ys[self.lanes[-1]] + ROLE_DEPTH <= bottom
+        names = cards.list_names(self._list_views(page), has_roles)
         shown_cards = self._list_cards(page, focus, gap) if is_wide else []
         start = left + cards.measure_names(names) + SPACING
         end = right - cards.measure_cards(shown_cards)
@@ -135,10 +147,9 @@ class Diagram:
     def _get_state_before(self, page: Page) -> State:
         return self.steps[max(page.steps.start - 1, 0)].state
 
-    def _list_names(self, page: Page, has_roles: bool) -> dict[Pid, list[Line]]:
+    def _list_views(self, page: Page) -> list[NodeView]:
         state = self.steps[page.steps.stop - 1].state
-        views = [node_view(pid, None, state) for pid in self.lanes if pid in state.world.nodes]
-        return cards.list_names(views, has_roles)
+        return [node_view(pid, None, state) for pid in self.lanes if pid in state.world.nodes]
 
     def _list_cards(self, page: Page, focus: Focus, gap: int) -> list[cards.Card]:
         is_short = len(page.steps) <= MAX_STEPS_WITH_CARDS and not focus.cited
@@ -160,8 +171,7 @@ class Diagram:
         steps = self.list_steps(page)
         past = self._recall(page, focus, gap)
         fitter = Fitter(self.lanes, gap, left, right)
-        violations = [step.n for step in steps if step.violates and step.n <= focus.judged]
-        shown = fitter.choose_steps(steps, past, needed={*focus.cited, *violations})
+        shown = fitter.choose_steps(steps, past, needed={*focus.cited, *focus.violations})
         on_cards = {
             pid: {row.field for row in card.rows if row.field}
             for card in shown_cards
@@ -173,32 +183,45 @@ class Diagram:
         rings = find_rings(past.steps, focus) | captioner.rings
         idle = () if is_complete else captioner.idle
         before = self._get_state_before(page)
+        has_band = focus.view == "step" and not page.is_still
         return Scene(
-            self.steps, steps, before, past.steps, past.messages, idle, rings, focus
+            self.steps, steps, before, past.steps, past.messages, idle, rings, focus, has_band
         ), layout
 
     def _recall(self, page: Page, focus: Focus, gap: int) -> Past:
         """Return what a page shows of the time before it."""
-        own = self.list_steps(page)
-        now = own[-1].n
+        own_steps = self.list_steps(page)
+        own = list_messages(own_steps)
         # An edited message or a copy starts where the original did.
-        arriving = [m for m in list_messages(own) if m.source.n < own[0].n]
+        arriving = [message for message in own if message.source.n < own_steps[0].n]
         if focus.view != "step":
             has_more = self._get_state_before(page).step > 0
             return Past((), arriving, is_cut=focus.view == "overview" and has_more)
-        flying = [message for message in page.carried if message.end > now]
-        mentioned = find_mentioned(flying, page.beat, self.lanes, focus.is_question)
-        bystanders = flying if len(flying) <= MAX_BYSTANDERS else []
+        flying = [message for message in page.carried if message.end > own_steps[-1].n]
+        mentioned = find_mentioned(flying, own, page.beat, focus.is_question)
+        is_sparse = len(mentioned) + len(own) <= MAX_SPARSE_ARROWS
+        bystanders = [m for m in flying if m.is_tampered or len(flying) <= MAX_BYSTANDERS]
         steps = self.steps[page.past : page.steps.start]
-        ended = (m for step in steps for m in step.ended if m.fate != "withdrawn")
-        forged = [message for message in (*ended, *flying) if message.is_tampered]
-        labels = self.wording.label_messages([*dict.fromkeys([*mentioned, *forged])], page.beat)
-        batches = list_batches([*labels], labels)[-MAX_PAST_CAPTIONS:]
-        captions = [caption_batch(batch, labels[batch[0]], Rank.STORY, gap) for batch in batches]
+        steps = steps if any(step.is_visible for step in steps) else []
+        ended = [m for step in steps for m in step.ended if m.fate != "withdrawn"]
+        captions = self._caption_earlier(mentioned, [*ended, *flying], page.beat, gap)
         for event, words in find_rings(steps, focus).items():
             captions += [Caption(Rank.STORY, "above", [event], words)] if words else []
-        messages = [*arriving, *mentioned, *bystanders, *(m for m in flying if m.is_tampered)]
-        return Past(steps, [*dict.fromkeys(messages)], captions)
+        messages = [*dict.fromkeys([*arriving, *mentioned, *bystanders])]
+        return Past(steps, messages, captions, mentioned if is_sparse else ())
+
+    def _caption_earlier(
+        self, mentioned: Sequence[Message], earlier: Sequence[Message], beat: Beat, gap: int
+    ) -> list[Caption]:
+        """Caption the mentioned messages, and briefly any earlier forgery."""
+        labels = {
+            m: self.wording.stack(m, [part for part in m.parts[:1] if " " not in part])
+            for m in earlier
+            if m.is_tampered
+        }
+        labels |= self.wording.label_messages(mentioned, beat)
+        batches = list_batches([*labels], labels)[-MAX_PAST_CAPTIONS:]
+        return [caption_batch(batch, labels[batch[0]], Rank.STORY, gap) for batch in batches]
 
     def _describe_unseen(self, page: Page, carried: Sequence[Message]) -> Iterator[str]:
         state = self.steps[page.steps.stop - 1].state

@@ -6,13 +6,12 @@ import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Sequence
 from functools import lru_cache
-from math import inf
 from typing import Literal, NamedTuple
 
 from playground.protocol import Pid
 from playground.teaching.slides.diagram.record import Message, Step
 
-UNDER_WAY_WORDS = frozenset(["flight", "way", "delayed", "slow", "held", "late", "arrive"])
+UNDER_WAY_WORDS = frozenset(["flight", "way", "delayed", "slow", "held", "late"])
 """Narration with one of these may be about messages that an earlier step sent."""
 
 
@@ -54,18 +53,20 @@ class Focus(NamedTuple):
     view         as a "step" after a little of the past, as an "overview" with only the labels that
                  tell its story, or as a "row" of a larger figure, with all labels
     is_question  it may be about any message in flight that it mentions
-    judged       the last step at which a violation is marked, if not all are
+    violations   the steps at which a violation is marked
     cited        steps that are shown and labelled in any case
     decisive     a step to ring as the decisive one
+    judged       the last step up to which every violation is marked
     marked       nodes whose lifelines are highlighted
     """
 
     view: Literal["step", "overview", "row"] = "step"
     is_question: bool = False
-    judged: float = inf
+    violations: Collection[int] = ()
     cited: Collection[int] = ()
     decisive: int | None = None
     marked: Collection[Pid] = ()
+    judged: int = 0
 
 
 def list_words(text: str) -> frozenset[str]:
@@ -79,7 +80,7 @@ def _stem(word: str) -> str:
     return re.sub(r"(?<=...)(e|es|s|ed|ing)$", "", word.lower()) if len(word) > 1 else word
 
 
-@lru_cache(maxsize=16)
+@lru_cache(maxsize=512)
 def _list_stems(words: frozenset[str]) -> frozenset[str]:
     return frozenset(_stem(part) for word in words for part in word.split("_"))
 
@@ -119,18 +120,22 @@ def find_idle(
 
 
 def find_mentioned(
-    flying: Sequence[Message], beat: Beat, nodes: Collection[Pid], is_question: bool
+    flying: Sequence[Message], own: Sequence[Message], beat: Beat, is_question: bool
 ) -> list[Message]:
-    """Return those of some earlier messages in flight that the narration talks about."""
-    is_about_flight = not beat.words.isdisjoint(UNDER_WAY_WORDS)
-    named_nodes = beat.words.intersection(nodes)
+    """Return those of some earlier messages in flight that the narration talks about.
+
+    The name of a kind means the figure's `own` messages, unless the narration is about delay.
+    """
+    is_about_delay = not beat.words.isdisjoint(UNDER_WAY_WORDS)
+    named_nodes = beat.words.intersection(pid for m in (*flying, *own) for pid in m.link)
     near = [m for m in flying if not named_nodes or not named_nodes.isdisjoint(m.link)]
-    named = [m for m in near if m.kind in beat.words]
-    if not named and (is_about_flight or is_question):
-        named = [m for m in near if beat.mentions(m.kind)]
-    if not named and not beat.words.isdisjoint(("flight", "delayed")):
-        return near
-    return named
+    own_kinds = {message.kind for message in own}
+    candidates = [m for m in near if is_about_delay or m.kind not in own_kinds]
+    named = [m for m in candidates if m.kind in beat.words]
+    if not named and (is_about_delay or is_question):
+        named = [m for m in candidates if beat.mentions(m.kind)]
+    is_explained = named or any(message.end > beat.last for message in own)
+    return near if "flight" in beat.words and not is_explained else named
 
 
 def choose_shown(steps: Sequence[Step], most: int, needed: Collection[int]) -> set[int]:
@@ -139,7 +144,7 @@ def choose_shown(steps: Sequence[Step], most: int, needed: Collection[int]) -> s
     last = steps[-1].n
     if len(steps) <= most:
         return {*range(first, last + 1)}
-    ends = [*sorted(needed)[:most], last]
+    ends = [*sorted(n for n in needed if first <= n < last), last]
     share = max(most // (len(ends) + 1), 1)
     shown = {*range(first, first + share)}
     for end in ends:
