@@ -175,7 +175,8 @@ def _walk_outputs(run: Snapshot, first: int) -> Iterator[tuple[Pid, Output]]:
     start = run.track.start.step
     for step in run.track.steps[first - start + 1 : run.state.step - start + 1]:
         for pid, output in step.record.told if step.record else ():
-            if event_text(output) in step.events[pid].outputs:  # a crash may have taken it back
+            is_kept = event_text(output) in step.events[pid].outputs  # a crash may take it back
+            if is_kept and isinstance(output, Output):
                 yield pid, output
 
 

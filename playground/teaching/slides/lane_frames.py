@@ -20,7 +20,7 @@ from playground.teaching.slides.frames import (
     list_figures,
     narrate,
 )
-from playground.teaching.slides.lane_rows import COST_NOUNS
+from playground.teaching.slides.lane_marks import COST_NOUNS
 from playground.teaching.slides.lane_standing import LaneRun, LaneStanding, Standing
 from playground.teaching.slides.snapshots import Snapshot
 from playground.text.styled_text import line

@@ -12,7 +12,8 @@ from typing import NamedTuple
 
 from playground.teaching.compare.partition_status import BETWEEN_SIDES
 from playground.teaching.slides.geometry import trace_box, trace_line, trace_zigzag
-from playground.teaching.slides.lane_rows import Chip, LaneRow, SideBox
+from playground.teaching.slides.lane_chips import Chip
+from playground.teaching.slides.lane_rows import LaneRow, SideBox
 from playground.teaching.slides.prose import LINE_SPACING, abridge, measure, shorten
 from playground.teaching.slides.slide import (
     MARGIN,

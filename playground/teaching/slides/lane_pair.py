@@ -44,8 +44,7 @@ def draw_steps(
     """Draw the last step of two runs."""
 
     def draw(run: Snapshot, top: int, bottom: int, left: int, right: int) -> Figure:
-        judged = max((row.step for row in run.verdicts), default=0)
-        focus = Focus(is_question=asking, judged=judged)
+        focus = Focus(is_question=asking, violations=run.violating_steps)
         diagram = run.track.diagram
         return diagram.draw(diagram.pages[run.beat], top, bottom, focus, left, right)
 

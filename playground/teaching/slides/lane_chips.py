@@ -1,0 +1,149 @@
+"""The nodes in the overview of a comparison: their values or fields, and their condition."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from playground.protocol import Pid
+from playground.protocol.consistency.history import format_value
+from playground.protocol.labels import SEPARATOR
+from playground.protocol.roles import variables
+from playground.teaching.slides.lane_answers import Answer
+from playground.teaching.slides.lane_standing import LaneStanding, Standing
+from playground.teaching.slides.lane_store import Contents
+from playground.text.styled_text import Line, line, make_visible
+from playground.values import naturally
+from playground.views.node_rows import VariableRow
+from playground.views.partitions import list_servers, node_list
+from playground.views.view import NodeView, group_by, node_view
+
+MAX_COIN_LETTERS, MAX_COINS = 3, 7
+"""The longest value, and the most servers of a lane, for which each server gets a circle."""
+
+_SELF_EXPLANATORY = re.compile(r"(?!true|false).*[^\W\d]{3}")
+"""A value with a word in it, such as "prepared", needs no name before it."""
+
+
+class Chip(NamedTuple):
+    """One server's value, or the names of some nodes with what they have in common."""
+
+    cells: Line
+    flag: Line = ()
+    is_down: bool = False
+    is_changed: bool = False
+
+
+def list_chips(standing: Standing, lane: LaneStanding, pids: Sequence[Pid]) -> Iterator[Chip]:
+    servers = [pid for pid in pids if pid in list_servers(lane.run.state.world)]
+    if standing.fields or not lane.whole.store:
+        chips = {pid: _describe_fields(lane, pid, standing.shown_fields) for pid in pids}
+    else:
+        chips = {pid: _describe_server(lane, _view(lane, pid)) for pid in servers}
+        if standing.is_anonymous and _has_short_values(lane):
+            yield from chips.values()
+            return
+    # Where there are sides, it matters which servers are on them.
+    placed = servers if lane.is_split else []
+    shown = [pid for pid, chip in chips.items() if chip.cells or chip.flag or pid in placed]
+    for chip, group in group_by(lambda pid: chips[pid]._replace(is_changed=False), shown).items():
+        names = node_list(group) + ("  " if chip.cells else "")
+        is_changed = any(chips[pid].is_changed for pid in group)
+        yield chip._replace(cells=line((names, "dim"), *chip.cells), is_changed=is_changed)
+
+
+def name_idle(lane: LaneStanding, pids: Sequence[Pid], answers: Sequence[Answer]) -> list[Chip]:
+    """Return the clients of a side that no answer names."""
+    world = lane.run.state.world
+    named = {*list_servers(world), *world.down, *(pid for each in answers for pid in each.pids)}
+    idle = node_list(pid for pid in pids if pid not in named)
+    return [Chip(line((idle, "dim")))] if idle else []
+
+
+def _view(lane: LaneStanding, pid: Pid) -> NodeView:
+    return node_view(pid, lane.run.before, lane.run.state)
+
+
+def _has_short_values(lane: LaneStanding) -> bool:
+    world = lane.run.state.world
+    store = lane.whole.store
+    servers = list_servers(world)
+    if not store or store.has_keys or len(servers) > MAX_COINS:
+        return False
+    copies = [store.read(world.nodes[pid]) for pid in servers]
+    return all(
+        copy is not None and len(_word_contents(copy, False)) <= MAX_COIN_LETTERS for copy in copies
+    )
+
+
+def _describe_server(lane: LaneStanding, view: NodeView) -> Chip:
+    store = lane.whole.store
+    assert store and view.node and view.before
+    flag = _find_fault(view) or _find_raised(lane, view)
+    if lane.whole.has_partition:  # it matters on which side the leader is
+        flag = flag or _name_office(view)
+    contents = store.read(view.node)
+    if not view.up or contents is None:
+        return Chip((), flag, not view.up)
+    cells = line((_word_contents(contents, store.has_keys), "strong"))
+    return Chip(cells, flag, is_changed=contents != store.read(view.before))
+
+
+def _word_contents(contents: Contents, has_keys: bool) -> str:
+    by_key = group_by(lambda pair: pair[0], naturally(contents))
+    values = {key: "|".join(format_value(v) for _, v in pairs) for key, pairs in by_key.items()}
+    words = (f"{key}={value}" if has_keys else value for key, value in values.items())
+    return make_visible(" ".join(words)) or "–"
+
+
+def choose_rows(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> list[VariableRow]:
+    return lane.run.track.diagram.wording.choose_rows(_view(lane, pid), names) if names else []
+
+
+def _describe_fields(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> Chip:
+    view = _view(lane, pid)
+    flag = _find_fault(view)
+    if not view.up:
+        return Chip((), flag, is_down=True)
+    chosen = choose_rows(lane, pid, names)
+    rows = [row for row in chosen if not row.is_empty]
+    if view.leads and (_has_rival(lane, view) or (not rows and _has_begun_to_lead(lane, view))):
+        flag = flag or _name_office(view)
+    if not rows:
+        return Chip((), flag)
+    if len(chosen) == 1 and _SELF_EXPLANATORY.match(rows[0].now):
+        text = rows[0].now
+    else:
+        text = " · ".join(f"{row.name}: {row.now}" for row in rows)
+    return Chip(line(text), flag, is_changed=any(row.was is not None for row in rows))
+
+
+def _find_fault(view: NodeView) -> Line:
+    if not view.up:
+        return line(("down", "dim"))
+    return line(("traitor", "bad")) if view.corrupt else ()
+
+
+def _find_raised(lane: LaneStanding, view: NodeView) -> Line:
+    """Return a Boolean variable that is true, if the node's status or the script names it."""
+    named = {*view.status.split(), *lane.run.track.expected}
+    for name, value, _ in variables(view.node) if view.node else ():
+        if value is True and name in named:
+            return line((name.replace("_", " "), "warn"))
+    return ()
+
+
+def _name_office(view: NodeView) -> Line:
+    """Return what a node calls itself if it leads: it may be a primary, or hold a lock."""
+    return line((view.status.partition(SEPARATOR)[0].lower(), "good")) if view.leads else ()
+
+
+def _has_begun_to_lead(lane: LaneStanding, leader: NodeView) -> bool:
+    before = lane.run.before
+    return leader.pid in before.world.nodes and not node_view(leader.pid, None, before).leads
+
+
+def _has_rival(lane: LaneStanding, leader: NodeView) -> bool:
+    others = (_view(lane, pid) for pid in lane.run.state.world.rules.pids if pid != leader.pid)
+    return any(view.leads and not view.corrupt for view in others)

@@ -1,0 +1,82 @@
+"""What stands below a lane's name: its verdicts, the faults that no box shows, and its cost."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+
+from playground.session.state import cost
+from playground.teaching.compare.partition_status import BETWEEN_SIDES
+from playground.teaching.slides.lane_answers import Answer, list_stale_reads
+from playground.teaching.slides.lane_standing import LaneStanding, Standing
+from playground.text.english import format_count
+from playground.text.styled_text import Line, line
+from playground.views.partitions import node_list, partition_of
+from playground.views.view import VERDICT_SYMBOLS, group_by
+
+COST_NOUNS = {"total": "message", "delays": "delay"}
+
+
+def list_marks(
+    standing: Standing, index: int, answers: Sequence[Answer], asking: bool
+) -> Iterator[Line]:
+    """Yield a lane's marks, the worst first. An open question gets none that is new."""
+    lane = standing.lanes[index]
+    failures = standing.recall_failures(index) if asking else lane.failures
+    violated = [name for name, word in failures.items() if word == "violated"]
+    if standing.is_about_cap and list_stale_reads(lane, asking):
+        yield line(("✗ inconsistent", "bad"))
+    else:
+        yield from (line((f"✗ {lane.summary.short_title(name)}", "bad")) for name in violated)
+    if violated and lane.run.outside:
+        yield line(("! outside the model", "warn"))
+    has_clients = lane.whole.store or any(answer.is_request for answer in answers)
+    if standing.has_partition and has_clients:  # what they see says more than the goals
+        yield from _judge_availability(standing.previous if asking else standing, index, answers)
+    elif failures and not violated:
+        goal, word = next(iter(failures.items()))
+        yield line((f"{VERDICT_SYMBOLS[word]} {lane.summary.short_title(goal)}: {word}", "bad"))
+    elif not failures and not asking:
+        yield from _name_contrast(standing, lane)
+    yield from _describe_network(lane, answers)
+    yield from _describe_cost(lane, () if asking else standing.costs)
+
+
+def _judge_availability(
+    known: Standing | None, index: int, answers: Sequence[Answer]
+) -> Iterator[Line]:
+    """A client that waits may yet be served, unless its lane is known to be stuck."""
+    if known and known.lanes[index].is_stuck and any(answer.waits for answer in answers):
+        yield line(("✗ unavailable", "warn"))
+
+
+def _name_contrast(standing: Standing, lane: LaneStanding) -> Iterator[Line]:
+    """Yield the property that the most other lanes violate, of those that this lane keeps."""
+    summary = lane.summary
+    kept = summary.labels.keys() - {*summary.broken, *dict(summary.goals)}
+    violated = (name for other in standing.lanes for name in other.summary.alarms)
+    for name, _ in Counter(name for name in violated if name in kept).most_common(1):
+        yield line((f"✓ {summary.short_title(name)}", "good"))
+
+
+def is_answered_between(lane: LaneStanding, answers: Sequence[Answer]) -> bool:
+    """Return whether the nodes between the sides have answers, and so get a box of their own."""
+    bridges = partition_of(lane.run.state.world).bridges
+    return any(pid in bridges for answer in answers for pid in answer.pids)
+
+
+def _describe_network(lane: LaneStanding, answers: Sequence[Answer]) -> Iterator[Line]:
+    """Yield the faults that no box shows."""
+    world = lane.run.state.world
+    partition = partition_of(world)
+    unboxed = () if is_answered_between(lane, answers) else partition.bridges
+    for is_down, pids in group_by(world.down.__contains__, unboxed).items():
+        yield line((f"{node_list(pids)} {'down' if is_down else BETWEEN_SIDES}", "dim"))
+    if partition.links:
+        yield line((f"cut {' '.join(partition.links)}", "warn"))
+
+
+def _describe_cost(lane: LaneStanding, measures: Sequence[str]) -> Iterator[Line]:
+    if measures:
+        costs = cost(lane.run.state)
+        yield line(", ".join(format_count(costs[each], COST_NOUNS[each]) for each in measures))
