@@ -51,15 +51,16 @@ def list_answers(lane: LaneStanding, asking: bool) -> list[Answer]:
         return [*_list_operations(lane, since, asking)]
     requests = [each for each in run.state.requests if _is_current(each, run, since)]
     outputs = _list_outputs(lane, phase_start, since if requests else phase_start)
-    return [*_merge([_describe_request(each, lane) for each in requests]), *outputs]
+    return [*_merge([_describe_request(each, lane, asking) for each in requests]), *outputs]
 
 
 def _merge(requests: Sequence[Answer]) -> Sequence[Answer]:
-    """Let equal requests share a line, unless a node has several, whose order then matters."""
-    if len({each.pids[0] for each in requests}) < len(requests):
+    """Let nodes share their lines if they have made the same requests, with the same outcomes."""
+    by_node = group_by(lambda each: each.pids[0], requests)
+    groups = group_by(lambda pid: tuple(each.cells for each in by_node[pid]), naturally(by_node))
+    if len(groups) == len(by_node):
         return requests
-    groups = group_by(lambda each: each.cells, requests).values()
-    return [same[0]._replace(pids=naturally(each.pids[0] for each in same)) for same in groups]
+    return [each._replace(pids=pids) for pids in groups.values() for each in by_node[pids[0]]]
 
 
 def list_stale_reads(lane: LaneStanding, asking: bool) -> set[Operation]:
@@ -81,14 +82,15 @@ def _list_operations(lane: LaneStanding, since: int, asking: bool) -> Iterator[A
     for op in sorted(history, key=lambda op: inf if op.responded is None else op.responded):
         waits = op.responded is None and op is latest[op.process] and op.process in pending
         if waits or op not in earlier:
-            outcome = [_describe_wait(lane)] if waits else _describe_result(op, op in stale)
+            outcome = [_describe_wait(lane, asking)] if waits else _describe_result(op, op in stale)
             cells = line(_describe_call(op, has_keys), " → ", *outcome)
             yield Answer([str(op.process)], cells, waits=waits, is_stale=op in stale)
 
 
-def _describe_wait(lane: LaneStanding) -> Cell:
-    """Without a partition or a failure, the reply may simply be on its way."""
-    return ("waits", "warn") if lane.is_split or lane.is_stuck else ("…", "dim")
+def _describe_wait(lane: LaneStanding, asking: bool) -> Cell:
+    """Without a partition, a reply may be on its way. That it is not may answer a question."""
+    is_held_up = lane.is_split or (lane.is_stuck and not asking)
+    return ("waits", "warn") if is_held_up else ("…", "dim")
 
 
 def _describe_call(op: Operation, has_keys: bool) -> str:
@@ -134,14 +136,14 @@ def _is_announced(reply: Output) -> bool:
     return bool(rule and (rule.final or rule.anywhere))
 
 
-def _describe_request(request: ClientRequest, lane: LaneStanding) -> Answer:
+def _describe_request(request: ClientRequest, lane: LaneStanding, asking: bool) -> Answer:
     asked = event_text(request.input)
     reply = request.reply
     if reply is not None and not _is_announced(reply):
         outcome = (event_text(reply), "bad" if is_refused(reply) else "good")
         return Answer([request.pid], line(asked, " → ", outcome))
     if _waits(request, lane.run):
-        return Answer([request.pid], line(asked, " → ", _describe_wait(lane)), waits=True)
+        return Answer([request.pid], line(asked, " → ", _describe_wait(lane, asking)), waits=True)
     if request.ignored is not None and expects_reply(request.input):
         return Answer([request.pid], line(asked, " → ", ("ignored", "warn")))
     return Answer([request.pid], line(asked))

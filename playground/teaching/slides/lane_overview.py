@@ -11,7 +11,7 @@ from itertools import groupby
 from typing import NamedTuple
 
 from playground.teaching.compare.partition_status import BETWEEN_SIDES
-from playground.teaching.slides.geometry import trace_box, trace_line, trace_zigzag
+from playground.teaching.slides.geometry import trace_box, trace_circle, trace_line, trace_zigzag
 from playground.teaching.slides.lane_chips import Chip
 from playground.teaching.slides.lane_rows import LaneRow, SideBox
 from playground.teaching.slides.prose import LINE_SPACING, abridge, measure, shorten
@@ -80,9 +80,10 @@ def draw_overview(rows: Sequence[LaneRow], caption: str, top: int, bottom: int) 
         y += LABEL_HEIGHT if has_labels else 0
         areas = _divide_row(len(row.boxes), name_width, y, pitch - ROW_GAP)
         elements += _draw_name(row, _Area(MARGIN, y, name_width - PADDING, pitch - ROW_GAP))
-        elements += _draw_walls(row, areas, has_labels)
+        elements += _draw_labels(row, areas) if has_labels else ()
         placed += zip(row.boxes, areas, strict=True)
         y += pitch
+    elements += _draw_walls(placed)
     attempts = ((size, _lay_out_all(placed, size)) for size in SIZES)
     size, layouts = min(attempts, key=lambda each: sum(layout.lost for layout in each[1]))
     for (box, area), layout in zip(placed, layouts, strict=True):
@@ -130,16 +131,24 @@ def _divide_row(count: int, name_width: int, y: float, height: float) -> list[_A
     return [_Area(left, y, pitch - WALL_WIDTH, height) for left in lefts]
 
 
-def _draw_walls(row: LaneRow, areas: Sequence[_Area], has_labels: bool) -> Iterator[Element]:
-    """Draw a zigzag between each two sides, and their names."""
-    for number, (box, area) in enumerate(zip(row.boxes, areas, strict=True)):
-        if has_labels:
-            cells = shorten(line((box.label or "no partition", "dim")), MIN_SIZE, area.width)
-            yield Text(round(area.x + PADDING), round(area.y - 12), MIN_SIZE, cells)
-        if number and box.label != BETWEEN_SIDES:
-            x = area.x - WALL_WIDTH / 2
-            zigzag = trace_zigzag((x, area.y), (x, area.y + area.height + ROW_GAP), tooth=32)
-            yield Shape("partition", zigzag, "bad", width=4)
+def _draw_labels(row: LaneRow, areas: Sequence[_Area]) -> Iterator[Text]:
+    for box, area in zip(row.boxes, areas, strict=True):
+        cells = shorten(line((box.label or "no partition", "dim")), MIN_SIZE, area.width)
+        yield Text(round(area.x + PADDING), round(area.y - 12), MIN_SIZE, cells)
+
+
+def _draw_walls(placed: Sequence[tuple[SideBox, _Area]]) -> Iterator[Shape]:
+    """Draw a zigzag between each two sides. It goes on through rows that are divided alike."""
+    first = min(area.x for _, area in placed)
+    walled = (area for box, area in placed if area.x > first and box.label != BETWEEN_SIDES)
+    for x, areas in group_by(lambda area: area.x - WALL_WIDTH / 2, walled).items():
+        spans: list[tuple[float, float]] = []
+        for area in areas:
+            goes_on = spans and area.y - spans[-1][1] < LABEL_HEIGHT
+            start = spans.pop()[0] if goes_on else area.y
+            spans.append((start, area.y + area.height))
+        for start, end in spans:
+            yield Shape("partition", trace_zigzag((x, start), (x, end), tooth=28), "bad", width=4)
 
 
 # ---- the contents of boxes
@@ -272,7 +281,10 @@ def _draw_chips(chips: Sequence[Chip], x: float, y: float, size: int) -> Iterato
 
 def _draw_chip(chip: Chip, area: _Area, size: int) -> Iterator[Element]:
     """Draw a node. Its outline is thick if its value is new, and dashed if it is down."""
-    outline = trace_box(*area, radius=round(area.height))
+    radius = round(area.height / 2)
+    is_round = area.width <= area.height
+    circle = trace_circle(area.x + radius, area.y + radius, radius)
+    outline = circle if is_round else trace_box(*area, radius=radius)
     if chip.is_down:
         yield Shape("down", outline, "wire", width=2, dashes="6 6")
     elif chip.is_changed:

@@ -149,7 +149,7 @@ def test_the_tour_has_one_slide_for_each_part_and_no_diagram():
     pages = [p for p in make_pages(comparisons.find("cap_tour")) if count_shapes(p, "side")]
     assert len({page.place for page in pages}) == len(pages) == 12 + 3 + 1  # answers, conclusion
     assert not any(count_shapes(page, "lifeline") for page in pages)
-    assert count_shapes(find_page("cap_tour", "conclusion"), "partition") == 4
+    assert count_shapes(find_page("cap_tour", "conclusion"), "partition") == 1
 
 
 def test_values_are_found_in_the_first_steps_of_a_run_too():
@@ -215,7 +215,7 @@ def test_nodes_have_their_names_if_the_narration_names_one(tmp_path):
 
 def test_a_crashed_coordinator_does_not_hide_a_partition():
     page = find_page("commit_in_partition", "2 of 3")
-    assert count_shapes(page, "partition") == 3
+    assert count_shapes(page, "partition") == 2  # the last lane numbers its sides differently
     assert read_figure(page).count("c down") == 2
 
 
