@@ -13,7 +13,7 @@ import pytest
 
 from playground.catalog import scenarios
 from playground.teaching.slides.deck import Deck, open_script
-from playground.teaching.slides.geometry import trace_box, trace_cross, trace_line
+from playground.teaching.slides.geometry import trace_box, trace_circle, trace_cross, trace_line
 from playground.teaching.slides.page import Page
 from playground.teaching.slides.powerpoint import write_presentation
 from playground.teaching.slides.slide import MIN_SIZE, Figure, Shape, Text
@@ -111,6 +111,12 @@ def test_a_label_is_one_box_with_its_rows_at_15_points(tmp_path: Path) -> None:
     assert (label.left, label.top, label.width) == (100 * PIXEL, 200 * PIXEL, 300 * PIXEL)
     assert (str(label.fill.fore_color.rgb), str(label.line.color.rgb)) == ("FFFFFF", "B3261E")
     assert label.text_frame.paragraphs[0].runs[0].font.size.pt == 15
+
+
+def test_a_value_in_a_circle_is_one_oval(tmp_path: Path) -> None:
+    server = Shape("server", trace_circle(200, 200, 40), "wire", "paper")
+    [oval] = draw(tmp_path, server, Text(190, 211, MIN_SIZE, line("A"), centred=True))
+    assert oval.text == "A" and oval.element.xpath(".//a:prstGeom/@prst") == ["ellipse"]
 
 
 def test_text_stays_in_front_of_what_was_drawn_before_it(tmp_path: Path) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from playground.teaching.slides.alt_text import describe_figure
-from playground.teaching.slides.geometry import trace_box
+from playground.teaching.slides.geometry import Rectangle, trace_box
 from playground.teaching.slides.page import Page
 from playground.teaching.slides.powerpoint.markup import (
     Area,
@@ -63,7 +63,9 @@ def _simplify(elements: Sequence[Element]) -> Iterator[Shape | Text]:
 
 def _find_piece_area(piece: Piece) -> Area:
     match piece:
-        case Box() | Shape():
+        case Box():
+            return find_area(piece.plate.outline)
+        case Shape():
             return find_area(piece.outline)
         case Arrow():
             return find_area(piece.line.outline)
@@ -76,8 +78,9 @@ def _find_piece_area(piece: Piece) -> Area:
 def _render_piece(piece: Piece) -> str:
     area = _find_piece_area(piece)
     match piece:
-        case Box(outline, plate, border, rows):
-            body = _render_rows(rows, area, outline.radius) if rows else ""
+        case Box(plate, border, rows):
+            radius = plate.outline.radius if isinstance(plate.outline, Rectangle) else 0
+            body = _render_rows(rows, area, radius) if rows else ""
             return render_box(plate, border, body)
         case Arrow(line, is_hollow):
             return render_shape(line, "arrow" if is_hollow else "triangle")

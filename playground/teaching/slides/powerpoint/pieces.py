@@ -11,7 +11,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from math import dist
 
-from playground.teaching.slides.geometry import Polyline, Rectangle
+from playground.teaching.slides.geometry import Circle, Polyline, Rectangle
+from playground.teaching.slides.powerpoint.shapes import find_area
 from playground.teaching.slides.prose import measure
 from playground.teaching.slides.slide import MIN_SIZE, Shape, Text
 
@@ -24,22 +25,23 @@ MAX_ROW_DISTANCE = 1.6
 
 @dataclass
 class Box:
-    """A rectangle with evenly spaced rows of text. Its border may be fainter than its plate."""
+    """A rectangle or circle with evenly spaced rows of text. Its border may be fainter than it."""
 
-    outline: Rectangle
     plate: Shape
     border: Shape
     rows: list[Text] = field(default_factory=list)
 
     def takes_row(self, text: Text) -> bool:
-        x, y, width, height, _ = self.outline
+        if isinstance(self.plate.outline, Circle) and not text.centred:
+            return False  # viewers give an oval's text margins of their own
+        x, y, width, height = find_area(self.plate.outline)
         end = text.x + measure(text.cells, text.size)
         is_inside = x <= text.x and end <= x + width + TOLERANCE and y < text.y <= y + height
         return is_inside and (not self.rows or _continues(self.rows, text))
 
     def takes_border(self, shape: Shape) -> bool:
         is_bare = not self.rows and not self.border.stroke
-        return is_bare and shape.outline == self.outline and not shape.fill
+        return is_bare and shape.outline == self.plate.outline and not shape.fill
 
 
 @dataclass
@@ -65,10 +67,11 @@ def join_pieces(elements: Iterable[Shape | Text]) -> list[Piece]:
                 pieces.append(element)
         elif box and box.takes_border(element):
             box.border = element
-        elif isinstance(element.outline, Rectangle):
-            pieces.append(new := Box(element.outline, element, element))
-            if element.outline.width >= MIN_SIZE:  # a narrower one is a mark beside a row
-                box = new
+        elif isinstance(element.outline, Rectangle) and element.outline.width < MIN_SIZE:
+            pieces.append(element)  # a mark beside a row, which covers none
+        elif isinstance(element.outline, Rectangle | Circle):
+            box = Box(element, element)
+            pieces.append(box)
         else:
             box = None
             if pieces and (arrow := _join_head(pieces[-1], element)):
