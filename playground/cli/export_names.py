@@ -35,7 +35,8 @@ def _advise_on_pdf(output: Path, to: str) -> str:
         return "for a PDF, run in that folder: pandoc slides.md -t beamer -o slides.pdf"
     if to == "pptx":
         name = _quote(output, ".pptx")
-        return f"for a PDF, export with -o {name}, then run: soffice --convert-to pdf {name}"
+        convert = f"soffice --headless --convert-to pdf {name}"
+        return f"for a PDF, export with -o {name}, then run: {convert}"
     return f"for a PDF, {_advise_on_figure(output, 'pdf')}"
 
 

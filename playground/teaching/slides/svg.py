@@ -13,20 +13,9 @@ from collections.abc import Iterator, Sequence
 from html import escape
 
 from playground.teaching.slides.geometry import Circle, Cross, Outline, Polyline, Rectangle
-from playground.teaching.slides.grid import Word, expand_grid
 from playground.teaching.slides.page import Page
 from playground.teaching.slides.prose import BOLD_TAGS, measure
-from playground.teaching.slides.slide import (
-    HEIGHT,
-    MARGIN,
-    WIDTH,
-    Band,
-    Bitmap,
-    Grid,
-    Shape,
-    Slide,
-    Text,
-)
+from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Bitmap, Shape, Slide, Text
 from playground.text.blocks import split_tag
 from playground.text.styled_text import line, make_visible, plain_text
 
@@ -114,8 +103,6 @@ def _render_document(
                 parts.append(_render_shape(element))
             case Text():
                 parts += [_render_text(element, width), *_render_links(element)]
-            case Grid():
-                parts += _render_grid(element)
             case Bitmap():
                 parts.append(_render_bitmap(element))
     return "\n".join([*parts, "</g></svg>\n"])
@@ -201,15 +188,3 @@ def _render_links(text: Text) -> Iterator[str]:
             link = f'{XLINK} xlink:href="{escape(target)}" aria-label="{escape(words)}"'
             yield f'<a {link} target="_blank">{box}</a>'
         x += length
-
-
-def _render_grid(grid: Grid) -> Iterator[str]:
-    yield f'<g font-family="{MONOSPACE}" font-size="{grid.font.size}">'
-    for piece in expand_grid(grid):
-        yield _render_shape(piece) if isinstance(piece, Shape) else _render_word(piece)
-    yield "</g>"
-
-
-def _render_word(word: Word) -> str:
-    content = escape(word.text, quote=False)
-    return f'<text x="{word.x}" y="{word.y}"{_style(word.tag)}>{content}</text>'

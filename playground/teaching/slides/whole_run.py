@@ -66,10 +66,8 @@ def _add_run(elements: list[Element], run: Snapshot, y: int) -> int:
         tall = measure_height(alarms) + SPACING
         elements += [Band(y, tall, "alarm"), *place_rows(alarms, MARGIN, y + SPACING // 2)]
         y += tall + SPACING
-    if run.session.protocol.pictures:
-        tall = figures.measure_picture(run, MIN_SIZE)
-        elements += figures.draw_picture(run, y, y + tall).elements
-        y += tall + SPACING
+    pictures, y = figures.draw_every_picture(run, y)
+    elements += pictures
     return y
 
 

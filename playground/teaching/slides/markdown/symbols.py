@@ -11,8 +11,6 @@ import re
 import unicodedata
 from itertools import groupby
 
-from playground.teaching.slides.strokes import read_arms
-
 EMPTY_SPAN = "[]{}"
 """Markdown that shows nothing, and keeps two marks apart."""
 
@@ -26,7 +24,7 @@ MATH_COMMANDS = {
     "equiv": "≡", "ll": "≪", "gg": "≫", "prec": "≺", "succ": "≻", "preceq": "≼⪯", "succeq": "≽",
     "sqsubseteq": "⊑", "sqcup": "⊔", "sqcap": "⊓", "parallel": "∥‖", "in": "∈",
     "notin": "∉", "subset": "⊂", "subseteq": "⊆", "supset": "⊃", "supseteq": "⊇",
-    "cup": "\N{UNION}", "cap": "∩", "setminus": "\N{SET MINUS}", "emptyset": "∅", "forall": "∀",
+    "cup": "\N{UNION}", "cap": "∩", "backslash": "\N{SET MINUS}", "emptyset": "∅", "forall": "∀",
     "exists": "∃", "wedge": "∧", "vee": "\N{LOGICAL OR}", "bot": "⊥", "top": "\N{DOWN TACK}",
     "vdash": "⊢", "models": "⊨", "infty": "∞", "surd": "√", "sum": "∑", "prod": "∏", "cdot": "⋅∙",
     "circ": "∘○◦", "bullet": "●", "oplus": "⊕", "otimes": "⊗", "oslash": "⊘", "lfloor": "⌊",
@@ -34,7 +32,7 @@ MATH_COMMANDS = {
     "Leftarrow": "⇐", "Leftrightarrow": "⇔⟺", "leftrightarrow": "↔", "rightleftarrows": "⇄",
     "longrightarrow": "⟶", "mapsto": "↦", "leadsto": "⇝↝", "square": "□", "blacksquare": "■▪",
     "lozenge": "◇◊", "blacklozenge": "◆", "blacktriangleright": "▶▸", "blacktriangleleft": "◀◂",
-    "blacktriangle": "▲", "blacktriangledown": "▼▾", "bigstar": "★",
+    "bigtriangleup": "▲", "bigtriangledown": "▼▾", "star": "★",
     "ell": "\N{SCRIPT SMALL L}", "mathbb{N}": "\N{DOUBLE-STRUCK CAPITAL N}", "lambda": "λ",
     "Lambda": "Λ", "varsigma": "ς", "Delta": "∆", "mid": "\N{DIVIDES}", "circlearrowright": "↻",
     "prime": "\N{PRIME}",
@@ -113,15 +111,16 @@ def _spell(char: str) -> str:
         return f"{_SCRIPTS[position][1]}{{{_flatten(char)}}}"
     if _flatten(char).isascii():
         return _flatten(char)
-    if arms := read_arms(char):
-        return _spell_box_drawing(set(arms))
+    name = unicodedata.name(char, "symbol").lower()
+    if name.startswith("box drawings"):
+        return _spell_box_drawing(name)
     category = unicodedata.category(char)
     if category == "Pd":
         return "-"
-    return "" if category in ("Cf", "Mn") else f"[{unicodedata.name(char, 'symbol').lower()}]"
+    return "" if category in ("Cf", "Mn") else f"[{name}]"
 
 
-def _spell_box_drawing(arms: set[tuple[int, int]]) -> str:
-    if not any(dy for _, dy in arms):
-        return "-"
-    return "+" if any(dx for dx, _ in arms) else r"\textbar{}"
+def _spell_box_drawing(name: str) -> str:
+    if " and " in name:  # a corner or a junction
+        return "+"
+    return r"\textbar{}" if "vertical" in name else "-"
