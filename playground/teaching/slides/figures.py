@@ -104,7 +104,7 @@ def _draw(
     texts = [each for each in body.elements if isinstance(each, Text)]
     caption = make_caption(picture, now, " ".join(plain_text(each.cells) for each in texts))
     elements = [_centre(caption, MIN_SIZE, top + MIN_SIZE + 6), *body.elements]
-    lowest = max(each.y + each.size for each in texts)
+    lowest = max((each.y + each.size for each in texts), default=top + CAPTION_HEIGHT)
     for n, cells in enumerate(_wrap_note(run, now), 1):
         elements.append(_centre(cells, NOTE_SIZE, lowest + n * NOTE_ROW_HEIGHT))
     return body._replace(elements=elements)

@@ -72,11 +72,8 @@ def read_prose(slide: Slide) -> str:
 
 def read_figure(slide: Slide, faded: bool = True) -> str:
     """Return the rows of the figure. Without `faded`, leave out the labels of earlier steps."""
-    rows = []
-    for e in slide.figure.elements:
-        if isinstance(e, Text) and (faded or not e.faded):
-            rows.append(e.cells)
-    return "\n".join(map(plain_text, rows))
+    texts = (e for e in slide.figure.elements if isinstance(e, Text))
+    return "\n".join(plain_text(e.cells) for e in texts if faded or not e.faded)
 
 
 def list_shapes(slide: Slide, name: str) -> list[Shape]:

@@ -21,7 +21,7 @@ PROPOSE = "ask p1 Propose value=A"
 
 
 def show(folder: Path, *drawings: str, doc: str = "A caption.") -> Slide:
-    """Return the checked slide of pictures, given as expressions. `later` is true after the step."""
+    """Return the checked slide of pictures, given as code. `later` is true after the step."""
     source = BARE + "from playground.protocol.pictures import *\n"
     for n, drawing in enumerate(drawings):
         source += f"@picture()\ndef sketch{n}(system):\n    {doc!r}\n"

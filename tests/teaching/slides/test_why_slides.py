@@ -39,7 +39,10 @@ CAUSES = {
         "Stuck: p1 waits for Gather from p2 or p3.",
         "The faults behind it: p2 and p3 crash.",
     ],
-    "2pl_no_detection": ["A deadlock: t1 waits for t2 and t2 waits for t1."],
+    "2pl_no_detection": [
+        "The bug: the database never looks for deadlocks.",
+        "A deadlock: t1 waits for t2 and t2 waits for t1.",
+    ],
     "dy_sloppy_stale": [
         "The fault behind it: a partition separates n2, n3 and r1 from n1, n4, n5 and w1."
     ],
