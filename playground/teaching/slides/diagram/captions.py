@@ -19,15 +19,19 @@ from playground.teaching.slides.diagram.summary import (
     list_messages,
     list_words,
 )
-from playground.teaching.slides.diagram.wording import Rows, Wording, measure_label
+from playground.teaching.slides.diagram.wording import Rows, Wording, measure_label, repeats
+from playground.teaching.slides.prose import space_out
 from playground.text.styled_text import Line, line, plain_text
 
 FLAT_GAP = 85
-"""Between closer lifelines, the caption of a message is one row."""
+"""Between closer lifelines, a caption is one row."""
 
-MAX_DETAILED_BATCHES = 9
-"""The overview of a run with more batches of messages is an outline: it names their kinds, and has
-values only where they count its attempts."""
+MAX_ECHOED_OUTPUTS = 5
+"""In a figure with more outputs, one that another node has had is hardly worth a caption."""
+
+MAX_DETAILED_BATCHES, MAX_DETAILED_ARROWS = 9, 20
+"""The overview of a larger run is an outline: it names the kinds of its messages, and has values
+only where they count its attempts."""
 
 ATTEMPTS = range(3, 9)
 """How many attempts, such as ballots or terms, an outline counts."""
@@ -87,13 +91,20 @@ def find_rings(steps: Sequence[Step], focus: Focus) -> dict[Event, list[Line]]:
     rings: dict[Event, list[Line]] = {}
     for step in steps:
         words = [line(("decisive", "now"))] if step.n == focus.decisive else []
-        if step.violates and step.n <= focus.judged:
+        if step.violates and (step.n in focus.violations or step.n <= focus.judged):
             words.append(line(("✗ violation", "bad")))
         if words and step.events:
             *others, last = _list_blamed(step)
             rings |= {event: [] for event in others}
             rings[last] = words
     return rings
+
+
+def _find_unheard(steps: Sequence[Step]) -> set[Message]:
+    """Return the messages that are lost at the end of a round, because their receivers are down."""
+    ends = (step for step in steps if step.action == "tick")
+    lost = ((m, step) for step in ends for m in step.ended if m.fate == "lost")
+    return {message for message, step in lost if message.envelope.dst in step.state.world.down}
 
 
 def _list_blamed(step: Step) -> list[Event]:
@@ -130,10 +141,19 @@ class Captioner:
         self._changes = {e: wording.list_changes(e, beat.fields) for e in self._events}
         changing = {e for e in self._events if self._changes[e] or e.outputs or e.status}
         self.idle = find_idle(self._messages, beat, changing)
+        self.idle |= set() if "lost" in beat.words else _find_unheard(steps)
         self.rings = find_rings(steps, focus)
         self._labels = wording.label_messages(self._messages, beat)
         self._batches = list_batches(self._messages, self._labels)
-        self._is_outline = self._is_overview and len(self._batches) > MAX_DETAILED_BATCHES
+        is_large = (
+            len(self._batches) > MAX_DETAILED_BATCHES or len(self._messages) > MAX_DETAILED_ARROWS
+        )
+        self._is_outline = self._is_overview and is_large
+        self._outputs = [event for event in self._events if event.outputs]
+        firsts = {tuple(event.outputs): event.pid for event in reversed(self._outputs)}
+        self._echoes = {e for e in self._outputs if firsts[tuple(e.outputs)] != e.pid}
+        is_varied = len({tuple(event.outputs) for event in self._echoes}) > 1
+        self._has_many_echoes = is_varied and len(self._outputs) > MAX_ECHOED_OUTPUTS
 
     def list_captions(self) -> list[Caption]:
         """Return the captions, the most needed first."""
@@ -141,7 +161,9 @@ class Captioner:
         said: set[tuple[Pid, str]] = set()
         for event in self._events:
             captions += self._caption_cause(event, is_repeat=(event.pid, event.cause) in said)
-            captions += self._caption_effect(event)
+            captions += (
+                [self._caption_outputs(event)] if event.outputs else self._caption_changes(event)
+            )
             said.add((event.pid, event.cause))
         if self._is_outline:
             captions = [caption for caption in captions if caption.rank <= Rank.KIND]
@@ -168,8 +190,9 @@ class Captioner:
             rank = self._rank_timer(event, is_repeat)
         else:
             rank = Rank.STORY
-        if alarm or rows:
-            yield Caption(rank, "above", [event], [*alarm, *rows], len(alarm) + len(rows))
+        if rows := [*alarm, *rows]:
+            rows = [space_out(rows, 2)] if self._gap < FLAT_GAP else rows
+            yield Caption(rank, "above", [event], rows, len(rows))
 
     def _rank_timer(self, event: Event, is_repeat: bool) -> Rank:
         is_routine = self.idle.issuperset(event.sent) and not self._changes[event]
@@ -177,45 +200,48 @@ class Captioner:
             return Rank.REPEAT
         return Rank.VALUE if self._is_outline else Rank.KIND
 
-    def _caption_effect(self, event: Event) -> Iterator[Caption]:
-        """Say an output, or else what the node's card does not show."""
+    def _caption_outputs(self, event: Event) -> Caption:
+        rows = self._wording.describe_outputs(event, self._rows)
+        if event in self.rings or event.n in self._focus.cited:
+            return Caption(Rank.ESSENTIAL, "below", [event], rows)
+        if event not in self._echoes or self._focus.view == "row":
+            is_result = event is self._outputs[-1]
+            return Caption(Rank.ESSENTIAL if is_result else Rank.STORY, "below", [event], rows)
+        if len(event.outputs) == 1:
+            rows = self._wording.abbreviate_output(event.outputs[0])
+        return Caption(Rank.REPEAT if self._has_many_echoes else Rank.STORY, "below", [event], rows)
+
+    def _caption_changes(self, event: Event) -> Iterator[Caption]:
+        """Say what an event changes, if neither its node's card nor a message shows that."""
         on_card = self._on_cards.get(event.pid, ())
-        is_cited = event.n in self._focus.cited
         is_complete = self._focus.view == "row"
-        outputs = self._wording.describe_outputs(event, self._rows)
         is_status_on_card = ("", event.view.status) in on_card and not event.is_mishap
         status = [] if is_status_on_card else self._wording.describe_status(event)
+        sent = [part for message in event.sent for part in message.parts]
         changes = [row for row in self._changes[event] if (row.name, row.now) not in on_card]
+        changes = [row for row in changes if is_complete or not repeats(row, sent)]
         notes = [self._wording.format_row(row, "") for row in changes]
-        if outputs:
-            rank = Rank.ESSENTIAL if event in self.rings or is_cited else Rank.STORY
-            rows = outputs
-        elif status and (event.view.leads or event.is_mishap):
-            rank = Rank.KIND
-            rows = status
-        elif is_cited or is_complete:
-            rank = Rank.STORY
-            rows = [*notes, *status][: self._rows]
-        else:
-            is_wanted = self._beat.fields or any(self._beat.mentions(row.name) for row in changes)
-            rank = Rank.CHANGE
-            rows = notes[: self._rows] if is_wanted and not self._is_overview else []
-        if rows:
-            yield Caption(rank, "below", [event], rows)
+        is_wanted = self._beat.fields or any(self._beat.mentions(row.name) for row in changes)
+        if status and (event.view.leads or event.is_mishap):
+            yield Caption(Rank.KIND, "below", [event], status)
+        elif (notes or status) and (event.n in self._focus.cited or is_complete):
+            yield Caption(Rank.STORY, "below", [event], [*notes, *status][: self._rows])
+        elif notes and is_wanted and not self._is_overview:
+            yield Caption(Rank.CHANGE, "below", [event], notes[: self._rows])
 
     # ---- messages
 
     def _caption_messages(self) -> Iterator[Caption]:
         kinds: set[str] = set()
-        said: set[Rows] = set()
+        said: set[object] = set()
         attempts = self._find_attempts() if self._is_outline else ()
         for batch in self._batches:
             first = batch[0]
             label = self._labels[first]
-            rank = self._rank_batch(batch, first.kind in kinds, label in said)
-            if first not in self.idle:
+            rank = self._rank_batch(batch, first.kind in kinds, (label, _find_round(first)) in said)
+            if not self.idle.issuperset(batch):
                 kinds.add(first.kind)
-                said.add(label)
+                said.add((label, _find_round(first)))
             if first in attempts:
                 rank = min(rank, Rank.STORY)
                 label = self._wording.stack(first, first.parts[:1])
@@ -225,6 +251,8 @@ class Captioner:
 
     def _find_attempts(self) -> Collection[Message]:
         """Return the messages with which timers begin one attempt after another, if any do."""
+        if any(event.status and event.view.leads for event in self._events):
+            return ()  # the elections count them
         by_kind: dict[str, dict[tuple[str, ...], Message]] = defaultdict(dict)
         for first, *_ in self._batches:
             if first.source.action and first not in self.idle:
@@ -237,13 +265,15 @@ class Captioner:
         first = batch[0]
         ended = [message for message in batch if message.end <= self._steps[-1].n]
         is_cited = any(message.end in self._focus.cited for message in ended)
-        if first.is_tampered or first.late or is_cited:
+        is_marked = any(message.envelope.dst in self._focus.marked for message in ended)
+        is_decisive = first.n == self._focus.decisive
+        if first.is_tampered or first.late or is_cited or is_marked or is_decisive:
             return Rank.ESSENTIAL
         if first.origin:
             return Rank.STORY
-        if first in self.idle:
+        if self.idle.issuperset(batch):
             return Rank.REPEAT
-        if any(message.fate == "lost" for message in ended) and not has_label:
+        if any(m.fate == "lost" and m not in self.idle for m in ended) and not has_label:
             return Rank.VALUE if has_kind and self._is_overview else Rank.STORY
         if has_label:
             return Rank.REPEAT
@@ -257,9 +287,9 @@ def caption_batch(batch: Sequence[Message], label: Rows, rank: Rank, gap: int) -
     first = batch[0]
     marks = [line(("late", "now"))] if first.late else []
     marks += [line((first.origin, "bad"))] if first.origin else []
-    rows = [*marks, *label]
+    rows = [space_out([*marks, label[0]], 1), *label[1:]]
     if gap < FLAT_GAP:
-        rows = [tuple(cell for row in rows for cell in (*row, (" ", "")))[:-1]]
+        rows = [space_out(rows, 1)]
     return Caption(rank, "arrows", batch, rows, len(rows) if marks else 1)
 
 
@@ -280,5 +310,11 @@ def list_batches(
         look = labels[message], message.origin, message.late
         sendings = senders[look, message.link]
         wave = sendings.setdefault(message.source, len(sendings))
-        batches[look, hops[message], wave].append(message)
+        batches[look, hops[message], wave, _find_round(message)].append(message)
     return [*batches.values()]
+
+
+def _find_round(message: Message) -> int:
+    """Return the step that sent a message at the start of a round, or 0 if another cause did."""
+    source = message.source
+    return 0 if source.received or source.action else source.n

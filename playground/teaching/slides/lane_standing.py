@@ -1,0 +1,152 @@
+"""How the lanes of a comparison stand after a step: what has to be noted while the script plays."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from typing import NamedTuple
+
+from playground.core import World
+from playground.protocol import registers
+from playground.protocol.consistency.history import History
+from playground.protocol.services import Executed
+from playground.session.outlook import STUCK
+from playground.session.session import Session
+from playground.session.state import State
+from playground.session.verdicts import Status
+from playground.teaching.compare.lanes import LaneSummary
+from playground.teaching.compare.partition_status import read_register_events
+from playground.teaching.slides.lane_store import Store
+from playground.teaching.slides.snapshots import Snapshot, Track
+from playground.views.partitions import partition_of
+
+
+@dataclass
+class LaneRun:
+    """What is found in the whole of a lane's track, which must be complete by then."""
+
+    session: Session
+    track: Track
+
+    @cached_property
+    def worlds(self) -> list[World]:
+        return [self.track.start.world, *(result.state.world for _, result in self.track.moves)]
+
+    @cached_property
+    def has_partition(self) -> bool:
+        return any(partition_of(world).split for world in self.worlds)
+
+    @cached_property
+    def store(self) -> Store | None:
+        history = self.read_history(self.worlds[-1])
+        return Store(self.worlds, history) if history else None
+
+    def read_history(self, world: World) -> History:
+        """Return the reads and writes so far. A protocol that is no store has none."""
+        return registers.history_of(read_register_events(self.session, world) or ())
+
+    def find_phase_start(self, step: int) -> int:
+        """Return the step that formed the sides which hold after `step`."""
+        first = self.track.start.step
+        sides = partition_of(self.worlds[step - first]).sides
+        while step > first and partition_of(self.worlds[step - first - 1]).sides == sides:
+            step -= 1
+        return step
+
+
+class LaneStanding(NamedTuple):
+    """A lane after a step.
+
+    since  the start of the last step in which any lane had a request or an output
+    """
+
+    run: Snapshot
+    whole: LaneRun
+    summary: LaneSummary
+    since: int
+
+    @property
+    def is_split(self) -> bool:
+        return partition_of(self.run.state.world).split
+
+    @property
+    def has_clients_news(self) -> bool:
+        """Whether the step has had a request or an output."""
+        before, after = self.start, self.run.state
+        new = (each.output for each in after.told.values() if each.step > before.step)
+        return after.asks != before.asks or not all(isinstance(each, Executed) for each in new)
+
+    @property
+    def start(self) -> State:
+        """The state before the step, also if its question has divided it."""
+        return (self.run.paused or self.run).before
+
+    @property
+    def is_stuck(self) -> bool:
+        return any(word in STUCK for _, word in self.summary.goals)
+
+    @property
+    def failures(self) -> dict[str, Status]:
+        """The violated properties, and the goals that are stuck where the script is about that."""
+        violated: dict[str, Status] = dict.fromkeys(self.summary.alarms, "violated")
+        return violated | {row.name: row.word for row in self.run.verdicts if row.word in STUCK}
+
+
+class Standing(NamedTuple):
+    """All lanes after a step, and what the step asks to see of them.
+
+    previous       the standing after the narrated step before
+    fields         the fields that the script has chosen, if any
+    checked        the fields that the step checks in any lane
+    costs          the measures of cost that the step checks
+    is_chosen      the step's `figure` names the overview
+    has_own_lanes  the step chooses its `lanes`, rather than only naming them in its narration
+    names_nodes    its narration names a node
+    twins          the two lanes that it is about, if the script has called them indistinguishable
+    """
+
+    lanes: Sequence[LaneStanding]
+    previous: Standing | None = None
+    fields: Sequence[str] | None = None
+    checked: Sequence[str] = ()
+    costs: Sequence[str] = ()
+    is_chosen: bool = False
+    has_own_lanes: bool = False
+    names_nodes: bool = False
+    twins: Sequence[int] = ()
+
+    @property
+    def shown_fields(self) -> Sequence[str]:
+        return self.fields or self.checked
+
+    @property
+    def has_partition(self) -> bool:
+        """Whether a lane has a partition at any time, also later."""
+        return any(lane.whole.has_partition for lane in self.lanes)
+
+    @property
+    def is_about_cap(self) -> bool:
+        return self.has_partition and all(lane.whole.store for lane in self.lanes)
+
+    @property
+    def is_anonymous(self) -> bool:
+        """In a comparison about a partition, a node's side says more than its name."""
+        return self.has_partition and not self.names_nodes
+
+    def show(self, runs: Sequence[Snapshot]) -> Standing:
+        """Return the standing with other snapshots of the step, such as a question has."""
+        lanes = [lane._replace(run=run) for lane, run in zip(self.lanes, runs, strict=True)]
+        return self._replace(lanes=lanes)
+
+    def walk_back(self) -> Iterator[Standing]:
+        """Yield this standing and the earlier ones."""
+        standing: Standing | None = self
+        while standing:
+            yield standing
+            standing = standing.previous
+
+    def recall_failures(self, index: int) -> dict[str, Status]:
+        """Return those of a lane's failures that it had after the step before, too."""
+        earlier = self.previous.lanes[index].failures.items() if self.previous else ()
+        return dict(pair for pair in self.lanes[index].failures.items() if pair in earlier)
