@@ -219,7 +219,7 @@ def answered(system: System) -> Verdict:
 
 @picture(sees=[executions])
 def order(system: System) -> Table:
-    """Each replica's request per sequence number: ? proposed, prepared, ✓ executed, or ✗ executed
+    """Each replica's request per sequence number: ? only proposed, ✓ executed, or ✗ executed
     differently elsewhere.
     """
     done = {(r, e.n): e.d for r, e in sorted(system.seen(executions), key=repr)}

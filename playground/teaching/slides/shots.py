@@ -38,7 +38,7 @@ def shoot(run: Snapshot, names: Sequence[FigureName], asking: bool) -> Iterator[
         if name == "picture" and run.session.protocol.pictures:
             yield Shot(partial(figures.draw_picture, run, unjudged=asking), run)
         elif name == "stage" or not has_diagram(run):
-            yield Shot(partial(draw_stage, run), run)
+            yield Shot(partial(draw_stage, run, is_only_figure=not has_diagram(run)), run)
         elif name == "run":
             yield Shot(partial(draw_run, run), run)
         else:

@@ -58,10 +58,13 @@ class Card(NamedTuple):
     fill: str = "card"
 
 
-def draw_stage(run: Snapshot, top: int, bottom: int) -> Figure:
-    """Draw the nodes' state after a step, with a bar beside what has changed."""
+def draw_stage(run: Snapshot, top: int, bottom: int, is_only_figure: bool = True) -> Figure:
+    """Draw the nodes' state after a step, with a bar beside what has changed.
+
+    If a lesson also has diagrams, the messages appear only where the narration speaks of them.
+    """
     cards = _make_cards(run)
-    flights = _describe_flights(run)
+    flights = _describe_flights(run) if is_only_figure or _speaks_of_flights(run) else ()
     height = bottom - top - (2 * MIN_SIZE + SPACING if flights else SPACING)
     most = MAX_COLUMNS * max(height // (_measure_card(cards, MIN_SIZE) + SPACING), 1)
     remarks = []
@@ -113,10 +116,16 @@ def _choose_fields(view: NodeView, chosen: Sequence[str] | None) -> list[Variabl
     """Return the fields that the script has chosen, or else the changed and then the filled."""
     if chosen is not None:
         rows = {row.name: row for row in (*view.fields, *view.rows)}
-        return [rows[name] for name in chosen if name in rows][: 2 * MAX_FIELDS]
-    telling = [row for row in view.rows if row.was is not None or row.now not in EMPTY_VALUES]
+        named = (rows[name] for name in chosen if name in rows)
+        return [*filter(_is_telling, named)][: 2 * MAX_FIELDS]
+    telling = [*filter(_is_telling, view.rows)]
     best = sorted(telling, key=lambda row: row.was is None)[:MAX_FIELDS]
     return [row for row in telling if row in best]
+
+
+def _is_telling(row: VariableRow) -> bool:
+    """An empty field is news only if the step has emptied it."""
+    return row.was is not None or row.now not in EMPTY_VALUES
 
 
 def _keep_changed(cards: Sequence[Card], most: int) -> tuple[list[Card], int]:
@@ -136,6 +145,11 @@ def _name_nodes(pids: Sequence[str], cluster: Sequence[str]) -> str:
     if cluster.index(pids[-1]) - cluster.index(pids[0]) == len(pids) - 1:
         return f"{pids[0]} to {pids[-1]}"
     return f"{pids[0]} and {len(pids) - 1} others"
+
+
+def _speaks_of_flights(run: Snapshot) -> bool:
+    kinds = {type(flight.envelope.message).__name__ for flight in run.state.in_flight()}
+    return not run.track.beats[run.beat].words.isdisjoint({"flight", *kinds})
 
 
 def _describe_flights(run: Snapshot) -> Line:

@@ -65,7 +65,7 @@ def _shoot(run: Snapshot, found: Explanation, points: list[Point]) -> Shot:
     if not has_diagram(run):
         return Shot(partial(draw_stage, run), bare)
     cited = frozenset(step for point in points for step in point.steps)
-    late = found.late if any(point.is_race for point in points) else []
+    late = found.late if any(point.is_late for point in points) else []
     last = min(max(found.step, *cited, 0), run.state.step)
     decisive = next((n for n in found.decisive[:1] if n in cited), None)
     draw = partial(draw_cited, run, last=last, cited=cited, decisive=decisive, late=late)

@@ -116,7 +116,7 @@ def _describe_innocence(found: Explanation) -> Iterator[Point]:
     is_sound = not (start.rules.traitors or start.down or start.cuts or found.stale or found.bug)
     if is_sound and not found.faults:
         yield make_point("No fault is needed", ["no node crashes, and no message is lost"])
-    elif is_sound and found.needed == []:
+    elif is_sound and found.needed == [] and not found.race:
         yield make_point("No fault is needed", ["this schedule fails even without its faults"])
 
 
@@ -170,7 +170,8 @@ def _describe_race(race: Race, found: Explanation) -> Point:
     rival = race.rival.delivered
     peers = [envelope.message, rival.message] if rival and rival.src == envelope.src else []
     what = name_apart(envelope.message, peers)
-    message = f"the late {'copy of ' if late.is_duplicate else ''}{what} from {envelope.src}"
+    fate = "late" if late.lost is None else "lost"
+    message = f"the {fate} {'copy of ' if late.is_duplicate else ''}{what} from {envelope.src}"
     event = describe_event(race.rival, peers)
     outcome = "the goal is reached" if found.stalled else "the violation is avoided"
     if race.late[1:] or race.answers:
@@ -182,4 +183,4 @@ def _describe_race(race: Race, found: Explanation) -> Point:
         f"{message} has not reached {envelope.dst} when {event}",
     ]
     steps = [late.sent, late.arrives, late.lost, race.rival.step]
-    return make_point("A race", clauses, steps)._replace(is_race=True)
+    return make_point("A race", clauses, steps)._replace(is_late=late.lost is None)

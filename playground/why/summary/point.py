@@ -12,12 +12,12 @@ from playground.text.styled_text import Line, line
 class Point(NamedTuple):
     """A statement in several `wordings`, the fullest first, and the steps that it refers to.
 
-    is_race  it speaks of the late messages of the explanation's race
+    is_late  it speaks of the explanation's race, whose message is late rather than lost
     """
 
     wordings: tuple[Line, ...]
     steps: frozenset[int] = frozenset()
-    is_race: bool = False
+    is_late: bool = False
 
 
 def make_point(heading: str, clauses: Iterable[str], steps: Iterable[int | None] = ()) -> Point:

@@ -119,11 +119,17 @@ def test_a_mesh_is_arranged_in_rows_and_a_tree_from_its_root_down() -> None:
 
 
 def test_the_stage_shows_every_node_and_counts_the_messages(tmp_path: Path) -> None:
-    step = {"say": "Look.", "do": [PROPOSE, "deliver m1"], "figure": "stage"}
+    step = {"say": "See the Promise.", "do": [PROPOSE, "deliver m1"], "figure": "stage"}
     slide = next(s for s in make_slides(tmp_path, step=[step]) if "in flight" in read_figure(s))
     texts = list_texts(slide)
     assert {"p1", "a1", "a2, a3", "promised: (1,p1)"} <= {*texts}
     assert texts[-1] == "in flight: 2 × Prepare from p1 and Promise from a1 to p1"
+
+
+def test_the_stage_omits_empty_fields_and_messages_that_are_not_narrated(tmp_path: Path) -> None:
+    step = {"say": "Look.", "do": [PROPOSE], "figure": "stage", "fields": ["accepted", "phase"]}
+    shown = read_figure(make_slides(tmp_path, step=[step])[1])
+    assert "phase: prepare" in shown and "accepted" not in shown and "in flight" not in shown
 
 
 def test_equal_nodes_of_a_large_cluster_share_a_card(tmp_path: Path) -> None:
