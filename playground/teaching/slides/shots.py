@@ -38,7 +38,7 @@ def shoot(run: Snapshot, names: Sequence[FigureName], asking: bool) -> Iterator[
         if name == "picture" and run.session.protocol.pictures:
             yield Shot(partial(figures.draw_picture, run, unjudged=asking), run)
         elif name == "stage" or not has_diagram(run):
-            yield Shot(partial(draw_stage, run), run)
+            yield Shot(partial(draw_stage, run, is_only_figure=not has_diagram(run)), run)
         elif name == "run":
             yield Shot(partial(draw_run, run), run)
         else:
@@ -74,6 +74,5 @@ def _count_arrows(run: Snapshot) -> int:
 
 def _shoot_diagram(run: Snapshot, asking: bool) -> Shot:
     diagram = run.track.diagram
-    judged = max((row.step for row in run.verdicts), default=0)
-    focus = Focus(is_question=asking, judged=judged)
+    focus = Focus(is_question=asking, violations=run.violating_steps)
     return Shot(partial(diagram.draw, diagram.pages[run.beat], focus=focus), run)

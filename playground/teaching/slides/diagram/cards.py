@@ -6,6 +6,7 @@ the script chooses. Neighbours with equal cards share one.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from enum import IntEnum
 from itertools import groupby
@@ -16,7 +17,7 @@ from playground.protocol.labels import SEPARATOR
 from playground.session.state import State
 from playground.teaching.slides.diagram.record import Event, Step, find_operation
 from playground.teaching.slides.diagram.summary import Focus, Page
-from playground.teaching.slides.diagram.wording import ROW_HEIGHT, SIZE, Wording
+from playground.teaching.slides.diagram.wording import ROW_HEIGHT, SIZE, Wording, repeats
 from playground.teaching.slides.geometry import trace_box
 from playground.teaching.slides.prose import measure, shorten
 from playground.teaching.slides.slide import Element, Shape, Text
@@ -30,13 +31,13 @@ MAX_ROW_WIDTH, CARD_PADDING = 420, 16
 MAX_ROWS, USUAL_ROWS = 5, 2
 """The most rows on a card, and the most fields that are there only because they have changed."""
 
-BLANKS = ("none", "(0,none)", "{}", "()")
-"""Values that say as little as an empty one. The second is the ballot before any other."""
+_BLANK = re.compile(r"none|\(0,none\)|\{\}|\(\)|0/\d+")
+"""Values that say as little as an empty one, such as the ballot before any other, or no votes."""
 
 STATUS_RANK = 3
 """A status matters more than a field with a value, and less than one that the script checks."""
 
-WORD_LIMIT = 14
+WORD_LIMIT = 11
 """Rows that the narration does not need are left out, until the cards have this many words."""
 
 NAME_SIZE, MAX_NAME_WIDTH = 34, 230
@@ -72,6 +73,12 @@ class Card(NamedTuple):
     pids: Sequence[Pid]
     rows: Sequence[Row]
 
+    @property
+    def all_rows(self) -> list[Row]:
+        """Its rows, below the names of its nodes if they are several."""
+        names = shorten(line((node_list(self.pids), "title")), SIZE, MAX_ROW_WIDTH)
+        return [Row("names", names, Need.FAULT), *self.rows] if self.pids[1:] else [*self.rows]
+
 
 # ---- names
 
@@ -84,8 +91,14 @@ def list_names(views: Sequence[NodeView], has_roles: bool) -> dict[Pid, list[Lin
         for n, view in enumerate(group):
             names[view.pid] = [_shorten_name(make_visible(view.pid))]
             if has_roles and not n and role != view.pid.rstrip("0123456789"):
-                names[view.pid].append(shorten(line((role, "dim")), SIZE, MAX_NAME_WIDTH))
+                names[view.pid].append(_shorten_role(role))
     return names
+
+
+def _shorten_role(role: str) -> Line:
+    """Of a long name such as "at most once server", keep the noun."""
+    fits = measure(line(role), SIZE) <= MAX_NAME_WIDTH
+    return shorten(line((role if fits else role.split()[-1], "dim")), SIZE, MAX_NAME_WIDTH)
 
 
 def _shorten_name(name: str) -> Line:
@@ -120,7 +133,7 @@ class CardWriter:
         self._focus = focus
         self._wording = wording
         self._is_still = page.is_still or not self._state.step
-        self._has_violation = any(step.violates and step.n <= focus.judged for step in steps)
+        self._has_violation = any(step.n in focus.violations for step in steps)
         self._named = page.beat.words.intersection(self._state.world.nodes)
         self._events: dict[Pid, list[Event]] = {pid: [] for pid in self._state.world.nodes}
         for event in (event for step in steps for event in step.events.values()):
@@ -152,7 +165,7 @@ class CardWriter:
         return [
             row._replace(
                 cells=shorten(paint(row.cells), SIZE, MAX_ROW_WIDTH),
-                is_new=row.is_new and self._focus.view == "step",
+                is_new=row.is_new and self._focus.view == "step" and not self._is_still,
             )
             for row in rows
         ]
@@ -180,8 +193,8 @@ class CardWriter:
         is_asked = is_named and self._is_addressed(view)
         # After the role, a status may have only the phase, which the messages show.
         is_phase = view.status.startswith(view.role + SEPARATOR) and not view.leads
-        if is_phase and self._beat.fields is not None and not any(map(str.isdigit, view.status)):
-            return
+        if is_phase and not any(map(str.isdigit, view.status)):
+            parts = [view.status] if is_asked and self._beat.fields is None else []
         if view.status_changed:
             need = Need.NEWS if is_asked or view.leads else Need.CHANGED
         elif view.leads or is_asked:
@@ -205,10 +218,12 @@ class CardWriter:
         elif output and not any(event.outputs for event in self._events[view.pid]):
             kind, *values = output.split()
             cells = line((f"→ {output}", "good"))
-            is_addressed = self._is_addressed(view) and not view.corrupt
-            if self._has_violation or (is_addressed and self._beat.mentions(kind)):
+            # An old output that the narration does not spell may no longer be true of the node.
+            has_value = not values or any(map(self._beat.mentions, values))
+            is_addressed = self._is_addressed(view) and view.up and not view.corrupt
+            if self._has_violation or (is_addressed and has_value and self._beat.mentions(kind)):
                 yield Row("output", cells, Need.ASKED)
-            elif is_addressed and self._is_still and any(map(self._beat.mentions, values)):
+            elif is_addressed and self._is_still and values and has_value:
                 yield Row("output", cells, Need.CONTEXT)
 
     def _list_times(self, view: NodeView) -> Iterator[Row]:
@@ -248,14 +263,21 @@ class CardWriter:
         """Return why a card has a field, or None. An empty one shows only as a loss."""
         is_asked = self._beat.fields is not None or self._is_mentioned(view, row)
         events = self._events[view.pid]
-        if row.is_empty or row.now in BLANKS:
+        if row.is_empty or _BLANK.fullmatch(row.now):
             has_ended = any(event.outputs for event in events)  # and so it has tidied up
-            is_loss = self._has_done(view.pid, "recover") or (is_asked and not has_ended)
+            is_loss = self._has_done(view.pid, "recover") or (
+                is_asked and not has_ended and row.is_empty
+            )
             return Need.NEWS if is_new and is_loss and self._focus.view == "step" else None
+        outputs = (output for event in events for output in event.outputs)
+        if repeats(row, (each for each in outputs if each.lower()[:4] == row.name[:4])):
+            return None  # such as "decision: A" after "Decided A"
         if is_asked:
             return Need.NEWS if is_new else Need.ASKED
         if self._wording.is_told(view, row, events, self._state):
             return None
+        if self._beat.mentions(row.name):  # of another node, with which it may be compared
+            return Need.CHANGED if is_new else Need.CONTEXT
         if not self._wording.is_telling(view, row):
             return None
         if is_new and view.up:
@@ -274,9 +296,8 @@ def _group(rows: Mapping[Pid, Sequence[Row]], gap: int) -> list[Card]:
         pids = [*group]
         shared = rows[pids[0]]
         if (len(pids) - 1) * sum(map(_count_row_words, shared)) > 3:
-            names = shorten(line((node_list(pids), "title")), SIZE, MAX_ROW_WIDTH)
             kept = _keep_needed(shared, gap * len(pids) - ROW_HEIGHT)
-            cards.append(Card(pids, [Row("names", names, Need.FAULT), *kept]))
+            cards.append(Card(pids, kept))
         elif shared:
             cards += [Card([pid], _keep_needed(rows[pid], gap)) for pid in pids]
     return cards
@@ -296,7 +317,7 @@ def _count_row_words(row: Row) -> int:
 
 
 def _count_words(cards: Sequence[Card]) -> int:
-    return sum(_count_row_words(row) for card in cards for row in card.rows)
+    return sum(_count_row_words(row) for card in cards for row in card.all_rows)
 
 
 def _keep_needed(rows: Sequence[Row], height: int) -> list[Row]:
@@ -310,7 +331,7 @@ def _keep_needed(rows: Sequence[Row], height: int) -> list[Row]:
 
 
 def measure_cards(cards: Sequence[Card]) -> int:
-    widths = [measure(row.cells, SIZE) for card in cards for row in card.rows]
+    widths = [measure(row.cells, SIZE) for card in cards for row in card.all_rows]
     return round(max(widths)) + 2 * CARD_PADDING if widths else 0
 
 
@@ -322,13 +343,13 @@ def draw_cards(
     for card in reversed(cards):
         first = ys[card.pids[0]]
         last = ys[card.pids[-1]]
-        text_height = ROW_HEIGHT * len(card.rows)
+        text_height = ROW_HEIGHT * len(card.all_rows)
         height = max(text_height, last - first + ROW_HEIGHT)
         y = max(min((first + last - height) // 2, bottom - height - 2), top + 2)
         bottom = y + 2
         yield Shape("card", trace_box(x, y - 1, width, height + 2), fill="card")
         y += (height - text_height) // 2
-        for row in card.rows:
+        for row in card.all_rows:
             if row.is_new:
                 yield Shape("changed", trace_box(x, y + 3, 7, ROW_HEIGHT - 6, 0), fill="now")
             yield Text(x + CARD_PADDING, y + SIZE - 3, SIZE, row.cells)
