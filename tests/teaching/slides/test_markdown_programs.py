@@ -12,7 +12,7 @@ from playground.catalog import comparisons
 from playground.teaching.slides.markdown import write_markdown
 from playground.teaching.slides.markdown.symbols import MATH_COMMANDS
 from playground.teaching.slides.page import Page, Paragraph
-from playground.text.styled_text import line, plain_text
+from playground.text.styled_text import line
 from tests.teaching.slides.checks import make_deck, write_file
 from tests.teaching.slides.pandoc import needs, run_pandoc
 from tests.teaching.slides.test_markdown import make_hostile_pages, make_text_page
@@ -49,10 +49,10 @@ def check_frames(pages: Sequence[Page], folder: Path, engine: str) -> list[str]:
 def test_beamer_shows_each_page_on_a_frame_without_its_notes(tmp_path: Path, engine: str) -> None:
     name = "px_duel" if engine == "pdflatex" else "om1_n4_commander"
     pages = make_deck(comparisons.find(name)).pages
+    pages[2] = pages[2]._replace(notes=[line("Private.")])
     frames = check_frames(pages, tmp_path, engine)
     assert "Answer:" in " ".join(frames) and "Figure for" not in " ".join(frames)
-    notes = [plain_text(note) for page in pages for note in page.notes]
-    assert notes and not any(note[:60] in frame for note in notes for frame in frames)
+    assert not any("Private" in frame for frame in frames)
 
 
 @pytest.mark.parametrize("engine", ENGINES)
@@ -90,12 +90,13 @@ def test_the_handout_is_shorter_and_its_answers_begin_a_sheet(tmp_path: Path, en
 
 def test_reveal_js_has_a_slide_for_each_page_and_keeps_the_notes(tmp_path: Path) -> None:
     pages = make_deck(comparisons.find("px_duel")).pages
+    pages[2] = pages[2]._replace(notes=[line("Private.")])
     write_markdown(pages, tmp_path)
     html = run_pandoc(tmp_path / "slides.md", "-s", "-t", "revealjs", "--wrap=none").stdout
     slides = html.split("<section")[1:]
     assert len(slides) == len(pages) and "<figcaption" not in html
     for slide, page in zip(slides, pages, strict=True):
         shown, _, notes = slide.partition('<aside class="notes">')
-        assert bool(notes) == bool(page.speaker_notes)
+        assert "Private." not in shown and bool(notes) == bool(page.speaker_notes)
         assert ('alt="Figure for' in shown) == bool(page.figure.elements)
-    assert "three promises, and no acceptance" in html
+    assert html.count("Private.") == 1
