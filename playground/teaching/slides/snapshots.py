@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
@@ -104,14 +105,15 @@ class Snapshot(NamedTuple):
 
     @property
     def violating_steps(self) -> set[int]:
-        """The steps to mark. A property that was never promised counts once it is narrated."""
-        beats = self.track.beats[: self.beat + 1]
+        """The steps to mark. A property that was never promised counts only if it is narrated."""
         violated = (row for row in self.verdicts if row.word == "violated")
-        return {
-            row.step
-            for row in violated
-            if row.is_alarm or any(beat.mentions(row.caption) for beat in beats)
-        }
+        return {row.step for row in violated if row.is_alarm or self._is_narrated(row)}
+
+    def _is_narrated(self, violated: PropertyRow) -> bool:
+        """Check whether a property is named now, or was when it was violated."""
+        beats = self.track.beats
+        then = bisect_left(beats, violated.step, hi=self.beat, key=lambda beat: beat.last)
+        return any(beats[n].mentions(violated.caption) for n in (then, self.beat))
 
     @property
     def only_event(self) -> StepRecord | None:

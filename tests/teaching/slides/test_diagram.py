@@ -10,35 +10,70 @@ from random import Random
 
 import pytest
 
-from playground.catalog import catalog, comparisons, scenarios
+from playground.catalog import catalog, scenarios
 from playground.catalog.scenario import ScenarioStep
 from playground.core import Deliver, NotEnabled
+from playground.session.session import Session
 from playground.session.transitions import CrashInStep
-from playground.teaching.slides.diagram.drawing import Focus
-from playground.teaching.slides.slide import Shape, Text
+from playground.teaching.slides.diagram.positions import Positions
+from playground.teaching.slides.diagram.summary import Focus
+from playground.teaching.slides.run_figure import draw_cited, draw_run
+from playground.teaching.slides.shots import MAX_LIFELINES
+from playground.teaching.slides.slide import MARGIN, MIN_SIZE, WIDTH, Shape, Slide, Text
 from playground.teaching.slides.snapshots import Recorder
 from playground.text.errors import BadInput
-from playground.text.styled_text import plain_text
 from playground.views.hues import Hues
 from tests.helpers import with_workload
 from tests.teaching.slides.checks import (
     BARE,
-    is_legible,
+    check_slide,
+    list_boxes,
     list_points,
     list_shapes,
     make_deck,
     make_slides,
     read_figure,
-    read_prose,
 )
 
 PROPOSE = "ask p1 Propose value=A"
 
 
-def tell(folder, *steps, **script):
-    """Return the slides of narrated steps, each of which is a list of commands."""
-    told = [{"say": "Look.", "do": do} for do in steps]
-    return make_slides(folder, step=told, **script)[1:]
+def list_diagrams(slides):
+    return [slide for slide in slides if list_shapes(slide, "lifeline")]
+
+
+def show(name, place):
+    """Return the first diagram of a lesson whose position begins with `place`."""
+    slides = list_diagrams(make_deck(scenarios.find(name)).slides)
+    return next(slide for slide in slides if f"({place}" in slide.title)
+
+
+def tell(folder, *steps, say="Look.", **script):
+    """Return the diagrams of narrated steps, each of which is a list of commands."""
+    told = [{"say": say, "do": do} for do in steps]
+    slides = list_diagrams(make_slides(folder, step=told, **script))
+    return [slide for slide in slides if f" of {len(steps)})" in slide.title]
+
+
+def record(name, *commands, **setup):
+    """Return a snapshot of a protocol's run."""
+    session = Session(catalog.load(name), setup)
+    recorder = Recorder(session, Hues(commands), ())
+    for command in commands:
+        session.say(command)
+    return recorder.take(ScenarioStep(), {})
+
+
+def frame(figure, top, bottom, left=MARGIN, right=WIDTH - MARGIN):
+    """Check that a figure keeps within its bounds, and return it as a slide."""
+    slide = Slide("", figure.elements, figure)
+    check_slide(slide)
+    assert all(e.size >= MIN_SIZE for e in figure.elements if isinstance(e, Text))
+    for box in list_boxes(slide):
+        assert left <= box[0] and box[2] <= right + 1 and top <= box[1] and box[3] <= bottom
+    points = [point for e in figure.elements if isinstance(e, Shape) for point in list_points(e)]
+    assert all(left <= x <= right and top <= y <= bottom for x, y in points)
+    return slide
 
 
 def disturb(session, random):
@@ -60,7 +95,8 @@ def test_the_diagram_of_a_run_with_faults_has_its_messages_in_causal_order(name)
     for _ in range(4):
         for _ in range(8):
             disturb(session, random)
-        track = recorder.take(ScenarioStep(), {}).track
+        run = recorder.take(ScenarioStep(), {})
+    track = run.track
     diagram, messages = track.diagram, []
     for step, (action, result) in zip(diagram.steps, [(None, None), *track.moves], strict=True):
         messages += step.sent
@@ -69,49 +105,138 @@ def test_the_diagram_of_a_run_with_faults_has_its_messages_in_causal_order(name)
         arrived = [(m.envelope, m.target.pid) for m in step.ended if m.fate == "delivered"]
         real = result and isinstance(result.action, Deliver) and not isinstance(action, CrashInStep)
         assert arrived == ([(result.action.envelope, result.action.envelope.dst)] if real else [])
-    assert all(m.source.x < m.target.x for m in messages if m.target and m.shown_ended)
+    xs = Positions(diagram.steps, {pid: n for n, pid in enumerate(diagram.lanes)}, 150).events
+    assert all(xs[m.source] < xs[m.target] for m in messages if m.target)
     for pid in diagram.lanes:
         events = [step.events[pid] for step in diagram.steps if pid in step.events]
-        assert all(a.x < b.x for a, b in pairwise(event for event in events if event.shown))
-    for page in (page for pages in diagram.pages for page in pages):
-        assert diagram.draw(page, 0, 100 * len(diagram.lanes) + 100, Focus()).arrows <= 30
+        assert all(xs[a] < xs[b] for a, b in pairwise(e for e in events if e.is_visible))
+    bottom = 100 + max(42 * len(diagram.lanes), 500)
+    if len(diagram.lanes) <= MAX_LIFELINES:
+        for page in diagram.pages:
+            frame(diagram.draw(page, 100, bottom, Focus()), 100, bottom)
+        frame(draw_run(run, 100, bottom), 100, bottom)
 
 
-def test_events_keep_their_places_and_only_the_new_ones_stand_out():
-    slides = make_deck(scenarios.find("kafka_lost_record")).slides[1:5]
-    for earlier, later in pairwise(slides):
-        for name in ("event", "delivered", "lost", "crash"):
-            old = {shape.outline for shape in list_shapes(earlier, name)}
-            assert {shape.outline for shape in list_shapes(later, name) if shape.faded} == old
-    places = [
-        {e.cells: e[:2] for e in s.elements if isinstance(e, Text) and e.centred} for s in slides
-    ]
-    [request] = [cells for cells in places[0] if cells[0][0].startswith("Produce")]
-    assert len({each[request] for each in places}) == 1
-    assert "Records\nA₁ at 0" in read_figure(slides[0]) and "log: A₁" in read_figure(slides[0])
-    assert "Produce" not in read_figure(slides[2], faded=False)
-    assert "log: (none)" in read_figure(slides[2], faded=False)
+def test_a_step_has_the_width_and_the_labels_and_the_past_is_faint():
+    slide = show("px_duel", "5 of")
+    arrows = list_shapes(slide, "delivered")
+    new = [arrow for arrow in arrows if not arrow.faded]
+    assert len(new) == 6 < len(arrows)
+    assert min(arrow.width for arrow in new) > max(arrow.width for arrow in arrows if arrow.faded)
+    xs = [x for arrow in new for x, _ in list_points(arrow)]
+    assert max(xs) - min(xs) > WIDTH / 2
+    shown = read_figure(slide)
+    assert "Accept\n(1,p1) A" in shown and "AcceptRefused" in shown
+    assert not re.search("Prepare|Promise|Propose|flight", shown)
 
 
-def test_a_long_run_scrolls_seldom_and_moves_all_events_alike():
-    slides = [s for s in make_deck(scenarios.find("px_duel")).slides[1:-2] if s.figure.arrows]
-    shifts = []
-    for earlier, later in pairwise(slides):
-        before, after = (
-            [list_points(e)[0] for e in list_shapes(s, "event")] for s in (earlier, later)
-        )
-        by = next(
-            x - after[0][0] for x, y in before[::-1] if _follow(before, after, x - after[0][0])
-        )
-        shifts.append(by)
-    assert 0 < sum(map(bool, shifts)) <= len(shifts) / 3
+def test_equal_nodes_share_their_role_and_their_card_and_empty_fields_are_left_out():
+    shown = read_figure(show("px_duel", "1 of"))
+    assert shown.count("acceptor") == 1 and shown.count("promised: (1,p1)") == 1
+    assert "a1,a2,a3\npromised" in shown
+    assert "none" not in shown and "accepted" not in shown
 
 
-def _follow(before, after, by):
-    """Check whether the events that stay in view have all moved left by this much."""
-    staying = [(x - by, y) for x, y in before if x - by >= after[0][0]]
-    found = (any(abs(x - a) <= 1 and y == b for a, b in after) for x, y in staying)
-    return by >= 0 and all(found) and (len(staying) > 2 or not by)
+def test_a_card_has_an_unchanged_field_only_if_the_narration_names_it(tmp_path):
+    do = [PROPOSE, "deliver Prepare p1>a1"], ["crash a3"]
+    assert "promised" not in read_figure(tell(tmp_path, *do)[1])
+    assert "promised: (1,p1)" in read_figure(tell(tmp_path, *do, say="a1 keeps its promise.")[1])
+
+
+def test_a_step_without_events_shows_the_previous_one_and_marks_nothing_as_new(tmp_path):
+    first, still = tell(tmp_path, [PROPOSE, "deliver Prepare p1>a1"], [])
+    assert list_shapes(first, "changed") and not list_shapes(still, "changed")
+    assert "Prepare\n(1,p1)" in read_figure(still) and len(list_shapes(still, "delivered")) == 1
+
+
+def test_before_any_event_the_nodes_are_shown_by_role(tmp_path):
+    slides = make_slides(tmp_path, step=[{"say": "Meet them."}], setup={"proposers": 1})
+    [slide] = [slide for slide in slides if list_shapes(slide, "node")]
+    assert read_figure(slide).split() == ["proposer", "p1", "acceptor", "a1", "a2", "a3"]
+
+
+def test_a_forgery_shows_its_value_and_stays_labelled_in_the_next_step():
+    assert "forged Promise\n(1,p3)\naccepted (1,p2) B" in read_figure(show("px_forge_1b", "3 of"))
+    assert "edited Order" in read_figure(show("om1_n4_commander", "6 of"))
+
+
+def test_a_cut_that_no_wall_shows_is_stated_as_long_as_it_lasts(tmp_path):
+    do = ["cut p1>a3"], [PROPOSE], ["deliver Prepare p1>a1"], ["heal"], ["deliver Prepare p1>a3"]
+    stated = ["cut p1→a3" in read_figure(slide) for slide in tell(tmp_path, *do)]
+    assert stated == [True, True, True, True, False]
+
+
+@pytest.mark.parametrize("height", [500, 640, 820])
+def test_twelve_lifelines_fit_with_their_labels(height):
+    do = [PROPOSE, "deliver Prepare p1>*", "crash a3", "cut p1>a5", "forge Decide p1>a1 value=X"]
+    run = record("paxos", *do, "deliver Decide p1>a1", proposers=1, acceptors=11)
+    diagram = run.track.diagram
+    focus = Focus(violations=run.violating_steps)
+    slide = frame(diagram.draw(diagram.pages[0], 88, 88 + height, focus), 88, 88 + height)
+    assert len(diagram.lanes) == MAX_LIFELINES and not slide.figure.dropped
+    words = "Prepare (1,p1)", "crash", "cut p1→a5", "forged Decide X", "✗ violation", "→ Decided X"
+    assert all(word in read_figure(slide) for word in words)
+
+
+def test_a_whole_run_has_every_message_and_counts_its_attempts():
+    slide = show("px_duel", "conclusion")
+    assert len(list_shapes(slide, "delivered")) == 60 and not list_shapes(slide, "card")
+    ballots = re.findall(r"Prepare\n(\(.*\))", read_figure(slide))
+    assert sorted(ballots) == ["(1,p1)", "(1,p2)", "(2,p1)", "(3,p2)", "(4,p1)", "(5,p2)"]
+
+
+def test_a_whole_run_names_each_phase():
+    rows = read_figure(show("pbft_normal", "conclusion")).splitlines()
+    assert {"Request", "PrePrepare", "Prepare", "Commit", "Reply"} < {*rows}
+
+
+def test_a_whole_run_reveals_nothing_after_its_snapshot():
+    session = Session(catalog.load("paxos"), {})
+    recorder = Recorder(session, Hues(), ())
+    runs = []
+    for command in (PROPOSE, "forge Decide p1>a1 value=X", "deliver Decide p1>a1"):
+        session.say(command)
+        runs.append(recorder.take(ScenarioStep(), {}))
+    early, _, late = (frame(draw_run(run, 88, 900), 88, 900) for run in runs)
+    assert "Decide" not in read_figure(early) and list_shapes(late, "ring")
+    unjudged = frame(draw_run(runs[-1]._replace(verdicts=()), 88, 900), 88, 900)
+    assert not list_shapes(unjudged, "ring") and "violation" not in read_figure(unjudged)
+
+
+def test_a_small_run_has_its_values_in_half_a_slide():
+    run = record("paxos", PROPOSE, "deliver Prepare p1>a1", "deliver Promise a1>p1", proposers=1)
+    figure = draw_run(run, 88, 900, 980, 1864, marked=["a1"])
+    slide = frame(figure, 88, 900, 980, 1864)
+    assert "Prepare\n(1,p1)" in read_figure(slide) and "Promise\n(1,p1)" in read_figure(slide)
+    assert len(list_shapes(slide, "marked")) == 1
+
+
+def test_a_long_run_omits_its_middle_visibly_but_no_cited_event():
+    do = [line for n in range(40) for line in (f"ask w1 Write value=v{n}", "finish")]
+    run = record("registers/abd_mwmr", *do)
+    slide = frame(draw_run(run, 88, 900), 88, 900)
+    shown = read_figure(slide)
+    assert len(list_shapes(slide, "break")) == 1 and "Write v0" in shown and "Written v39" in shown
+    [omitted] = map(int, re.findall(r"(\d+) events omitted", shown))
+    asked = sum(shape.name == "event" for shape in slide.elements if isinstance(shape, Shape))
+    assert asked + omitted == run.state.step
+    middle = next(s.n for s in run.track.steps for e in s.events.values() if e.cause == "Write v20")
+    figure = draw_cited(run, 88, 900, last=run.state.step, cited={1, middle})
+    assert "Write v20" in read_figure(frame(figure, 88, 900))
+
+
+def test_messages_in_flight_on_one_link_do_not_cross(tmp_path):
+    _, slide = tell(tmp_path, [PROPOSE], ["fire p1 Retry"], say="The Prepares are in flight.")
+    stubs = sorted(map(list_points, list_shapes(slide, "in-flight")))
+    assert len(stubs) == 6
+    assert max(end[0] for _, end in stubs[:3]) < min(end[0] for _, end in stubs[3:])
+
+
+def test_a_property_that_was_never_promised_gets_no_ring():
+    slides = list_diagrams(make_deck(scenarios.find("cs_lost_ring")).slides)
+    assert slides and not any(
+        list_shapes(slide, "ring") for slide in slides if " of " in slide.title
+    )
 
 
 def test_a_message_in_flight_does_not_betray_its_fate(tmp_path):
@@ -144,8 +269,8 @@ def test_an_operation_that_begins_after_another_has_returned_lies_to_its_right(t
         (["crash a1", "recover a1"], "down", "recover"),
         (["crash a1 after=0", "deliver m1"], "crash", "crash in mid-step"),
         (["cut {p1} | {a1,a2,a3}"], "partition", "partition"),
-        (["cut {p1} | {a1,a2,a3}", "fire p1 Retry"], "held-up", "held up"),
-        (["cut p1>a3"], "moment", "cut p1>a3"),
+        (["cut {p1} | {a1,a2,a3}", "fire p1 Retry"], "held-up", "Retry"),
+        (["cut p1>a3"], "moment", "cut p1→a3"),
         (["forge Decide p1>a1 value=X"], "forgery", "forged"),
         (["edit m1 n=(7,p1)"], "forgery", "edited"),
         (["duplicate m1"], "in-flight", "copy"),
@@ -171,57 +296,39 @@ def test_a_message_waits_at_a_partition_until_that_heals(tmp_path):
 
 
 def test_a_crash_in_mid_step_leaves_only_the_messages_that_were_sent():
-    slide = make_deck(scenarios.find("flood_short"), 3).slides[-2]
+    slide = show("flood_short", "3 of")
     starts = Counter(
         list_points(s)[0] for n in ("delivered", "in-flight") for s in list_shapes(slide, n)
     )
     assert [count for _, count in sorted(starts.items())] == [1, 2, 2]
-    assert "round 1" in read_figure(slide)
 
 
 def test_clocks_that_differ_are_read_at_their_events():
-    shown = read_figure(make_deck(scenarios.find("pc_skew"), 1).slides[-2])
+    shown = read_figure(show("pc_skew", "1 of"))
     assert "clock 5\nTell p2" in shown and "clock 1\n" in shown and "time 1" in shown
 
 
-def test_a_dense_exchange_is_split_and_a_denser_one_summarised(tmp_path):
+@pytest.mark.parametrize(("replicas", "arrows"), [(4, 29), (7, 92)])
+def test_a_dense_exchange_takes_one_slide_with_all_its_arrows(tmp_path, replicas, arrows):
     do = ["ask c1 Call f=write value=A", "finish"]
-    [small] = tell(tmp_path, do, protocol="pbft")
-    assert small.figure.arrows == 29 and not small.figure.remarks
-    twice = tell(tmp_path, do * 2, protocol="pbft")
-    assert 2 <= len(twice) <= 3 and "1 of 1 · 2/" in twice[1].title
-    assert all(map(is_legible, twice)) and sum(slide.figure.arrows for slide in twice) > 45
-    large = tell(tmp_path, do, protocol="pbft", setup={"n": 7})
-    assert all(map(is_legible, large)) and re.search(r"faint: .*42 Commit", read_prose(large[0]))
-
-
-def test_a_step_of_hundreds_of_events_says_what_it_skips(tmp_path):
-    do = [line for n in range(40) for line in (f"ask w1 Write value=v{n}", "finish")]
-    slides = tell(tmp_path, do, protocol="registers/abd_mwmr")
-    assert len(slides) == 3 and re.search(r"\d+ events skipped", read_prose(slides[-1]))
-    assert all("not drawn: " in read_prose(slide) for slide in slides)
-    assert "→ Written v39" in read_figure(slides[-1], faded=False)
+    [slide] = tell(tmp_path, do, protocol="pbft", setup={"n": replicas})
+    assert slide.figure.arrows == arrows and not slide.figure.dropped
+    assert all(kind in read_figure(slide) for kind in ("PrePrepare", "Commit", "Reply"))
 
 
 def test_long_names_keep_their_ends(tmp_path):
     source = BARE.replace('Node(pid="p1")', 'Node(pid="replica_" * 5 + str(n)) for n in (1, 2)')
     (tmp_path / "long.py").write_text(source)
-    [slide] = tell(tmp_path, [], protocol="long.py")
-    assert re.search(r"replica.*ca_1\n.*\nreplica.*ca_2", read_figure(slide))
-
-
-def test_every_emphasised_mark_is_thicker_or_darker_than_an_earlier_one():
-    slide = make_deck(scenarios.find("px_duel"), 5).slides[-1]
-    arrows = [e for e in slide.elements if isinstance(e, Shape) and e.name == "delivered"]
-    assert min(e.width for e in arrows if not e.faded) > max(e.width for e in arrows if e.faded)
+    [slide] = tell(tmp_path, [f"crash {'replica_' * 5}1"], protocol="long.py")
+    assert re.search(r"replica.*ca_1\nreplica.*ca_2", read_figure(slide))
 
 
 def test_a_lost_message_passes_no_event_of_a_copy_that_arrived():
-    slide = make_deck(scenarios.find("px_unknown_success"), 2).slides[-1]
+    slide = show("px_unknown_success", "2 of")
     lost = map(list_points, list_shapes(slide, "lost"))
     [((ax, ay), (bx, by))] = [(a, b) for a, b in lost if a[1] < b[1]]
     arrived = [list_points(e)[0] for e in list_shapes(slide, "event")]
-    passed = [(x + 6, y) for x, y in arrived if ay < y < by]
+    passed = [(x + 7, y) for x, y in arrived if ay < y < by]
     assert passed and all(abs(ax + (bx - ax) * (y - ay) / (by - ay) - x) > 15 for x, y in passed)
 
 
@@ -236,47 +343,34 @@ def test_a_timer_has_the_colour_of_its_nodes_latest_value_in_the_same_run(tmp_pa
     do = [asks[0], "finish"], [asks[1]], ["fire w1 Again"]
     _, asked, fired = tell(tmp_path, *do, protocol="registers/abd_mwmr")
     assert [list_shapes(slide, "event")[-1].stroke for slide in (asked, fired)] == ["hue2"] * 2
-    blocked = next(
-        s for s in make_deck(comparisons.find("commit_vs_paxos")).slides if "4a" in s.title
-    )
-    assert {shape.stroke for shape in list_shapes(blocked, "delivered")} == {"message"}
 
 
-def test_no_card_names_a_round_after_the_last():
-    slides = make_deck(scenarios.find("loyal_generals")).slides
-    assert "end of round 2" in read_figure(slides[-2]) and "round 3" not in read_figure(slides[-2])
+def test_no_round_is_named_after_the_last():
+    shown = read_figure(show("loyal_generals", "conclusion"))
+    assert "end of round 2" in shown and "round 3" not in shown
 
 
-@pytest.mark.parametrize(
-    ("name", "until", "label"),
-    [
-        ("rf_figure8", 1, "LEADER · term 1"),  # between arrowheads and a neighbour's label
-        ("tt_no_commit_wait", 5, "→ Snapshot x=0 y=2 at 14"),  # at the right edge
-        ("happens_before", 2, "time 1 · {p3:1}"),  # below the last lifeline
-    ],
-)
-def test_an_outcome_finds_room_beside_its_event(name, until, label):
-    slide = [s for s in make_deck(scenarios.find(name), until).slides if " of " in s.title][-1]
-    assert label in [
-        plain_text(e.cells) for e in slide.elements if isinstance(e, Text) and e.centred
-    ]
+def test_every_event_of_a_run_has_its_timestamps():
+    stamps = re.findall(r"time \d\n\{.*\}", read_figure(show("happens_before", "conclusion")))
+    assert len(stamps) == 7 and "time 5\n{p1:2,p2:2,p3:2}" in stamps
 
 
-def test_a_collection_that_is_emptied_is_noted(tmp_path):
+def test_a_collection_that_is_emptied_is_noted_once(tmp_path):
     source = BARE.replace("import Model, Role", "import Input, Model, Role, upon").replace(
         "class Node(Role): pass",
         "class Wipe(Input): pass\nclass Node(Role):\n    log: tuple[int, ...] = (1,)\n"
         "    @upon(Wipe)\n    def wipe(self): self.log = ()",
     )
     (tmp_path / "wipe.py").write_text(source)
-    [slide] = tell(tmp_path, ["ask p1 Wipe"], protocol="wipe.py")
-    assert read_figure(slide).count("log: ()") == 2  # beside the event, and on the card
+    [slide] = tell(tmp_path, ["ask p1 Wipe"], say="The log goes.", protocol="wipe.py")
+    assert read_figure(slide).count("log: ()") == 1
 
 
 def test_a_question_emphasises_the_messages_that_it_names_in_lower_case(tmp_path):
     ask = {"question": "Will the prepare arrive?", "choices": ["yes", "no"], "answer": "yes"}
     steps = [{"say": "Go.", "do": [PROPOSE]}, {"do": ["crash p2"], "ask": ask}]
-    assert make_slides(tmp_path, step=steps, setup={"proposers": 2})[2].figure.arrows == 3
+    slides = list_diagrams(make_slides(tmp_path, step=steps, setup={"proposers": 2}))
+    assert slides[1].figure.arrows == 3 and "Prepare" in read_figure(slides[1])
 
 
 def test_a_retry_leaves_after_the_loss_of_the_reply(tmp_path):
@@ -284,8 +378,3 @@ def test_a_retry_leaves_after_the_loss_of_the_reply(tmp_path):
     [slide] = tell(tmp_path, do, protocol="rpc")
     [lost], [retry] = list_shapes(slide, "lost"), list_shapes(slide, "in-flight")
     assert list_points(lost)[-1][0] <= list_points(retry)[0][0]
-
-
-def test_why_numbers_a_cited_line_and_not_the_losses_at_it():
-    shown = read_figure(make_deck(scenarios.find("flood_short")).slides[-2])
-    assert "event 9 end of round 1" in shown and "event 9 lost" not in shown

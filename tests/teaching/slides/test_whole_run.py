@@ -37,7 +37,7 @@ def test_a_figure_has_every_delivery_and_loads_nothing(name):
     session = subject.playback.session
     steps = session.past(range(1, session.state.step + 1))
     assert count(root, "delivered") == sum(step.action == "deliver" for step in steps)
-    assert min(int(size) for each in root.iter() if (size := each.get("font-size"))) >= 22
+    assert min(int(size) for each in root.iter() if (size := each.get("font-size"))) >= 30
     assert {each.tag.removeprefix(SVG) for each in root.iter()} <= {
         *("svg", "title", "style", "g", "rect", "path", "text", "tspan", "circle", "polygon")
     }
@@ -50,6 +50,7 @@ def test_a_long_run_continues_in_rows_and_ends_with_its_verdict_and_picture():
     texts = list_texts(root)
     assert texts.count("a3") > 2 and "refused" in texts and "livelock" in " ".join(texts)
     assert texts.count("AcceptRefused") == 4
+    assert "✓ Agreement: holds" in " ".join(texts) and "omitted" not in " ".join(texts)
     short, _ = draw("px_duel", until=1)
     assert "Propose A" in list_texts(short) and "Propose B" not in list_texts(short)
 
@@ -65,7 +66,7 @@ def test_a_counterexample_is_drawn_with_its_violation(tmp_path):
 def test_the_late_message_of_a_race_is_highlighted_once_the_run_has_failed():
     root, _ = draw("cl_non_fifo")
     texts = list_texts(root)
-    assert count(root, "late") == 1 and texts[texts.index("late") + 1].startswith("Transfer")
+    assert count(root, "late") == 1 and any(text.startswith("late Transfer") for text in texts)
     assert not count(draw("cl_non_fifo", until=1)[0], "late")
 
 

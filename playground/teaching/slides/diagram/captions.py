@@ -7,10 +7,10 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from enum import IntEnum
 from functools import cached_property
-from itertools import pairwise
 from typing import Literal
 
 from playground.protocol import Pid
+from playground.protocol.labels import SEPARATOR
 from playground.teaching.slides.diagram.record import FAULTS, Event, Message, Step
 from playground.teaching.slides.diagram.summary import (
     Beat,
@@ -22,6 +22,7 @@ from playground.teaching.slides.diagram.summary import (
 from playground.teaching.slides.diagram.wording import Rows, Wording, measure_label, repeats
 from playground.teaching.slides.prose import space_out
 from playground.text.styled_text import Line, line, plain_text
+from playground.views.node_rows import VariableRow
 
 FLAT_GAP = 85
 """Between closer lifelines, a caption is one row."""
@@ -32,6 +33,9 @@ MAX_ECHOED_OUTPUTS = 5
 MAX_DETAILED_BATCHES, MAX_DETAILED_ARROWS = 9, 20
 """The overview of a larger run is an outline: it names the kinds of its messages, and has values
 only where they count its attempts."""
+
+MAX_DETAILED_FORGERIES = 4
+"""An overview with more gives only their kinds. Their colours still tell their values apart."""
 
 ATTEMPTS = range(3, 9)
 """How many attempts, such as ballots or terms, an outline counts."""
@@ -78,7 +82,7 @@ class Caption:
 def list_moments(steps: Sequence[Step]) -> list[Step]:
     """Return the steps that get a vertical line. Time that passes twice in a row gets one."""
     moments = []
-    for step, following in pairwise([*steps, None]):
+    for step, following in zip(steps, [*steps[1:], None], strict=True):
         goes_on = step.action == "advance" and following and following.action == "advance"
         is_eventful = any(event.is_visible for event in step.events.values())
         if step.is_moment and (is_eventful or not goes_on):
@@ -116,6 +120,26 @@ def _list_blamed(step: Step) -> list[Event]:
     return [event for event in events if event.pid in named] or events[:1]
 
 
+class _Outputs:
+    """The events with outputs in a figure.
+
+    echoes           those whose outputs another node has had before
+    has_many_echoes  there are too many outputs to caption the echoes too
+    are_stamps       they are many, and differ only in the parts of one kind, as timestamps do
+    """
+
+    def __init__(self, events: Sequence[Event]) -> None:
+        self.events = events
+        firsts = {tuple(event.outputs): event.pid for event in reversed(events)}
+        self.echoes = {event for event in events if firsts[tuple(event.outputs)] != event.pid}
+        is_varied = len({tuple(event.outputs) for event in self.echoes}) > 1
+        self.has_many_echoes = is_varied and len(events) > MAX_ECHOED_OUTPUTS
+        texts = [output for event in events for output in event.outputs]
+        is_one_kind = len({text.partition(" ")[0] for text in texts}) == 1
+        has_parts = all(text.count(SEPARATOR) > 1 for text in texts)
+        self.are_stamps = is_one_kind and has_parts and len(texts) == len(events) > 3
+
+
 class Captioner:
     """Captions some steps. `on_cards` has the fields that each node's card shows, with values."""
 
@@ -149,11 +173,7 @@ class Captioner:
             len(self._batches) > MAX_DETAILED_BATCHES or len(self._messages) > MAX_DETAILED_ARROWS
         )
         self._is_outline = self._is_overview and is_large
-        self._outputs = [event for event in self._events if event.outputs]
-        firsts = {tuple(event.outputs): event.pid for event in reversed(self._outputs)}
-        self._echoes = {e for e in self._outputs if firsts[tuple(e.outputs)] != e.pid}
-        is_varied = len({tuple(event.outputs) for event in self._echoes}) > 1
-        self._has_many_echoes = is_varied and len(self._outputs) > MAX_ECHOED_OUTPUTS
+        self._outputs = _Outputs([event for event in self._events if event.outputs])
 
     def list_captions(self) -> list[Caption]:
         """Return the captions, the most needed first."""
@@ -201,33 +221,43 @@ class Captioner:
         return Rank.VALUE if self._is_outline else Rank.KIND
 
     def _caption_outputs(self, event: Event) -> Caption:
+        outputs = self._outputs
         rows = self._wording.describe_outputs(event, self._rows)
+        if outputs.are_stamps and self._rows > 1:
+            rows = self._wording.stack_stamp(event.outputs[0])
+            return Caption(Rank.ESSENTIAL, "below", [event], rows, len(rows))
         if event in self.rings or event.n in self._focus.cited:
             return Caption(Rank.ESSENTIAL, "below", [event], rows)
-        if event not in self._echoes or self._focus.view == "row":
-            is_result = event is self._outputs[-1]
+        if event not in outputs.echoes or self._focus.view == "row":
+            is_result = event is outputs.events[-1]
             return Caption(Rank.ESSENTIAL if is_result else Rank.STORY, "below", [event], rows)
         if len(event.outputs) == 1:
             rows = self._wording.abbreviate_output(event.outputs[0])
-        return Caption(Rank.REPEAT if self._has_many_echoes else Rank.STORY, "below", [event], rows)
+        rank = Rank.REPEAT if outputs.has_many_echoes else Rank.STORY
+        return Caption(rank, "below", [event], rows)
 
     def _caption_changes(self, event: Event) -> Iterator[Caption]:
-        """Say what an event changes, if neither its node's card nor a message shows that."""
-        on_card = self._on_cards.get(event.pid, ())
-        is_complete = self._focus.view == "row"
-        is_status_on_card = ("", event.view.status) in on_card and not event.is_mishap
-        status = [] if is_status_on_card else self._wording.describe_status(event)
-        sent = [part for message in event.sent for part in message.parts]
-        changes = [row for row in self._changes[event] if (row.name, row.now) not in on_card]
-        changes = [row for row in changes if is_complete or not repeats(row, sent)]
+        is_on_card = ("", event.view.status) in self._on_cards.get(event.pid, ())
+        status = [] if is_on_card and not event.is_mishap else self._wording.describe_status(event)
+        changes = self._list_unsaid(event)
         notes = [self._wording.format_row(row, "") for row in changes]
         is_wanted = self._beat.fields or any(self._beat.mentions(row.name) for row in changes)
+        is_needed = event.n in self._focus.cited or self._focus.view == "row"
         if status and (event.view.leads or event.is_mishap):
             yield Caption(Rank.KIND, "below", [event], status)
-        elif (notes or status) and (event.n in self._focus.cited or is_complete):
+        elif is_needed and (notes or status):
             yield Caption(Rank.STORY, "below", [event], [*notes, *status][: self._rows])
         elif notes and is_wanted and not self._is_overview:
             yield Caption(Rank.CHANGE, "below", [event], notes[: self._rows])
+
+    def _list_unsaid(self, event: Event) -> list[VariableRow]:
+        """Return an event's changes, except those that its node's card or its messages show."""
+        if self._focus.view == "row":
+            return self._changes[event]
+        on_card = self._on_cards.get(event.pid, ())
+        sent = [part for message in event.sent for part in message.parts]
+        changes = (row for row in self._changes[event] if (row.name, row.now) not in on_card)
+        return [row for row in changes if not repeats(row, sent)]
 
     # ---- messages
 
@@ -235,6 +265,8 @@ class Captioner:
         kinds: set[str] = set()
         said: set[object] = set()
         attempts = self._find_attempts() if self._is_outline else ()
+        forgeries = sum(batch[0].is_tampered for batch in self._batches)
+        is_brief = self._is_overview and forgeries > MAX_DETAILED_FORGERIES
         for batch in self._batches:
             first = batch[0]
             label = self._labels[first]
@@ -245,7 +277,7 @@ class Captioner:
             if first in attempts:
                 rank = min(rank, Rank.STORY)
                 label = self._wording.stack(first, first.parts[:1])
-            elif self._is_outline and rank != Rank.ESSENTIAL:
+            elif (self._is_outline and rank != Rank.ESSENTIAL) or (first.is_tampered and is_brief):
                 label = self._wording.stack(first, ())
             yield caption_batch(batch, label, rank, self._gap)
 
@@ -261,13 +293,15 @@ class Captioner:
         retried = (each for each in series if any(m.source.action == "fire" for m in each))
         return next(retried, ())
 
+    def _is_in_focus(self, message: Message) -> bool:
+        focus = self._focus
+        is_awaited = message.end in focus.cited or message.envelope.dst in focus.marked
+        return message.n == focus.decisive or (is_awaited and message.end <= self._steps[-1].n)
+
     def _rank_batch(self, batch: Sequence[Message], has_kind: bool, has_label: bool) -> Rank:
         first = batch[0]
         ended = [message for message in batch if message.end <= self._steps[-1].n]
-        is_cited = any(message.end in self._focus.cited for message in ended)
-        is_marked = any(message.envelope.dst in self._focus.marked for message in ended)
-        is_decisive = first.n == self._focus.decisive
-        if first.is_tampered or first.late or is_cited or is_marked or is_decisive:
+        if first.is_tampered or first.late or any(map(self._is_in_focus, batch)):
             return Rank.ESSENTIAL
         if first.origin:
             return Rank.STORY
@@ -290,7 +324,7 @@ def caption_batch(batch: Sequence[Message], label: Rows, rank: Rank, gap: int) -
     rows = [space_out([*marks, label[0]], 1), *label[1:]]
     if gap < FLAT_GAP:
         rows = [space_out(rows, 1)]
-    return Caption(rank, "arrows", batch, rows, len(rows) if marks else 1)
+    return Caption(rank, "arrows", batch, rows)
 
 
 def list_batches(
@@ -317,4 +351,4 @@ def list_batches(
 def _find_round(message: Message) -> int:
     """Return the step that sent a message at the start of a round, or 0 if another cause did."""
     source = message.source
-    return 0 if source.received or source.action else source.n
+    return 0 if source.received or source.action or message.origin else source.n

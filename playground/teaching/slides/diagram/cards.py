@@ -1,4 +1,4 @@
-"""The two ends of a lifeline: the node's name, and a card with what matters of its state.
+"""Chooses what the card at the end of each lifeline says about its node's state.
 
 A card has what the figure's steps have changed, what the narration mentions, and the fields that
 the script chooses. Neighbours with equal cards share one.
@@ -18,15 +18,13 @@ from playground.session.state import State
 from playground.teaching.slides.diagram.record import Event, Step, find_operation
 from playground.teaching.slides.diagram.summary import Focus, Page
 from playground.teaching.slides.diagram.wording import ROW_HEIGHT, SIZE, Wording, repeats
-from playground.teaching.slides.geometry import trace_box
-from playground.teaching.slides.prose import measure, shorten
-from playground.teaching.slides.slide import Element, Shape, Text
-from playground.text.styled_text import Line, line, make_visible, plain_text
+from playground.teaching.slides.prose import shorten
+from playground.text.styled_text import Line, line, plain_text
 from playground.views.node_rows import VariableRow
 from playground.views.partitions import node_list
 from playground.views.view import NodeView, event_text, node_view
 
-MAX_ROW_WIDTH, CARD_PADDING = 420, 16
+MAX_ROW_WIDTH = 460
 
 MAX_ROWS, USUAL_ROWS = 5, 2
 """The most rows on a card, and the most fields that are there only because they have changed."""
@@ -34,13 +32,11 @@ MAX_ROWS, USUAL_ROWS = 5, 2
 _BLANK = re.compile(r"none|\(0,none\)|\{\}|\(\)|0/\d+")
 """Values that say as little as an empty one, such as the ballot before any other, or no votes."""
 
-STATUS_RANK = 3
+VALUE_RANK, STATUS_RANK = 2, 3
 """A status matters more than a field with a value, and less than one that the script checks."""
 
 WORD_LIMIT = 11
 """Rows that the narration does not need are left out, until the cards have this many words."""
-
-NAME_SIZE, MAX_NAME_WIDTH = 34, 230
 
 
 class Need(IntEnum):
@@ -51,6 +47,7 @@ class Need(IntEnum):
     ASKED = 2  # it is mentioned or chosen
     CHANGED = 3
     CONTEXT = 4
+    PEER = 5  # an event has said it, but without it the node would seem to differ from another
 
 
 class Row(NamedTuple):
@@ -80,47 +77,6 @@ class Card(NamedTuple):
         return [Row("names", names, Need.FAULT), *self.rows] if self.pids[1:] else [*self.rows]
 
 
-# ---- names
-
-
-def list_names(views: Sequence[NodeView], has_roles: bool) -> dict[Pid, list[Line]]:
-    """Return each node's name, and below it the role, where that differs from the one above."""
-    names = {}
-    has_roles = has_roles and len({view.role for view in views}) > 1
-    for role, group in groupby(views, lambda view: view.role):
-        for n, view in enumerate(group):
-            names[view.pid] = [_shorten_name(make_visible(view.pid))]
-            if has_roles and not n and role != view.pid.rstrip("0123456789"):
-                names[view.pid].append(_shorten_role(role))
-    return names
-
-
-def _shorten_role(role: str) -> Line:
-    """Of a long name such as "at most once server", keep the noun."""
-    fits = measure(line(role), SIZE) <= MAX_NAME_WIDTH
-    return shorten(line((role if fits else role.split()[-1], "dim")), SIZE, MAX_NAME_WIDTH)
-
-
-def _shorten_name(name: str) -> Line:
-    end = line((name[-4:], "title"))  # which often tells the nodes apart
-    room = MAX_NAME_WIDTH - measure(end, NAME_SIZE)
-    return *shorten(line((name[:-4], "title")), NAME_SIZE, room), *end
-
-
-def measure_names(names: Mapping[Pid, Sequence[Line]]) -> float:
-    sized = (pair for rows in names.values() for pair in zip(rows, (NAME_SIZE, SIZE), strict=False))
-    return max(measure(*pair) for pair in sized)
-
-
-def draw_name(rows: Sequence[Line], x: int, y: int, gap: int) -> Iterator[Text]:
-    name, *role = rows
-    yield Text(x, y + (2 if role else 11), NAME_SIZE if gap > 40 else SIZE, name)
-    yield from (Text(x, y + 38, SIZE, cells) for cells in role)
-
-
-# ---- what cards say
-
-
 class CardWriter:
     """Chooses the rows of the cards after some steps. `before` is the state before them."""
 
@@ -142,6 +98,8 @@ class CardWriter:
     def list_cards(self, lanes: Sequence[Pid], gap: int) -> list[Card]:
         present = self._state.world.nodes
         rows = {pid: self._list_rows(pid) if pid in present else [] for pid in lanes}
+        topics = {row.topic for own in rows.values() for row in own if row.need != Need.PEER}
+        rows = {pid: [row for row in own if row.topic in topics] for pid, own in rows.items()}
         cards = _group(rows, gap)
         for topic in _list_optional(rows):
             if _count_words(cards) <= WORD_LIMIT:
@@ -156,10 +114,15 @@ class CardWriter:
         fields = self._list_fields(view)
         if self._focus.view == "overview":  # in which outputs and faults have captions
             has_output = any(event.outputs for event in self._events[pid])
-            rows = [] if has_output or not view.up else [row for row in fields if row.rank >= 2]
-            rows = [row._replace(need=Need.CHANGED) for row in rows]
+            if self._beat.fields is None:
+                fields = [row for row in fields if row.rank >= VALUE_RANK and not has_output]
+            rows = [row._replace(need=max(row.need, Need.CHANGED)) for row in fields if view.up]
         else:
-            rows = [*self._list_faults(view), *self._list_status(view), *self._list_calls(view)]
+            rows = [
+                *self._list_faults(view),
+                *self._list_status(view),
+                *self._list_calls(view, fields),
+            ]
             rows += [*fields, *self._list_times(view)]
         paint = self._wording.hues.paint
         return [
@@ -208,7 +171,7 @@ class CardWriter:
     def _has_one_of_role(self, view: NodeView) -> bool:
         return sum(type(node) is type(view.node) for node in self._state.world.nodes.values()) == 1
 
-    def _list_calls(self, view: NodeView) -> Iterator[Row]:
+    def _list_calls(self, view: NodeView, fields: Sequence[Row]) -> Iterator[Row]:
         """Yield an open operation or the last output, unless it stands beside its event."""
         operation = find_operation(view.pid, self._state)
         output = view.since or view.decision
@@ -216,15 +179,19 @@ class CardWriter:
             if not self._has_done(view.pid, "ask"):
                 yield Row("called", line(("called: ", "dim"), event_text(operation)), Need.CONTEXT)
         elif output and not any(event.outputs for event in self._events[view.pid]):
-            kind, *values = output.split()
-            cells = line((f"→ {output}", "good"))
-            # An old output that the narration does not spell may no longer be true of the node.
-            has_value = not values or any(map(self._beat.mentions, values))
-            is_addressed = self._is_addressed(view) and view.up and not view.corrupt
-            if self._has_violation or (is_addressed and has_value and self._beat.mentions(kind)):
-                yield Row("output", cells, Need.ASKED)
-            elif is_addressed and self._is_still and values and has_value:
-                yield Row("output", cells, Need.CONTEXT)
+            is_field = any(row.field and _is_akin(output, row.field[0]) for row in fields)
+            yield from () if is_field else self._recall_output(view, output)
+
+    def _recall_output(self, view: NodeView, output: str) -> Iterator[Row]:
+        """An old output may no longer be true of its node, so it needs a good reason to show."""
+        kind, *values = output.split()
+        [cells] = self._wording.describe_output(output, 1)
+        has_value = not values or any(map(self._beat.mentions, values))
+        is_addressed = self._is_addressed(view) and view.up and not view.corrupt
+        if self._has_violation or (is_addressed and has_value and self._beat.mentions(kind)):
+            yield Row("output", cells, Need.ASKED)
+        elif is_addressed and self._is_still and values and has_value:
+            yield Row("output", cells, Need.CONTEXT)
 
     def _list_times(self, view: NodeView) -> Iterator[Row]:
         if not self._is_addressed(view):
@@ -244,7 +211,10 @@ class CardWriter:
         for row in sorted(candidates, key=lambda row: -self._wording.rank(view, row)):
             is_new = row.was is not None or row.name in lost
             need = self._find_need(view, row, is_new)
-            if need is not None and (need <= Need.ASKED or len(needs) < USUAL_ROWS):
+            if need is None:
+                continue
+            count = sum(each != Need.PEER for each in needs.values())
+            if need <= Need.ASKED or count < USUAL_ROWS:
                 needs[row.name] = need
         return [
             Row(
@@ -260,22 +230,19 @@ class CardWriter:
         ]
 
     def _find_need(self, view: NodeView, row: VariableRow, is_new: bool) -> Need | None:
-        """Return why a card has a field, or None. An empty one shows only as a loss."""
+        """Return why a card has a field, or None."""
         is_asked = self._beat.fields is not None or self._is_mentioned(view, row)
-        events = self._events[view.pid]
         if row.is_empty or _BLANK.fullmatch(row.now):
-            has_ended = any(event.outputs for event in events)  # and so it has tidied up
-            is_loss = self._has_done(view.pid, "recover") or (
-                is_asked and not has_ended and row.is_empty
-            )
-            return Need.NEWS if is_new and is_loss and self._focus.view == "step" else None
-        outputs = (output for event in events for output in event.outputs)
-        if repeats(row, (each for each in outputs if each.lower()[:4] == row.name[:4])):
-            return None  # such as "decision: A" after "Decided A"
+            return Need.NEWS if is_new and self._is_loss(view, is_asked and row.is_empty) else None
+        if self._is_output(view, row):
+            return None
         if is_asked:
             return Need.NEWS if is_new else Need.ASKED
-        if self._wording.is_told(view, row, events, self._state):
-            return None
+        if self._wording.is_told(view, row, self._events[view.pid], self._state):
+            return Need.PEER
+        return self._find_optional_need(view, row, is_new)
+
+    def _find_optional_need(self, view: NodeView, row: VariableRow, is_new: bool) -> Need | None:
         if self._beat.mentions(row.name):  # of another node, with which it may be compared
             return Need.CHANGED if is_new else Need.CONTEXT
         if not self._wording.is_telling(view, row):
@@ -283,10 +250,25 @@ class CardWriter:
         if is_new and view.up:
             return Need.CHANGED
         is_subject = view.pid in self._named or (self._is_still and self._is_addressed(view))
-        return Need.CONTEXT if is_subject and self._wording.rank(view, row) >= 2 else None
+        return Need.CONTEXT if is_subject and self._wording.rank(view, row) >= VALUE_RANK else None
+
+    def _is_loss(self, view: NodeView, is_asked: bool) -> bool:
+        """Check whether it is news that a field has been emptied. After an output, it is not."""
+        has_output = any(event.outputs for event in self._events[view.pid])
+        is_loss = self._has_done(view.pid, "recover") or (is_asked and not has_output)
+        return is_loss and self._focus.view == "step"
+
+    def _is_output(self, view: NodeView, row: VariableRow) -> bool:
+        """Check whether a field is an output in other words, as "decision: A" is "Decided A"."""
+        outputs = (output for event in self._events[view.pid] for output in event.outputs)
+        return repeats(row, (output for output in outputs if _is_akin(output, row.name)))
 
     def _is_mentioned(self, view: NodeView, row: VariableRow) -> bool:
         return self._beat.mentions(row.name) and self._is_addressed(view)
+
+
+def _is_akin(output: str, field: str) -> bool:
+    return output.lower()[:4] == field[:4]
 
 
 def _group(rows: Mapping[Pid, Sequence[Row]], gap: int) -> list[Card]:
@@ -325,32 +307,3 @@ def _keep_needed(rows: Sequence[Row], height: int) -> list[Row]:
     most = min(max((height - 8) // ROW_HEIGHT, 1), MAX_ROWS)
     kept = sorted(rows, key=lambda row: (row.need, -row.rank))[:most]
     return [row for row in rows if row in kept]
-
-
-# ---- drawing cards
-
-
-def measure_cards(cards: Sequence[Card]) -> int:
-    widths = [measure(row.cells, SIZE) for card in cards for row in card.all_rows]
-    return round(max(widths)) + 2 * CARD_PADDING if widths else 0
-
-
-def draw_cards(
-    cards: Sequence[Card], ys: Mapping[Pid, int], x: int, top: int, bottom: int
-) -> Iterator[Element]:
-    """Draw each card at the end of its lifelines, or higher if it would reach beyond `bottom`."""
-    width = measure_cards(cards)
-    for card in reversed(cards):
-        first = ys[card.pids[0]]
-        last = ys[card.pids[-1]]
-        text_height = ROW_HEIGHT * len(card.all_rows)
-        height = max(text_height, last - first + ROW_HEIGHT)
-        y = max(min((first + last - height) // 2, bottom - height - 2), top + 2)
-        bottom = y + 2
-        yield Shape("card", trace_box(x, y - 1, width, height + 2), fill="card")
-        y += (height - text_height) // 2
-        for row in card.all_rows:
-            if row.is_new:
-                yield Shape("changed", trace_box(x, y + 3, 7, ROW_HEIGHT - 6, 0), fill="now")
-            yield Text(x + CARD_PADDING, y + SIZE - 3, SIZE, row.cells)
-            y += ROW_HEIGHT

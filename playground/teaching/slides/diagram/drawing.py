@@ -85,6 +85,10 @@ class Drawing:
         self._omitted = {step.n for each in layout.breaks for step in each.steps}
         self._past = scene.past if layout.shows_past else ()
         self._shown = [step for step in scene.steps if step.n not in self._omitted]
+        rings = scene.rings.items()
+        self._rings = {
+            event: words for event, words in rings if event.n >= self._first or self._past
+        }
         self._around = Surroundings(window.area, [], [], [], [], [*window.ys.values()])
         self._arrows = self._route_arrows()
         self._tampered = {message.source for message in self._arrows if message.is_tampered}
@@ -92,7 +96,8 @@ class Drawing:
     def finish(self) -> Figure:
         marks = [*self._draw_arrows(), *self._draw_events()]
         elements: list[Element] = [*self._draw_background()]
-        elements += sorted(marks, key=lambda shape: not shape.faded)
+        marks.sort(key=lambda shape: not shape.faded)
+        elements += marks
         for each in self._layout.breaks:
             elements += draw_break(self._window, each.x)
         # The label of an arrow has many more spots to choose from than any other.
@@ -100,7 +105,7 @@ class Drawing:
             self._layout.captions, key=lambda c: (c.rank > Rank.STORY, c.place == "arrows", c.rank)
         )
         labels = [*self._label_breaks(), *self._label_cuts()]
-        labels += filter(None, map(self._make_label, captions))
+        labels += map(self._make_label, captions)
         placed = place_labels([*labels, *self._label_losses()], self._around)
         for label, box in placed:
             elements += draw_label(label, box)
@@ -141,7 +146,7 @@ class Drawing:
     def _route_arrows(self) -> dict[Message, Arrow]:
         scene = self._scene
         state = scene.steps[-1].state
-        own = list_messages(self._shown)
+        own = dict.fromkeys(list_messages(self._shown))
         earlier = (m for step in self._past for m in step.ended if m.fate != "withdrawn")
         weights: dict[Message, Weight] = dict.fromkeys([*earlier, *scene.carried], "faint")
         busy = [message for message in own if message not in scene.idle]
@@ -149,10 +154,11 @@ class Drawing:
         weights |= dict.fromkeys(own, "faint")
         weights |= dict.fromkeys(busy, "thin" if is_dense else "thick")
         for caption in self._layout.captions:
-            for message in (each for each in caption.subjects if isinstance(each, Message)):
-                if message.origin or message.late or message.end in scene.focus.cited:
-                    weights[message] = "thick" if message in own else "thin"
-                elif weights.get(message) == "faint":
+            for message in (m for m in caption.subjects if isinstance(m, Message) and m in weights):
+                is_special = message.origin or message.late or message.end in scene.focus.cited
+                if is_special and message in own:
+                    weights[message] = "thick"
+                elif weights[message] == "faint":
                     weights[message] = "thin"
         return {
             message: route(message, self._window, scene.run, state)._replace(weight=weight)
@@ -192,7 +198,7 @@ class Drawing:
         events = [event for step in steps for event in step.events.values()]
         events += (message.source for message in self._scene.carried)
         for event in dict.fromkeys(events):
-            if event.is_visible or event in self._scene.rings:
+            if event.is_visible or event in self._rings:
                 yield from self._draw_event(event)
 
     def _draw_event(self, event: Event) -> Iterator[Shape]:
@@ -206,8 +212,8 @@ class Drawing:
             fill = "paper" if event.action == "fire" else hue
             radius = DOT_RADIUS if self._layout.scale > 0.6 else 4  # so that close dots stay apart
             yield Shape("event", trace_circle(x, y, radius), hue, fill, faded=faded)
-        if event in self._scene.rings:
-            words = self._scene.rings[event]
+        if event in self._rings:
+            words = self._rings[event]
             yield Shape(
                 "ring", trace_circle(x, y, RING_RADIUS), words[0][0][1] if words else "bad", width=5
             )
@@ -218,31 +224,21 @@ class Drawing:
             self._around.dots.append(Box.around(x, y, radius))
 
     def _measure_mark(self, event: Event) -> int:
-        if event in self._scene.rings:
+        if event in self._rings:
             return RING_RADIUS + 3
         is_large = event.action == "crash" or event in self._tampered
         return (CRASH_RADIUS if is_large else DOT_RADIUS) + 3
 
     # ---- labels
 
-    def _make_label(self, caption: Caption) -> Label | None:
-        """Return the label of a caption, or None if its subject is in a past that is not shown."""
+    def _make_label(self, caption: Caption) -> Label:
         subject = caption.subjects[0]
         if isinstance(subject, Step):
             return Label(caption.rows, self._list_top_spots(self._layout.moments[subject]))
         if isinstance(subject, Event):
-            if subject.n < self._first and not self._past:
-                return None
-            spots = self._list_spots_around(subject, caption)
-            return Label(caption.rows, spots, caption.least)
-        arrows = [
-            self._arrows[m]
-            for m in caption.subjects
-            if isinstance(m, Message) and m in self._arrows
-        ]
+            return Label(caption.rows, self._list_spots_around(subject, caption), caption.least)
+        arrows = [arrow for message, arrow in self._arrows.items() if message in caption.subjects]
         segments = [(arrow.points[-2], arrow.points[-1]) for arrow in arrows]
-        if not segments:
-            return None
         border = subject.hue or "message"
         return Label(caption.rows, list_spots_along(segments), caption.least, segments, border)
 

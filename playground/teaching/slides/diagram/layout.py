@@ -9,12 +9,12 @@ stretches the steps. Only when even the bare arrows do not fit are steps in the 
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from math import inf
 
 from playground.protocol import Pid
 from playground.teaching.slides.diagram.captions import Caption, Rank
-from playground.teaching.slides.diagram.positions import STUB, Break, Positions
+from playground.teaching.slides.diagram.positions import EVENT_GAP, STUB, Break, Positions
 from playground.teaching.slides.diagram.record import Event, Message, Step
 from playground.teaching.slides.diagram.summary import choose_shown
 
@@ -79,6 +79,15 @@ class Layout:
         self.tips |= {message: origin + x * zoom for message, x in positions.tips.items()}
         self.breaks += [Break(origin + x * zoom, omitted) for x, omitted in positions.breaks]
 
+    def keep_order(self, flying: Sequence[Message]) -> None:
+        """Shorten messages in flight, so that none seems to overtake another on its link."""
+        limits: dict[tuple[Pid, Pid], float] = {}
+        for message in sorted(flying, key=lambda message: message.source.n)[::-1]:
+            sent = self.events.get(message.source, self.start)
+            limit = max(limits.get(message.link, inf), sent + 2 * EVENT_GAP)
+            self.tips[message] = min(self.tips[message], limit)
+            limits[message.link] = self.tips[message] - EVENT_GAP
+
 
 @dataclass
 class Past:
@@ -102,6 +111,11 @@ class Past:
         if own := [each for each in self.captions if each.subjects[0] not in self.overtaken]:
             return max(CAPTIONED_PAST_WIDTH, *(each.width + PAST_WIDTH for each in own))
         return PAST_WIDTH if self.steps or self.messages or self.is_cut else 0
+
+    def drop_steps(self) -> Past:
+        """Return only what is drawn in any case."""
+        kept = [each for each in self.captions if any(s in self.messages for s in each.subjects)]
+        return replace(self, steps=(), captions=kept)
 
 
 class Fitter:
@@ -138,11 +152,14 @@ class Fitter:
             scale *= 1.2  # which evens out the arrows with captions and those without
             positions = wider
         layout = self._lay_out_past(past, positions.width)
+        if past.steps and not layout.shows_past:
+            return self.fit(steps, shown, past.drop_steps(), captions, is_complete)
         zoom = min((self._left + self._room - layout.start) / positions.width, MAX_STRETCH)
         layout.add(positions, layout.start, zoom)
         layout.end = layout.start + positions.width * zoom
         layout.scale = scale * zoom
         layout.tips |= dict.fromkeys(past.overtaken, layout.end - PAST_WIDTH / 2)
+        layout.keep_order([message for message in layout.tips if message.end > steps[-1].n])
         layout.captions += chosen
         return layout
 

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator, Sequence
 
 from playground.protocol import Pid
 from playground.session.state import State
-from playground.teaching.slides.diagram import cards
+from playground.teaching.slides.diagram import cards, ends
 from playground.teaching.slides.diagram.captions import (
     Caption,
     Captioner,
@@ -96,7 +96,7 @@ class Diagram:
 
     def list_rows(self, page: Page, gap: int) -> Iterator[Page]:
         """Divide a page into as many as it takes to label everything."""
-        fitter = Fitter(self.lanes, gap, 0, TEXT_WIDTH - cards.MAX_NAME_WIDTH)
+        fitter = Fitter(self.lanes, gap, 0, TEXT_WIDTH - ends.MAX_NAME_WIDTH)
         flying = dict.fromkeys(page.carried)
         first = page.steps.start
         while first < page.steps.stop:
@@ -131,16 +131,16 @@ class Diagram:
                 return cast
         ys, gap = space_lifelines(self.lanes, top, bottom)
         has_roles = is_wide and gap >= ROOMY_GAP and ys[self.lanes[-1]] + ROLE_DEPTH <= bottom
-        names = cards.list_names(self._list_views(page), has_roles)
+        names = ends.list_names(self._list_views(page), has_roles)
         shown_cards = self._list_cards(page, focus, gap) if is_wide else []
-        start = left + cards.measure_names(names) + SPACING
-        end = right - cards.measure_cards(shown_cards)
+        start = left + ends.measure_names(names) + SPACING
+        end = right - ends.measure_cards(shown_cards)
         scene, layout = self._lay_out(page, focus, shown_cards, gap, start, end - SPACING)
         figure = Drawing(scene, Window(Box(start, top, end, bottom), ys, gap, layout)).finish()
         elements = [*figure.elements]
         for pid, rows in names.items():
-            elements += cards.draw_name(rows, left, ys[pid], gap)
-        elements += cards.draw_cards(shown_cards, ys, end, top, bottom)
+            elements += ends.draw_name(rows, left, ys[pid], gap)
+        elements += ends.draw_cards(shown_cards, ys, end, top, bottom)
         remarks = [*figure.remarks, *self._describe_unseen(page, scene.carried)]
         return figure._replace(elements=elements, remarks=remarks)
 

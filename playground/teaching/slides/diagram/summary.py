@@ -80,7 +80,7 @@ def _stem(word: str) -> str:
     return re.sub(r"(?<=...)(e|es|s|ed|ing)$", "", word.lower()) if len(word) > 1 else word
 
 
-@lru_cache(maxsize=512)
+@lru_cache(maxsize=16)
 def _list_stems(words: frozenset[str]) -> frozenset[str]:
     return frozenset(_stem(part) for word in words for part in word.split("_"))
 

@@ -54,6 +54,7 @@ class Wording:
     ) -> None:
         self.hues = hues
         self._lanes = lanes
+        self._last_tick = next((step for step in reversed(steps) if step.action == "tick"), None)
         self._narrated = narrated
         self._ranks = self._rank_rows(steps, expected, narrated)
         self._least: dict[str, int] = defaultdict(int)  # the rank that a note needs, by role
@@ -75,12 +76,12 @@ class Wording:
         world = step.state.world
         if step.action == "tick":
             ticks = step.state.ticks  # the last tick of a protocol begins no round
-            is_last = ticks > 1 and not step.sent
+            is_final = step is self._last_tick or any(e.outputs for e in step.events.values())
+            is_last = ticks > 1 and is_final and not step.sent
             return line((f"end of round {ticks - 1}" if is_last else f"round {ticks}", "dim"))
         if step.action == "advance":
-            return line(
-                (f"time {text(round(world.time.now, 2))}" if world.time else "later", "dim")
-            )
+            assert world.time  # or it could not have passed
+            return line((f"time {text(round(world.time.now, 2))}", "dim"))
         cuts = describe_cuts(world, self._lanes)
         if step.action == "cut":
             return wrap_cuts(cuts or "partition")
@@ -122,15 +123,22 @@ class Wording:
                     worth |= {part: 4 for part in worth if part not in replaced}
                 elif message.origin == "forged":
                     worth = {part: max(value, 1) for part, value in worth.items()}
-                telling = (part for part in worth if worth[part] > 0)
+                telling = [part for part in worth if worth[part] > 0]
+                # An echo of the request still tells one exchange from the next.
+                telling = telling or [p for p in worth if not worth[p] and p not in shared][:1]
                 message.parts = tuple(sorted(telling, key=lambda part: -worth[part]))
 
     def _weigh(self, part: str, message: Message, constant: set[str], echoed: set[str]) -> int:
         """Prefer values and ballots, then what varies and does not just repeat the request."""
         if self.hues.find(part):
             return 3
-        if re.fullmatch(r"\w+ \(\d+,\d+\)", part) or part.endswith((f" {message.link[0]}", " -")):
-            return -1  # an operation's id, the sender's name, or nothing
+        src, dst = message.link
+        if (
+            re.fullmatch(r"\w+ \(\d+,\d+\)", part)
+            or part.endswith((f" {src}", " -"))
+            or part in (f"for {dst}", f"to {dst}")
+        ):
+            return -1  # an operation's id, what the arrow itself shows, or nothing
         if part in constant or part in echoed:
             name, _, value = part.partition(" ")
             is_named = value not in ("0", "none") and self.is_narrated(name)
@@ -147,6 +155,7 @@ class Wording:
         for message in messages:
             others[message.kind, message.parts[:1], message.link].add(message.parts[1:])
         is_sparse = len({(m.kind, m.parts) for m in messages}) <= MAX_SPARSE_LABELS
+        is_one_forgery = len({(m.kind, m.parts) for m in messages if m.is_tampered}) == 1
         labels = {}
         for message in messages:
             first = message.parts[:1]
@@ -154,7 +163,7 @@ class Wording:
             alike = others[message.kind, first, message.link]
             needed = [part for part in rest if not all(part in parts for parts in alike)]
             needed += [part for part in rest if self.hues.find(part) or _is_named(part, beat)]
-            needed += rest if is_sparse or message.is_tampered else ()
+            needed += rest if is_sparse or (message.is_tampered and is_one_forgery) else ()
             labels[message] = self.stack(message, [*first, *needed[:1]])
         return labels
 
@@ -242,16 +251,27 @@ class Wording:
         return rows
 
     def describe_outputs(self, event: Event, most: int) -> list[Line]:
-        texts = [f"→ {output}" for output in event.outputs]
-        if len(texts) > 2:
-            texts = [texts[-1], f"after {len(texts) - 1} other outputs"]
-        return [row for each in texts for row in self._wrap(each, "good", 1 if texts[1:] else most)]
+        outputs = event.outputs
+        if len(outputs) > 2:
+            others = line((f"after {len(outputs) - 1} other outputs", "good"))
+            return [*self.describe_output(outputs[-1], 1), others]
+        most = 1 if outputs[1:] else most
+        return [row for output in outputs for row in self.describe_output(output, most)]
+
+    def describe_output(self, output: str, most: int) -> list[Line]:
+        return self._wrap(f"→ {output}", "good", most)
+
+    def stack_stamp(self, output: str) -> list[Line]:
+        """Return one of many outputs of a kind, such as timestamps, as narrow rows of its parts."""
+        parts = output.partition(" ")[2].split(SEPARATOR)
+        rows = SEPARATOR.join(parts[:-1]), parts[-1]
+        return [cells for row in rows for cells in self._wrap(row, "good", 1)]
 
     def abbreviate_output(self, output: str) -> list[Line]:
         """Return an output's first part if that is short, and else its kind."""
         first = output.partition(SEPARATOR)[0]
         words = first.split()
-        return self._wrap(f"→ {first if len(words) <= 3 else words[0]}", "good", 1)
+        return self.describe_output(first if len(words) <= 3 else words[0], 1)
 
     def describe_status(self, event: Event) -> list[Line]:
         return self._wrap(event.status, "dim" if event.status == "ignored" else "now", 1)
