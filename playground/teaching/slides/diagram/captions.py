@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import IntEnum
 from functools import cached_property
 from typing import Literal
@@ -73,6 +73,12 @@ class Caption:
     @cached_property
     def width(self) -> float:
         return measure_label(self.rows)
+
+    def list_versions(self) -> list[Caption]:
+        """Return it, and then a shorter one if that is better than none: a message's bare kind."""
+        if self.place != "arrows" or self.rank > Rank.KIND or len(self.rows) == 1:
+            return [self]
+        return [self, replace(self, rows=self.rows[:1])]
 
     @cached_property
     def words(self) -> int:
@@ -264,22 +270,32 @@ class Captioner:
     def _caption_messages(self) -> Iterator[Caption]:
         kinds: set[str] = set()
         said: set[object] = set()
+        kind_by_part: dict[tuple[str, ...], str] = {}  # the first kind that has it
         attempts = self._find_attempts() if self._is_outline else ()
-        forgeries = sum(batch[0].is_tampered for batch in self._batches)
-        is_brief = self._is_overview and forgeries > MAX_DETAILED_FORGERIES
         for batch in self._batches:
             first = batch[0]
             label = self._labels[first]
-            rank = self._rank_batch(batch, first.kind in kinds, (label, _find_round(first)) in said)
+            look = label, _find_round(first)
+            rank = self._rank_batch(batch, first.kind in kinds, look in said)
+            is_passed_on = kind_by_part.setdefault(first.parts[:1], first.kind) != first.kind
             if not self.idle.issuperset(batch):
                 kinds.add(first.kind)
-                said.add((label, _find_round(first)))
+                said.add(look)
             if first in attempts:
                 rank = min(rank, Rank.STORY)
                 label = self._wording.stack(first, first.parts[:1])
-            elif (self._is_outline and rank != Rank.ESSENTIAL) or (first.is_tampered and is_brief):
+            elif self._is_kind_enough(first, rank, is_passed_on):
                 label = self._wording.stack(first, ())
             yield caption_batch(batch, label, rank, self._gap)
+
+    def _is_kind_enough(self, message: Message, rank: Rank, is_passed_on: bool) -> bool:
+        """Check whether a label does without values. An earlier kind may have `passed on` these."""
+        if rank == Rank.ESSENTIAL:
+            forgeries = sum(batch[0].is_tampered for batch in self._batches)
+            return self._is_overview and message.is_tampered and forgeries > MAX_DETAILED_FORGERIES
+        is_wordy = len(self._batches) > 3 and len(" ".join(message.parts[:1]).split()) > 2
+        is_repeated = is_passed_on and is_wordy and rank <= Rank.KIND and self._focus.view != "row"
+        return self._is_outline or is_repeated
 
     def _find_attempts(self) -> Collection[Message]:
         """Return the messages with which timers begin one attempt after another, if any do."""

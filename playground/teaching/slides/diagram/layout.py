@@ -222,15 +222,16 @@ def _choose_captions(
     tried = captions[:MAX_TRIED]
     do_all_fit = place(tried).width <= room
     chosen: list[Caption] = []
-    words = 0
-    for caption in tried:
+
+    def fits(caption: Caption) -> bool:
+        words = sum(each.words for each in (*chosen, caption))
         is_cheap = caption.words == 1 and caption.rank <= Rank.KIND
-        if words + caption.words > WORD_LIMITS.get(caption.rank, inf) and not is_cheap:
-            continue
-        allowed = room * SQUEEZES.get(caption.rank, 1)
-        if do_all_fit or place([*chosen, caption]).width <= allowed:
-            chosen.append(caption)
-            words += caption.words
-        if len(chosen) == MAX_CAPTIONS:
-            break
+        if words > WORD_LIMITS.get(caption.rank, inf) and not is_cheap:
+            return False
+        return do_all_fit or place([*chosen, caption]).width <= room * SQUEEZES.get(caption.rank, 1)
+
+    for caption in tried:
+        best = next(filter(fits, caption.list_versions()), None)
+        if best and len(chosen) < MAX_CAPTIONS:
+            chosen.append(best)
     return chosen
