@@ -27,7 +27,8 @@ def draw_run(
     track = run.track
     beat = Beat(run.state.step, fields=track.beats[run.beat].fields)
     page = Page(range(run.state.step - track.start.step + 1), beat)
-    focus = Focus("overview", violations=run.violating_steps, marked=marked)
+    violations = run.find_violations(track.beats[: run.beat + 1])
+    focus = Focus("overview", violations=violations, marked=marked)
     return track.diagram.draw(page, top, bottom, focus, left, right)
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from bisect import bisect_left
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
@@ -105,15 +104,16 @@ class Snapshot(NamedTuple):
 
     @property
     def violating_steps(self) -> set[int]:
-        """The steps to mark. A property that was never promised counts only if it is narrated."""
-        violated = (row for row in self.verdicts if row.word == "violated")
-        return {row.step for row in violated if row.is_alarm or self._is_narrated(row)}
+        """The violations that the diagram of this step marks."""
+        return self.find_violations([self.track.beats[self.beat]])
 
-    def _is_narrated(self, violated: PropertyRow) -> bool:
-        """Check whether a property is named now, or was when it was violated."""
-        beats = self.track.beats
-        then = bisect_left(beats, violated.step, hi=self.beat, key=lambda beat: beat.last)
-        return any(beats[n].mentions(violated.caption) for n in (then, self.beat))
+    def find_violations(self, beats: Sequence[Beat]) -> set[int]:
+        """Return the steps of violations. One that is waived counts only if a beat names it."""
+        return {
+            row.step
+            for row in self.verdicts
+            if row.is_alarm or (row.waived and any(beat.mentions(row.caption) for beat in beats))
+        }
 
     @property
     def only_event(self) -> StepRecord | None:

@@ -232,11 +232,9 @@ def test_messages_in_flight_on_one_link_do_not_cross(tmp_path):
     assert max(end[0] for _, end in stubs[:3]) < min(end[0] for _, end in stubs[3:])
 
 
-def test_a_property_that_was_never_promised_gets_no_ring():
-    slides = list_diagrams(make_deck(scenarios.find("cs_lost_ring")).slides)
-    assert slides and not any(
-        list_shapes(slide, "ring") for slide in slides if " of " in slide.title
-    )
+def test_a_property_that_was_never_promised_gets_a_ring_only_where_it_is_narrated():
+    assert not list_shapes(show("cs_lost_ring", "4b of"), "ring")
+    assert list_shapes(show("cs_lost_ring", "conclusion"), "ring")
 
 
 def test_a_message_in_flight_does_not_betray_its_fate(tmp_path):
@@ -305,7 +303,7 @@ def test_a_crash_in_mid_step_leaves_only_the_messages_that_were_sent():
 
 def test_clocks_that_differ_are_read_at_their_events():
     shown = read_figure(show("pc_skew", "conclusion"))
-    assert "clock 5\nTell p2" in shown and "clock 1\n" in shown and "time 1" in shown
+    assert "clock 5\nTell p2" in shown and "clock 1\nTell p3" in shown
 
 
 @pytest.mark.parametrize(("replicas", "arrows"), [(4, 29), (7, 92)])

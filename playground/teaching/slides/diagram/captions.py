@@ -101,7 +101,7 @@ def find_rings(steps: Sequence[Step], focus: Focus) -> dict[Event, list[Line]]:
     rings: dict[Event, list[Line]] = {}
     for step in steps:
         words = [line(("decisive", "now"))] if step.n == focus.decisive else []
-        if step.violates and (step.n in focus.violations or step.n <= focus.judged):
+        if step.violates and step.n in focus.violations:
             words.append(line(("✗ violation", "bad")))
         if words and step.events:
             *others, last = _list_blamed(step)
@@ -234,6 +234,8 @@ class Captioner:
             return Caption(Rank.ESSENTIAL, "below", [event], rows, len(rows))
         if event in self.rings or event.n in self._focus.cited:
             return Caption(Rank.ESSENTIAL, "below", [event], rows)
+        if event.mode == "traitor":  # whose outputs mean nothing
+            return Caption(Rank.REPEAT, "below", [event], rows)
         if event not in outputs.echoes or self._focus.view == "row":
             is_result = event is outputs.events[-1]
             return Caption(Rank.ESSENTIAL if is_result else Rank.STORY, "below", [event], rows)
@@ -262,8 +264,15 @@ class Captioner:
             return self._changes[event]
         on_card = self._on_cards.get(event.pid, ())
         sent = [part for message in event.sent for part in message.parts]
-        changes = (row for row in self._changes[event] if (row.name, row.now) not in on_card)
-        return [row for row in changes if not repeats(row, sent)]
+        values = dict(on_card)
+        # A list on the card has the entries that it had before.
+        changes = [
+            row
+            for row in self._changes[event]
+            if not f"{values.get(row.name)} ".startswith(f"{row.now} ")
+        ]
+        is_cited = event.n in self._focus.cited
+        return [row for row in changes if not repeats(row, sent) and (is_cited or not row.is_empty)]
 
     # ---- messages
 

@@ -113,7 +113,8 @@ class CardWriter:
         view = node_view(pid, self._before, self._state)
         fields = self._list_fields(view)
         if self._focus.view == "overview":  # in which outputs and faults have captions
-            has_output = any(event.outputs for event in self._events[pid])
+            events = (event for own in self._events.values() for event in own)
+            has_output = any(event.outputs and event.view.role == view.role for event in events)
             if self._beat.fields is None:
                 fields = [row for row in fields if row.rank >= VALUE_RANK and not has_output]
             rows = [row._replace(need=max(row.need, Need.CHANGED)) for row in fields if view.up]

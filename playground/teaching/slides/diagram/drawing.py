@@ -91,6 +91,7 @@ class Drawing:
         }
         self._around = Surroundings(window.area, [], [], [], [], [*window.ys.values()])
         self._arrows = self._route_arrows()
+        self._senders = {m.source for m, arrow in self._arrows.items() if arrow.weight != "faint"}
         self._tampered = {message.source for message in self._arrows if message.is_tampered}
 
     def finish(self) -> Figure:
@@ -100,10 +101,7 @@ class Drawing:
         elements += marks
         for each in self._layout.breaks:
             elements += draw_break(self._window, each.x)
-        # The label of an arrow has many more spots to choose from than any other.
-        captions = sorted(
-            self._layout.captions, key=lambda c: (c.rank > Rank.STORY, c.place == "arrows", c.rank)
-        )
+        captions = sorted(self._layout.captions, key=_order_caption)
         labels = [*self._label_breaks(), *self._label_cuts()]
         labels += map(self._make_label, captions)
         placed = place_labels([*labels, *self._label_losses()], self._around)
@@ -220,7 +218,7 @@ class Drawing:
         radius = self._measure_mark(event)
         if radius > DOT_RADIUS + 3:
             self._around.marks.append(Box.around(x, y, radius))
-        elif not faded:
+        elif not faded or event in self._senders:
             self._around.dots.append(Box.around(x, y, radius))
 
     def _measure_mark(self, event: Event) -> int:
@@ -281,9 +279,15 @@ class Drawing:
         for down, outermost in ((-1, min(ys.values())), (1, max(ys.values()))):
             for away in (near, near + 14):
                 if y == outermost or away + half_height < 0.6 * gap:
-                    cost = (0 if down == side else 3) + (away - near) / 4
+                    cost = (0 if down == side else 5) + (away - near) / 4
                     spots += [
                         Anchor(cost + 4 * abs(across), x, y + down * away, across, down)
                         for across in (0, 0.5, -0.5, 0.95, -0.95)
                     ]
         return spots
+
+
+def _order_caption(caption: Caption) -> tuple[bool, int, Rank]:
+    """Of the captions that are needed, place those first that have the fewest spots."""
+    places = "moment", "above", "below", "arrows"
+    return caption.rank > Rank.STORY, places.index(caption.place), caption.rank

@@ -39,7 +39,7 @@ WORD_LIMITS = {
     Rank.OPENING: 32,
     Rank.VALUE: 28,
     Rank.CHANGE: 18,
-    Rank.REPEAT: 10,
+    Rank.REPEAT: 8,
 }
 """A caption of such a rank is added only if the figure then has at most this many words."""
 

@@ -41,7 +41,7 @@ LOSS_GAP = 0.36
 BREAK_WIDTH = 60
 """The width of the mark that stands for omitted steps."""
 
-TIGHT_GAP = 62
+TIGHT_GAP = 72
 """Lifelines that are closer have no room for a caption between them, so it lies on its own."""
 
 OVERHANG = 0.3
@@ -169,8 +169,8 @@ class Positions:
         above = self._measure("above", event)
         below = self._measure("below", event)
         if self._gap < TIGHT_GAP:
-            sides = [(("on", lane), above, 0.0)] if above else []
-            return sides + ([(("on", lane), 0.0, below + EVENT_GAP)] if below else [])
+            sides = [(("on", lane), above + EVENT_GAP, 0.0)] if above else []
+            return sides + ([(("on", lane), 0.0, below + 2 * EVENT_GAP)] if below else [])
         is_shared = self._gap < 3 * ROW_HEIGHT  # with the captions below the previous lifeline
         upper = ("below", lane - 1) if is_shared else ("above", lane)
         strips = (upper, above), (("below", lane), below)

@@ -56,7 +56,6 @@ class Focus(NamedTuple):
     violations   the steps at which a violation is marked
     cited        steps that are shown and labelled in any case
     decisive     a step to ring as the decisive one
-    judged       the last step up to which every violation is marked
     marked       nodes whose lifelines are highlighted
     """
 
@@ -66,7 +65,6 @@ class Focus(NamedTuple):
     cited: Collection[int] = ()
     decisive: int | None = None
     marked: Collection[Pid] = ()
-    judged: int = 0
 
 
 def list_words(text: str) -> frozenset[str]:

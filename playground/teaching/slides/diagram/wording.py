@@ -119,14 +119,7 @@ class Wording:
                 echoed = {part for cause in message.source.received for part in parts[cause]}
                 shared = constant[message.kind]
                 worth = {p: self._weigh(p, message, shared, echoed) for p in parts[message]}
-                if message.origin == "edited":
-                    worth |= {part: 4 for part in worth if part not in replaced}
-                elif message.origin == "forged":
-                    worth = {part: max(value, 1) for part, value in worth.items()}
-                telling = [part for part in worth if worth[part] > 0]
-                # An echo of the request still tells one exchange from the next.
-                telling = telling or [p for p in worth if not worth[p] and p not in shared][:1]
-                message.parts = tuple(sorted(telling, key=lambda part: -worth[part]))
+                message.parts = _sort_parts(message, worth, replaced, shared)
 
     def _weigh(self, part: str, message: Message, constant: set[str], echoed: set[str]) -> int:
         """Prefer values and ballots, then what varies and does not just repeat the request."""
@@ -306,6 +299,20 @@ class Wording:
         if not self._card_rows.issuperset(names):
             rows |= {row.name: row for row in view.fields if row.name not in self._card_rows}
         return [rows[name] for name in names if name in rows]
+
+
+def _sort_parts(
+    message: Message, worth: dict[str, int], replaced: Collection[str], constant: Collection[str]
+) -> tuple[str, ...]:
+    """Return the parts that are worth anything. An edit's new part, not in `replaced`, is first."""
+    if message.origin == "edited":
+        worth = worth | {part: 4 for part in worth if part not in replaced}
+    elif message.origin == "forged":
+        worth = {part: max(value, 1) for part, value in worth.items()}
+    telling = [part for part in worth if worth[part] > 0]
+    # An echo of the request still tells one exchange from the next.
+    echoes = [part for part in worth if worth[part] == 0 and part not in constant]
+    return tuple(sorted(telling or echoes[:1], key=lambda part: -worth[part]))
 
 
 def _is_named(part: str, beat: Beat) -> bool:
