@@ -104,13 +104,15 @@ class Snapshot(NamedTuple):
 
     @property
     def violating_steps(self) -> set[int]:
-        """The steps to mark. A property that was never promised counts once it is narrated."""
-        beats = self.track.beats[: self.beat + 1]
-        violated = (row for row in self.verdicts if row.word == "violated")
+        """The violations that the diagram of this step marks."""
+        return self.find_violations([self.track.beats[self.beat]])
+
+    def find_violations(self, beats: Sequence[Beat]) -> set[int]:
+        """Return the steps of violations. One that is waived counts only if a beat names it."""
         return {
             row.step
-            for row in violated
-            if row.is_alarm or any(beat.mentions(row.caption) for beat in beats)
+            for row in self.verdicts
+            if row.is_alarm or (row.waived and any(beat.mentions(row.caption) for beat in beats))
         }
 
     @property

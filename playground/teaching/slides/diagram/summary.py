@@ -56,7 +56,6 @@ class Focus(NamedTuple):
     violations   the steps at which a violation is marked
     cited        steps that are shown and labelled in any case
     decisive     a step to ring as the decisive one
-    judged       the last step up to which every violation is marked
     marked       nodes whose lifelines are highlighted
     """
 
@@ -66,7 +65,6 @@ class Focus(NamedTuple):
     cited: Collection[int] = ()
     decisive: int | None = None
     marked: Collection[Pid] = ()
-    judged: int = 0
 
 
 def list_words(text: str) -> frozenset[str]:
@@ -80,7 +78,7 @@ def _stem(word: str) -> str:
     return re.sub(r"(?<=...)(e|es|s|ed|ing)$", "", word.lower()) if len(word) > 1 else word
 
 
-@lru_cache(maxsize=512)
+@lru_cache(maxsize=16)
 def _list_stems(words: frozenset[str]) -> frozenset[str]:
     return frozenset(_stem(part) for word in words for part in word.split("_"))
 
