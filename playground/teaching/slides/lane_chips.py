@@ -10,6 +10,7 @@ from playground.protocol import Pid
 from playground.protocol.consistency.history import format_value
 from playground.protocol.labels import SEPARATOR
 from playground.protocol.roles import variables
+from playground.teaching.slides.diagram.wording import spell_none
 from playground.teaching.slides.lane_answers import Answer
 from playground.teaching.slides.lane_standing import LaneStanding, Standing
 from playground.teaching.slides.lane_store import Contents
@@ -107,7 +108,7 @@ def _describe_fields(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> Chip
     if not view.up:
         return Chip((), flag, is_down=True)
     chosen = choose_rows(lane, pid, names)
-    rows = [row for row in chosen if not row.is_empty]
+    rows = [row for row in chosen if not row.is_empty or row.was is not None]
     if view.leads and (_has_rival(lane, view) or (not rows and _has_begun_to_lead(lane, view))):
         flag = flag or _name_office(view)
     if not rows:
@@ -115,7 +116,7 @@ def _describe_fields(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> Chip
     if len(chosen) == 1 and _SELF_EXPLANATORY.match(rows[0].now):
         text = rows[0].now
     else:
-        text = " · ".join(f"{row.name}: {row.now}" for row in rows)
+        text = " · ".join(f"{row.name}: {spell_none(row.now)}" for row in rows)
     return Chip(line(text), flag, is_changed=any(row.was is not None for row in rows))
 
 

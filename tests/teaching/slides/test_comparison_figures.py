@@ -289,6 +289,27 @@ def test_a_claim_that_runs_are_indistinguishable_is_checked(tmp_path):
     ]
 
 
+def test_a_field_is_shown_empty_only_when_it_has_just_been_emptied():
+    shown = read_figure(find_page("kafka_divergence", "2 of 3"))
+    assert [text for text in shown if "(none)" in text] == ["b2  log: (none)"]
+
+
+def test_a_script_that_goes_back_shows_the_path_that_it_is_on(tmp_path):
+    steps = [
+        {
+            "say": "Cut.",
+            "do": [*WRITE_A, "bookmark whole", "cut {S1,w1} | {S2,S3}", "ask w1 Write value=C"],
+        },
+        {"say": "Back.", "do": ["goto whole"]},
+        {"say": "Again.", "do": ["ask w1 Write value=B", *ROUND_TRIPS]},
+    ]
+    frames = record(write_script(tmp_path, dict.fromkeys("XY", ABD), steps))
+    cut, back, again = (read_rows(frame)[0][1:] for frame in frames)
+    assert cut == (("A", "write C → waits"), ("A A",))
+    assert back == (("S1,S2,S3  A",),)
+    assert again == (("S1,S2,S3  B", "w1: write B → ok"),)
+
+
 def test_costs_are_shown_where_the_step_checks_them():
     assert "18 messages, 2 delays" in read_figure(find_page("one_door", "1 of 2"))
     assert not any("messages" in text for text in read_figure(find_page("one_door", "2 of 2")))
