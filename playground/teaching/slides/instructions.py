@@ -79,6 +79,9 @@ _INSTRUCTION = re.compile(
     re.IGNORECASE,
 )
 
+_MAX_CLAUSE_LENGTH = 120
+"""How far before "with `f`" its verb may stand. The limit keeps the search linear."""
+
 _OBJECT = rf"(?:{_TARGET}|(?:an?|the) (?:[A-Z]|{_CODE})|[a-z]+\d)"
 _WITH_KEY = re.compile(rf"\b(?:with|using) (?P<key>{_KEY})|\((?P<aside>{_KEY})\)")
 _KEY_AS_SUBJECT = re.compile(rf"(?i:{_CLAUSE})(?P<key>{_KEY}) (?P<verb>[a-z]+) {_OBJECT}")
@@ -104,7 +107,8 @@ def find_instruction(mask: str, text: str) -> int | None:
     for match in _WITH_KEY.finditer(mask):
         start, end = match.span("key" if match["key"] else "aside")
         verb = KEY_VERBS.get(text[start:end])
-        if verb and re.search(rf"{_READER}{verb}\b[^,;:]*$", mask[:start], re.IGNORECASE):
+        order = re.compile(rf"{_READER}{verb}\b[^,;:]*$", re.IGNORECASE)
+        if verb and order.search(mask, max(start - _MAX_CLAUSE_LENGTH, 0), start):
             found.append(start)
     return min(found, default=None)
 

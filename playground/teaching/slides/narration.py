@@ -14,7 +14,7 @@ from typing import TypeVar
 from playground.teaching.slides.instructions import find_instruction, is_command, mask_code
 from playground.text.blocks import Block, Paragraph
 from playground.text.markdown import read_paragraphs
-from playground.text.styled_text import Line, line, plain_text, slice_line
+from playground.text.styled_text import Line, line, merge_cells, plain_text, slice_line
 
 B = TypeVar("B", bound=Block)
 
@@ -136,7 +136,9 @@ def _drop_sentences(cells: Line, follows_instruction: bool) -> tuple[Line, bool]
 
 
 def _split_sentences(cells: Line) -> Iterator[Line]:
-    return (slice_line(cells, *match.span()) for match in _SENTENCE.finditer(mask_code(cells)))
+    tagged = [(character, tag) for text, tag in cells for character in text]
+    for match in _SENTENCE.finditer(mask_code(cells)):
+        yield tuple(merge_cells(tagged[match.start() : match.end()]))
 
 
 def _join(sentences: Sequence[Line]) -> Line:
