@@ -37,7 +37,7 @@ from playground.views.view import property_rows
 
 TITLE_SIZE, SPACING = 40, 16
 
-LIFELINES_HEIGHT, MIN_GAP, MAX_GAP = 640, 130, 260
+LIFELINES_HEIGHT, MIN_GAP, MAX_GAP = 640, 130, 220
 """The height from the first lifeline to the last, within the limits of their gaps."""
 
 

@@ -108,4 +108,8 @@ def list_spots_along(segments: Sequence[Segment]) -> list[Anchor]:
             y = ay + (by - ay) * share
             cost = abs(share - 0.5) * 6
             spots += [Anchor(cost + 4 * abs(side), x, y, side) for side in (0, 0.85, -0.85)]
+            spots += [
+                Anchor(cost + 8, x, y, side, down)
+                for side, down in ((1, -1), (-1, 1), (1, 1), (-1, -1))
+            ]
     return spots

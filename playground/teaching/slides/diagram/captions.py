@@ -37,6 +37,8 @@ only where they count its attempts."""
 MAX_DETAILED_FORGERIES = 4
 """An overview with more gives only their kinds. Their colours still tell their values apart."""
 
+MAX_NAMED_TIMES = 3
+
 ATTEMPTS = range(3, 9)
 """How many attempts, such as ballots or terms, an outline counts."""
 
@@ -196,10 +198,11 @@ class Captioner:
         return sorted(captions, key=lambda caption: caption.rank)
 
     def _caption_moments(self) -> Iterator[Caption]:
-        for step in list_moments(self._steps):
+        moments = list_moments(self._steps)
+        for step in moments:
             if step.n in self._focus.cited or step.action in ("cut", "heal"):
                 rank = Rank.ESSENTIAL
-            elif step.action == "advance" and self._is_overview:
+            elif step.action == "advance" and self._is_overview and len(moments) > MAX_NAMED_TIMES:
                 rank = Rank.VALUE
             else:
                 rank = Rank.STORY
@@ -344,7 +347,7 @@ class Captioner:
 def caption_batch(batch: Sequence[Message], label: Rows, rank: Rank, gap: int) -> Caption:
     """Return the one caption of equal messages."""
     first = batch[0]
-    marks = [line(("late", "now"))] if first.late else []
+    marks = [line(("late", "now"))] if first.late and first.fate != "lost" else []
     marks += [line((first.origin, "bad"))] if first.origin else []
     rows = [space_out([*marks, label[0]], 1), *label[1:]]
     if gap < FLAT_GAP:

@@ -113,8 +113,7 @@ class CardWriter:
         view = node_view(pid, self._before, self._state)
         fields = self._list_fields(view)
         if self._focus.view == "overview":  # in which outputs and faults have captions
-            events = (event for own in self._events.values() for event in own)
-            has_output = any(event.outputs and event.view.role == view.role for event in events)
+            has_output = self._ends_with_output(view.role)
             if self._beat.fields is None:
                 fields = [row for row in fields if row.rank >= VALUE_RANK and not has_output]
             rows = [row._replace(need=max(row.need, Need.CHANGED)) for row in fields if view.up]
@@ -133,6 +132,14 @@ class CardWriter:
             )
             for row in rows
         ]
+
+    def _ends_with_output(self, role: str) -> bool:
+        """Check whether a node of a role has had an output since its last change of interest."""
+        for events in self._events.values():
+            telling = [e for e in events if e.outputs or self._wording.list_changes(e, None)]
+            if telling and telling[-1].outputs and telling[-1].view.role == role:
+                return True
+        return False
 
     def _is_addressed(self, view: NodeView) -> bool:
         """Check whether the narration is about a node: by name, by role, or as one of all."""
@@ -234,8 +241,10 @@ class CardWriter:
         """Return why a card has a field, or None."""
         is_asked = self._beat.fields is not None or self._is_mentioned(view, row)
         if row.is_empty or _BLANK.fullmatch(row.now):
-            return Need.NEWS if is_new and self._is_loss(view, is_asked and row.is_empty) else None
-        if self._is_output(view, row):
+            is_named = self._beat.fields is not None or row.name in self._beat.words
+            return Need.NEWS if is_new and self._is_loss(view, is_named and row.is_empty) else None
+        is_round = row.name == "round" and self._state.ticks  # which a vertical line names
+        if self._is_output(view, row) or (is_round and self._beat.fields is None):
             return None
         if is_asked:
             return Need.NEWS if is_new else Need.ASKED

@@ -119,6 +119,8 @@ class Wording:
                 echoed = {part for cause in message.source.received for part in parts[cause]}
                 shared = constant[message.kind]
                 worth = {p: self._weigh(p, message, shared, echoed) for p in parts[message]}
+                if step.action == "tick":  # whose vertical line names the round
+                    worth.pop(f"round {step.state.ticks}", None)
                 message.parts = _sort_parts(message, worth, replaced, shared)
 
     def _weigh(self, part: str, message: Message, constant: set[str], echoed: set[str]) -> int:
