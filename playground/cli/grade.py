@@ -58,7 +58,7 @@ def command(
     Exits with 0 if all are solved, with 1 if any is not, and with 2 on bad input.
     """
     from playground.teaching.grading import grader, rows
-    from playground.teaching.grading.submissions import collect, student_name
+    from playground.teaching.grading.submissions import collect
     from playground.teaching.grading.worker import JobLimits
 
     if as_json and as_csv:
@@ -87,7 +87,7 @@ def command(
         _print_rows(found)
     for warning in warnings:
         print_error(f"warning: {warning}", 0)
-    results = [row._asdict() | {"student": student_name(row.file)} for row in found]
+    results = [rows.as_json(row) for row in found]
     report = {"verdict": "pass" if solved else "fail", "results": results, "warnings": warnings}
     if len(graded) < len(found):
         files = format_count(len(found), "file")

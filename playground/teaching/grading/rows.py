@@ -1,4 +1,4 @@
-"""The rows of a gradebook, and their form as CSV."""
+"""The rows of a gradebook, and their forms as JSON and CSV."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import re
 from collections.abc import Sequence
 from typing import Literal, NamedTuple
 
-from playground.teaching.grading.submissions import student_name
+from playground.teaching.grading.submissions import find_student_id, student_name
 from playground.text.styled_text import make_visible
 
 _MONTH = "(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*"
@@ -18,6 +18,11 @@ _NON_TEXT_PATTERN = re.compile(
     re.IGNORECASE,
 )
 """Matches cells that a spreadsheet would read as a formula, a truth value, a number or a date."""
+
+_INTACT_NUMBER_PATTERN = re.compile(r"[1-9][0-9]{0,10}")
+"""Matches the numbers that a spreadsheet shows as they are: it drops leading zeros, and writes
+twelve digits with an exponent.
+"""
 
 
 class Row(NamedTuple):
@@ -53,20 +58,34 @@ class Row(NamedTuple):
         return "solved" if self.solved else "not solved"
 
 
+def as_json(row: Row) -> dict[str, object]:
+    student = {"student": student_name(row.file), "student_id": find_student_id(row.file)}
+    return row._asdict() | student
+
+
 def as_csv(rows: Sequence[Row]) -> bytes:
     """Return a gradebook in UTF-8, with a byte order mark where Excel needs one."""
     out = io.StringIO()
     writer = csv.writer(out)
     has_claims = any(row.claim for row in rows)
     columns = ["file", "student", "challenge", "verdict", "solved", "moves", "par", "why"]
-    writer.writerow([*columns, "claim"] if has_claims else columns)
+    if has_claims:
+        columns.append("claim")
+    writer.writerow([*columns, "student_id"])  # last, since users' sheets count the columns
     for row in rows:
         names = map(_escape_cell, (row.file, student_name(row.file), row.judged_by))
         point = None if row.kind == "ungraded" else int(row.solved and row.kind == "solution")
         cells = [*names, row.verdict, point, row.moves, row.par, _escape_cell(row.why)]
-        writer.writerow([*cells, row.claim] if has_claims else cells)
+        if has_claims:
+            cells.append(row.claim)
+        writer.writerow([*cells, _escape_id(find_student_id(row.file))])
     text = out.getvalue()
     return text.encode("utf-8" if text.isascii() else "utf-8-sig")
+
+
+def _escape_id(digits: str) -> str:
+    """Add an apostrophe only where it is needed, because a platform would not match the cell."""
+    return digits if _INTACT_NUMBER_PATTERN.fullmatch(digits) else _escape_cell(digits)
 
 
 def _escape_cell(cell: str) -> str:

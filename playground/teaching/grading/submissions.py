@@ -21,16 +21,21 @@ CLUTTER_PATTERN = re.compile(
 )
 """Matches the files that operating systems, archivers and learning platforms add to a download."""
 
+# In each pattern, group 1 is the student's name. The student chooses the rest of a file's name,
+# which may look like a classmate's, so the first number counts.
 STUDENT_PATTERNS = (
-    re.compile(r"(.+)_\d+_assignsubmission_"),  # Moodle
+    re.compile(r"(.+?)_(?P<id>\d+)_assignsubmission_"),  # Moodle
     re.compile(rf".*_([^_]+){_ATTEMPT_PATTERN}"),  # Blackboard
     re.compile(r"(?!20\d\d-(?:20)?\d\d )\d+-\d+ - (.+?) ?- "),  # Brightspace; not an academic year
 )
-CANVAS_PATTERN = re.compile(r"(.+?)_(?:LATE_|late_)?\d{3,}_(?!20\d\d_)(?=\d{3,}_)")
+CANVAS_PATTERN = re.compile(r"(.+?)_(?:LATE_|late_)?(?P<id>\d{3,})_(?!20\d\d_)(?=\d{3,}_)")
 """Matches the student's name and IDs at the start of a file name from the Canvas platform.
 
 A year is not accepted as an ID, because course names such as cs_451_2026_fall look similar.
 """
+
+CANVAS_ANONYMOUS_NAMES = ("anon", "LATE_anon")
+"""What anonymous grading puts in place of a name. A random code follows, and not the user ID."""
 
 
 class Submission(NamedTuple):
@@ -73,6 +78,15 @@ def student_name(file: str) -> str:
     """Return the student's name that a learning platform put into a path, or ""."""
     label = _match_student(Path(file))
     return label[1] if label else ""
+
+
+def find_student_id(file: str) -> str:
+    """Return Moodle's participant identifier or Canvas's user ID from a path, or ""."""
+    label = _match_student(Path(file))
+    if label is None or label[1] in CANVAS_ANONYMOUS_NAMES:
+        return ""
+    fits_both_platforms = CANVAS_PATTERN.match(f"{label[1]}_")
+    return "" if fits_both_platforms else label.groupdict().get("id", "")
 
 
 def _match_student(file: Path) -> re.Match[str] | None:
