@@ -340,7 +340,8 @@ class Session:
         """Check whether a crash of this node can still interrupt the last step."""
         last = self.history.again()
         ran = last is not None and any(h.pid == pid for h in last.step.node_steps)
-        return ran and not isinstance(self.history.action(self.state.step), CrashInStep)
+        # A crash point is set before the step, which is impossible while the node is down.
+        return ran and not isinstance(self.history.action(self.state.step), CrashInStep | Recover)
 
     def _replay(self, name: str, to: str) -> ReplayMessage:
         """Find a past message by its id, and return the action that replays it."""

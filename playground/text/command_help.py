@@ -22,7 +22,10 @@ NOTATION_HELP: tuple[tuple[str, str], ...] = (
     ("fire p1 Retry", "fire a timer"),
     ("choose p1 Coin side=heads", "resolve a node's pending choice, such as a coin toss"),
     ("crash a1", "crash the node; it loses its volatile state"),
-    ("crash a1 after=1", "crash the node in the middle of its next step, after the first effect"),
+    (
+        "crash a1 after=1",
+        "crash it after one effect of the last event if it ran in that, or else of its next",
+    ),
     ("recover a1", "restart the node with its stable storage"),
     ("recover a1 amnesia", "restart the node with an empty disk"),
     (

@@ -127,6 +127,8 @@ class AskCommand(Record):
 
 
 class CrashCommand(Record):
+    """With `after`, it cuts short the run's last event if `pid` ran in it, or else its next."""
+
     pid: str
     after: int | None = None
 
