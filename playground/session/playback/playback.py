@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from functools import cached_property
 from itertools import takewhile
@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 from warnings import warn_explicit
 
 from playground.catalog import catalog
+from playground.catalog.joining import Joining
 from playground.catalog.parts import Numbering, Until, check_parts
 from playground.catalog.program_names import restore_setup
 from playground.catalog.scenario import Scenario, ScenarioFile, ScenarioStep
@@ -81,6 +82,7 @@ class Playback:
         self.scenario: Scenario = file.scenario
         check_parts(self.scenario.step, file.place)
         self.numbering = Numbering(self.scenario.step)
+        self.joining = Joining(self.scenario)
         self.seed = seed
         self._marks: list[_Mark] = []
         self._outdated: dict[int, list[str]] = {}  # the warnings of each step's expectations
@@ -153,6 +155,10 @@ class Playback:
         *earlier, last = 0, *self._ends
         return last if last < here or not earlier else earlier[-1]
 
+    def find_end(self, done: int) -> int:
+        """Return the session step at which executed script step `done` ended; 0 for the start."""
+        return self._marks[done - 1].step if done else 0
+
     @property
     def _ends(self) -> list[int]:
         """The session step at which each executed script step ended."""
@@ -198,23 +204,47 @@ class Playback:
         """Return a task that executes the next script step, or redoes its undone part. Pass the
         task to `finish`.
         """
-        number = self.done
-        if number >= self.total:
-            raise BadInput("the script is over")
-        undone = self._undone
-        commands = [c.GoToCommand(str(undone.step))] if undone else self._commands[number]
-        total = sum(map(estimate_steps, commands))
-        heading = f"step {self.numbering.label(number + 1)} of the script"
-        return LongTask(heading, total, self._execute_step(number, commands))
+        return self.begin_until(self.done + 1, lambda: None)
 
-    def _execute_step(self, number: int, commands: Sequence[c.Command]) -> Slices[ExecutedCommands]:
+    def begin_until(self, end: int, passed: Callable[[], None]) -> LongTask[ExecutedCommands]:
+        """Like `begin`, but go on to step `end`, or to an earlier one that fails an expectation.
+
+        `passed` is called after each step before that one.
+        """
+        if self.done >= self.total:
+            raise BadInput("the script is over")
+        later = (command for step in self._commands[self.done + 1 : end] for command in step)
+        total = sum(map(estimate_steps, [*self._list_next_commands(), *later]))
+        heading = f"step {self.numbering.label(end)} of the script"
+        return LongTask(heading, total, self._execute_until(end, passed))
+
+    def _list_next_commands(self) -> Sequence[c.Command]:
+        undone = self._undone
+        return [c.GoToCommand(str(undone.step))] if undone else self._commands[self.done]
+
+    def _execute_until(self, end: int, passed: Callable[[], None]) -> Slices[ExecutedCommands]:
+        progress = 0
+        number = self.done
+        while True:
+            commands = self._list_next_commands()
+            taken = yield from self._execute_step(number, commands, progress)
+            if number + 1 >= end or not all(each.ok for each in self._check_step(number)):
+                return taken
+            self._complete(taken)
+            passed()
+            progress += sum(map(estimate_steps, commands))
+            number += 1
+
+    def _execute_step(
+        self, number: int, commands: Sequence[c.Command], progress: int
+    ) -> Slices[ExecutedCommands]:
         """Execute a script step's commands. If one fails, the earlier ones stay executed."""
 
         def refused(i: int, error: BadInput) -> None:
             raise error.at(self.file.place("step", number, "do", i)) from error
 
         first = earliest = self.session.state.step + 1
-        for done in (parts := execute_all(self.session, commands, refused)):
+        for done in (parts := execute_all(self.session, commands, refused, progress)):
             earliest = min(earliest, self.session.state.step + 1)
             try:
                 yield done
@@ -224,18 +254,19 @@ class Playback:
 
     def finish(self, begun: LongTask[ExecutedCommands]) -> PlayedStep:
         """Complete a task from `begin` and check the step's expectations. Raises BadInput."""
-        number, steps = self._complete(begun)
-        step = self.scenario.step[number]
-        expected = self._compare_table(number + 1, step.expect, "step", number, "expect")
-        return PlayedStep(number + 1, step, steps, expected)
+        number, steps = self._complete(begun.finish())
+        return PlayedStep(number + 1, self.scenario.step[number], steps, self._check_step(number))
+
+    def _check_step(self, number: int) -> list[Expectation]:
+        expected = self.scenario.step[number].expect
+        return self._compare_table(number + 1, expected, "step", number, "expect")
 
     def skip(self) -> None:
         """Execute the next script step without checking its expectations. Raises BadInput."""
-        self._complete(self.begin())
+        self._complete(self.begin().finish())
 
-    def _complete(self, begun: LongTask[ExecutedCommands]) -> tuple[int, range]:
-        """Complete a task, and return the script step's index and its session steps."""
-        taken = begun.finish()
+    def _complete(self, taken: ExecutedCommands | None) -> tuple[int, range]:
+        """Mark a script step as executed, and return its index and its session steps."""
         assert taken is not None, "a step that was stopped is not done"
         number = taken.number
         self._record_end(number, self._make_mark(taken.first - 1))

@@ -9,6 +9,7 @@ from typing import NamedTuple
 from playground.catalog import course
 from playground.catalog.comparison import Comparison
 from playground.catalog.course import CoursePlace
+from playground.catalog.joining import Joining
 from playground.catalog.parts import Numbering
 from playground.catalog.scenario import Scenario
 from playground.teaching.lecture.place import LecturePlace
@@ -61,7 +62,7 @@ def _current_notes(script: Script, done: int, of_part: str) -> Iterator[list[Lin
         yield _add_label("in this part", of_part)
         return
     step = script.step[done - 1]
-    yield parse_paragraphs(step.notes)
+    yield parse_paragraphs(Joining(script).collect_notes(done))
     if step.ask:
         answer = line(("the answer: ", "dim"), (make_visible(step.ask.answer), "good"))
         yield [*_add_label("the question", step.ask.question), answer]
@@ -82,7 +83,9 @@ def _upcoming_notes(
     if here.step >= Numbering(script.step).last:
         yield _next_part(place)
         return
-    step = script.step[here.step]
+    is_on_script = not (here.detour or here.diverged)
+    following = Joining(script).find_next(here.step) if is_on_script else here.step + 1
+    step = script.step[following - 1]
     yield parse_paragraphs(step.say) or [line(make_visible(each)) for each in step.do]
     yield _add_label("a vote", step.ask.question if step.ask else "")
 

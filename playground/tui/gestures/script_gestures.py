@@ -65,10 +65,12 @@ class ScriptGestures(GesturePart):
             self.play.show_story()  # it announces the end of the script
 
     def _begin_step(self, by_hand: bool) -> None:
+        assert self.opened.playback is not None
         first = self.session.state.step
+        done = self.opened.playback.done
         try:
             begun = self.opened.begin()
-            over = partial(self._finish_step, first, begun, by_hand)
+            over = partial(self._finish_step, first, done, begun, by_hand)
             if long_run_screen.run_briefly(begun):
                 over("")
             else:
@@ -98,9 +100,14 @@ class ScriptGestures(GesturePart):
             self.play.sync(first)
 
     def _finish_step(
-        self, first: int, begun: LongTask[ExecutedCommands], by_hand: bool, wrong: str | None
+        self,
+        first: int,
+        done: int,
+        begun: LongTask[ExecutedCommands],
+        by_hand: bool,
+        wrong: str | None,
     ) -> None:
-        """Handle a step of the script that has finished or was stopped."""
+        """Handle the script's steps after position `done`, which have finished or were stopped."""
         begun.end()
         try:
             played = None if wrong or begun.stopped else self.opened.finish(begun)
@@ -113,11 +120,13 @@ class ScriptGestures(GesturePart):
             return
         failed = self.play.narrator.record(played)
         failed += [e for e in self.opened.end() if not e.ok]
-        first = self.opened.step_start(first)
+        first = self.opened.step_start(first, done)
         if self.session.state.step > first:
             self._commands.join_steps(first)
             self._first = first
-            self.waves.begin([(self.session, first)], by_hand, played.step.summary)
+            assert self.opened.playback is not None
+            steps = self.opened.playback.scenario.step[done : played.number]
+            self.waves.begin([(self.session, first)], by_hand, any(step.summary for step in steps))
         else:
             self.play.sync(self.play.since)
         if self.opened.left is not None:  # the expectations are about another run

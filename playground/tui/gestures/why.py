@@ -161,6 +161,8 @@ class Why(GesturePart):
         self._commands.act_on_all(script.commands)
         branch = self.session.history.branch
         self._answer = answer._replace(other=branch)
+        self.opened.mark_unscripted()
+        self.play.sync(self.play.since)
         back = f"{key_of('why')} returns to the failure"
         self.play.notice(f"The other order is branch b{branch.number}; {back}.", wrong=False)
 

@@ -90,6 +90,8 @@ class Compare(QuizScreen, CommandScreen):
         self.place = place
         self.side_by_side = side_by_side
         self.narrator = ComparisonNarrator(side_by_side, place)
+        self.turns = self.narrator.turns
+        self._pressed = 0  # the number of turns before the last key press
         self.hues = self.narrator.hues
         self.board = Board(side_by_side, self.hues)
         self._story, self._prompt = NarrationPane("story"), NarrationPane("prompt")
@@ -226,7 +228,8 @@ class Compare(QuizScreen, CommandScreen):
         if not lanes.rows:
             return [*lines, *format_sources(lanes.comparison.seeds)]
         if not self.narrator.withheld:
-            done = [each for each in lanes.comparison.step[lanes.done - 1].do if "$" not in each]
+            steps = self.turns.joining.list_shown(lanes.done)
+            done = [each for step in steps for each in step.do if "$" not in each]
             lines += [line((make_visible(" · ".join(done)), "dim"))] if done else []
         return [*lines, (), *describe_differences(lanes.rows[-1])]
 
@@ -236,15 +239,22 @@ class Compare(QuizScreen, CommandScreen):
         """Run `line`, or the next step of the script, in all lanes. Return the error message, if
         any.
         """
+        self._pressed = len(self.side_by_side.turns)
         try:
-            turning = self.side_by_side.begin(line)
-            if not long_run_screen.run_briefly(turning):
-                self.call_later(self._wait_for, turning)
-                return None
-            self._show(turning, by_hand)
+            self._take_turns(self.side_by_side.begin(line), by_hand)
         except BadInput as error:
             return error.sentence
         return None
+
+    def _take_turns(self, turning: LongTask[Turn], by_hand: bool = False) -> None:
+        """Finish a turn and the steps that are joined to it, and show the result."""
+        while long_run_screen.run_briefly(turning):
+            self.side_by_side.finish(turning)
+            if not self.turns.continues:
+                self._show(by_hand)
+                return
+            turning = self.side_by_side.begin()
+        self.call_later(self._wait_for, turning)
 
     def _wait_for(self, turning: LongTask[Turn]) -> None:
         """Show a progress dialog while a slow command runs in all lanes. Esc stops it there."""
@@ -254,7 +264,8 @@ class Compare(QuizScreen, CommandScreen):
                 self.warn(wrong)
                 return
             try:
-                self._show(turning)
+                turning.finish()
+                self._take_turns(turning)
             except BadInput as error:
                 self.warn(error.sentence)
                 return
@@ -264,14 +275,15 @@ class Compare(QuizScreen, CommandScreen):
         esc = long_run_screen.stop_hint(key_of("back", COMPARE_ACTIONS), "undoes the whole command")
         self.app.push_screen(long_run_screen.LongRunScreen(turning, esc), over)
 
-    def _show(self, turning: LongTask[Turn], by_hand: bool = False) -> None:
-        """Finish running a command or script step in all lanes, and show its result."""
-        row = self.side_by_side.finish(turning)
+    def _show(self, by_hand: bool) -> None:
+        """Show the result of the turns since the last key press."""
         lanes = self.side_by_side
-        if lanes.turns[-1].complete:
-            self.narrator.reset_question(row.number)
-            runs = [(lanes.sessions[name], first) for name, first in lanes.turns[-1].before.items()]
-            self.waves.begin(runs, by_hand, lanes.comparison.step[row.number - 1].summary)
+        turns = lanes.turns[self._pressed :]
+        if turns[-1].complete:
+            self.narrator.reset_question(lanes.done)
+            runs = [(lanes.sessions[name], first) for name, first in turns[0].before.items()]
+            steps = lanes.comparison.step[lanes.done - len(turns) : lanes.done]
+            self.waves.begin(runs, by_hand, any(step.summary for step in steps))
         else:
             self.sync()
         if self.narrator.left is None and self.side_by_side.done == self.side_by_side.total:
@@ -322,7 +334,7 @@ class Compare(QuizScreen, CommandScreen):
             self.app.call_later(self.app.run_action, "following")
 
     def action_back(self) -> None:
-        if self.side_by_side.back():
+        if self.turns.back():
             self.sync()
 
     def action_return(self) -> None:

@@ -58,7 +58,7 @@ class ComparisonView(Presenter):
 
     def redraw(self) -> None:
         lanes = self.side_by_side
-        noted = lanes.comparison.step[lanes.done - 1].notes if lanes.done else ""
+        noted = self.narrator.turns.joining.collect_notes(lanes.done)
         rest = self.show_heading(lanes.comparison.title, self.narrator.add_wave(lanes.place), noted)
         columns, rows = self.app.size
         limit = rows - 1 - NARRATION_ROWS
@@ -161,7 +161,7 @@ class CompareLecture(ComparisonView):
     def action_back(self) -> None:
         if self.has_class("-blank"):
             self.action_blank()
-        elif self.side_by_side.back():
+        elif self._compare.turns.back():
             self.redraw()
         else:
             self.open_previous_part()

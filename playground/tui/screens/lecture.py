@@ -134,7 +134,7 @@ class Lecture(LectureView):
         elif self.narrator.walked:
             self._gestures.commands.act(c.UndoCommand())
         elif self.opened.back():
-            self.play.sync(script.began if script is not None and script.total else None)
+            self.play.sync(self.opened.began if script is not None and script.total else None)
         else:
             self.open_previous_part()
 

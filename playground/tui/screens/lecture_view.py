@@ -101,7 +101,7 @@ class LectureView(Presenter):
     def redraw(self) -> None:
         """Show the heading, the narration and the notes, and lay out the panes."""
         script, state = self.opened.playback, self.opened.session.state
-        noted = script.scenario.step[script.done - 1].notes if script and script.done else ""
+        noted = script.joining.collect_notes(script.done) if script else ""
         place = self.narrator.add_wave(self.narrator.place) or f"event {state.step}"
         if self.narrator.hints.have_begun:
             place = self.narrator.heading

@@ -5,6 +5,7 @@ from __future__ import annotations
 from playground.catalog.catalog import ProtocolFile
 from playground.catalog.course import CoursePlace
 from playground.catalog.scenario import Question
+from playground.teaching.compare.joined_turns import JoinedTurns
 from playground.teaching.compare.lanes import SideBySide
 from playground.text.english import join_words
 from playground.text.markdown import parse_paragraphs
@@ -26,6 +27,7 @@ class ComparisonNarrator(RulesNarrator):
         )
         super().__init__(rules, find_opening(side_by_side.numbering, place))
         self._lanes = side_by_side
+        self.turns = JoinedTurns(side_by_side)
         self.origin = side_by_side.path, side_by_side.numbering
         self.hues = Hues(side_by_side.list_commands())
         for session in side_by_side.sessions.values():

@@ -12,6 +12,7 @@ from playground.catalog.parts import Until
 from playground.catalog.scenarios import CONTINUED_SUFFIX
 from playground.catalog.settings import create_nodes, format_settings
 from playground.protocol.detector import Detector
+from playground.session.branch import Branch
 from playground.session.journal.journal import Journal, ResumedSession
 from playground.session.long_run import LongTask
 from playground.session.playback.expectations import Expectation
@@ -59,6 +60,7 @@ class OpenSession:
         self.left: int | None = None
         """The step at which the run diverged from the script, if the script then continued."""
         self._title = title
+        self._unscripted: list[Branch] = []
         self._is_example = False
         self._preloaded = 0  # commands that were executed for the user on opening
         self._unreplayed: tuple[Sequence[PastMove], list[int]] = (), []  # with the branches' tips
@@ -151,10 +153,11 @@ class OpenSession:
         return opened
 
     def open_task(self) -> OpenSession:
-        """Play the first step of a challenge that has not begun, since it states the task."""
+        """Play a challenge that has not begun up to its first narration, which states the task."""
         script = self.playback
         if script and script.scenario.challenge and script.total and not script.done:
-            self._go_to(script.numbering.until(1))
+            task = script.joining.find_next(0)
+            self._go_to(script.numbering.until(task))
         return self
 
     def _go_to(self, until: Until) -> None:
@@ -162,8 +165,12 @@ class OpenSession:
         assert self.playback is not None, "only a script has steps"
         for _ in range(self.playback.numbering.count(until)):
             self.playback.skip()
-            self.journal.record_script(self.playback.done, self.playback.first)
+            self._record_position()
         self._preloaded = len(self.session.transcript)
+
+    def _record_position(self) -> None:
+        assert self.playback is not None, "only a script has steps"
+        self.journal.record_script(self.playback.done, self.playback.first)
 
     @classmethod
     def from_journal(cls, resuming: LongTask[ResumedSession]) -> OpenSession:
@@ -216,8 +223,17 @@ class OpenSession:
 
     @property
     def scripted(self) -> bool:
-        """Whether the lesson has any steps left."""
-        return self.playback is not None and not self.playback.over
+        """Whether the lesson has any steps left that may follow here."""
+        if self.playback is None or self.playback.over:
+            return False
+        history = self.session.history
+        ancestors = history.branch.chain(history.step)
+        return not any(each in self._unscripted and last > each.fork for each, last in ancestors)
+
+    def mark_unscripted(self) -> None:
+        """Offer no script on this branch, since it has already had the next steps' events."""
+        if self.has_left_script:
+            self._unscripted.append(self.session.history.branch)
 
     @property
     def script_is_next(self) -> bool:
@@ -307,17 +323,23 @@ class OpenSession:
         return command
 
     def begin(self) -> LongTask[ExecutedCommands]:
-        """Start the next step of the script, as a task to complete before calling `finish`."""
-        if self.playback is None:
+        """Start the next step of the script, as a task to complete before calling `finish`.
+
+        It includes the steps that are joined to it, unless the run has left the script.
+        """
+        script = self.playback
+        if script is None:
             raise BadInput("there is no script; s runs an event of the schedule")
-        self.left = self.playback.left
-        return self.playback.begin()
+        self.left = script.left
+        if self.left is not None:
+            return script.begin()
+        return script.begin_until(script.joining.find_next(script.done), self._record_position)
 
     def finish(self, begun: LongTask[ExecutedCommands]) -> PlayedStep:
         """Record that the next step of the script is complete, and return its result."""
         assert self.playback is not None, "begin() needs a script"
         played = self.playback.finish(begun)
-        self.journal.record_script(played.number, self.playback.first)
+        self._record_position()
         return played
 
     def end(self) -> list[Expectation]:
@@ -352,20 +374,28 @@ class OpenSession:
         here = self.session.state.step
         script = self.playback.executed if self.playback else []
         steps = [taken[0] - 1 for taken, _ in script if taken and taken[-1] == here]
-        return max(steps or [end for end in self.session.ends() if end < here], default=0)
+        command = max((end for end in self.session.ends() if end < here), default=0)
+        # Joined steps are one command; a step that was played on opening is one for each line.
+        return min(max(steps), command) if steps else command
 
-    def step_start(self, first: int) -> int:
-        """Return the session step after which the script step that has just run began.
+    def step_start(self, first: int, done: int) -> int:
+        """Return the session step after which the script steps since position `done` began.
 
-        That is `first`, or an earlier step if part of the script step had been executed before.
+        That is `first`, or an earlier step if part of a script step had been executed before.
         """
-        return min(first, self.began) if self.session.state.step > first else first
+        assert self.playback is not None, "only a script has steps"
+        if self.session.state.step <= first:
+            return first
+        return min([first, *(taken.start - 1 for taken, _ in self.playback.executed[done:])])
 
     def back(self) -> bool:
-        """Undo one step of the script, or return to where the run left it; without a script, undo
-        one step. Return False at the start of the run.
+        """Undo one step of the script with those joined to it, or return to where the run left it;
+        without a script, undo one step. Return False at the start of the run.
         """
         here, script = self.session.state.step, self.playback
+        if script is not None and script.done and script.left is None and not script.passed:
+            self._return_to(script, script.joining.find_previous(script.done))
+            return True
         to = script.before if script is not None and script.total else max(here - 1, 0)
         if to < here:
             self.session.do(c.UndoCommand(here - to))
@@ -373,8 +403,16 @@ class OpenSession:
             return False
         else:  # the current step had no effect to undo
             script.unmark()
-            self.journal.record_script(script.done, script.first)
+            self._record_position()
         return True
+
+    def _return_to(self, script: Playback, done: int) -> None:
+        events = self.session.state.step - script.find_end(done)
+        if events > 0:
+            self.session.do(c.UndoCommand(events))
+        while script.done > done:  # steps without events
+            script.unmark()
+            self._record_position()
 
     def close(self) -> None:
         self.journal.close()

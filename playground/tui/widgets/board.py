@@ -9,6 +9,7 @@ from textual.app import ComposeResult
 from textual.geometry import Offset, Region
 
 from playground.session.session import Session
+from playground.teaching.compare.joined_turns import JoinedTurns
 from playground.teaching.compare.lane_table import draw_lane_table, name_lane
 from playground.teaching.compare.lanes import LaneSummary, SideBySide
 from playground.teaching.lecture.place import Wave
@@ -127,6 +128,7 @@ class Board(Tiles):
     def __init__(self, side_by_side: SideBySide, hues: Hues) -> None:
         super().__init__()
         self.id, self._side_by_side = "board", side_by_side
+        self._turns = JoinedTurns(side_by_side)
         self.lanes = [
             LanePane(n, run, hues) for n, run in enumerate(side_by_side.sessions.values())
         ]
@@ -236,7 +238,7 @@ class Board(Tiles):
                 plan[f"lane-{index + 1}"] = Region(
                     column * across, y, across - 1 if column < grid.across - 1 else each, height
                 )
-                since = comparison.turns[-1].before[name] if comparison.turns else 0
+                since = self._turns.find_start(name)
                 lane.panes.show_state(since, wave, index)
                 lane.panes.diagram.follow(lane.panes.selection.state.step)  # without undone steps
                 summary = comparison.rows[-1].views[name] if comparison.rows and not wave else None

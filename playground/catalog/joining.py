@@ -1,0 +1,69 @@
+"""Which steps of a script are shown together, by one press of `space` or on one slide.
+
+A step without narration is joined to the next narrated one, so a lecturer who narrates three steps
+of a saved run gets three presses. Steps that no narrated one follows are shown one by one. Joining
+changes no numbers: as in `parts`, `done` counts the played tables.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from playground.catalog.parts import Numbering
+from playground.catalog.scenario import Scenario, ScenarioStep
+
+if TYPE_CHECKING:
+    from playground.catalog.comparison import Comparison, ComparisonStep
+
+
+def list_narrated(steps: Sequence[ScenarioStep | ComparisonStep]) -> list[int]:
+    """Return the numbers of the steps with words or a question and, if any, those with a figure."""
+    if not any(map(_has_words, steps)):
+        return []
+    return [done for done, step in enumerate(steps, 1) if _has_words(step) or step.figure]
+
+
+def _has_words(step: ScenarioStep | ComparisonStep) -> bool:
+    return bool(step.say.strip() or step.ask)
+
+
+class Joining:
+    """The positions in a script that the screen passes without stopping."""
+
+    def __init__(self, script: Scenario | Comparison) -> None:
+        numbering = Numbering(script.step)
+        self._steps = script.step
+        lesson = self._steps[: numbering.last]
+        if isinstance(script, Scenario) and script.challenge is not None:
+            # Its hints follow the last commands, and are shown only on request.
+            lesson = lesson[: max((n for n, step in enumerate(lesson, 1) if step.do), default=0)]
+        narrated = list_narrated(lesson)
+        stops = {*narrated, numbering.count(script.rules_after)}
+        self._joined = set(range(1, max(narrated, default=0))) - stops
+
+    def is_joined(self, done: int) -> bool:
+        """Check whether the last played step is shown together with the next."""
+        return done in self._joined
+
+    def find_next(self, done: int) -> int:
+        """Return the next position at which the screen stops."""
+        done += 1
+        while self.is_joined(done):
+            done += 1
+        return done
+
+    def find_previous(self, done: int) -> int:
+        """Return the last earlier position at which the screen stops, or 0."""
+        done = max(done - 1, 0)
+        while self.is_joined(done):
+            done -= 1
+        return done
+
+    def list_shown(self, done: int) -> Sequence[ScenarioStep | ComparisonStep]:
+        """Return the last played step, after those that are joined to it."""
+        return self._steps[self.find_previous(done) : done]
+
+    def collect_notes(self, done: int) -> str:
+        """Return the private notes of the steps that are shown together."""
+        return "\n\n".join(step.notes for step in self.list_shown(done) if step.notes)

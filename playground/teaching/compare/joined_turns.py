@@ -1,0 +1,44 @@
+"""Treats the joined steps of a comparison as one press of a key."""
+
+from __future__ import annotations
+
+from playground.catalog.joining import Joining
+from playground.teaching.compare.lanes import SideBySide
+
+
+class JoinedTurns:
+    """Steps are joined only while the lanes follow the script."""
+
+    def __init__(self, lanes: SideBySide) -> None:
+        self._lanes = lanes
+        self.joining = Joining(lanes.comparison)
+
+    @property
+    def _follows_script(self) -> bool:
+        return self._lanes.done == len(self._lanes.turns)
+
+    @property
+    def continues(self) -> bool:
+        """Whether the next step follows at once. A refusal or a failed expectation must be seen."""
+        lanes = self._lanes
+        if not (self._follows_script and self.joining.is_joined(lanes.done)):
+            return False
+        is_refused = any(lanes.turns[-1].refused.values())
+        return not is_refused and all(each.ok for _, each in lanes.rows[-1].expectations)
+
+    def find_start(self, lane: str) -> int:
+        """Return a lane's event before the last command, or before the last joined steps."""
+        turns = self._lanes.turns
+        if not turns:
+            return 0
+        first = self.joining.find_previous(len(turns)) if self._follows_script else len(turns) - 1
+        return turns[first].before[lane]
+
+    def back(self) -> bool:
+        """Undo the last command, or the last step and those joined to it. False at the start."""
+        was_scripted = self._follows_script
+        if not self._lanes.back():
+            return False
+        while was_scripted and self.continues:
+            self._lanes.back()
+        return True
