@@ -132,7 +132,9 @@ class Challenge(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     """A goal for the user to reach, starting from the end of the script."""
 
     goal: Annotated[str, msgspec.Meta(description="a search command, with the allowed faults")]
-    par: Annotated[Count | None, msgspec.Meta(description="moves in a shortest solution")] = None
+    par: Annotated[
+        Count | None, msgspec.Meta(description="moves in a shortest solution; computed if omitted")
+    ] = None
     solvers: Annotated[
         bool, msgspec.Meta(description="allow search and ready-made attacks before it is solved")
     ] = False
@@ -151,6 +153,11 @@ class Challenge(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     def asks_if_possible(self) -> bool:
         """Whether the student may claim that no run reaches the goal."""
         return self.impossible is not None
+
+    @property
+    def lacks_par(self) -> bool:
+        """Whether to compute the par. Never where it would reveal that the goal is possible."""
+        return self.par is None and not self.asks_if_possible
 
     @property
     def stated_answer(self) -> Answer:
@@ -250,13 +257,10 @@ def parse(source: str, path: Path) -> ScenarioFile:
 
 
 def _check_par(file: ScenarioFile) -> None:
-    """Raise BadInput if a challenge lacks a par that it needs, or has one without a solution."""
+    """Raise BadInput if a challenge has a par, but may have no solution."""
     challenge = file.scenario.challenge
     if challenge is None:
         return
-    if challenge.par is None and not challenge.asks_if_possible:
-        fix = "to ask whether the goal is possible, add 'impossible' to [challenge] instead"
-        raise BadInput(f"the key 'par' is missing; {fix}", file.place("challenge"))
     if challenge.par is not None and challenge.impossible in (True, "?"):
         sentence = "a par says that the goal is possible; remove it, or write impossible = false"
         raise BadInput(sentence, file.place("challenge", "par"))

@@ -69,13 +69,14 @@ def command(
     if not (file or chosen):
         raise BadInput("missing argument 'FILE...'; try playground grade --help")
     submissions, skipped = collect(file or [], ignore=_is_output)
-    found = grader.grade(submissions, chosen, JobLimits(time, steps, memory * 1e6))
+    warnings: list[str] = []
+    found = grader.grade(submissions, chosen, JobLimits(time, steps, memory * 1e6), warnings.append)
     unreadable = any(row.kind == "unreadable" for row in found)
     if unreadable and len(found) == 1 and all(s.explicit for s in submissions) and not as_csv:
         print_error(found[0].why, 2)
         if not as_json:
             return 2
-    warnings = [] if chosen else grader.warnings(found)
+    warnings += [] if chosen else grader.warnings(found)
     if skipped:
         others = format_count(len(skipped), "other file")
         warnings.append(f"skipped {others} next to the solutions, such as {skipped[0]}")

@@ -6,9 +6,10 @@ import os
 import time
 from collections.abc import Callable
 from contextlib import suppress
+from pathlib import Path
 from typing import Any, Literal, NamedTuple
 
-from playground.catalog import catalog, program_names
+from playground.catalog import catalog, program_names, scenario
 from playground.catalog.catalog import ProtocolFile
 from playground.children import connect_to_parent
 from playground.core import Ask
@@ -33,16 +34,24 @@ class SearchTask(NamedTuple):
     line: str = ""
 
 
+class ParTask(NamedTuple):
+    """A request for the par of the challenge that the screen has read from `path`."""
+
+    path: Path
+    source: str
+
+
 class SearchUpdate(NamedTuple):
     """A message from the child. `what` depends on `kind`:
 
     progress  a Progress; more updates follow
     answer    the SearchReport
     valence   the valence as text
+    par       the number of moves
     wrong     an error message: the request is invalid, or the search failed
     """
 
-    kind: Literal["progress", "answer", "valence", "wrong"]
+    kind: Literal["progress", "answer", "valence", "par", "wrong"]
     what: Any
 
 
@@ -52,8 +61,10 @@ class Searcher:
     def __init__(self) -> None:
         self._protocols: dict[str, ProtocolFile] = {}
 
-    def answer(self, request: SearchTask, progress: Any) -> SearchUpdate:
+    def answer(self, request: SearchTask | ParTask, progress: Any) -> SearchUpdate:
         try:
+            if isinstance(request, ParTask):
+                return SearchUpdate("par", _compute_par(request))
             session, asks = self._begin(request.moment)
             if not request.line:
                 return SearchUpdate("valence", valence(find_valence(session, asks)))
@@ -72,6 +83,14 @@ class Searcher:
             program_names.allow(name)  # the parent is already running it
             self._protocols[name] = catalog.load(name).whole()
         return moment.restore(self._protocols[name])
+
+
+def _compute_par(request: ParTask) -> int:
+    # Imported late: other searches start sooner without them.
+    from playground.teaching.grading.challenge import Task
+    from playground.teaching.grading.par import compute_par
+
+    return compute_par(Task(scenario.parse(request.source, request.path)))
 
 
 def serve() -> None:

@@ -12,7 +12,7 @@ from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
     from playground.model_checker.result import Progress
-    from playground.tui.search_job import SearchTask, SearchUpdate
+    from playground.tui.search_job import ParTask, SearchTask, SearchUpdate
 
 LOST = "the search is lost, since its process has ended"
 
@@ -25,7 +25,7 @@ class SearchWorker(Protocol):
     """Answers one request at a time, without blocking the screen."""
 
     async def ask(
-        self, request: SearchTask, progress: Callable[[Progress], None] = ...
+        self, request: SearchTask | ParTask, progress: Callable[[Progress], None] = ...
     ) -> SearchUpdate:
         """Return the answer to a request.  Raises WorkerLost."""
 
@@ -51,7 +51,7 @@ class ChildWorker:
         return self._child.process.pid if self._child else None
 
     async def ask(
-        self, request: SearchTask, progress: Callable[[Progress], None] = lambda _: None
+        self, request: SearchTask | ParTask, progress: Callable[[Progress], None] = lambda _: None
     ) -> SearchUpdate:
         child = self._ensure_child()
         try:

@@ -14,6 +14,7 @@ import dataclasses
 import sys
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
+from functools import cached_property
 from itertools import chain, islice
 from typing import NamedTuple
 
@@ -21,9 +22,10 @@ from playground.catalog.scenario import Challenge, ScenarioFile
 from playground.core import Ask, Envelope, World
 from playground.core.assumptions import count_late, may_be_unsent
 from playground.core.enabled import next_inputs
+from playground.model_checker.result import Result
 from playground.search.counterexample import replay_actions
 from playground.search.option_table import BUDGETS
-from playground.search.request import default_limits, format_limit, read, run_request
+from playground.search.request import Limits, default_limits, format_limit, read, run_request
 from playground.session.long_run import run_in_slices
 from playground.session.playback.conditions import read as read_condition
 from playground.session.playback.playback import Playback
@@ -37,7 +39,7 @@ from playground.teaching.grading.counting import (
     find_unsent,
     is_move,
 )
-from playground.teaching.grading.decidable import require_complete, require_decidable
+from playground.teaching.grading.decidable import list_gaps, require_complete, require_decidable
 from playground.teaching.grading.goal_text import describe_goal, describe_missing
 from playground.teaching.grading.own_inputs import InputRule
 from playground.teaching.grading.strategy_forgeries import count_forgeries
@@ -45,7 +47,7 @@ from playground.text.commands import RunCommand
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.text.notation import name_text
-from playground.values import replace
+from playground.values import Map, replace
 
 FREE_VERBS = ("deliver", "tick", "advance", "choose", "ask", "hold", "release", "heal")
 """The commands that are always allowed."""
@@ -258,20 +260,30 @@ class Task:
         If the challenge asks whether there is one, None means that there is none: a search that
         stops at a limit raises BadInput.
         """
+        result, grade = self.search(Map())
+        if grade is None and self.challenge.asks_if_possible:
+            require_complete(result)
+        return grade
+
+    def search(self, limits: Limits) -> tuple[Result, Grade | None]:
+        """Search for a solution, and grade it if there is one. `limits` replace the goal's."""
         session = _open_session(self.file)
         asks = [ask for rule in self._inputs for ask in rule.examples()]
-        request = self.request
+        request = dataclasses.replace(self.request, given=self.request.given | limits)
         if self.challenge.asks_if_possible and request.verb == "search":
             # Unless it is named, a property that the model does not promise ends no search.
             named = " ".join(sorted(self._goal_properties(session)))
             request = dataclasses.replace(request, what=named)
         found = run_request(session, request, asks)
         if found.result.violation is None:
-            if self.challenge.asks_if_possible:
-                require_complete(found.result)
-            return None
+            return found.result, None
         replay_actions(session, found.actions)
-        return self.grade_session(session)
+        return found.result, self.grade_session(session)
+
+    @cached_property
+    def is_search_exhaustive(self) -> bool:
+        """Whether the search tries every move of a student, so that nobody can beat its par."""
+        return not list_gaps(self._begun, self.challenge, self.request, self.limits)
 
     def _find_goal_step(self, session: Session) -> int | None:
         """Return the step that reached the goal, if one did."""

@@ -28,13 +28,19 @@ def require_decidable(
     start: Session, challenge: Challenge, request: SearchRequest, limits: Limits
 ) -> None:
     """Raise BadInput, with the fix, if a solution could do what the search does not try."""
-    gaps = [
+    if gaps := list_gaps(start, challenge, request, limits):
+        raise BadInput(f"no search can decide whether this goal is possible: {gaps[0]}")
+
+
+def list_gaps(
+    start: Session, challenge: Challenge, request: SearchRequest, limits: Limits
+) -> list[str]:
+    """Describe what a solution could do that the search does not try."""
+    return [
         *_find_goal_gaps(start, request),
         *_find_model_gaps(start, challenge),
         *_find_fault_gaps(start, limits),
     ]
-    if gaps:
-        raise BadInput(f"no search can decide whether this goal is possible: {gaps[0]}")
 
 
 def _find_goal_gaps(start: Session, request: SearchRequest) -> Iterator[str]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, suppress
 from functools import partial
 from pathlib import Path, PureWindowsPath
@@ -27,12 +27,17 @@ MAX_REASON_LENGTH = 400
 """The maximum length of a reason, which may quote a submission's lines of any length."""
 
 
-def grade(submissions: Sequence[Submission], names: Sequence[str], limits: JobLimits) -> list[Row]:
+def grade(
+    submissions: Sequence[Submission],
+    names: Sequence[str],
+    limits: JobLimits,
+    warn: Callable[[str], None],
+) -> list[Row]:
     """Return a gradebook row for each submission, graded against one of the named challenges.
 
     Without submissions, verify each challenge's par or answer. After Ctrl-C, the remaining rows
     are "ungraded", as are claims that no search has decided. Raises BadInput only for a mistake
-    in a named challenge.
+    in a named challenge. `warn` gets the reason for each par that can't be computed.
     """
     chosen = _find_chosen(names)
     files = [each.file for each in submissions] or [each.name for each in chosen]
@@ -43,6 +48,8 @@ def grade(submissions: Sequence[Submission], names: Sequence[str], limits: JobLi
             worker.run(partial(jobs.prepare, challenge), UNLIMITED)
         for row in grader.grade_each(submissions) if submissions else map(grader.prove, chosen):
             rows[row.file] = row
+        for name, why in grader.unknown_pars.items():
+            warn(f"{name}: {why}")
     return list(rows.values())
 
 
@@ -79,6 +86,8 @@ class _Grader:
         self._installed = scenarios.installed_files()
         self._given: list[ChallengeRef] = []
         self._proofs: dict[ChallengeRef, Row] = {}
+        self.unknown_pars: dict[str, str] = {}
+        """Why solutions have no par, by the name of their challenge."""
 
     def grade_each(self, submissions: Sequence[Submission]) -> Iterator[Row]:
         """Yield a row for each submission, in any order.
@@ -107,7 +116,7 @@ class _Grader:
         return self.prove(challenge)
 
     def prove(self, challenge: ChallengeRef) -> Row:
-        """Return the row of a challenge. All claims about it share one search."""
+        """Return the row of a challenge. All its claims and computed pars share one search."""
         if challenge not in self._proofs:
             self._proofs[challenge] = self._search(challenge)
         return self._proofs[challenge]
@@ -116,12 +125,12 @@ class _Grader:
         seconds, steps, memory = self._limits
         limits = JobLimits(seconds * PROOF_FACTOR, steps, memory * PROOF_FACTOR)
         try:
-            self._prepare(challenge)
+            summary = self._prepare(challenge)
             job = partial(jobs.prove, challenge)
             outcome = self._worker.run(job, UNLIMITED if challenge.trusted else limits)
         except BadInput as error:
             return _error_row(challenge.name, challenge, error)
-        if not challenge.trusted:
+        if summary.lacks_par or not challenge.trusted:
             self._worker.close()  # the search's memory must not count against the next file
         return _make_row(challenge.name, challenge, outcome)._replace(kind="challenge")
 
@@ -186,11 +195,18 @@ class _Grader:
 
     def _replay(self, file: str, contents: Contents, challenge: ChallengeRef) -> Row:
         try:
-            self._prepare(challenge)
+            summary = self._prepare(challenge)
             job = partial(jobs.replay, challenge, contents, self._limits.steps)
-            return _make_row(file, challenge, self._worker.run(job, self._limits))
+            row = _make_row(file, challenge, self._worker.run(job, self._limits))
         except BadInput as error:
             return _error_row(file, challenge, error)
+        return row._replace(par=self._compute_par(challenge)) if summary.lacks_par else row
+
+    def _compute_par(self, challenge: ChallengeRef) -> int | None:
+        proof = self.prove(challenge)
+        if proof.par is None:
+            self.unknown_pars[challenge.name] = proof.why
+        return proof.par
 
     def _find_candidates(self, file: str, solves: str) -> Sequence[ChallengeRef]:
         """Return the challenges that a submission may be meant for. Raises BadInput.

@@ -65,10 +65,11 @@ class JobResult(NamedTuple):
 
 
 class Summary(NamedTuple):
-    """What the grader needs to know about a challenge to judge a claim."""
+    """What the grader needs to know about a challenge to judge a claim and show a par."""
 
     title: str
     asks_if_possible: bool
+    lacks_par: bool
 
 
 def read(path: Path, follow_links: bool) -> Contents:
@@ -113,8 +114,9 @@ def _check_file(path: Path, follow_links: bool) -> None:
 
 def prepare(challenge: ChallengeRef) -> Summary:
     """Load a challenge. Raises BadInput if it is invalid."""
-    scenario = _load_task(challenge).file.scenario
-    return Summary(scenario.title, scenario.asks_if_possible)
+    task = _load_task(challenge)
+    scenario = task.file.scenario
+    return Summary(scenario.title, scenario.asks_if_possible, task.challenge.lacks_par)
 
 
 def replay(challenge: ChallengeRef, contents: Contents, max_steps: int) -> JobResult:
@@ -150,12 +152,25 @@ def prove(challenge: ChallengeRef) -> JobResult:
     if task.challenge.asks_if_possible:
         with _permissions(challenge):
             return check_answer(task)
+    if task.challenge.lacks_par:
+        with _permissions(challenge):
+            return _supply_par(task)
     with _permissions(challenge):
         grade, par = task.prove(), task.challenge.par
     if grade is None:
         return JobResult(None, par, "the search finds no solution")
     differs = "" if grade.moves == par else f"a shortest solution takes {grade.moves} moves"
     return JobResult(grade.moves, par, grade.wrong or differs)
+
+
+def _supply_par(task: Task) -> JobResult:
+    from playground.teaching.grading.par import compute_par
+
+    try:
+        par = compute_par(task)
+    except BadInput as error:
+        return JobResult(None, None, error.sentence)
+    return JobResult(par, par, "")
 
 
 def check_answer(task: Task) -> JobResult:

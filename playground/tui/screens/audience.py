@@ -88,6 +88,9 @@ class WatchedLecture(AudienceMixin, LectureView):
         self.here = here
         _adopt(self, here, DisplaySettings())
 
+    def on_mount(self) -> None:
+        self.narrator.par.begin(self, self.redraw)
+
     def follow(self, here: LecturePlace) -> bool:
         if self._tail is None or here.journal != self.here.journal:
             return False

@@ -230,7 +230,7 @@ def _describe_scenario(entry: Entry) -> list[Line]:
     length = [format_count(count, noun) for noun, count in counts.items() if count]
     if found.asks_if_possible:
         length.append("possible or impossible?")
-    elif found.challenge:
+    elif found.challenge and not found.challenge.lacks_par:  # the menu runs no searches
         length.append(f"can be solved in {found.challenge.par} moves")
     lines.append(line((", ".join(length), "dim")))
     if found.step:

@@ -106,6 +106,7 @@ class Play(QuizScreen, CommandScreen):
         self.gestures.commands.report_journal_error()
         self.gestures.restart.watch_files(self._show_focus)
         self.call_after_refresh(self.mount_inputs)
+        self.call_after_refresh(self.narrator.par.begin, self, self._show_par)
         if masked := self.opened.session.mask.describe("screen"):
             self.call_after_refresh(self.notice, masked)
 
@@ -245,6 +246,9 @@ class Play(QuizScreen, CommandScreen):
 
     def show_answer(self) -> None:
         self.sync(self.since)
+
+    def _show_par(self) -> None:
+        (self.lecture or self).redraw()
 
     def show_verdicts(self) -> None:
         if (self.verdicts.list_rows(), self.verdicts.list_notes()) != self._verdicts_shown:

@@ -5,12 +5,28 @@ from __future__ import annotations
 from playground.text.styled_text import Line, line, make_visible
 from playground.tui.keys.actions import key_of
 from playground.tui.session.narration_text import conclusion_lines
+from playground.tui.session.par_search import ParSearch
 
 
 def goal_line(goal: str, missing: str = "") -> Line:
     """Return the goal, followed by what an attempt still lacks of it."""
     stated = line(("goal ", "dim"), (make_visible(goal), "now"))
     return line(*stated, (" · so far ", "dim"), make_visible(missing)) if missing else stated
+
+
+def par_line(par: ParSearch, is_unbeatable: bool) -> Line:
+    """Return the par, as it follows the allowed moves."""
+    label = (" · par ", "dim")
+    if par.moves is None:
+        return line(label, "…" if par.is_pending else "unknown")
+    meaning = "fewest moves" if is_unbeatable else "fewest known"
+    return line(label, str(par.moves), (f" ({meaning})", "dim"))
+
+
+def compare_to_par(moves: int, par: int) -> str:
+    if moves > par:
+        return f"Par, the fewest moves known, is {par}: can you find a shorter solution?"
+    return "You made par: no shorter solution is known."
 
 
 def claim_line(has_claimed: bool, is_right: bool | None) -> Line:

@@ -17,7 +17,13 @@ from playground.text.notation import fields_of
 from playground.text.styled_text import Line, line, make_visible, plain_text
 from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
-from playground.tui.session.challenge_text import claim_line, goal_line, verdict_lines
+from playground.tui.session.challenge_text import (
+    claim_line,
+    compare_to_par,
+    goal_line,
+    par_line,
+    verdict_lines,
+)
 from playground.tui.session.divergence import Divergence
 from playground.tui.session.first_lessons import record_completed
 from playground.tui.session.hints import Hints
@@ -34,6 +40,7 @@ from playground.tui.session.narration_text import (
     trace_lines,
 )
 from playground.tui.session.open_session import OpenSession
+from playground.tui.session.par_search import ParSearch
 from playground.tui.session.rule_pages import RulesNarrator, find_opening
 from playground.values import text
 from playground.views.lesson_rules import LessonRules
@@ -71,6 +78,7 @@ class ScriptNarrator(RulesNarrator):
         self.hints = Hints(opened)
         self._playback = script = opened.playback
         self.origin = (script.file.path, script.numbering) if script else None
+        self.par = ParSearch(script.file if script else None)
         self._divergence = Divergence(script) if script else None
         self._start = script.numbering.count(script.scenario.start) if script else 0
         self._preloaded = bool(script and script.done >= self._start)
@@ -144,7 +152,7 @@ class ScriptNarrator(RulesNarrator):
             return "claimed impossible"
         if self._task is not None:
             return "✓ challenge solved" if self.solved else self._describe_unsolved()
-        left = self._playback and self._opened.scripted and self._playback.left is not None
+        left = self._opened.has_left_script and not self._is_over
         return f"{self.place} · off script" if left else self.add_wave(self.place)
 
     def _describe_unsolved(self) -> str:
@@ -250,7 +258,7 @@ class ScriptNarrator(RulesNarrator):
         done = playback.done
         if not done:
             return [*lines, *format_sources(playback.scenario.seeds)]
-        did = playback.scenario.step[done - 1].do
+        did = [command for step in playback.joining.list_shown(done) for command in step.do]
         return [*lines, line((make_visible(" · ".join(did)), "dim"))] if did else lines
 
     def _continuations(self) -> Iterator[Line]:
@@ -279,8 +287,7 @@ class ScriptNarrator(RulesNarrator):
         if task.challenge.asks_if_possible:
             claim = claim_line(self._opened.claims_impossible, self._opened.is_claim_right)
             return [goal, allowed, claim]
-        par = line((" · par ", "dim"), str(task.challenge.par), (" (fewest moves)", "dim"))
-        return [goal, line(*allowed, *par)]
+        return [goal, line(*allowed, *par_line(self.par, task.is_search_exhaustive))]
 
     def _find_missing(self, task: Task) -> str:
         """Return what an attempt that keeps to the rules still lacks."""
@@ -321,12 +328,11 @@ class ScriptNarrator(RulesNarrator):
             wrong = line((f"✗ This does not count: {make_visible(grade.wrong)}.", "bad"))
             again = line((f"{key_of('undo')} ", "key"), "undoes an event.")
             return [wrong, again, *self._rule_lines()]
-        if grade.par is None:
-            par = "So the goal is possible."
-        elif grade.moves > grade.par:
-            par = f"Par, the fewest moves known, is {grade.par}: can you find a shorter solution?"
+        assert self._task is not None
+        if self.par.moves is not None:
+            par = compare_to_par(grade.moves, self.par.moves)
         else:
-            par = "You made par: no shorter solution is known."
+            par = "So the goal is possible." if self._task.challenge.asks_if_possible else ""
         return [
             line((f"✓ Solved in {format_count(grade.moves, 'move')}. ", "good"), par),
             self._rule_lines()[0],

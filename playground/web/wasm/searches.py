@@ -16,7 +16,7 @@ from playground.tui.worker import WorkerLost
 
 if TYPE_CHECKING:
     from playground.model_checker.result import Progress
-    from playground.tui.search_job import SearchTask, SearchUpdate
+    from playground.tui.search_job import ParTask, SearchTask, SearchUpdate
 
 
 class Searches:
@@ -27,7 +27,7 @@ class Searches:
         self._numbers = count(1)
         self._open: dict[int, asyncio.Queue[dict[str, Any]]] = {}
 
-    def begin(self, request: SearchTask) -> tuple[int, asyncio.Queue[dict[str, Any]]]:
+    def begin(self, request: SearchTask | ParTask) -> tuple[int, asyncio.Queue[dict[str, Any]]]:
         number = next(self._numbers)
         self._open[number] = asyncio.Queue()
         encoded = b64encode(pickle.dumps(request)).decode()
@@ -53,7 +53,7 @@ class PageWorker:
         self._number = 0
 
     async def ask(
-        self, request: SearchTask, progress: Callable[[Progress], None] = lambda _: None
+        self, request: SearchTask | ParTask, progress: Callable[[Progress], None] = lambda _: None
     ) -> SearchUpdate:
         number, updates = self._searches.begin(request)
         self._number = number

@@ -1,0 +1,59 @@
+"""Computes the par of a challenge whose file leaves it out."""
+
+from __future__ import annotations
+
+from warnings import warn_explicit
+
+from playground.search.failing_run import FailingRun
+from playground.teaching.grading.challenge import Task
+from playground.teaching.grading.decidable import BOUND_OF_STOP
+from playground.text.errors import BadInput
+from playground.values import Map
+
+MAX_PAR_STATES = 300_000
+"""The default limit of the search, which takes seconds. The included challenges need up to 200,000.
+
+There is no limit on time, because the par would then depend on the machine.
+"""
+
+
+def compute_par(task: Task) -> int:
+    """Return the moves of the solution that verifying a par finds. Raises BadInput without one."""
+    states = task.request.given.get("states", MAX_PAR_STATES)
+    try:
+        result, grade = task.search(Map({"states": states, "time": None}))
+    except FailingRun:
+        raise _explain(task, "a handler raises an exception; search for the goal") from None
+    except BadInput as error:
+        raise _explain(task, error.sentence) from None
+    if result.stopped == "interrupt":
+        raise KeyboardInterrupt
+    if grade is None and result.complete:
+        fix = "allow more in the goal, or add 'impossible' to ask whether it is possible"
+        raise _explain(task, f"the search finds no solution; {fix}")
+    if grade is None:
+        bound = BOUND_OF_STOP.get(result.stopped or "", "states")
+        fix = f"write par, allow fewer timers and faults, or raise {bound}= in the goal"
+        raise _explain(task, f"the search reached its limit on {bound}; {fix}")
+    if grade.wrong:
+        raise _explain(task, f"the search's run does not count, as {grade.wrong}")
+    is_shortest = result.violation is not None and result.violation.minimal == "shortest"
+    if task.is_search_exhaustive and not is_shortest:
+        raise _explain(task, f"a solution may be shorter than the {grade.moves} found; write par")
+    return grade.moves
+
+
+def _explain(task: Task, reason: str) -> BadInput:
+    return BadInput(f"the par is unknown: {reason}", task.file.place("challenge", "goal"))
+
+
+def find_par(task: Task) -> int | None:
+    """Return the written or computed par. Warn if it can't be computed."""
+    if not task.challenge.lacks_par:
+        return task.challenge.par
+    try:
+        return compute_par(task)
+    except BadInput as error:
+        place = task.file.place("challenge", "goal")
+        warn_explicit(error.sentence, UserWarning, place.file, place.line or 1)
+        return None

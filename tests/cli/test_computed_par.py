@@ -1,0 +1,90 @@
+"""A challenge without `par` behaves like one that states it."""
+
+import re
+from pathlib import Path
+
+import pytest
+
+from playground.catalog import scenario, scenarios
+from playground.session.playback.playback import Playback
+from playground.teaching.grading import par
+from playground.teaching.grading.challenge import Task
+from playground.teaching.slides.frames import record_scenario
+from playground.text.errors import BadInput
+from tests.cli.test_grade_class import GOOD, TASK, write
+
+IMPOSSIBLE = "forgeries=0"
+
+
+def remove_par(source):
+    without, count = re.subn(r"(?m)^par *=.*$", "", source)
+    assert count == 1
+    return without
+
+
+def load_task(source):
+    return Task(scenario.parse(source, Path("task.toml")))
+
+
+@pytest.fixture(autouse=True)
+def folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    write(
+        {"in/a.toml": GOOD, "in/b.toml": GOOD.replace("forge ", "bookmark x # "), "in/c.toml": TASK}
+    )
+
+
+@pytest.mark.slow
+def test_the_computed_par_of_each_included_challenge_is_the_written_one():
+    files = [scenario.load(path) for path in scenarios.find("one_forged_yes").parent.glob("*.toml")]
+    tasks = [Task(file) for file in files if not file.scenario.asks_if_possible]
+    assert tasks
+    assert [*map(par.compute_par, tasks)] == [task.challenge.par for task in tasks]
+
+
+@pytest.mark.parametrize("arguments", ["in --csv", "in --json", ""])
+def test_grading_prints_the_same_without_the_par(cli, arguments):
+    printed = []
+    for source in (TASK, remove_par(TASK)):
+        write({"task.toml": source})
+        printed.append(cli("grade", "--challenge", "task.toml", *arguments.split()).out)
+    assert printed[0] == printed[1] and "3" in printed[0]
+
+
+def test_a_time_limit_does_not_change_the_par():
+    assert par.compute_par(load_task(TASK.replace("forgeries=1", "forgeries=1 time=0"))) == 3
+
+
+def test_the_search_stops_at_its_limit_on_states(monkeypatch):
+    monkeypatch.setattr(par, "MAX_PAR_STATES", 100)
+    task = load_task(remove_par(scenarios.find("accepted_is_not_decided").read_text("utf-8")))
+    with pytest.raises(BadInput, match="limit on states; write par"):
+        par.compute_par(task)
+
+
+def test_solutions_are_graded_if_the_par_is_unknown(cli):
+    write({"task.toml": remove_par(TASK).replace("forgeries=1", "forgeries=1 states=1")})
+    report = cli("grade", "--json", "--challenge", "task.toml", "in").json
+    first = report["results"][0]
+    assert (first["solved"], first["moves"], first["par"]) == (True, 3, None)
+    [warning] = report["warnings"]
+    assert warning.startswith("task.toml: the par is unknown: the search reached its limit")
+
+
+def narrate_slide(source):
+    playback = Playback(scenario.parse(source, Path("task.toml")))
+    return [frame.narration for frame in record_scenario(playback, 1)]
+
+
+def test_a_slide_has_the_computed_par_or_none():
+    assert narrate_slide(remove_par(TASK)) == narrate_slide(TASK)
+    with pytest.warns(UserWarning, match="finds no solution"):
+        unsolvable = str(narrate_slide(remove_par(TASK).replace("forgeries=1", IMPOSSIBLE)))
+    assert "Par" not in unsolvable and "possible?" not in unsolvable
+
+
+@pytest.mark.parametrize("answer", ["false", '"?"'])
+def test_no_par_tells_whether_a_goal_is_possible(answer):
+    source = remove_par(scenarios.find("accepted_is_not_decided").read_text("utf-8"))
+    task = load_task(source.replace("[challenge]", f"[challenge]\nimpossible = {answer}"))
+    assert par.find_par(task) is None
