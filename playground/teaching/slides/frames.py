@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from playground.catalog.joining import list_narrated
 from playground.catalog.parts import Numbering, Until
 from playground.catalog.scenario import FigureName, Question, Scenario, ScenarioStep
 from playground.session.outlook import STUCK
@@ -12,6 +13,7 @@ from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.grading.challenge import Task
+from playground.teaching.grading.par import find_par
 from playground.teaching.slides.lane_overview import VerdictRows
 from playground.teaching.slides.narration import parse_narration
 from playground.teaching.slides.snapshots import Recorder, ScriptStep, Snapshot
@@ -138,9 +140,8 @@ def choose_steps(
     In a script without narration, such as a saved run, every step gets one.
     """
     steps = steps[: numbering.last if until is None else numbering.count(until)]
-    if any(step.say.strip() or step.ask for step in steps):
-        chosen = (n for n, s in enumerate(steps, 1) if s.say.strip() or s.ask or s.figure)
-        return {*chosen, len(steps)}
+    if narrated := list_narrated(steps):
+        return {*narrated, len(steps)}
     if len(steps) > MAX_UNNARRATED_STEPS:
         raise BadInput(
             f"none of the script's {len(steps):,} steps is narrated; fill in `say` for those that "
@@ -200,9 +201,11 @@ def _describe_challenge(playback: Playback) -> list[Line]:
         return []
     task = Task(playback.file)
     goal = ("Goal: ", "key"), task.goal, (".  Allowed: ", "key"), task.means
-    if task.challenge.asks_if_possible or task.challenge.par is None:
+    if task.challenge.asks_if_possible:
         return [line(*goal, (".  Is it possible?", "key"))]
-    return [line(*goal, (".  Par: ", "key"), f"{format_count(task.challenge.par, 'move')}.")]
+    if (par := find_par(task)) is None:
+        return [line(*goal, ".")]
+    return [line(*goal, (".  Par: ", "key"), f"{format_count(par, 'move')}.")]
 
 
 def describe_unmet(expectations: Iterable[Expectation]) -> list[str]:
