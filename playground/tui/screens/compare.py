@@ -249,12 +249,19 @@ class Compare(QuizScreen, CommandScreen):
     def _take_turns(self, turning: LongTask[Turn], by_hand: bool = False) -> None:
         """Finish a turn and the steps that are joined to it, and show the result."""
         while long_run_screen.run_briefly(turning):
-            self.side_by_side.finish(turning)
-            if not self.turns.continues:
-                self._show(by_hand)
+            joined = self._finish_turn(turning, by_hand)
+            if joined is None:
                 return
-            turning = self.side_by_side.begin()
+            turning = joined
         self.call_later(self._wait_for, turning)
+
+    def _finish_turn(self, turning: LongTask[Turn], by_hand: bool = False) -> LongTask[Turn] | None:
+        """Return the step that is joined to a turn, or else show the result."""
+        self.side_by_side.finish(turning)
+        if self.turns.continues:
+            return self.side_by_side.begin()
+        self._show(by_hand)
+        return None
 
     def _wait_for(self, turning: LongTask[Turn]) -> None:
         """Show a progress dialog while a slow command runs in all lanes. Esc stops it there."""
@@ -264,8 +271,8 @@ class Compare(QuizScreen, CommandScreen):
                 self.warn(wrong)
                 return
             try:
-                turning.finish()
-                self._take_turns(turning)
+                if joined := self._finish_turn(turning):
+                    self._take_turns(joined)
             except BadInput as error:
                 self.warn(error.sentence)
                 return
