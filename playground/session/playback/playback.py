@@ -204,12 +204,14 @@ class Playback:
         """Return a task that executes the next script step, or redoes its undone part. Pass the
         task to `finish`.
         """
-        return self.begin_until(self.done + 1, lambda: None)
+        return self.begin_until(self.done + 1, lambda _done, _first: None)
 
-    def begin_until(self, end: int, passed: Callable[[], None]) -> LongTask[ExecutedCommands]:
+    def begin_until(
+        self, end: int, passed: Callable[[int, int], None]
+    ) -> LongTask[ExecutedCommands]:
         """Like `begin`, but go on to step `end`, or to an earlier one that fails an expectation.
 
-        `passed` is called after each step before that one.
+        `passed` is called with `done` and `first` after each step before that one.
         """
         if self.done >= self.total:
             raise BadInput("the script is over")
@@ -222,18 +224,21 @@ class Playback:
         undone = self._undone
         return [c.GoToCommand(str(undone.step))] if undone else self._commands[self.done]
 
-    def _execute_until(self, end: int, passed: Callable[[], None]) -> Slices[ExecutedCommands]:
+    def _execute_until(
+        self, end: int, passed: Callable[[int, int], None]
+    ) -> Slices[ExecutedCommands]:
         progress = 0
         number = self.done
+        commands = self._list_next_commands()
         while True:
-            commands = self._list_next_commands()
             taken = yield from self._execute_step(number, commands, progress)
             if number + 1 >= end or not all(each.ok for each in self._check_step(number)):
                 return taken
             self._complete(taken)
-            passed()
             progress += sum(map(estimate_steps, commands))
             number += 1
+            passed(number, self._marks[number - 1].first)
+            commands = self._commands[number]
 
     def _execute_step(
         self, number: int, commands: Sequence[c.Command], progress: int

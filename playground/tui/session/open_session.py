@@ -333,7 +333,8 @@ class OpenSession:
         self.left = script.left
         if self.left is not None:
             return script.begin()
-        return script.begin_until(script.joining.find_next(script.done), self._record_position)
+        end = script.joining.find_next(script.done)
+        return script.begin_until(end, self.journal.record_script)
 
     def finish(self, begun: LongTask[ExecutedCommands]) -> PlayedStep:
         """Record that the next step of the script is complete, and return its result."""
