@@ -7,7 +7,7 @@ changes no numbers: as in `parts`, `done` counts the played tables.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
 from playground.catalog.parts import Numbering
@@ -17,15 +17,21 @@ if TYPE_CHECKING:
     from playground.catalog.comparison import Comparison, ComparisonStep
 
 
-def list_narrated(steps: Sequence[ScenarioStep | ComparisonStep]) -> list[int]:
-    """Return the numbers of the steps with words or a question and, if any, those with a figure."""
-    if not any(map(_has_words, steps)):
-        return []
-    return [done for done, step in enumerate(steps, 1) if _has_words(step) or step.figure]
-
-
 def _has_words(step: ScenarioStep | ComparisonStep) -> bool:
     return bool(step.say.strip() or step.ask)
+
+
+def list_narrated(
+    steps: Sequence[ScenarioStep | ComparisonStep],
+    has_words: Callable[[ScenarioStep | ComparisonStep], bool] = _has_words,
+) -> list[int]:
+    """Return the numbers of the steps with words and, if there are any, of those with a figure.
+
+    Slides have their own `has_words`, because they omit instructions to press a key.
+    """
+    if not any(map(has_words, steps)):
+        return []
+    return [done for done, step in enumerate(steps, 1) if has_words(step) or step.figure]
 
 
 class Joining:

@@ -14,9 +14,11 @@ from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.grading.challenge import Task
 from playground.teaching.grading.par import find_par
-from playground.teaching.slides.lane_overview import VerdictRows
+from playground.teaching.slides.lane_standing import Standing
 from playground.teaching.slides.narration import parse_narration
+from playground.teaching.slides.narration_blocks import read_narration
 from playground.teaching.slides.snapshots import Recorder, ScriptStep, Snapshot
+from playground.text.blocks import Paragraph
 from playground.text.english import format_count
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.styled_text import Line, line
@@ -35,23 +37,25 @@ class Frame(NamedTuple):
     done      the same, as the number of the script's tables that have been played
     runs      one for a scenario, and one for each lane of a comparison
     featured  the indexes of those that get `figures` of their own
-    table     the verdicts of a comparison
+    standing  how the lanes of a comparison stand
     unmet     the expectations that failed since the previous frame
     notes     the private notes of the steps since the previous frame
     failures  at the end of a lesson, the explanation of each run that has failed
+    is_blank  the step needs no slide, and has a frame only because it is the last
     """
 
     place: str
     done: int
-    narration: list[Line]
+    narration: Sequence[Paragraph | Line]
     question: Question | None
     runs: list[Snapshot]
     featured: Sequence[int] = (0,)
     figures: Sequence[FigureName] = ()
-    table: VerdictRows = ()
+    standing: Standing | None = None
     unmet: Sequence[str] = ()
     notes: Sequence[Line] = ()
     failures: Sequence[tuple[Snapshot, Explanation]] = ()
+    is_blank: bool = False
 
     @property
     def is_comparison(self) -> bool:
@@ -128,6 +132,7 @@ def record_scenario(playback: Playback, until: Until | None) -> Iterator[Frame]:
                 playback.place, number, [*narration, *rules], step.ask, [run], unmet=unmet
             )
             notes = collect_notes(steps, shown, number)
+            frame = frame._replace(is_blank=len(shown) > 1 and _is_blank(step, frame, notes))
             yield frame._replace(figures=list_figures(step), notes=notes, failures=failures)
             unmet = unmet if number == last else []  # the last frame also reports on the tail
 
@@ -140,7 +145,7 @@ def choose_steps(
     In a script without narration, such as a saved run, every step gets one.
     """
     steps = steps[: numbering.last if until is None else numbering.count(until)]
-    if narrated := list_narrated(steps):
+    if narrated := list_narrated(steps, _is_narrated):
         return {*narrated, len(steps)}
     if len(steps) > MAX_UNNARRATED_STEPS:
         raise BadInput(
@@ -148,6 +153,17 @@ def choose_steps(
             f"need a slide, or export up to {MAX_UNNARRATED_STEPS} with --until"
         )
     return {*range(1, len(steps) + 1)}
+
+
+def _is_narrated(step: ScriptStep) -> bool:
+    """Check whether a step has words for a slide, which an instruction is not."""
+    return bool(step.ask or parse_narration(step.say))
+
+
+def _is_blank(step: ScriptStep, frame: Frame, notes: Sequence[Line]) -> bool:
+    """Check whether a step's slide would only repeat the previous figure, with nothing to say."""
+    has_moved = any(run.state is not run.before for run in frame.runs)
+    return not (_is_narrated(step) or step.figure or has_moved or notes or frame.unmet)
 
 
 def collect_notes(steps: Sequence[ScriptStep], shown: Collection[int], number: int) -> list[Line]:
@@ -159,7 +175,9 @@ def collect_notes(steps: Sequence[ScriptStep], shown: Collection[int], number: i
 
 
 def list_figures(step: ScriptStep) -> Sequence[FigureName]:
-    return [step.figure] if isinstance(step.figure, str) else [*dict.fromkeys(step.figure or ())]
+    """Return the figures of single runs that a step chooses."""
+    names = [step.figure] if isinstance(step.figure, str) else step.figure or []
+    return [name for name in dict.fromkeys(names) if name != "overview"]
 
 
 def explain_expected(
@@ -183,17 +201,17 @@ def explain_failure(
         return
 
 
-def narrate(step: ScriptStep, hues: Hues) -> list[Line]:
-    return [hues.paint(paragraph, prose=True) for paragraph in parse_narration(step.say)]
+def narrate(step: ScriptStep, hues: Hues) -> list[Paragraph | Line]:
+    return [*read_narration(step.say, hues)]
 
 
-def describe_commands(step: ScriptStep, run: Snapshot | None = None) -> list[Line]:
+def describe_commands(step: ScriptStep, run: Snapshot | None = None) -> list[Paragraph | Line]:
     """Return the text for a step without narration."""
     if step.ask:
         return []
     if run and run.only_event:
         return [run.track.hues.paint(describe_step(run.only_event))]
-    return [line((" · ".join(step.do), "code"))]
+    return [line((" · ".join(step.do), "code"))] if step.do else []
 
 
 def _describe_challenge(playback: Playback) -> list[Line]:

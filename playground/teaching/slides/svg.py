@@ -1,32 +1,40 @@
 """Renders a slide as a self-contained SVG.
 
-Presentation programs support little of CSS, so every style is an attribute. In a grid, each word is
-placed at its own column, so that columns line up whatever monospace font the viewer has.
+Presentation programs support little of CSS, so every style is an attribute. LibreOffice stretches
+each bare run of a line to the length of the whole line, and centres a line by its first run. So
+every run is a <tspan>, and lines are placed by their left end.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from base64 import b64encode
+from collections.abc import Iterator, Sequence
 from html import escape
-from itertools import groupby
 
 from playground.teaching.slides.geometry import Circle, Cross, Outline, Polyline, Rectangle
+from playground.teaching.slides.grid import Word, expand_grid
+from playground.teaching.slides.page import Page
 from playground.teaching.slides.prose import BOLD_TAGS, measure
-from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Grid, Shape, Slide, Text
-from playground.teaching.slides.strokes import Point, draw_strokes, is_drawn
-from playground.text.styled_text import (
-    FILL_SEPARATOR,
-    Line,
-    line,
-    make_visible,
-    plain_text,
-    split_characters,
-    width,
+from playground.teaching.slides.slide import (
+    HEIGHT,
+    MARGIN,
+    WIDTH,
+    Band,
+    Bitmap,
+    Grid,
+    Shape,
+    Slide,
+    Text,
 )
+from playground.text.blocks import split_tag
+from playground.text.styled_text import line, make_visible, plain_text
 
 SANS = "Arial, Helvetica, 'Liberation Sans', 'DejaVu Sans Condensed', sans-serif"
 MONOSPACE = "Consolas, Menlo, 'DejaVu Sans Mono', 'Liberation Mono', 'Courier New', monospace"
+
+XLINK = 'xmlns:xlink="http://www.w3.org/1999/xlink"'
+"""Presentation programs read SVG 1.1, whose `href` needs this namespace."""
 
 INK = "#1c1f24"
 
@@ -64,7 +72,13 @@ _PAINTS = COLOURS | FILLS
 
 
 def render(slide: Slide) -> str:
-    return _render_document(slide, WIDTH, HEIGHT, "", [])
+    return _render_document(slide, WIDTH, HEIGHT)
+
+
+def render_bare_figure(page: Page) -> str:
+    """Render only a page's figure, cropped to its `top` and `bottom`."""
+    figure = Slide(page.title, page.figure.elements)
+    return _render_document(figure, WIDTH, page.bottom - page.top, top=page.top)
 
 
 def render_figure(figure: Slide, width: int, height: int) -> str:
@@ -78,7 +92,10 @@ def render_figure(figure: Slide, width: int, height: int) -> str:
     return _render_document(figure, width, height, ' class="playground-figure" role="img"', style)
 
 
-def _render_document(slide: Slide, width: int, height: int, more: str, style: list[str]) -> str:
+def _render_document(
+    slide: Slide, width: int, height: int, more: str = "", style: Sequence[str] = (), top: int = 0
+) -> str:
+    shift = f' transform="translate(0 {-top})"' if top else ""
     parts = [
         f'<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" '
         f'viewBox="0 0 {width} {height}" font-family="{SANS}" '
@@ -86,7 +103,7 @@ def _render_document(slide: Slide, width: int, height: int, more: str, style: li
         f"  <title>{escape(make_visible(slide.title))}</title>",
         *style,
         f'<rect width="{width}" height="{height}" fill="{FILLS["paper"]}"/>',
-        f'<g fill="{INK}">',
+        f'<g fill="{INK}"{shift}>',
     ]
     for element in slide.elements:
         match element:
@@ -96,10 +113,20 @@ def _render_document(slide: Slide, width: int, height: int, more: str, style: li
             case Shape():
                 parts.append(_render_shape(element))
             case Text():
-                parts.append(_render_text(element, width))
+                parts += [_render_text(element, width), *_render_links(element)]
             case Grid():
                 parts += _render_grid(element)
+            case Bitmap():
+                parts.append(_render_bitmap(element))
     return "\n".join([*parts, "</g></svg>\n"])
+
+
+def _render_bitmap(bitmap: Bitmap) -> str:
+    image = bitmap.image
+    box = f'x="{bitmap.x}" y="{bitmap.y}" width="{bitmap.width}" height="{bitmap.height}"'
+    source = f"data:image/{image.format};base64,{b64encode(image.data).decode()}"
+    title = f"<title>{escape(image.description)}</title>"
+    return f'<image {box} {XLINK} xlink:href="{source}">{title}</image>'
 
 
 def _render_shape(shape: Shape) -> str:
@@ -139,17 +166,22 @@ def _stretch(length: float) -> str:
     return f' textLength="{length:.0f}" lengthAdjust="spacingAndGlyphs"'
 
 
+def _render_span(words: str, tag: str) -> str:
+    tag, target = split_tag(tag)
+    style = _style(tag) + (f' font-family="{MONOSPACE}"' if tag == "code" else "")
+    content = escape(words, quote=False)
+    if target:
+        style += "" if tag in COLOURS else f' fill="{COLOURS["key"]}"'
+        style += ' text-decoration="underline"'
+    return f"<tspan{style}>{content}</tspan>"
+
+
 def _render_text(text: Text, page_width: int) -> str:
-    spans = []
-    for words, tag in text.cells:
-        style = _style(tag) + (f' font-family="{MONOSPACE}"' if tag == "code" else "")
-        content = escape(words, quote=False)
-        spans.append(f"<tspan{style}>{content}</tspan>" if style else content)
+    spans = [_render_span(words, tag) for words, tag in text.cells]
     length = measure(text.cells, text.size)
-    place = (
-        f'x="{text.x + length / 2:.0f}" text-anchor="middle"' if text.centred else f'x="{text.x}"'
-    )
-    place += f' y="{text.y}" font-size="{text.size}"' + (' opacity="0.68"' if text.faded else "")
+    place = f'x="{text.x}" y="{text.y}" font-size="{text.size}"'
+    if text.faded:
+        place += ' opacity="0.68"'
     # A line is held to its measured length, so that a wider font overlaps nothing. That of other
     # scripts is only an estimate, which is used only to keep them within the margin.
     latin = measure(line(re.sub(r"[^ -~]", "", plain_text(text.cells))), text.size)
@@ -158,63 +190,26 @@ def _render_text(text: Text, page_width: int) -> str:
     return f'<text {place} xml:space="preserve">{"".join(spans)}</text>'
 
 
+def _render_links(text: Text) -> Iterator[str]:
+    """Yield an invisible box over each link, because LibreOffice drops the text within an `<a>`."""
+    x = float(text.x)
+    for words, tag in text.cells:
+        length = measure([(words, tag)], text.size)
+        if target := split_tag(tag)[1]:
+            size = f'width="{length:.0f}" height="{text.size * 5 // 4}"'
+            box = f'<rect x="{x:.0f}" y="{text.y - text.size}" {size} fill-opacity="0"/>'
+            link = f'{XLINK} xlink:href="{escape(target)}" aria-label="{escape(words)}"'
+            yield f'<a {link} target="_blank">{box}</a>'
+        x += length
+
+
 def _render_grid(grid: Grid) -> Iterator[str]:
-    font = grid.font
-    yield (
-        f'<g transform="translate({grid.x} {grid.y})" font-family="{MONOSPACE}" '
-        f'font-size="{font.size}">'
-    )
-    yield from _render_fills(grid)
-    drawn: dict[Point, tuple[str, str]] = {}
-    words = []
-    for row, cells in enumerate(grid.rows):
-        y = round((row + 0.5) * font.cell_height + 0.35 * font.size)
-        for column, word, tag in _split_words(cells):
-            x, length = column * font.cell_width, width(word) * font.cell_width
-            if is_drawn(word):
-                drawn[column, row] = word, COLOURS.get("wire" if tag == "dim" else tag, INK)
-                continue
-            if len(split_characters(word)) > 1:
-                place = f'x="{x}" y="{y}"{_stretch(length)}'
-            else:  # a symbol may come from another font, with another width
-                place = f'x="{x + length / 2:g}" y="{y}" text-anchor="middle"'
-            words.append(f"<text {place}{_style(tag)}>{escape(word, quote=False)}</text>")
-    yield from (*draw_strokes(drawn, font), *words, "</g>")
+    yield f'<g font-family="{MONOSPACE}" font-size="{grid.font.size}">'
+    for piece in expand_grid(grid):
+        yield _render_shape(piece) if isinstance(piece, Shape) else _render_word(piece)
+    yield "</g>"
 
 
-def _split_words(cells: Line) -> Iterator[tuple[int, str, str]]:
-    """Yield each word with its column and tag. A symbol or a wide character is a word by itself."""
-    column = 0
-    for text, tag in cells:
-        words: list[str] = []
-        for char in split_characters(text):
-            joins = words and (not width(char) or (_is_plain(char) and _is_plain(words[-1][0])))
-            if joins:
-                words[-1] += char
-            else:
-                words.append(char)
-        for word in words:
-            if word.strip():
-                yield column, word, tag.partition(FILL_SEPARATOR)[0]
-            column += width(word)
-
-
-def _is_plain(char: str) -> bool:
-    is_letter = (char.isalpha() and width(char) == 1) or char == "\xad"  # a soft hyphen
-    return char != " " and (char.isascii() or is_letter)
-
-
-def _render_fills(grid: Grid) -> Iterator[str]:
-    """Yield a rectangle for each background. Equal ones in consecutive rows become one."""
-    boxes: dict[tuple[int, int, str, int], int] = {}  # the first row, by columns, fill and last row
-    for row, cells in enumerate(grid.rows):
-        column = 0
-        for fill, run in groupby(cells, lambda cell: cell[1].partition(FILL_SEPARATOR)[2]):
-            columns = sum(width(text) for text, _ in run)
-            if fill in FILLS:
-                boxes[column, columns, fill, row] = boxes.pop((column, columns, fill, row - 1), row)
-            column += columns
-    w, h = grid.font.cell_width, grid.font.cell_height
-    for (column, columns, fill, last), first in boxes.items():
-        size = f'width="{columns * w}" height="{(last - first + 1) * h - 2}"'
-        yield f'<rect x="{column * w}" y="{first * h + 1}" {size} rx="4" fill="{FILLS[fill]}"/>'
+def _render_word(word: Word) -> str:
+    content = escape(word.text, quote=False)
+    return f'<text x="{word.x}" y="{word.y}"{_style(word.tag)}>{content}</text>'
