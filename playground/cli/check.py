@@ -31,8 +31,8 @@ def command(file: Files, as_json: JSON = False) -> int:
 
     A course is valid if all its lessons are. No expectation is checked, and a script is played only
     to look for a card's row that `fields` names. If a challenge asks whether its goal is possible,
-    a search checks the answer. Markdown that will not be drawn gets a warning. Exits with 0 if all
-    files are valid, and with 2 otherwise.
+    a search checks the answer, and it computes a missing par. Markdown that will not be drawn gets
+    a warning. Exits with 0 if all files are valid, and with 2 otherwise.
     """
     checker, printed = _Checker(), set[str]()
     results: list[_Checked] = []
@@ -217,10 +217,13 @@ def _validate(name: str) -> Mask:
 def _validate_challenge(file: scenario.ScenarioFile) -> None:
     from playground.teaching.grading.challenge import Task
     from playground.teaching.grading.jobs import check_answer
+    from playground.teaching.grading.par import compute_par
 
     task = Task(file)
     if task.challenge.asks_if_possible and (why := check_answer(task).why):
         raise BadInput(why, file.place("challenge", "impossible"))
+    if task.challenge.lacks_par:
+        compute_par(task)
 
 
 def _validate_syntax(name: str) -> None:

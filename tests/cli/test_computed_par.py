@@ -88,3 +88,11 @@ def test_no_par_tells_whether_a_goal_is_possible(answer):
     source = remove_par(scenarios.find("accepted_is_not_decided").read_text("utf-8"))
     task = load_task(source.replace("[challenge]", f"[challenge]\nimpossible = {answer}"))
     assert par.find_par(task) is None
+
+
+def test_check_refuses_a_challenge_whose_par_cannot_be_computed(cli):
+    write({"task.toml": remove_par(TASK)})
+    assert cli("check", "--json", "task.toml").json["verdict"] == "pass"
+    write({"task.toml": remove_par(TASK).replace("forgeries=1", IMPOSSIBLE)})
+    [result] = cli("check", "--json", "task.toml").json["results"]
+    assert "the search finds no solution" in result["why"]

@@ -36,7 +36,11 @@ def site(chromium: Any, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Si
     if not shutil.which("npm"):
         pytest.skip("building a site needs npm")
     lecturer, host = write_class(tmp_path_factory.mktemp("class")), tmp_path_factory.mktemp("host")
-    files = [str(lecturer / name) for name in ("week1.toml", "labs/task.toml", "relay.py")]
+    task = (lecturer / "labs/task.toml").read_text(encoding="utf-8")
+    without_par = task.replace("par = 2", "").replace("Put words in its mouth", "No par")
+    (lecturer / "labs/no_par.toml").write_text(without_par, encoding="utf-8")
+    names = ("week1.toml", "labs/task.toml", "labs/no_par.toml", "relay.py")
+    files = [str(lecturer / name) for name in names]
     assert run(["site", str(host / "~prof/my course"), *files]) == 0
     with hosting(host) as address:
         yield Site(f"{address}~prof/my%20course/", lecturer)
@@ -219,3 +223,9 @@ def test_a_run_in_the_browsers_storage_survives_a_second_folder_and_a_correction
         assert run(["site", "public", "week1/labs/task.toml", str(second.relative_to(home))]) == 0
         tab.reload("has been changed")
         assert tab.link() == f"{address}?open=week1/labs/task.toml&until=1&do=crash+a"
+
+
+def test_a_missing_par_is_computed_in_the_browser(site: Site, new_tab: NewTab) -> None:
+    tab = new_tab()
+    tab.open(f"{site.address}?open=no_par")
+    tab.sees("par 2 (fewest known)")
