@@ -39,7 +39,7 @@ class Joining:
 
     def __init__(self, script: Scenario | Comparison) -> None:
         numbering = Numbering(script.step)
-        self._steps = script.step
+        self._steps: Sequence[ScenarioStep | ComparisonStep] = script.step
         lesson = self._steps[: numbering.last]
         if isinstance(script, Scenario) and script.challenge is not None:
             # Its hints follow the last commands, and are shown only on request.

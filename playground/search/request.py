@@ -137,11 +137,12 @@ def run_request(
     request: SearchRequest,
     asks: Sequence[Ask] = (),
     progress: Callable[[Progress], None] = lambda _: None,
+    proof_work: int | None = None,
 ) -> SearchOutcome:
     """Run one search within the request's bounds, submitting each of `asks` at most once. Raises
     BadInput.
     """
-    options = make_options(session, request, asks)
+    options = replace(make_options(session, request, asks), proof_work=proof_work)
     match request.verb:
         case "search":
             return find_violation(session, options, progress)

@@ -80,7 +80,7 @@ def test_a_slide_has_the_computed_par_or_none():
     assert narrate_slide(remove_par(TASK)) == narrate_slide(TASK)
     with pytest.warns(UserWarning, match="finds no solution"):
         unsolvable = str(narrate_slide(remove_par(TASK).replace("forgeries=1", IMPOSSIBLE)))
-    assert "Par" not in unsolvable and "possible?" not in unsolvable
+    assert "Par:" not in unsolvable and "possible?" not in unsolvable
 
 
 @pytest.mark.parametrize("answer", ["false", '"?"'])

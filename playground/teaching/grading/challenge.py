@@ -265,7 +265,7 @@ class Task:
             require_complete(result)
         return grade
 
-    def search(self, limits: Limits) -> tuple[Result, Grade | None]:
+    def search(self, limits: Limits, proof_work: int | None = None) -> tuple[Result, Grade | None]:
         """Search for a solution, and grade it if there is one. `limits` replace the goal's."""
         session = _open_session(self.file)
         asks = [ask for rule in self._inputs for ask in rule.examples()]
@@ -274,7 +274,7 @@ class Task:
             # Unless it is named, a property that the model does not promise ends no search.
             named = " ".join(sorted(self._goal_properties(session)))
             request = dataclasses.replace(request, what=named)
-        found = run_request(session, request, asks)
+        found = run_request(session, request, asks, proof_work=proof_work)
         if found.result.violation is None:
             return found.result, None
         replay_actions(session, found.actions)

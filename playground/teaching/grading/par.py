@@ -16,12 +16,15 @@ MAX_PAR_STATES = 300_000
 There is no limit on time, because the par would then depend on the machine.
 """
 
+MAX_PROOF_WORK = 1_500_000
+"""About a second. A proof can only show that there is no solution, and more delays the error."""
+
 
 def compute_par(task: Task) -> int:
     """Return the moves of the solution that verifying a par finds. Raises BadInput without one."""
     states = task.request.given.get("states", MAX_PAR_STATES)
     try:
-        result, grade = task.search(Map({"states": states, "time": None}))
+        result, grade = task.search(Map({"states": states, "time": None}), MAX_PROOF_WORK)
     except FailingRun:
         raise _explain(task, "a handler raises an exception; search for the goal") from None
     except BadInput as error:

@@ -125,8 +125,8 @@ class ScriptGestures(GesturePart):
             self._commands.join_steps(first)
             self._first = first
             assert self.opened.playback is not None
-            steps = self.opened.playback.scenario.step[done : played.number]
-            self.waves.begin([(self.session, first)], by_hand, any(step.summary for step in steps))
+            shown = self.opened.playback.scenario.step[done : played.number]
+            self.waves.begin([(self.session, first)], by_hand, any(step.summary for step in shown))
         else:
             self.play.sync(self.play.since)
         if self.opened.left is not None:  # the expectations are about another run

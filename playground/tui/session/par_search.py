@@ -15,6 +15,8 @@ from playground.tui import host
 from playground.tui.lazy import lazy_import
 
 if TYPE_CHECKING:
+    from textual.worker import WorkType
+
     from playground.tui import search_job
 else:
     search_job = lazy_import("playground.tui.search_job")
@@ -32,7 +34,8 @@ class ParSearch:
     def begin(self, screen: Screen[None], show: Callable[[], None]) -> None:
         """Search if the par is missing, and call `show` afterwards. It ends with the screen."""
         if self.is_pending:
-            screen.run_worker(partial(self._search, screen, show), description="par")
+            work: WorkType[None] = partial(self._search, screen, show)
+            screen.run_worker(work, description="par")
 
     async def _search(self, screen: Screen[None], show: Callable[[], None]) -> None:
         assert self._file is not None
