@@ -228,4 +228,4 @@ def test_a_run_in_the_browsers_storage_survives_a_second_folder_and_a_correction
 def test_a_missing_par_is_computed_in_the_browser(site: Site, new_tab: NewTab) -> None:
     tab = new_tab()
     tab.open(f"{site.address}?open=no_par")
-    tab.sees("par 2 (fewest known)")
+    tab.sees("par 1 (fewest known)")
