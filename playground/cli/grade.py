@@ -58,7 +58,7 @@ def command(
     Exits with 0 if all are solved, with 1 if any is not, and with 2 on bad input.
     """
     from playground.teaching.grading import grader, rows
-    from playground.teaching.grading.submissions import collect, student_name
+    from playground.teaching.grading.submissions import collect
     from playground.teaching.grading.worker import JobLimits
 
     if as_json and as_csv:
@@ -69,13 +69,14 @@ def command(
     if not (file or chosen):
         raise BadInput("missing argument 'FILE...'; try playground grade --help")
     submissions, skipped = collect(file or [], ignore=_is_output)
-    found = grader.grade(submissions, chosen, JobLimits(time, steps, memory * 1e6))
+    warnings: list[str] = []
+    found = grader.grade(submissions, chosen, JobLimits(time, steps, memory * 1e6), warnings.append)
     unreadable = any(row.kind == "unreadable" for row in found)
     if unreadable and len(found) == 1 and all(s.explicit for s in submissions) and not as_csv:
         print_error(found[0].why, 2)
         if not as_json:
             return 2
-    warnings = [] if chosen else grader.warnings(found)
+    warnings += [] if chosen else grader.warnings(found)
     if skipped:
         others = format_count(len(skipped), "other file")
         warnings.append(f"skipped {others} next to the solutions, such as {skipped[0]}")
@@ -87,7 +88,7 @@ def command(
         _print_rows(found)
     for warning in warnings:
         print_error(f"warning: {warning}", 0)
-    results = [row._asdict() | {"student": student_name(row.file)} for row in found]
+    results = [rows.as_json(row) for row in found]
     report = {"verdict": "pass" if solved else "fail", "results": results, "warnings": warnings}
     if len(graded) < len(found):
         files = format_count(len(found), "file")
