@@ -40,11 +40,11 @@ class Joining:
     def __init__(self, script: Scenario | Comparison) -> None:
         numbering = Numbering(script.step)
         self._steps: Sequence[ScenarioStep | ComparisonStep] = script.step
-        lesson = self._steps[: numbering.last]
+        end = numbering.last
         if isinstance(script, Scenario) and script.challenge is not None:
             # Its hints follow the last commands, and are shown only on request.
-            lesson = lesson[: max((n for n, step in enumerate(lesson, 1) if step.do), default=0)]
-        narrated = list_narrated(lesson)
+            end = max((n for n, step in enumerate(script.step[:end], 1) if step.do), default=0)
+        narrated = list_narrated(self._steps[:end])
         stops = {*narrated, numbering.count(script.rules_after)}
         self._joined = set(range(1, max(narrated, default=0))) - stops
 
