@@ -22,7 +22,8 @@ def shoot_lanes(frame: Frame, runs: Sequence[Snapshot], asking: bool) -> list[Sh
     standing = frame.standing.show(runs)
     featured = _choose_featured(frame, standing)
     shots = [*_shoot_featured(standing, featured, frame.figures, asking)]
-    if not shots or standing.is_chosen or (not frame.figures and _has_news(standing, featured)):
+    is_due = not frame.figures and _needs_overview(standing, featured)
+    if not shots or standing.is_chosen or is_due:
         shots += _shoot_overview(standing, asking)
     return shots
 
@@ -103,9 +104,14 @@ def _choose_featured(frame: Frame, standing: Standing) -> Sequence[int]:
     return frame.featured
 
 
-def _has_news(standing: Standing, featured: Sequence[int]) -> bool:
-    """Return whether there is a partition to show, or a new failure in a lane without a figure."""
+def _needs_overview(standing: Standing, featured: Sequence[int]) -> bool:
+    """Return whether there is a partition to show, or a new failure in a lane without a figure.
+
+    The key `lanes` adds slides, so the lanes that it leaves out are still shown.
+    """
     others = [n for n in range(len(standing.lanes)) if n not in featured]
+    if others and standing.has_own_lanes and not standing.twins:
+        return True
     fails = any(standing.lanes[n].failures != standing.recall_failures(n) for n in others)
     return fails or any(lane.is_split for lane in standing.lanes)
 

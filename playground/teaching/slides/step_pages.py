@@ -21,7 +21,7 @@ from playground.teaching.slides.snapshots import Snapshot
 from playground.text.blocks import as_paragraph
 from playground.text.styled_text import Line, line, plain_text, style_prose
 
-_NO_PREDICTION = re.compile(r"\b(why|would|could|should|what if)\b", re.IGNORECASE)
+_NO_PREDICTION = re.compile(r"\b(why|can|would|could|should|what if)\b", re.IGNORECASE)
 
 
 def make_step_pages(title: str, frame: Frame, following: Frame | None) -> list[Page]:

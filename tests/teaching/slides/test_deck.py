@@ -12,10 +12,10 @@ import tomli
 from playground.catalog import comparisons, courses, scenarios
 from playground.cli.run import run
 from playground.teaching.slides.narration import parse_narration
-from playground.teaching.slides.slide import Grid, GridFont, Slide
+from playground.teaching.slides.slide import Slide
 from playground.teaching.slides.svg import render
 from playground.text.errors import BadInput
-from playground.text.markdown import BULLET
+from playground.text.blocks import BULLET
 from playground.text.styled_text import line, plain_text
 from tests.lessons import semester
 from tests.teaching.slides.checks import (
