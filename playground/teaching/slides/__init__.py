@@ -1,7 +1,9 @@
-"""Turns a scenario, a comparison or a course into 16:9 slides, or a run into a single figure.
+"""Turns a scenario, a comparison or a course into lecture material, or a run into a single figure.
 
-`frames` plays a script and takes `snapshots` of each narrated step. `layout` places those on
-slides, with `prose` for the text, and with the `diagram`, other `figures` or the `lane_overview`
-above it. `deck` adds title slides, `why_slides` and the conclusion. `whole_run` makes the single
-figure. `svg` renders either, and `folder` writes the slides.
+`frames` plays a script and takes `snapshots` of each narrated step. `deck` makes one list of
+pages from them (see `page`), and `shots` chooses each page's figure: the `diagram`, the protocol's
+`pictures` or the `stage`. The modules named `lane_*` do the same for a comparison.
+
+Three writers share that list: `folder` (with `compose` and `svg`), `markdown` and `powerpoint`.
+`whole_run` makes the single figure.
 """

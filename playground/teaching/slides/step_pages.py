@@ -45,7 +45,8 @@ def _make_answer_pages(
 ) -> list[Page]:
     """Explain the answer under the figure that shows it."""
     if following and _is_prediction(frame, question, following):
-        shots = _list_shots(following, asking=following.question is not None)[-1:]
+        outcome = _list_shots(following, asking=following.question is not None)[-1]
+        shots = [_reveal(outcome, frame)]
     else:
         shots = _list_shots(frame, asking=False)
         shots = shots if any(run.paused for run in frame.runs) else shots[-1:]
@@ -83,6 +84,14 @@ def _withhold(run: Snapshot, frame: Frame) -> Snapshot:
     named = [row for row in run.verdicts if "violat" in said and row.caption.lower() in said]
     known = [r for r in run.verdicts if r in run.known or (r.word == "violated" and r in named)]
     return run.paused or run._replace(verdicts=known, outside=())
+
+
+def _reveal(shot: Shot, asked: Frame) -> Shot:
+    """Treat the verdicts that a question has withheld as new, so that its answer explains them."""
+    if shot.run is None:
+        return shot
+    known = next(run.known for run in asked.runs if run.name == shot.run.name)
+    return shot._replace(run=shot.run._replace(known=known))
 
 
 def _is_prediction(frame: Frame, question: Question, following: Frame) -> bool:

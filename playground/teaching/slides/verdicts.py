@@ -15,7 +15,8 @@ from playground.views.view import PropertyRow
 def describe_alarms(run: Snapshot | None, unmet: Sequence[str]) -> list[Line]:
     """Return a line for unmet expectations, one for a new violation, and one for other failures.
 
-    A violation is explained where it is new, and later only named.
+    A violation is explained where it is new, and later only named. The loss of something that the
+    protocol does not promise is named only where it is new.
     """
     alarms = []
     if unmet:
@@ -27,6 +28,7 @@ def describe_alarms(run: Snapshot | None, unmet: Sequence[str]) -> list[Line]:
         headline = f"✗ {quote_title(explained.caption)} is violated"
         alarms.append(line((headline, "bad"), f": {explained.why}"))
     failing = [row for row in run.verdicts if row.word in ("violated", *STUCK)]
+    failing = [row for row in failing if _is_promised(row) or row not in run.known]
     failing.sort(key=lambda row: (row.verdict[1] != "bad", row.goal))
     others = [_name_failure(row) for row in failing if row is not explained]
     if run.outside and failing:
@@ -36,6 +38,11 @@ def describe_alarms(run: Snapshot | None, unmet: Sequence[str]) -> list[Line]:
     return alarms
 
 
+def _is_promised(row: PropertyRow) -> bool:
+    return not (row.waived or row.optional)
+
+
 def _name_failure(row: PropertyRow) -> Line:
-    words, tag = row.verdict
-    return line((f"{row.sign} {row.caption}: {words if tag == 'dim' else row.word}", tag))
+    qualified, tag = row.verdict
+    words = row.word if _is_promised(row) else qualified
+    return line((f"{row.sign} {row.caption}: {words}", tag))

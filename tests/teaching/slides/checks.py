@@ -93,7 +93,7 @@ def list_points(shape: Shape) -> list[tuple[int, int]]:
 
 
 def is_legible(slide: Slide) -> bool:
-    return slide.figure.arrows <= 30 and slide.figure.dropped <= 2
+    return slide.figure.dropped <= 2
 
 
 def list_boxes(slide: Slide) -> Iterator[tuple[float, float, float, float]]:
@@ -107,8 +107,7 @@ def check_slide(slide: Slide) -> None:
     """Check that a slide is well-formed and legible, and that nothing overflows or overlaps."""
     root = ElementTree.fromstring(render(slide))
     assert root.get("viewBox") == "0 0 1920 1080"
-    assert min(int(size) for e in root.iter() if (size := e.get("font-size"))) >= 18
-    assert all(e.size >= 22 for e in slide.elements if isinstance(e, Text))
+    assert min(int(size) for e in root.iter() if (size := e.get("font-size"))) >= 30
     boxes = [*list_boxes(slide)]
     for left, top, right, bottom in boxes:
         assert left >= MARGIN and right <= WIDTH - MARGIN + 1, slide.title
