@@ -36,7 +36,7 @@ RulesAfter = Annotated[
 Answer = Literal["", "possible", "impossible"]
 """An answer to the question whether a challenge's goal is possible; "" if there is none."""
 
-FigureName = Literal["diagram", "picture", "stage", "run"]
+FigureName = Literal["diagram", "picture", "stage", "run", "none"]
 Figures = Annotated[
     FigureName | list[FigureName] | None, msgspec.Meta(description="what the step's slides show")
 ]

@@ -34,7 +34,8 @@ def has_diagram(run: Snapshot) -> bool:
 
 def shoot(run: Snapshot, names: Sequence[FigureName], asking: bool) -> Iterator[Shot]:
     """Yield the figures with these names, or else those that suit the step."""
-    for name in names or _choose_figures(run):
+    chosen = [name for name in names if name != "none"]
+    for name in chosen or _choose_figures(run):
         if name == "picture" and run.session.protocol.pictures:
             yield Shot(partial(figures.draw_picture, run, unjudged=asking), run)
         elif name == "stage" or not has_diagram(run):

@@ -18,6 +18,7 @@ from playground.teaching.slides.narration_blocks import read_narration
 from playground.teaching.slides.page import Page, Paragraph
 from playground.teaching.slides.shots import Shot, shoot
 from playground.teaching.slides.snapshots import Snapshot
+from playground.teaching.slides.text_page import make_text_pages
 from playground.text.blocks import as_paragraph
 from playground.text.styled_text import Line, line, plain_text, style_prose
 
@@ -28,12 +29,16 @@ def make_step_pages(title: str, frame: Frame, following: Frame | None) -> list[P
     """Return a step's pages. The first has its notes."""
     if frame.is_blank:
         return []
-    shots = _list_shots(frame, asking=frame.question is not None)
     narration = [*map(as_paragraph, frame.narration)]
     question = _describe_question(frame.question) if frame.question else []
-    pairs = [(shot, divide_text(narration)[0]) for shot in shots[:-1]]
-    pairs += [(shots[-1], text) for text in divide_text(narration, question)]
-    pages = _make_pages(title, frame, pairs, frame.unmet)
+    if _is_text_only(frame):
+        place = _name_place(frame, question)
+        pages = make_text_pages(title, place, [*narration, *question])
+    else:
+        shots = _list_shots(frame, asking=frame.question is not None)
+        pairs = [(shot, divide_text(narration)[0]) for shot in shots[:-1]]
+        pairs += [(shots[-1], text) for text in divide_text(narration, question)]
+        pages = _make_pages(title, frame, pairs)
     pages[0] = pages[0]._replace(notes=frame.notes)
     if frame.question:
         pages += _make_answer_pages(title, frame, frame.question, following)
@@ -44,29 +49,42 @@ def _make_answer_pages(
     title: str, frame: Frame, question: Question, following: Frame | None
 ) -> list[Page]:
     """Explain the answer under the figure that shows it."""
-    if following and _is_prediction(frame, question, following):
+    answer = _describe_answer(question, frame.runs[0])
+    if _is_text_only(frame):
+        return make_text_pages(title, _name_place(frame, answer), answer)
+    if following and not _is_text_only(following) and _is_prediction(frame, question, following):
         outcome = _list_shots(following, asking=following.question is not None)[-1]
         shots = [_reveal(outcome, frame)]
     else:
         shots = _list_shots(frame, asking=False)
         shots = shots if any(run.paused for run in frame.runs) else shots[-1:]
-    texts = divide_text(_describe_answer(question, frame.runs[0]))
+    texts = divide_text(answer)
     pairs = [(shot, texts[0]) for shot in shots[:-1]]
     pairs += [(shots[-1], text) for text in texts]
-    return _make_pages(title, frame, pairs, frame.unmet)
+    return _make_pages(title, frame, pairs)
+
+
+def _is_text_only(frame: Frame) -> bool:
+    """Check whether a step wants no figure. One that contradicts its script needs one to say so."""
+    return [*frame.figures] == ["none"] and not frame.unmet
 
 
 def _make_pages(
-    title: str, frame: Frame, pairs: Sequence[tuple[Shot, list[Paragraph]]], unmet: Sequence[str]
+    title: str, frame: Frame, pairs: Sequence[tuple[Shot, list[Paragraph]]]
 ) -> list[Page]:
     pages = []
     for number, (shot, text) in enumerate(pairs):
-        roles = {paragraph.role for paragraph in text}
-        word = next((role for role in ("answer", "question") if role in roles), "")
-        word = word or ("continued" if number else "")
-        place = " · ".join(filter(None, [frame.place, word]))
-        pages.append(make_figure_page(title, place, shot, text, unmet))
+        place = _name_place(frame, text, is_continued=number > 0)
+        pages.append(make_figure_page(title, place, shot, text, frame.unmet))
     return pages
+
+
+def _name_place(frame: Frame, text: Sequence[Paragraph], is_continued: bool = False) -> str:
+    roles = {paragraph.role for paragraph in text}
+    word = next((role for role in ("answer", "question") if role in roles), "")
+    if is_continued and not word:
+        word = "continued"
+    return " · ".join(filter(None, [frame.place, word]))
 
 
 def _list_shots(frame: Frame, asking: bool) -> list[Shot]:

@@ -71,6 +71,17 @@ def test_a_question_and_its_answer_have_a_page_each(tmp_path: Path) -> None:
     assert list_shapes(compose(answered), "delivered")
 
 
+def test_a_step_may_have_text_alone_unless_it_contradicts_its_script(tmp_path: Path) -> None:
+    steps = [
+        {"say": "In general.", "do": [PROPOSE], "ask": ASK, "figure": "none"},
+        {"say": "Wrong.", "figure": "none", "expect": {"agreement": "violated"}},
+    ]
+    _, asked, answered, wrong, *_ = make_pages(tmp_path, step=steps)
+    assert (asked.kind, asked.place) == ("text", "1 of 2 · question")
+    assert "It is first." in read_text(answered) and not answered.figure.elements
+    assert "contradicts its script" in plain_text(wrong.alarms[0])
+
+
 def test_notes_stay_with_their_step_and_off_the_slide(tmp_path: Path) -> None:
     steps = [
         {"do": [PROPOSE], "notes": "Silent step."},

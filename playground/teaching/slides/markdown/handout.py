@@ -62,7 +62,7 @@ class _Handout:
     def add(self, page: Page, is_within_lesson: bool) -> None:
         if any(paragraph.role == "answer" for paragraph in page.paragraphs):
             self._answers[-1].append(page)
-        elif page.kind == "figure":
+        elif page.kind == "figure" or any(each.role != "narration" for each in page.paragraphs):
             self._add_step(page)
         else:
             self._add_heading(page, is_within_lesson)
