@@ -1,18 +1,21 @@
-"""How legible the slides of the bundled lessons are, and how their time grows with the run."""
+"""How legible and how wordy the bundled slides are, and how their time grows with the run."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from pathlib import Path
+from statistics import median
 from time import process_time
 
 from benchmarks.measure import Figure, start_session
-from playground.catalog import comparisons, scenario, scenarios
+from playground.catalog import comparisons, course, courses, scenario, scenarios
 from playground.search.counterexample import trace_lines
 from playground.session.playback.playback import Playback
 from playground.teaching.slides.compose import compose
 from playground.teaching.slides.deck import Deck
+from playground.teaching.slides.slide import Slide, Text
 from playground.teaching.slides.svg import render
+from playground.text.styled_text import plain_text
 from tests.teaching.slides.checks import is_legible, list_shapes, make_deck
 
 
@@ -31,6 +34,11 @@ def _time_raft(steps: int) -> float:
     return process_time() - began
 
 
+def _count_words(slide: Slide) -> int:
+    """Count everything between spaces, also numbers, symbols and the heading."""
+    return sum(len(plain_text(e.cells).split()) for e in slide.elements if isinstance(e, Text))
+
+
 def figures(scale: float) -> Iterator[Figure]:
     short, long = (_time_raft(max(round(steps * scale), 2)) for steps in (100, 300))
     yield Figure("slides, 3 times the steps", f"{long:.1f} s", f"{short:.1f} s", long / short, 4)
@@ -43,3 +51,8 @@ def figures(scale: float) -> Iterator[Figure]:
     yield Figure(
         "illegible diagrams", f"{bad}", f"of {len(legible):,}", 100 * bad / len(legible), 2, "%"
     )
+    semester = Deck()
+    semester.add_course(course.load(courses.find(courses.SEMESTER)), 1 if scale < 1 else None)
+    words = [_count_words(compose(page)) for page in semester.pages]
+    middle = median(words)
+    yield Figure("words on a slide, median", f"{middle:g}", f"of {len(words):,}", middle, 70, "")
