@@ -30,9 +30,13 @@ ARTICLES = {"A", "a", "I"}
 
 
 class Hues:
-    """Learns from commands which node proposes which value, and colours both everywhere."""
+    """Learns from commands which node proposes which value, and colours both everywhere.
 
-    def __init__(self, commands: Iterable[str] = ()) -> None:
+    nodes  the names of the run's nodes, for those who set them off in prose
+    """
+
+    def __init__(self, commands: Iterable[str] = (), nodes: Iterable[str] = ()) -> None:
+        self.nodes = frozenset(nodes)
         self._values: dict[str, str] = {}
         self._leaders: dict[str, str] = {}
         self._exact = self._prose = re.compile("(?!)")
@@ -78,7 +82,7 @@ class Hues:
         in_digest = rf"(?<=_)(?:{words})(?=\.\w)"
         self._exact = re.compile(rf"{ballot}|(?P<value>{alone}|{in_digest})")
         words = _alternation(self._values.keys() - ARTICLES)
-        article = r"|(?<=[\w,] )A" if "A" in self._values else ""  # only in mid-sentence
+        article = r"|(?<=[\w,)] )A" if "A" in self._values else ""  # only in mid-sentence
         self._prose = re.compile(rf"{ballot}|\b(?P<value>{words}{article})\b")
 
     def paint(self, cells: Line, prose: bool = False) -> Line:

@@ -27,12 +27,14 @@ class RuleSheet(NamedTuple):
 
     protocol    its name, as `name_module` gives it
     departures  sentences on how the run differs from the rules
+    settings    sentences on the options that it sets, and that no rule names
     """
 
     protocol: str
     title: str
     rules: Rules
     departures: tuple[str, ...] = ()
+    settings: tuple[str, ...] = ()
 
     def draw(self) -> list[Line]:
         """Return a line for the heading, for each departure and for each rule."""
@@ -42,7 +44,8 @@ class RuleSheet(NamedTuple):
             line((f" {number}.", "dim"), " ", *style_prose(rule))
             for number, rule in enumerate(self.rules.items, 1)
         ]
-        departures = [line(("! ", "warn"), *style_prose(each)) for each in self.departures]
+        remarks = (*self.departures, *self.settings)
+        departures = [line(("! ", "warn"), *style_prose(each)) for each in remarks]
         return [heading, *departures, *preamble, *rules]
 
 
@@ -63,11 +66,13 @@ def collect_sheets(session: Session, discreet: bool, subject: str = "This run") 
             selected = (c for c in session.changes if any(issubclass(r, c.role) for r in roles))
             ways += [_describe_overrides(change.own) for change in selected]
         departures = [add_full_stop(f"{subject} departs from these rules: {way}") for way in ways]
+        settings = []
         if module is own and (options := _list_unstated_options(session, rules)):
             listed = join_words(options)
-            departures.append(f"{subject} sets {listed}, which may vary these rules.")
+            settings.append(f"{subject} sets {listed}, which may vary these rules.")
         title = _read_short_title(module)
-        sheets.append(RuleSheet(name_module(module), title, rules, tuple(departures)))
+        name = name_module(module)
+        sheets.append(RuleSheet(name, title, rules, tuple(departures), tuple(settings)))
     return sheets
 
 
@@ -76,8 +81,11 @@ def collect_lane_sheets(sessions: dict[str, Session], discreet: bool) -> list[Ru
     merged: dict[str, RuleSheet] = {}
     for name, session in sessions.items():
         for sheet in collect_sheets(session, discreet, f'The lane "{name}"'):
-            earlier = merged[sheet.protocol].departures if sheet.protocol in merged else ()
-            merged[sheet.protocol] = sheet._replace(departures=(*earlier, *sheet.departures))
+            earlier = merged.get(sheet.protocol, sheet._replace(departures=(), settings=()))
+            merged[sheet.protocol] = sheet._replace(
+                departures=(*earlier.departures, *sheet.departures),
+                settings=(*earlier.settings, *sheet.settings),
+            )
     return [*merged.values()]
 
 

@@ -139,7 +139,7 @@ def test_the_semester_states_the_rules_of_each_protocol_once(cli: Cli) -> None:
 def test_a_switch_that_no_rule_names_is_noted_beside_the_rules() -> None:
     def list_notes(**setup):
         [sheet] = collect_sheets(Session(catalog.load("abd_atomic"), setup), discreet=True)
-        return sheet.departures
+        return sheet.settings
 
     assert list_notes(readers=1) == ()
     assert list_notes(skip_unanimous=True) == (

@@ -117,10 +117,10 @@ class Task:
         self.limits = default_limits(begun, self.request) | self.request.given
         if begun.world.time is not None and "timers" not in self.limits:
             self.limits |= {"timers": None}  # as in the search; an early one is outside the model
-        self._inputs: list[InputRule] = []
+        self.input_rules: list[InputRule] = []
         for at, entry in enumerate(self.challenge.inputs):
             try:
-                self._inputs.append(InputRule(begun, entry))
+                self.input_rules.append(InputRule(begun, entry))
             except BadInput as error:
                 raise error.at(file.place("challenge", "inputs", at)) from None
         if file.scenario.impossible:
@@ -150,14 +150,21 @@ class Task:
         model = self.start.world.rules.model
         moves = ["FIFO deliveries" if "fifo" in model.links else "deliveries"]
         moves += ["ticks"] if model.timing == "rounds" else []
+        moves += map(self._describe_limit, self.list_budgets())
+        means = f"{', '.join(moves)}; {self._describe_inputs()}"
+        return f"{means}; no old messages" if self.forbids_old_messages else means
+
+    @property
+    def forbids_old_messages(self) -> bool:
+        """Whether the answer assumes that nothing from before a given state is still in flight."""
+        return self.challenge.asks_if_possible and self.start.world.rules.given
+
+    def list_budgets(self) -> list[str]:
+        """Return the names of the limits that allow something."""
         names = (option.screen_name for option in BUDGETS)
         known = [name for name in names if self.limits.get(name, 0) != 0]
-        if not (self.limits["crashes"] or self.start.world.down):
-            known = [name for name in known if name != "recoveries"]
-        moves += map(self._describe_limit, known)
-        means = f"{', '.join(moves)}; {self._describe_inputs()}"
-        is_assumed = self.challenge.asks_if_possible and self.start.world.rules.given
-        return f"{means}; no old messages" if is_assumed else means
+        can_recover = self.limits["crashes"] or self.start.world.down
+        return [name for name in known if can_recover or name != "recoveries"]
 
     def _describe_limit(self, name: str) -> str:
         limit = self.limits[name]
@@ -169,7 +176,7 @@ class Task:
         """Return the commands that no solution may use in this world, on the selected message."""
         verbs = {verb for verb, name in BUDGET_OF_VERB.items() if self.limits.get(name, 0) == 0}
         verbs.add("cut")
-        if not (self._inputs or self.start.world.programs):
+        if not (self.input_rules or self.start.world.programs):
             verbs.add("ask")
         if world.corrupt:
             verbs.discard("corrupt")
@@ -184,7 +191,7 @@ class Task:
     def suggest_input(self, session: Session) -> Ask | None:
         """Return an allowed input, if possible one that the run has not had."""
         given = {(request.pid, request.input) for request in session.state.requests}
-        allowed = [ask for rule in self._inputs for ask in islice(rule.examples(), 1)]
+        allowed = [ask for rule in self.input_rules for ask in islice(rule.examples(), 1)]
         return min(allowed, key=lambda ask: (ask.pid, ask.input) in given, default=None)
 
     def _describe_inputs(self) -> str:
@@ -192,7 +199,7 @@ class Task:
             f"{pid} {' then '.join(type(each).__name__ for each in program.inputs)}"
             for pid, program in self.start.world.programs.items()
         ]
-        allowed = [*(f"{each} (in turn)" for each in waiting), *map(str, self._inputs)]
+        allowed = [*(f"{each} (in turn)" for each in waiting), *map(str, self.input_rules)]
         return f"inputs {', '.join(allowed)}" if allowed else "no inputs"
 
     def grade(self, lines: Sequence[str], max_steps: int = sys.maxsize) -> Grade:
@@ -268,7 +275,7 @@ class Task:
     def search(self, limits: Limits, proof_work: int | None = None) -> tuple[Result, Grade | None]:
         """Search for a solution, and grade it if there is one. `limits` replace the goal's."""
         session = _open_session(self.file)
-        asks = [ask for rule in self._inputs for ask in rule.examples()]
+        asks = [ask for rule in self.input_rules for ask in rule.examples()]
         request = dataclasses.replace(self.request, given=self.request.given | limits)
         if self.challenge.asks_if_possible and request.verb == "search":
             # Unless it is named, a property that the model does not promise ends no search.
@@ -338,7 +345,7 @@ class Task:
         if ask in next_inputs(session.history.at(step - 1).world):
             return True
         return isinstance(ask, Ask) and all(
-            any(rule.allows(ask.pid, each) for rule in self._inputs)
+            any(rule.allows(ask.pid, each) for rule in self.input_rules)
             for each in (ask.input, *ask.then)
         )
 

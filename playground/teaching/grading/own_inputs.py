@@ -13,7 +13,7 @@ from playground.text.commands import AskCommand
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.text.notation import ANY_NODE
-from playground.values import replace
+from playground.values import replace, text
 
 
 class InputRule:
@@ -42,6 +42,17 @@ class InputRule:
 
     def __str__(self) -> str:
         return str(self._command).removeprefix("ask ")
+
+    @property
+    def pid(self) -> str:
+        """The node that the entry names, or ANY_NODE."""
+        return self._command.pid
+
+    @property
+    def request(self) -> str:
+        """The input, with the fields that the entry fixes."""
+        fields = (f"{name}={text(value)}" for name, value in self._command.fields)
+        return " ".join([self._command.input, *fields])
 
     def allows(self, pid: str, asked: Input) -> bool:
         fields = self._kinds.get(type(asked))

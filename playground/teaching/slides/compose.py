@@ -54,7 +54,7 @@ def compose(page: Page) -> Slide:
     else:
         return Slide(page.title, [*_draw_title(page)])
     name = f"{page.title} ({page.place})" if page.place else page.title
-    return Slide(name, [*draw_heading(page.title, page.place), *body], page.figure)
+    return Slide(name, [*draw_heading(page.title, page.corner), *body], page.figure)
 
 
 def draw_heading(title: str, place: str) -> Iterator[Element]:

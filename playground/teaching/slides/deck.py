@@ -7,7 +7,7 @@ from pathlib import Path
 
 from playground.catalog import comparisons, scenario
 from playground.catalog.course import CourseFile, CoursePlace
-from playground.catalog.parts import Until
+from playground.catalog.parts import Numbering, Until
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.slides.course_pages import make_course_pages
@@ -67,9 +67,11 @@ class Deck:
         if place and place.part.title:
             title = place.part.title
         self._add_part(make_title_pages("lesson", title, caption), place)
-        self.pages += _make_body(title, frames, rules)
+        self.pages += _make_body(title, frames, rules, script.numbering)
+        standing = frames[-1].standing
+        is_about_cap = standing is not None and standing.is_about_cap
         for run, explanation in frames[-1].failures:
-            self.pages += make_why_pages(title, run, explanation)
+            self.pages += make_why_pages(title, run, explanation, is_about_cap)
         if script.over and conclusion is not None:
             self.pages += make_ending(title, frames, conclusion)
         self.unmet += [
@@ -129,14 +131,18 @@ def _check_week(file: CourseFile, week: int) -> None:
         raise BadInput(f"there is no week {week}; the course {file.path.stem} has {counted}")
 
 
-def _make_body(title: str, frames: Sequence[Frame], rules: LessonRules) -> Iterator[Page]:
+def _make_body(
+    title: str, frames: Sequence[Frame], rules: LessonRules, numbering: Numbering
+) -> Iterator[Page]:
     """Yield the pages of the steps, with the rules after the step at which they are due."""
     waiting = [page for sheet in rules.list_introduced() for page in _make_rules_pages(sheet)]
     if not rules.due:
         yield from waiting
         waiting = []
     for frame, following in zip(frames, [*frames[1:], None], strict=True):
-        yield from make_step_pages(title, frame, following)
+        short = numbering.place(frame.done, separator="/") if frame.place else ""
+        for page in make_step_pages(title, frame, following):
+            yield page._replace(short_place=short)
         if frame.done >= rules.due:
             yield from waiting
             waiting = []
@@ -147,4 +153,5 @@ def _make_rules_pages(sheet: RuleSheet) -> list[Page]:
     for number, rule in enumerate(sheet.rules.items, 1):
         text.append(Paragraph(style_prose(rule), mark=f"{number}.", number=number))
     text += [Paragraph(line(("! ", "warn"), *style_prose(each))) for each in sheet.departures]
-    return make_text_pages(f"Rules: {sheet.title}", "", text)
+    first, *others = make_text_pages(f"Rules: {sheet.title}", "", text)
+    return [first._replace(notes=[*map(style_prose, sheet.settings)]), *others]

@@ -17,7 +17,7 @@ from playground.teaching.slides.page import Page, Paragraph
 from playground.teaching.slides.prose import measure_height, split_paragraph
 from playground.teaching.slides.shots import Shot
 from playground.teaching.slides.slide import HEADING_HEIGHT, HEIGHT, MIN_SIZE
-from playground.teaching.slides.verdicts import describe_alarms
+from playground.teaching.slides.verdicts import describe_alarms, omit_waiting_goals
 
 NARRATION_SIZES = (36, 34, 32, MIN_SIZE)
 """The font sizes of narration. It gets the largest at which it needs only the usual height."""
@@ -28,27 +28,52 @@ USUAL_TEXT_HEIGHT = 144
 MAX_TEXT_HEIGHT = 230
 """Five rows at the smallest size, with the gaps of their paragraphs."""
 
+USUAL_QUESTION_HEIGHT = 200
+"""A question, its choices and two rows of narration, at the second size."""
+
 MAX_QUESTION_HEIGHT = 330
+
+BOTTOM_MARGIN = 16
+"""Extra room below text that may fill its band, since a screen's lower edge is hard to see."""
 
 
 def make_figure_page(
     title: str, place: str, shot: Shot, text: Sequence[Paragraph], unmet: Sequence[str] = ()
 ) -> Page:
     """Draw a figure in the room that the text leaves. `unmet` are the failed expectations."""
-    fitting = (size for size in NARRATION_SIZES if _measure(text, size) <= USUAL_TEXT_HEIGHT)
-    size = next(fitting, MIN_SIZE)
-    alarms = describe_alarms(shot.run, unmet)
-    text_height = max(_measure(text, size), USUAL_TEXT_HEIGHT) + 2 * TEXT_PADDING if text else 0
-    bottom = HEIGHT - text_height - measure_alarms(alarms)
+    size = _choose_size(text)
+    alarms = describe_alarms(omit_waiting_goals(shot.run) if shot.run else None, unmet)
+    bottom = HEIGHT - _measure_band(text, size) - measure_alarms(alarms)
     name = f"{title} · {shot.run.name}" if shot.run and shot.run.name else title
     figure = shot.draw(HEADING_HEIGHT, bottom)
     return Page("figure", name, place, text, size, figure, HEADING_HEIGHT, bottom, alarms)
 
 
+def _choose_size(text: Sequence[Paragraph]) -> int:
+    usual = USUAL_QUESTION_HEIGHT if _has_question(text) else USUAL_TEXT_HEIGHT
+    return next((size for size in NARRATION_SIZES if _measure(text, size) <= usual), MIN_SIZE)
+
+
+def _measure_band(text: Sequence[Paragraph], size: int) -> int:
+    if not text:
+        return 0
+    height = _measure(text, size)
+    if _has_question(text) or height > USUAL_TEXT_HEIGHT:
+        height += BOTTOM_MARGIN
+    return max(height, USUAL_TEXT_HEIGHT) + 2 * TEXT_PADDING
+
+
+def _has_question(text: Sequence[Paragraph]) -> bool:
+    return any(paragraph.role == "question" for paragraph in text)
+
+
 def divide_text(
     narration: Sequence[Paragraph], question: Sequence[Paragraph] = ()
 ) -> list[list[Paragraph]]:
-    """Divide text among as few pages as hold it. A question keeps its choices, if that can be."""
+    """Divide text among as few pages as hold it. A question keeps its choices, if that can be.
+
+    It shares its page only with narration that does not force the smallest size on it.
+    """
     is_whole = _measure(question, MIN_SIZE) <= MAX_QUESTION_HEIGHT
     loose = narration if is_whole else [*narration, *question]
     groups = [[part] for paragraph in loose for part in _split(paragraph)]
@@ -56,10 +81,16 @@ def divide_text(
         groups.append([*question])
     texts: list[list[Paragraph]] = [[]]
     for group in groups:
-        if texts[-1] and _measure([*texts[-1], *group], MIN_SIZE) > MAX_TEXT_HEIGHT:
+        if texts[-1] and _is_overloaded([*texts[-1], *group], is_whole):
             texts.append([])
         texts[-1] += group
     return texts
+
+
+def _is_overloaded(text: Sequence[Paragraph], is_question_whole: bool) -> bool:
+    if is_question_whole and _has_question(text):
+        return _choose_size(text) == MIN_SIZE
+    return _measure(text, MIN_SIZE) > MAX_TEXT_HEIGHT
 
 
 def _split(paragraph: Paragraph) -> list[Paragraph]:

@@ -13,13 +13,12 @@ from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.grading.challenge import Task
-from playground.teaching.grading.par import find_par
+from playground.teaching.slides.challenge_text import describe_goal, describe_moves
 from playground.teaching.slides.lane_standing import Standing
 from playground.teaching.slides.narration import parse_narration
 from playground.teaching.slides.narration_blocks import read_narration
 from playground.teaching.slides.snapshots import Recorder, ScriptStep, Snapshot
 from playground.text.blocks import Paragraph
-from playground.text.english import format_count
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.styled_text import Line, line
 from playground.views.hues import Hues
@@ -65,9 +64,11 @@ class Frame(NamedTuple):
 def follow(script: Playback | SideBySide) -> list[Recorder]:
     """Return a recorder for the run of a scenario, or for each lane of a comparison."""
     if isinstance(script, Playback):
-        hues = Hues(command for step in script.scenario.step for command in step.do)
+        commands = (command for step in script.scenario.step for command in step.do)
+        hues = Hues(commands, script.session.world.nodes)
         return [Recorder(script.session, hues, _list_tables(script.scenario))]
-    hues = Hues(script.list_commands())
+    nodes = (pid for session in script.sessions.values() for pid in session.world.nodes)
+    hues = Hues(script.list_commands(), nodes)
     return [
         Recorder(script.sessions[lane.name], hues, script.list_expectations(lane), lane.name)
         for lane in script.lanes
@@ -112,10 +113,12 @@ def record_scenario(playback: Playback, until: Until | None) -> Iterator[Frame]:
     script, [recorder] = playback.scenario, follow(playback)
     steps, hues = script.step, recorder.hues
     shown = choose_steps(steps, playback.numbering, until)
-    rules = _describe_challenge(playback)
+    task = Task(playback.file) if script.challenge else None
+    task_step = _find_task(steps, shown, playback.numbering.last)
     unmet: list[str] = []
     if not shown:
-        yield Frame("", 0, rules, None, [recorder.take(ScenarioStep(), {}, last=True)])
+        frame = Frame("", 0, [], None, [recorder.take(ScenarioStep(), {}, last=True)])
+        yield _add_task(frame, task, is_narrated=False) if task else frame
     last = max(shown, default=0)
     for number, step, _, expectations in playback.play(until):
         unmet += describe_unmet(expectations)
@@ -128,12 +131,13 @@ def record_scenario(playback: Playback, until: Until | None) -> Iterator[Frame]:
             narration = narrate(step, hues) or describe_commands(step, run)
             concludes = number == last and playback.over and not script.challenge
             failures = [*explain_expected(run, _list_tables(script))] if concludes else []
-            frame = Frame(
-                playback.place, number, [*narration, *rules], step.ask, [run], unmet=unmet
-            )
+            frame = Frame(playback.place, number, narration, step.ask, [run], unmet=unmet)
             notes = collect_notes(steps, shown, number)
             frame = frame._replace(is_blank=len(shown) > 1 and _is_blank(step, frame, notes))
-            yield frame._replace(figures=list_figures(step), notes=notes, failures=failures)
+            frame = frame._replace(figures=list_figures(step), notes=notes, failures=failures)
+            if task and number == task_step:
+                frame = _add_task(frame, task, _is_narrated(step))
+            yield frame
             unmet = unmet if number == last else []  # the last frame also reports on the tail
 
 
@@ -181,20 +185,25 @@ def list_figures(step: ScriptStep) -> Sequence[FigureName]:
 
 
 def explain_expected(
-    run: Snapshot, expected: Iterable[Mapping[str, Any]]
+    run: Snapshot, expected: Iterable[Mapping[str, Any]], preferred: str = ""
 ) -> Iterator[tuple[Snapshot, Explanation]]:
-    """Explain a violation, or else a stuck goal that the script expects."""
+    """Explain a violation, or else a stuck goal that the script expects.
+
+    `preferred` is the label of the property to explain if several are violated.
+    """
     words = {word for table in expected for word in table.values() if isinstance(word, str)}
-    return explain_failure(run, words.intersection(STUCK))
+    return explain_failure(run, words.intersection(STUCK), preferred)
 
 
 def explain_failure(
-    run: Snapshot, words: Collection[str] = STUCK
+    run: Snapshot, words: Collection[str] = STUCK, preferred: str = ""
 ) -> Iterator[tuple[Snapshot, Explanation]]:
     """Explain a violation, or else a goal whose verdict is one of `words`."""
     stuck = [row for row in run.verdicts if row.word in words]
+    chosen = (row for row in run.verdicts if row.word == "violated" and row.caption == preferred)
+    violation = run._replace(known=()).violation
     try:
-        if failed := run._replace(known=()).violation or next(iter(stuck), None):
+        if failed := next(chosen, violation) if violation else next(iter(stuck), None):
             found = explain(run.session, failed.name)
             yield from [(run, found)] if found else []
     except BadInput:  # the run is too long to explain, which does not spoil its other slides
@@ -214,16 +223,18 @@ def describe_commands(step: ScriptStep, run: Snapshot | None = None) -> list[Par
     return [line((" · ".join(step.do), "code"))] if step.do else []
 
 
-def _describe_challenge(playback: Playback) -> list[Line]:
-    if playback.scenario.challenge is None:
-        return []
-    task = Task(playback.file)
-    goal = ("Goal: ", "key"), task.goal, (".  Allowed: ", "key"), task.means
-    if task.challenge.asks_if_possible:
-        return [line(*goal, (".  Is it possible?", "key"))]
-    if (par := find_par(task)) is None:
-        return [line(*goal, ".")]
-    return [line(*goal, (".  Par: ", "key"), f"{format_count(par, 'move')}.")]
+def _find_task(steps: Sequence[ScriptStep], shown: Collection[int], last: int) -> int:
+    """Return the step whose slide sets a challenge's task. Hints follow it, without commands."""
+    ready = max((n for n, step in enumerate(steps[:last], 1) if step.do), default=0)
+    return min((number for number in shown if number >= ready), default=0)
+
+
+def _add_task(frame: Frame, task: Task, is_narrated: bool) -> Frame:
+    """Add the allowed moves. Narration states the goal, so its formal wording goes to the notes."""
+    goal, moves = describe_goal(task), describe_moves(task)
+    if is_narrated:
+        return frame._replace(narration=[*frame.narration, moves], notes=[*frame.notes, goal])
+    return frame._replace(narration=[*frame.narration, goal, moves], is_blank=False)
 
 
 def describe_unmet(expectations: Iterable[Expectation]) -> list[str]:

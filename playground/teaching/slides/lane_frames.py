@@ -23,6 +23,7 @@ from playground.teaching.slides.frames import (
 from playground.teaching.slides.lane_marks import COST_NOUNS
 from playground.teaching.slides.lane_standing import LaneRun, LaneStanding, Standing
 from playground.teaching.slides.snapshots import Snapshot
+from playground.teaching.slides.why_slides import CAP_CONSISTENCY
 from playground.text.styled_text import line
 
 MAX_NAMED_LANES = 2
@@ -67,12 +68,6 @@ def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]
         ]
         is_last = row.number == last
         runs = [r.take(step, step.expect.get(name, {}), is_last) for name, r in recorders.items()]
-        failures = [
-            failure
-            for run, lane in zip(runs, lanes.lanes, strict=True)
-            if is_last and lanes.over
-            for failure in explain_expected(run, lanes.list_expectations(lane))
-        ]
         step = lanes.comparison.complete_figure(step)
         featured = _choose_lanes(step, runs)
         twins = _find_twins(step, featured, len(runs), standing)
@@ -84,6 +79,14 @@ def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]
             is_chosen=step.shows_overview,
             has_own_lanes=step.lanes is not None,
         )
+        is_about_cap = is_last and standing.is_about_cap  # which needs the whole run
+        preferred = CAP_CONSISTENCY if is_about_cap else ""
+        failures = [
+            failure
+            for run, lane in zip(runs, lanes.lanes, strict=True)
+            if is_last and lanes.over
+            for failure in explain_expected(run, lanes.list_expectations(lane), preferred)
+        ]
         yield Frame(
             lanes.place,
             row.number,

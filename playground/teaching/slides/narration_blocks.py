@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from playground.teaching.slides.names import mark_names
 from playground.teaching.slides.narration import omit_instructions
 from playground.text.blocks import Paragraph
 from playground.text.markdown import read_paragraphs
@@ -13,4 +14,4 @@ def read_narration(text: str, hues: Hues | None = None) -> list[Paragraph]:
     paragraphs = omit_instructions(read_paragraphs(text))
     if hues is None:
         return paragraphs
-    return [each._replace(cells=hues.paint(each.cells, prose=True)) for each in paragraphs]
+    return [each._replace(cells=mark_names(each.cells, hues)) for each in paragraphs]

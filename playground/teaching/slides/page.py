@@ -27,6 +27,7 @@ class Page(NamedTuple):
     figure  drawn between the heights `top` and `bottom` of a slide
     alarms  failing verdicts and unmet expectations, which stand between the figure and the text
     notes   the lecturer's private notes
+    short_place  a step's position as a slide shows it, such as "3/8"
     """
 
     kind: PageKind
@@ -39,6 +40,12 @@ class Page(NamedTuple):
     bottom: int = 0
     alarms: Sequence[Line] = ()
     notes: Sequence[Line] = ()
+    short_place: str = ""
+
+    @property
+    def corner(self) -> str:
+        """What stands at the right of the heading. A slide shows by itself that it asks."""
+        return self.short_place or self.place
 
     @property
     def paragraphs(self) -> list[Paragraph]:

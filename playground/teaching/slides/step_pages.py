@@ -13,6 +13,7 @@ from playground.catalog.scenario import Question
 from playground.teaching.slides.figure_page import divide_text, make_figure_page
 from playground.teaching.slides.frames import Frame
 from playground.teaching.slides.lane_shots import shoot_lanes
+from playground.teaching.slides.names import mark_nodes
 from playground.teaching.slides.narration import reword_question
 from playground.teaching.slides.narration_blocks import read_narration
 from playground.teaching.slides.page import Page, Paragraph
@@ -30,7 +31,7 @@ def make_step_pages(title: str, frame: Frame, following: Frame | None) -> list[P
     if frame.is_blank:
         return []
     narration = [*map(as_paragraph, frame.narration)]
-    question = _describe_question(frame.question) if frame.question else []
+    question = _describe_question(frame.question, frame.runs[0]) if frame.question else []
     if _is_text_only(frame):
         place = _name_place(frame, question)
         pages = make_text_pages(title, place, [*narration, *question])
@@ -130,8 +131,11 @@ def _style_question(question: Question) -> Line:
     return tuple((text, tag or "title") for text, tag in cells)
 
 
-def _describe_question(question: Question) -> list[Paragraph]:
-    choices = [line((f"({n}) ", "key"), choice) for n, choice in enumerate(question.choices, 1)]
+def _describe_question(question: Question, run: Snapshot) -> list[Paragraph]:
+    choices = [
+        line((f"({n}) ", "key"), *mark_nodes(line(choice), run.track.hues))
+        for n, choice in enumerate(question.choices, 1)
+    ]
     asked = Paragraph(_style_question(question), "question")
     return [asked, *(Paragraph(cells, "choice") for cells in choices)]
 

@@ -2,21 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
-from playground.session.outlook import STUCK
+from playground.session.outlook import STUCK, foresee
+from playground.session.verdicts import Status, run_to_end
+from playground.teaching.slides.names import quote_values
 from playground.teaching.slides.prose import space_out
 from playground.teaching.slides.snapshots import Snapshot
+from playground.text.english import join_words
 from playground.text.property_names import quote_title
 from playground.text.styled_text import Line, line
-from playground.views.view import PropertyRow
+from playground.views.view import VERDICT_SYMBOLS, PropertyRow
+from playground.why.summary import describe_stuck, is_noun, name_assumptions
 
 
 def describe_alarms(run: Snapshot | None, unmet: Sequence[str]) -> list[Line]:
     """Return a line for unmet expectations, one for a new violation, and one for other failures.
 
     A violation is explained where it is new, and later only named. The loss of something that the
-    protocol does not promise is named only where it is new.
+    protocol does not promise, and the assumptions behind a failure, are named only where it is new.
     """
     alarms = []
     if unmet:
@@ -26,23 +30,68 @@ def describe_alarms(run: Snapshot | None, unmet: Sequence[str]) -> list[Line]:
     explained = run.violation if run.violation not in run.known else None
     if explained:
         headline = f"✗ {quote_title(explained.caption)} is violated"
-        alarms.append(line((headline, "bad"), f": {explained.why}"))
+        account = quote_values(line(f": {explained.why}"), run.track.hues)
+        alarms.append(line((headline, "bad"), *account))
     failing = [row for row in run.verdicts if row.word in ("violated", *STUCK)]
-    failing = [row for row in failing if _is_promised(row) or row not in run.known]
-    failing.sort(key=lambda row: (row.verdict[1] != "bad", row.goal))
-    others = [_name_failure(row) for row in failing if row is not explained]
-    if run.outside and failing:
-        others.append(line((f"! outside the model: {', '.join(run.outside)}", "warn")))
+    new = [row for row in failing if row not in run.known]
+    promised = [row for row in failing if _is_promised(row) and row is not explained]
+    others = [
+        *_name_violated(promised, "Also violated" if explained else "Violated"),
+        *_name_stuck(promised, "livelock", run),
+        *_name_stuck(promised, "blocked", run),
+        *_name_unpromised(new),
+        *_name_broken_assumptions(new, run),
+    ]
     if others:
         alarms.append(space_out(others, 5))
     return alarms
+
+
+def omit_waiting_goals(run: Snapshot) -> Snapshot:
+    """Leave out the goals that a run without faults misses only because it has not begun, or
+    because its failure detector has yet to report. Those are no failures.
+    """
+    state = run.state
+    words = {row.name: row.word for row in run.verdicts if row.word == "blocked"}
+    if not words or state.faults or state.outside or state.world.down or state.world.cuts:
+        return run
+    if state.asks or state.numbers:
+        waiting = run_to_end(foresee(state, run.session.properties, (), words)).detected
+    else:
+        waiting = frozenset(words)
+    return run._replace(verdicts=[row for row in run.verdicts if row.name not in waiting])
 
 
 def _is_promised(row: PropertyRow) -> bool:
     return not (row.waived or row.optional)
 
 
-def _name_failure(row: PropertyRow) -> Line:
-    qualified, tag = row.verdict
-    words = row.word if _is_promised(row) else qualified
-    return line((f"{row.sign} {row.caption}: {words}", tag))
+def _name_violated(rows: Sequence[PropertyRow], heading: str) -> Iterator[Line]:
+    if titles := [row.caption for row in rows if row.word == "violated"]:
+        yield line((f"✗ {heading}: {', '.join(titles)}", "bad"))
+
+
+def _name_stuck(rows: Sequence[PropertyRow], verdict: Status, run: Snapshot) -> Iterator[Line]:
+    """Once they are known, goals whose titles need a whole sentence are not named again."""
+    goals = [row for row in rows if row.word == verdict]
+    titles = [row.caption for row in goals]
+    if all(row in run.known for row in goals):
+        titles = [*filter(is_noun, titles)]
+    if goals:
+        yield line((f"{VERDICT_SYMBOLS[verdict]} {describe_stuck(verdict, titles)}", "bad"))
+
+
+def _name_unpromised(rows: Sequence[PropertyRow]) -> Iterator[Line]:
+    if titles := [quote_title(row.caption) for row in rows if not _is_promised(row)]:
+        verb = "do not hold, and are" if titles[1:] else "does not hold, and is"
+        yield line((f"{join_words(titles)} {verb} not promised", "dim"))
+
+
+def _name_broken_assumptions(rows: Sequence[PropertyRow], run: Snapshot) -> Iterator[Line]:
+    """A violation says which breaches are to blame. For a stuck goal, any of them may be."""
+    promised = [*filter(_is_promised, rows)]
+    is_stuck = any(row.word in STUCK for row in promised)
+    blamed = {what for row in promised for what in row.blame.left}
+    breaches = [each.breach for each in run.state.outside] if run.outside else []
+    if broken := name_assumptions(b.assumption for b in breaches if is_stuck or b.what in blamed):
+        yield line((f"The protocol assumes {broken}", "warn"))

@@ -7,6 +7,7 @@ from functools import partial
 
 from playground.teaching.slides.compose import NARRATION_WIDTH
 from playground.teaching.slides.figure_page import make_figure_page
+from playground.teaching.slides.names import quote_values
 from playground.teaching.slides.page import Page, Paragraph
 from playground.teaching.slides.prose import shorten, wrap_paragraphs
 from playground.teaching.slides.run_figure import draw_cited
@@ -20,20 +21,26 @@ from playground.why.summary import Point, list_causes, state_failure
 
 MAX_ROWS = 3
 
+CAP_CONSISTENCY = "Linearizability"
+"""The label of the property whose violation an overview of stores calls inconsistent."""
 
-def make_why_pages(title: str, run: Snapshot, found: Explanation) -> list[Page]:
+
+def make_why_pages(
+    title: str, run: Snapshot, found: Explanation, is_about_cap: bool = False
+) -> list[Page]:
     """Return the page that explains a failure. Its notes have the whole explanation."""
-    chosen = _choose_lines(run, found)
+    is_inconsistent = is_about_cap and found.failed.label == CAP_CONSISTENCY
+    failure = state_failure(found, "Inconsistent (not linearizable)" if is_inconsistent else "")
+    chosen = _choose_lines(run, found, _paint(run, failure))
     shot = _shoot(run, found, [point for _, point in chosen])
     page = make_figure_page(title, "why", shot, [Paragraph(cells) for cells, _ in chosen])
     return [page._replace(notes=[row.text for row in found.rows(style=EVENT_STYLE)])]
 
 
-def _choose_lines(run: Snapshot, found: Explanation) -> list[tuple[Line, Point]]:
+def _choose_lines(run: Snapshot, found: Explanation, failure: Point) -> list[tuple[Line, Point]]:
     """Return the failure and its first causes. Each gets one row, unless rows are left over."""
     bug = run.session.bug
     doc = bug.doc if bug and len(bug.changes) < 2 else ""
-    failure = _paint(run, state_failure(found))
     chosen = []
     spare = MAX_ROWS - 1
     for point in (_paint(run, each) for each in list_causes(found, doc)):
@@ -46,7 +53,7 @@ def _choose_lines(run: Snapshot, found: Explanation) -> list[tuple[Line, Point]]
 
 
 def _paint(run: Snapshot, point: Point) -> Point:
-    painted = (run.track.hues.paint(cells, prose=True) for cells in point.wordings)
+    painted = (quote_values(cells, run.track.hues) for cells in point.wordings)
     return point._replace(wordings=tuple(painted))
 
 

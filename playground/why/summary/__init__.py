@@ -4,7 +4,9 @@ Each sentence is true without the others, so a slide takes as many as it has roo
 events instead of numbering them, and messages by their kinds.
 """
 
+from playground.why.summary.assumptions import name_assumptions
 from playground.why.summary.causes import list_causes, state_failure
+from playground.why.summary.goals import describe_stuck, is_noun
 from playground.why.summary.point import Point
 
-__all__ = ["Point", "list_causes", "state_failure"]
+__all__ = ["Point", "describe_stuck", "is_noun", "list_causes", "name_assumptions", "state_failure"]

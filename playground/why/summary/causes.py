@@ -9,8 +9,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from playground.text.english import add_full_stop, capitalise, join_words
-from playground.text.property_names import name_in_sentence, quote_title
+from playground.session.outlook import STUCK
+from playground.text.english import add_full_stop, join_words
+from playground.text.property_names import caption, name_in_sentence, quote_title
 from playground.text.styled_text import line
 from playground.why.cycles import Preemption
 from playground.why.explanation import Explanation
@@ -18,6 +19,7 @@ from playground.why.lost_state import LostState
 from playground.why.phrases import name_nodes, name_sent
 from playground.why.races.race import Race
 from playground.why.run import Move
+from playground.why.summary.assumptions import describe_excuse
 from playground.why.summary.bugs import describe_bug, describe_decision
 from playground.why.summary.events import (
     describe_event,
@@ -26,13 +28,14 @@ from playground.why.summary.events import (
     name_apart,
     name_kind,
 )
+from playground.why.summary.goals import describe_stuck
 from playground.why.summary.point import Point, make_point
 from playground.why.waiting.wording import describe_senders
 
 
-def state_failure(found: Explanation) -> Point:
+def state_failure(found: Explanation, headline: str = "") -> Point:
     """Say what has failed, with the property's own account if there is room."""
-    headline = _name_failure(found)
+    headline = headline or _name_failure(found)
     wordings = [line((f"{headline}.", "bad"))]
     if found.blame and found.blame.lost:  # its message would cite an event by its number
         wordings.insert(0, line((f"{headline}: ", "bad"), "it was reached, but no longer holds."))
@@ -46,8 +49,10 @@ def state_failure(found: Explanation) -> Point:
 def _name_failure(found: Explanation) -> str:
     failed = found.failed
     title = name_in_sentence(failed, short=True)
+    if found.verdict in STUCK and not found.ended:
+        return describe_stuck(found.verdict, [caption(failed.name, failed.label)])
     if found.verdict == "livelock":
-        return f"A livelock {'kept' if found.ended else 'keeps'} the run from reaching the {title}"
+        return f"For a while, a livelock kept the run from reaching the {title}"
     has_name = failed.label and failed.kind != "eventually"
     subject = quote_title(failed.label) if has_name else f"The {title}"
     return f"{subject} {'was' if found.ended else 'is'} {found.verdict}"
@@ -81,7 +86,7 @@ def _describe_mechanism(found: Explanation, bug_doc: str) -> Iterator[Point]:
     elif found.standstill and not found.bug:
         kinds = join_words(sorted({route.kind for route in found.standstill.sending}))
         traffic = f"only keep sending {kinds}" if kinds else "fall silent"
-        yield make_point("Stuck", [f"even under a fair schedule, the nodes {traffic}"])
+        yield make_point("The symptom", [f"if the run goes on, the nodes {traffic}"])
 
 
 def _describe_triggers(found: Explanation, bug_doc: str) -> Iterator[Point]:
@@ -106,18 +111,19 @@ def _find_decisive(found: Explanation) -> Move | None:
 
 def _describe_innocence(found: Explanation) -> Iterator[Point]:
     if found.escapes is not None:
-        yield make_point("The schedule is to blame", ["a fair one reaches the goal"])
+        yield make_point("The timing is to blame", ["another order of events would succeed"])
     if found.missing_inputs and not found.ended:
         inputs = dict.fromkeys(f"{name_kind(a.input)} at {a.pid}" for a in found.missing_inputs)
         yield make_point("The goal needs further inputs", [join_words(inputs)])
-    if found.blame and not found.blame.bug and (found.blame.left or found.blame.missing):
-        yield Point((line(f"{capitalise(found.blame.clause())}."),))
+    yield describe_excuse(found)
     start = found.run.first.world
     is_sound = not (start.rules.traitors or start.down or start.cuts or found.stale or found.bug)
     if is_sound and not found.faults:
         yield make_point("No fault is needed", ["no node crashes, and no message is lost"])
     elif is_sound and found.needed == [] and not found.race:
-        yield make_point("No fault is needed", ["this schedule fails even without its faults"])
+        yield make_point(
+            "No fault is needed", ["this order of events fails even without the faults"]
+        )
 
 
 def _describe_waits(found: Explanation) -> Point:
@@ -127,7 +133,7 @@ def _describe_waits(found: Explanation) -> Point:
         verb = "wait" if wait.pids[1:] else "waits"
         awaited = join_words(wait.kinds) + describe_senders(wait)
         clauses.append(f"{name_nodes(wait.pids)} {verb} for {awaited}")
-    return make_point("Stuck", ["; ".join(clauses), clauses[0]])
+    return make_point("The symptom", ["; ".join(clauses), clauses[0]])
 
 
 def _describe_preemptions(preemptions: list[Preemption]) -> Point:
@@ -170,16 +176,19 @@ def _describe_race(race: Race, found: Explanation) -> Point:
     rival = race.rival.delivered
     peers = [envelope.message, rival.message] if rival and rival.src == envelope.src else []
     what = name_apart(envelope.message, peers)
-    fate = "late" if late.lost is None else "lost"
-    message = f"the {fate} {'copy of ' if late.is_duplicate else ''}{what} from {envelope.src}"
+    message = f"{'the copy of ' if late.is_duplicate else ''}{what} from {envelope.src}"
     event = describe_event(race.rival, peers)
-    outcome = "the goal is reached" if found.stalled else "the violation is avoided"
+    moment = event
+    outcome = "the run succeeds" if found.stalled else "no violation"
     if race.late[1:] or race.answers:
         subject = f"{message} to {envelope.dst} and some other messages arrive"
     else:
-        subject = f"{message} reaches {envelope.dst}"
+        survives = "" if late.lost is None else " is not lost, but"
+        subject = f"{message}{survives} reaches {envelope.dst}"
+        if rival and rival.dst == envelope.dst:
+            moment = f"{name_apart(rival.message, peers)} from {rival.src}"
     clauses = [
-        f"{outcome} if {subject} just before {event}",
+        f"{outcome} if {subject} just before {moment}",
         f"{message} has not reached {envelope.dst} when {event}",
     ]
     steps = [late.sent, late.arrives, late.lost, race.rival.step]

@@ -46,7 +46,7 @@ def describe_event(move: Move, others: Collection[Event] = ()) -> str:
             what = name_apart(envelope.message, others)
             return f"{envelope.dst} receives {what} from {envelope.src}"
         case Fire(pid, timer) if is_timeout(move):
-            return f"{pid}'s timer {name_kind(timer.bare)} fires"
+            return f"{pid}'s {name_kind(timer.bare)} timer fires"
         case Fire(pid, timer):
             return f"{pid} handles {name_kind(timer.bare)}"
         case Ask(pid, asked) if not isinstance(asked, Oracle):
@@ -90,7 +90,7 @@ def _describe_group(faults: Sequence[Fault]) -> str:
         return f"{name_nodes(pids)} {'are traitors' if len(pids) > 1 else 'is a traitor'}"
     if first.kind == "timing":
         nouns = name_breaches([breach for each in faults for breach in each.move.breaches])
-        return nouns[0] if len(nouns) == 1 else "several bounds on timing are exceeded"
+        return nouns[0] if len(nouns) == 1 else "the timing assumptions are broken"
     if isinstance(cut := first.move.result.action, Cut):
         return _describe_cut(first.move, cut)
     return phrases.describe_faults(faults)

@@ -76,7 +76,7 @@ def _fill_placeholder(slide: Slide, index: int, area: Area, body: str) -> None:
 
 
 def _fill_heading(slide: Slide, page: Page) -> None:
-    title, *places = (e for e in draw_heading(page.title, page.place) if isinstance(e, Text))
+    title, *places = (e for e in draw_heading(page.title, page.corner) if isinstance(e, Text))
     area = HEADING_AREA
     if places:
         area = area._replace(width=places[0].x - MARGIN - title.size)

@@ -1,0 +1,42 @@
+"""Names the assumptions of a model as a textbook does, and says why a violation is no bug."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from playground.protocol.model import Assumption
+from playground.text.english import join_words
+from playground.why.explanation import Explanation
+from playground.why.summary.point import Point, make_point
+
+ASSUMPTION_NAMES: dict[Assumption, str] = {
+    "synchrony": "synchrony",
+    "drift": "accurate clocks",
+    "reliable links": "reliable links",
+    "no duplication": "links without duplicates",
+    "fifo": "FIFO links",
+    "crash bound": "fewer crashes",
+    "byzantine bound": "fewer faulty nodes",
+    "auth": "unforged messages",
+    "stable memory": "stable storage",
+    "crash-stop": "no recoveries",
+    "operator": "correct inputs and failure reports",
+}
+"""Noun phrases that fit into "the protocol assumes ..."."""
+
+
+def name_assumptions(assumptions: Iterable[Assumption]) -> str:
+    return join_words(ASSUMPTION_NAMES[each] for each in dict.fromkeys(assumptions))
+
+
+def describe_excuse(found: Explanation) -> Point:
+    """Name the assumptions that the property needs, and that the run breaks or the model lacks."""
+    blame = found.blame
+    if blame is None or blame.bug:
+        return Point(())
+    if blame.left:
+        breaches = (each.breach for each in found.run.last.outside)
+        broken = name_assumptions(b.assumption for b in breaches if b.what in blame.left)
+        return make_point("Not a bug", [f"the protocol assumes {broken}"] if broken else [])
+    needs = f"this property needs {name_assumptions(blame.missing)}, which the model does not give"
+    return make_point("Not a bug", [needs] if blame.missing else [])
