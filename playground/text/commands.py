@@ -122,7 +122,7 @@ class AskCommand(Record):
 
     def __str__(self) -> str:
         every = ((self.input, self.fields), *self.then)
-        inputs = " then ".join(name + _print_fields(fields) for name, fields in every)
+        inputs = " then ".join(format_input(name, fields) for name, fields in every)
         return f"ask {name_text(self.pid)} {inputs}"
 
 
@@ -304,6 +304,10 @@ Command = (
     | BookmarkCommand
 )
 """A new command joins this union. mypy then lists the places that must handle it."""
+
+
+def format_input(name: str, fields: Fields) -> str:
+    return name + _print_fields(fields)
 
 
 def _print_fields(fields: Fields) -> str:

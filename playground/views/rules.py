@@ -28,6 +28,7 @@ class RuleSheet(NamedTuple):
     protocol    its name, as `name_module` gives it
     departures  sentences on how the run differs from the rules
     settings    sentences on the options that it sets, and that no rule names
+    briefly     the departures for an audience, which does not need the name of a known bug
     """
 
     protocol: str
@@ -35,6 +36,7 @@ class RuleSheet(NamedTuple):
     rules: Rules
     departures: tuple[str, ...] = ()
     settings: tuple[str, ...] = ()
+    briefly: tuple[str, ...] = ()
 
     def draw(self) -> list[Line]:
         """Return a line for the heading, for each departure and for each rule."""
@@ -60,19 +62,22 @@ def collect_sheets(session: Session, discreet: bool, subject: str = "This run") 
         rules = _read_module_rules(module)
         assert rules is not None, "roles are grouped by the modules that have rules"
         ways = [] if module is own else [*_describe_subclasses(roles, module, session.bug)]
+        announcement = ""
         if session.bug and any(issubclass(role, session.bug.role) for role in roles):
             ways += _describe_bug(session.bug, discreet)
+            announcement = _announce_bug(session.bug, discreet, subject)
         elif session.changes:  # a later one of several
             selected = (c for c in session.changes if any(issubclass(r, c.role) for r in roles))
             ways += [_describe_overrides(change.own) for change in selected]
         departures = [add_full_stop(f"{subject} departs from these rules: {way}") for way in ways]
+        briefly = [*departures[:-1], announcement] if announcement else departures
         settings = []
         if module is own and (options := _list_unstated_options(session, rules)):
             listed = join_words(options)
             settings.append(f"{subject} sets {listed}, which may vary these rules.")
         title = _read_short_title(module)
-        name = name_module(module)
-        sheets.append(RuleSheet(name, title, rules, tuple(departures), tuple(settings)))
+        remarks = map(tuple, (departures, settings, briefly))
+        sheets.append(RuleSheet(name_module(module), title, rules, *remarks))
     return sheets
 
 
@@ -81,10 +86,13 @@ def collect_lane_sheets(sessions: dict[str, Session], discreet: bool) -> list[Ru
     merged: dict[str, RuleSheet] = {}
     for name, session in sessions.items():
         for sheet in collect_sheets(session, discreet, f'The lane "{name}"'):
-            earlier = merged.get(sheet.protocol, sheet._replace(departures=(), settings=()))
+            earlier = merged.get(
+                sheet.protocol, RuleSheet(sheet.protocol, sheet.title, sheet.rules)
+            )
             merged[sheet.protocol] = sheet._replace(
                 departures=(*earlier.departures, *sheet.departures),
                 settings=(*earlier.settings, *sheet.settings),
+                briefly=(*earlier.briefly, *sheet.briefly),
             )
     return [*merged.values()]
 
@@ -155,9 +163,26 @@ def _describe_subclasses(
 def _describe_bug(bug: Bug, discreet: bool) -> list[str]:
     if bug.changes:
         return [_describe_overrides(change.own) for change in bug.changes]
-    named = f"its {bug.role.__mro__[1].__name__.lstrip('_')} has the known bug `{bug.name}`"
-    summary = " ".join(bug.doc.split("\n\n")[0].split())
+    named = f"its {_name_role(bug)} has the known bug `{bug.name}`"
+    summary = _summarize(bug)
     return [f"{named}. {summary}" if summary and not discreet else named]
+
+
+def _announce_bug(bug: Bug, discreet: bool, subject: str) -> str:
+    """Say that a run has a known bug, without its name. Return "" for a user's changes."""
+    if bug.changes:
+        return ""
+    if not discreet and (summary := _summarize(bug)):
+        return f"{subject} has a bug. {add_full_stop(summary)}"
+    return f"{subject} has a bug in its {_name_role(bug)}."
+
+
+def _name_role(bug: Bug) -> str:
+    return bug.role.__mro__[1].__name__.lstrip("_")
+
+
+def _summarize(bug: Bug) -> str:
+    return " ".join(bug.doc.split("\n\n")[0].split())
 
 
 def _describe_overrides(classes: Sequence[type]) -> str:

@@ -9,11 +9,11 @@ from playground.core import Ask
 from playground.protocol import Input
 from playground.protocol.roles import stack
 from playground.session.session import Session
-from playground.text.commands import AskCommand
+from playground.text.commands import AskCommand, format_input
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.text.notation import ANY_NODE
-from playground.values import replace, text
+from playground.values import replace
 
 
 class InputRule:
@@ -51,8 +51,7 @@ class InputRule:
     @property
     def request(self) -> str:
         """The input, with the fields that the entry fixes."""
-        fields = (f"{name}={text(value)}" for name, value in self._command.fields)
-        return " ".join([self._command.input, *fields])
+        return format_input(self._command.input, self._command.fields)
 
     def allows(self, pid: str, asked: Input) -> bool:
         fields = self._kinds.get(type(asked))

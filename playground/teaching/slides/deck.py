@@ -19,7 +19,7 @@ from playground.teaching.slides.page import Page, Paragraph
 from playground.teaching.slides.step_pages import make_step_pages
 from playground.teaching.slides.text_page import make_text_pages
 from playground.teaching.slides.title_page import make_title_pages
-from playground.teaching.slides.why_slides import make_why_pages
+from playground.teaching.slides.why_slides import list_why_notes, make_why_pages
 from playground.teaching.undrawn import check_page
 from playground.text.english import format_count
 from playground.text.errors import BadInput
@@ -68,15 +68,28 @@ class Deck:
             title = place.part.title
         self._add_part(make_title_pages("lesson", title, caption), place)
         self.pages += _make_body(title, frames, rules, script.numbering)
-        standing = frames[-1].standing
-        is_about_cap = standing is not None and standing.is_about_cap
-        for run, explanation in frames[-1].failures:
-            self.pages += make_why_pages(title, run, explanation, is_about_cap)
+        is_overview = isinstance(script, SideBySide) and script.comparison.figure == "overview"
+        self._add_causes(title, frames[-1], is_overview)
         if script.over and conclusion is not None:
             self.pages += make_ending(title, frames, conclusion)
         self.unmet += [
             f"{title}, step {frame.place}: {text}" for frame in frames for text in frame.unmet
         ]
+
+    def _add_causes(self, title: str, last: Frame, is_overview: bool) -> None:
+        """Explain a lesson's failures.
+
+        The overview of stores in a partition shows a stale read and its cause, without the nodes
+        and messages that an explanation cites. If a lesson keeps to it, that goes to the notes.
+        """
+        is_about_cap = last.standing is not None and last.standing.is_about_cap
+        for run, explanation in last.failures:
+            if not (is_overview and is_about_cap):
+                self.pages += make_why_pages(title, run, explanation, is_about_cap)
+            else:
+                heading = line(f'The failure of the lane "{run.name}":')
+                notes = [*self.pages[-1].notes, heading, *list_why_notes(explanation)]
+                self.pages[-1] = self.pages[-1]._replace(notes=notes)
 
     def add_course(self, file: CourseFile, week: int | None = None) -> None:
         """Add a course, or one `week` of it, counted from 1. Raises BadInput."""
@@ -152,6 +165,6 @@ def _make_rules_pages(sheet: RuleSheet) -> list[Page]:
     text = [Paragraph(style_prose(sheet.rules.preamble))] if sheet.rules.preamble else []
     for number, rule in enumerate(sheet.rules.items, 1):
         text.append(Paragraph(style_prose(rule), mark=f"{number}.", number=number))
-    text += [Paragraph(line(("! ", "warn"), *style_prose(each))) for each in sheet.departures]
+    text += [Paragraph(line(("! ", "warn"), *style_prose(each))) for each in sheet.briefly]
     first, *others = make_text_pages(f"Rules: {sheet.title}", "", text)
     return [first._replace(notes=[*map(style_prose, sheet.settings)]), *others]

@@ -17,7 +17,7 @@ from playground.teaching.slides.page import Page, Paragraph
 from playground.teaching.slides.prose import measure_height, split_paragraph
 from playground.teaching.slides.shots import Shot
 from playground.teaching.slides.slide import HEADING_HEIGHT, HEIGHT, MIN_SIZE
-from playground.teaching.slides.verdicts import describe_alarms, omit_waiting_goals
+from playground.teaching.slides.verdicts import describe_alarms, keep_news
 
 NARRATION_SIZES = (36, 34, 32, MIN_SIZE)
 """The font sizes of narration. It gets the largest at which it needs only the usual height."""
@@ -42,7 +42,7 @@ def make_figure_page(
 ) -> Page:
     """Draw a figure in the room that the text leaves. `unmet` are the failed expectations."""
     size = _choose_size(text)
-    alarms = describe_alarms(omit_waiting_goals(shot.run) if shot.run else None, unmet)
+    alarms = describe_alarms(keep_news(shot.run) if shot.run else None, unmet)
     bottom = HEIGHT - _measure_band(text, size) - measure_alarms(alarms)
     name = f"{title} · {shot.run.name}" if shot.run and shot.run.name else title
     figure = shot.draw(HEADING_HEIGHT, bottom)

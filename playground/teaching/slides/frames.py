@@ -128,6 +128,7 @@ def record_scenario(playback: Playback, until: Until | None) -> Iterator[Frame]:
         if number in shown:
             expected = {**script.end, **step.expect} if number == len(steps) else step.expect
             run = recorder.take(step, expected, number == last)
+            run = _withhold_stuck_goals(run, expected) if task else run
             narration = narrate(step, hues) or describe_commands(step, run)
             concludes = number == last and playback.over and not script.challenge
             failures = [*explain_expected(run, _list_tables(script))] if concludes else []
@@ -227,6 +228,12 @@ def _find_task(steps: Sequence[ScriptStep], shown: Collection[int], last: int) -
     """Return the step whose slide sets a challenge's task. Hints follow it, without commands."""
     ready = max((n for n, step in enumerate(steps[:last], 1) if step.do), default=0)
     return min((number for number in shown if number >= ready), default=0)
+
+
+def _withhold_stuck_goals(run: Snapshot, expected: Mapping[str, Any]) -> Snapshot:
+    """What a run would do by itself says nothing true about what a challenge's player can do."""
+    hidden = [word for word in STUCK if word not in expected.values()]
+    return run._replace(verdicts=[row for row in run.verdicts if row.word not in hidden])
 
 
 def _add_task(frame: Frame, task: Task, is_narrated: bool) -> Frame:

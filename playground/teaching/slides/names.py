@@ -34,7 +34,8 @@ def mark_names(cells: Line, hues: Hues) -> Line:
 def _paint_values(cell: Cell, hues: Hues) -> Iterator[Cell]:
     whole, own_tag = cell
     at = 0
-    for text, tag in hues.paint((cell,), prose=True):
+    is_prose = own_tag not in ("code", "strong") or len(whole) > 1  # else "a" is no article
+    for text, tag in hues.paint((cell,), prose=is_prose):
         is_quoted = whole[:at].endswith(_QUOTES) and whole[at + len(text) :].startswith(_QUOTES)
         is_set_off = own_tag == "code" or (own_tag == "strong" and text == whole) or is_quoted
         yield text, own_tag if _WORD.fullmatch(text) and not is_set_off else tag

@@ -56,8 +56,8 @@ MAX_LIST_DEPTH = 6
 SLIDE_BULLETS = "•–"
 """The bullets of a list's levels, in turn."""
 
-_WORD = re.compile(r"\s*(?:[\u2e80-\u9fff][、。\uff0c]?|[^\s\u2e80-\u9fff]+)")
-"""A unit of wrapping. Chinese and Japanese may break after any character."""
+_WORD = re.compile(r"\s*(?:[\u2e80-\u9fff][、。\uff0c]?|[^\s\u2e80-\u9fff]+(?: [-=+<>≤≥] [!-~]+)*)")
+"""A unit of wrapping, which may be a formula. Chinese and Japanese break after any character."""
 
 
 class Row(NamedTuple):

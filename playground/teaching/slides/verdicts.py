@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from playground.session.outlook import STUCK, foresee
 from playground.session.verdicts import Status, run_to_end
@@ -47,19 +47,25 @@ def describe_alarms(run: Snapshot | None, unmet: Sequence[str]) -> list[Line]:
     return alarms
 
 
-def omit_waiting_goals(run: Snapshot) -> Snapshot:
-    """Leave out the goals that a run without faults misses only because it has not begun, or
-    because its failure detector has yet to report. Those are no failures.
+def keep_news(run: Snapshot) -> Snapshot:
+    """Leave out goals that only wait, and what is not promised unless the narration names it."""
+    waiting = _find_waiting_goals(run)
+    beat = run.track.beats[run.beat]
+    rows = [row for row in run.verdicts if _is_promised(row) or beat.mentions(row.caption)]
+    return run._replace(verdicts=[row for row in rows if row.name not in waiting])
+
+
+def _find_waiting_goals(run: Snapshot) -> Collection[str]:
+    """Return the goals that a run without faults misses only because it has not begun, or because
+    its failure detector has yet to report.
     """
     state = run.state
     words = {row.name: row.word for row in run.verdicts if row.word == "blocked"}
     if not words or state.faults or state.outside or state.world.down or state.world.cuts:
-        return run
-    if state.asks or state.numbers:
-        waiting = run_to_end(foresee(state, run.session.properties, (), words)).detected
-    else:
-        waiting = frozenset(words)
-    return run._replace(verdicts=[row for row in run.verdicts if row.name not in waiting])
+        return ()
+    if not (state.asks or state.numbers):
+        return words
+    return run_to_end(foresee(state, run.session.properties, (), words)).detected
 
 
 def _is_promised(row: PropertyRow) -> bool:

@@ -34,7 +34,11 @@ def make_why_pages(
     chosen = _choose_lines(run, found, _paint(run, failure))
     shot = _shoot(run, found, [point for _, point in chosen])
     page = make_figure_page(title, "why", shot, [Paragraph(cells) for cells, _ in chosen])
-    return [page._replace(notes=[row.text for row in found.rows(style=EVENT_STYLE)])]
+    return [page._replace(notes=list_why_notes(found))]
+
+
+def list_why_notes(found: Explanation) -> list[Line]:
+    return [row.text for row in found.rows(style=EVENT_STYLE)]
 
 
 def _choose_lines(run: Snapshot, found: Explanation, failure: Point) -> list[tuple[Line, Point]]:

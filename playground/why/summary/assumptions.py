@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from playground.core import World
+from playground.core.assumptions import tolerated_traitors
 from playground.protocol.model import Assumption
-from playground.text.english import join_words
+from playground.text.english import format_count, join_words
 from playground.why.explanation import Explanation
 from playground.why.summary.point import Point, make_point
 
@@ -36,7 +38,19 @@ def describe_excuse(found: Explanation) -> Point:
         return Point(())
     if blame.left:
         breaches = (each.breach for each in found.run.last.outside)
-        broken = name_assumptions(b.assumption for b in breaches if b.what in blame.left)
-        return make_point("Not a bug", [f"the protocol assumes {broken}"] if broken else [])
+        broken = [breach.assumption for breach in breaches if breach.what in blame.left]
+        has_groups = bool(found.run.last.world.rules.groups)  # which have bounds of their own
+        if {*broken} == {"byzantine bound"} and not has_groups:
+            return make_point("Not a bug", [_describe_tolerance(found.run.last.world)])
+        clauses = [f"the protocol assumes {name_assumptions(broken)}"] if broken else []
+        return make_point("Not a bug", clauses)
     needs = f"this property needs {name_assumptions(blame.missing)}, which the model does not give"
     return make_point("Not a bug", [needs] if blame.missing else [])
+
+
+def _describe_tolerance(world: World) -> str:
+    if not world.rules.model.byzantine:
+        return "the protocol assumes that no node is Byzantine"
+    if bound := tolerated_traitors(world):
+        return f"at this size, the protocol tolerates only {format_count(bound, 'faulty node')}"
+    return "with so few nodes, the protocol tolerates no traitor"

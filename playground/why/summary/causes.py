@@ -183,8 +183,7 @@ def _describe_race(race: Race, found: Explanation) -> Point:
     if race.late[1:] or race.answers:
         subject = f"{message} to {envelope.dst} and some other messages arrive"
     else:
-        survives = "" if late.lost is None else " is not lost, but"
-        subject = f"{message}{survives} reaches {envelope.dst}"
+        subject = f"{message} reaches {envelope.dst}"
         if rival and rival.dst == envelope.dst:
             moment = f"{name_apart(rival.message, peers)} from {rival.src}"
     clauses = [
@@ -192,4 +191,5 @@ def _describe_race(race: Race, found: Explanation) -> Point:
         f"{message} has not reached {envelope.dst} when {event}",
     ]
     steps = [late.sent, late.arrives, late.lost, race.rival.step]
-    return make_point("A race", clauses, steps)._replace(is_late=late.lost is None)
+    heading = "A race" if late.lost is None else "A lost message"
+    return make_point(heading, clauses, steps)._replace(is_late=late.lost is None)

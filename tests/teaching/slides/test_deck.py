@@ -208,14 +208,13 @@ def test_a_row_that_appears_later_may_be_chosen_before_it_does(tmp_path: Path, l
 
 def test_a_new_violation_is_announced_and_explained() -> None:
     *_, last, why, _ = map(read_prose, make_deck(scenarios.find("px_most_frequent")).slides)
-    assert "Agreement is violated" in last and "Safe proposals (P2c): violated" in last
+    assert "Agreement is violated" in last and "Also violated: Safe proposals (P2c)" in last
     assert "Agreement is violated" in why
 
 
 def test_an_unpromised_property_that_a_lesson_is_not_about_gets_no_headline() -> None:
     slides = [*map(read_prose, make_deck(scenarios.find("cs_lost_ring")).slides)]
-    assert sum("– Regular Register: not promised" in slide for slide in slides) == 1
-    assert not any("✗ Regular Register" in slide for slide in slides)
+    assert not any("Regular Register" in slide for slide in slides)
 
 
 @pytest.mark.parametrize(("name", "outcome"), [("pbft_vs_paxos", "Committed"), ("elections", "p4")])
@@ -245,7 +244,7 @@ def test_an_overview_blames_no_crashed_node_for_waiting_and_hides_no_single_row(
 def test_a_goal_that_cannot_be_reached_is_shown_as_blocked(tmp_path: Path) -> None:
     step = {"say": "Two fail.", "do": [PROPOSE, "crash a1", "crash a2"]}
     shown = read_prose(make_slides(tmp_path, step=[step])[1])
-    assert re.search("blocked|livelock", shown) and "outside the model" in shown
+    assert re.search("Blocked|Livelock", shown) and "assumes fewer crashes" in shown
 
 
 def test_a_lane_gets_a_slide_if_it_is_named_or_chosen(tmp_path: Path) -> None:
@@ -265,7 +264,7 @@ def test_a_lane_gets_a_slide_if_it_is_named_or_chosen(tmp_path: Path) -> None:
 
 def test_a_challenge_states_its_rules_without_its_lesson_or_an_early_hint() -> None:
     title, task, hint = map(read_prose, make_deck(scenarios.find("one_forged_yes")).slides)
-    assert "Mutual Exclusion is violated" in task and "forgeries 1" in task
+    assert "forge one message" in task and "You may deliver" not in hint
     assert "Hint" in hint and "Hint" not in task
     assert "Without authentication" not in title + task + hint
 

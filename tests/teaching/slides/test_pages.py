@@ -111,7 +111,7 @@ def test_only_failing_verdicts_are_shown_and_a_violation_is_explained_once(tmp_p
     assert not fine.alarms
     assert "Validity is violated: " in plain_text(forged.alarms[0])
     [named] = map(plain_text, later.alarms)
-    assert "✗ Validity: violated" in named and "is violated" not in named
+    assert "✗ Violated: Validity" in named and "is violated" not in named
 
 
 def test_a_lesson_ends_with_its_whole_run(tmp_path: Path) -> None:
@@ -123,7 +123,7 @@ def test_a_lesson_ends_with_its_whole_run(tmp_path: Path) -> None:
 
 def test_a_livelock_shows_the_run_that_repeats() -> None:
     pages = make_deck(scenarios.find("px_duel")).pages
-    first = next(p for p in pages if any("livelock" in plain_text(each) for each in p.alarms))
+    first = next(p for p in pages if any("Livelock" in plain_text(each) for each in p.alarms))
     arrows = [len(list_shapes(compose(page), "delivered")) for page in (first, pages[-1])]
     assert arrows[0] > 30 and arrows[0] >= 0.8 * arrows[1]
 

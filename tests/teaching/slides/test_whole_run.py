@@ -48,7 +48,7 @@ def test_a_figure_has_every_delivery_and_loads_nothing(name):
 def test_a_long_run_continues_in_rows_and_ends_with_its_verdict_and_picture():
     root, _ = draw("px_duel")
     texts = list_texts(root)
-    assert texts.count("a3") > 2 and "refused" in texts and "livelock" in " ".join(texts)
+    assert texts.count("a3") > 2 and "refused" in texts and "Livelock" in " ".join(texts)
     assert texts.count("AcceptRefused") == 4
     assert "✓ Agreement: holds" in " ".join(texts) and "omitted" not in " ".join(texts)
     short, _ = draw("px_duel", until=1)

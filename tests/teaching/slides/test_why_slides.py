@@ -21,22 +21,22 @@ CAUSES = {
     ],
     "px_duel": [
         "The cycle: p1's Prepare preempts p2, then p2's Prepare preempts p1, again and again.",
-        "The schedule is to blame: a fair one reaches the goal.",
+        "The timing is to blame: another order of events would succeed.",
     ],
     "px_amnesia": [
         "Lost state: a2 loses its disk and forgets “accepted”; keeping it avoids the violation.",
     ],
     "abd_inversion": [
-        "A race: the violation is avoided if the late Store from w1 reaches S3 just before S3 "
-        "receives Query from r2.",
+        "A race: no violation if Store from w1 reaches S3 just before Query from r2.",
         "No fault is needed: no node crashes, and no message is lost.",
     ],
     "tg_bold": [
         "The fault behind it: M from A to B is lost.",
-        "Not a bug: this model lacks reliable links and synchrony.",
+        "Not a bug: this property needs reliable links and synchrony, which the model does not "
+        "give.",
     ],
     "of_minority": [
-        "Stuck: p1 waits for Gather from p2 or p3.",
+        "The symptom: p1 waits for Gather from p2 or p3.",
         "The faults behind it: p2 and p3 crash.",
     ],
     "2pl_no_detection": [
@@ -62,7 +62,7 @@ def list_lines(page: Page) -> list[str]:
 def test_the_failure_is_followed_by_its_causes_in_at_most_three_rows(name, causes) -> None:
     page = find_why(name)
     failure, *rest = list_lines(page)
-    assert re.search("is violated|is blocked|A livelock", failure)
+    assert re.search("is violated|^Blocked: |^Livelock: ", failure)
     assert rest[: len(causes)] == causes
     assert len(wrap_narration(page.paragraphs, page.size)) <= 3
     check_slide(compose(page))
