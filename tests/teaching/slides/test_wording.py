@@ -133,7 +133,7 @@ def test_options_go_to_the_notes_of_the_rules_and_a_bug_stays(tmp_path: Path) ->
 
     varied = make_rules(protocol="abd_atomic", setup={"skip_unanimous": True})
     assert "may vary" in plain_text(varied.notes[0]) and "may vary" not in read_text(varied)
-    buggy = make_rules(protocol="fencing:no_fencing")
+    buggy = make_rules(protocol="leases/fencing", setup={"bug": "no_fencing"})
     assert "This run has a bug. The storage" in read_text(buggy)
 
 
