@@ -18,7 +18,9 @@ from playground.teaching.slides.page import Page
 from playground.teaching.slides.powerpoint import write_presentation
 from playground.teaching.slides.prose import measure
 from playground.teaching.slides.slide import HEIGHT, WIDTH, Shape, Text
+from playground.teaching.slides.text_page import make_text_pages
 from playground.text.errors import BadInput
+from playground.text.markdown import read_paragraphs
 from playground.text.styled_text import line, plain_text
 
 pytestmark = [
@@ -121,6 +123,16 @@ def test_an_svg_slide_is_printed_as_it_was_laid_out(pages: list[Page], tmp_path:
     [words] = print_words(tmp_path / "slides" / "slide-001.svg", tmp_path)
     check_text(page, words)
     check_figure(page, words)
+
+
+def test_a_second_list_is_numbered_from_its_own_start(tmp_path: Path) -> None:
+    pytest.importorskip("pptx", reason="needs the extra pptx")
+    text = "1. a\n2. b\n\nThen\n\n1. c\n2. d"
+    write_presentation(make_text_pages("T", "", read_paragraphs(text)), tmp_path / "lists.pptx")
+    [words] = print_words(tmp_path / "lists.pptx", tmp_path)
+    numbers = [word for word in words if word.text[0].isdigit()]
+    numbers.sort(key=lambda word: word.middle)
+    assert [word.text[0] for word in numbers] == ["1", "2", "1", "2"]
 
 
 def test_a_file_that_libreoffice_saved_keeps_its_notes_and_is_not_replaced(tmp_path: Path) -> None:

@@ -163,13 +163,13 @@ def test_lists_have_levels_and_keep_their_numbers(tmp_path: Path) -> None:
 
     nested = Paragraph(line("nested"), depth=1, mark=BULLET)
     blocks = number(3), nested, number(4), Paragraph(line("plain")), number(5), number(0)
-    body = write_blocks(tmp_path, *blocks).placeholders[1]
+    body, restarted = [*write_blocks(tmp_path, *blocks).shapes][1:]
     paragraphs = body.text_frame.paragraphs
     assert [each.text for each in paragraphs[:2]] == ["item", "nested"]
-    assert [each.level for each in paragraphs] == [0, 1, 0, 0, 0, 0]
+    assert [each.level for each in paragraphs] == [0, 1, 0, 0, 0]
     assert body.element.xpath(".//a:buAutoNum/@startAt") == ["3", "3", "5"]
     assert len(body.element.xpath(".//a:buChar")) == 1
-    assert paragraphs[-1].text.split() == ["0.", "item"]
+    assert restarted.text.split() == ["0.", "item"]
 
 
 def test_tables_images_and_links_are_native(tmp_path: Path) -> None:

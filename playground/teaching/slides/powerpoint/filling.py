@@ -7,7 +7,7 @@ which the slide is pasted, and cover the figure.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from itertools import groupby, pairwise
+from itertools import pairwise
 
 from pptx.slide import Slide
 
@@ -144,13 +144,11 @@ def _render_text(slide: Slide, paragraphs: Sequence[Paragraph], size: int, inset
 
 
 def _fill_blocks(slide: Slide, page: Page) -> None:
-    """The first paragraphs go into the placeholder, and those after a table or image into boxes."""
+    """The first paragraphs go into the placeholder, and later groups into text boxes."""
     is_first = True
-    for is_text, group in groupby(place_blocks(page), lambda p: isinstance(p.block, Paragraph)):
-        placed = [*group]
-        if not is_text:
-            for each in placed:
-                _add_object(slide, each, page.size)
+    for placed in _group_blocks(page):
+        if not isinstance(placed[0].block, Paragraph):
+            _add_object(slide, placed[0], page.size)
             continue
         top = placed[0].top
         area = TEXT_AREA._replace(y=top, height=placed[-1].top + placed[-1].height - top)
@@ -160,6 +158,28 @@ def _fill_blocks(slide: Slide, page: Page) -> None:
         else:
             _add(slide, render_text_box("Text", area, body))
         is_first = False
+
+
+def _group_blocks(page: Page) -> list[list[PlacedBlock]]:
+    """Return the blocks of each shape.
+
+    A list that starts again needs a new one: within a shape, LibreOffice would count on.
+    """
+    groups: list[list[PlacedBlock]] = []
+    last_number = -1
+    follows_text = False
+    for placed in place_blocks(page):
+        block = placed.block
+        is_text = isinstance(block, Paragraph)
+        restarts = False
+        if isinstance(block, Paragraph) and block.number is not None and not block.depth:
+            restarts = block.number <= last_number
+            last_number = block.number
+        if restarts or not (is_text and follows_text):
+            groups.append([])
+        groups[-1].append(placed)
+        follows_text = is_text
+    return groups
 
 
 def _render_placed_text(slide: Slide, placed: Sequence[PlacedBlock], size: int) -> str:
