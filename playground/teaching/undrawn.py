@@ -12,6 +12,7 @@ from playground.teaching.slides.text_page import fits_slide
 from playground.text.blocks import Table
 from playground.text.encodings import read_text
 from playground.text.errors import BadInput, Place
+from playground.text.markdown import WEB_LINK
 from playground.text.pages.images import load_image
 from playground.text.pages.inline import ImageReference, Remark
 from playground.text.pages.reader import read_page
@@ -75,8 +76,10 @@ def _list_narration(value: object, keys: Keys) -> Iterator[tuple[Keys, str]]:
 
 
 def _check_text(text: str, key: str | int) -> Iterator[Remark]:
-    page = read_page(text)
-    found = [(source_line, "a link") for source_line in page.findings.links]
+    is_plain = key == "question"
+    page = read_page(text if is_plain else WEB_LINK.sub(r"\g<text>", text))
+    link = "a link" if is_plain else "a link other than [text](https://…)"
+    found = [(source_line, link) for source_line in page.findings.links]
     found += [(source_line, "a nested list") for source_line in page.findings.nested_lists]
     for block in page.blocks:
         if isinstance(block, Table):

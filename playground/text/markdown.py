@@ -1,4 +1,4 @@
-"""Renders Markdown narration as styled lines: paragraphs, headings, lists and fenced code.
+"""Renders Markdown narration as styled lines: paragraphs, headings, lists, links and fenced code.
 
 Narration appears on the first screen. Importing a Markdown library for this small subset would make
 start-up a third slower.
@@ -7,10 +7,21 @@ start-up a third slower.
 from __future__ import annotations
 
 import re
-from itertools import pairwise
+from itertools import groupby, pairwise
+from urllib.parse import quote
 
-from playground.text.blocks import BULLET, Paragraph, embolden
-from playground.text.styled_text import Line, line, make_visible, style_prose
+from playground.text.blocks import BULLET, Paragraph, embolden, make_link_tag, split_tag
+from playground.text.styled_text import Line, line, make_visible, slice_line, style_prose
+
+WEB_LINK = re.compile(
+    r"""
+    (?<![\w\])!\\])  # not an index, as in log[1](x), nor an image
+    \[ (?P<text> [^\[\]]+ ) \]
+    \( (?P<target> (?:https?://|mailto:) (?: [^\s()`] | \([^\s()`]*\) )+ ) \)
+    """,
+    re.VERBOSE | re.ASCII,
+)
+"""The one form of link that narration has. Its address may contain pairs of parentheses."""
 
 _HEADING = re.compile(r"#{1,6}\s+(.*?)\s*#*")
 _ITEM = re.compile(r"([-*+]|\d{1,3}[.)])\s+(.*)")
@@ -19,7 +30,22 @@ _FENCE = ("```", "~~~")
 
 def parse_paragraphs(text: str) -> list[Line]:
     """Return a line for each paragraph, heading, list item and row of fenced code."""
-    return [paragraph.marked_cells for paragraph in read_paragraphs(text)]
+    return [spell_out_links(paragraph.marked_cells) for paragraph in read_paragraphs(text)]
+
+
+def parse_line(text: str) -> Line:
+    """Return narration as one line, for a place that has no room for paragraphs."""
+    return spell_out_links(_style(text))
+
+
+def spell_out_links(cells: Line) -> Line:
+    """Put each link's address after its text, for a place in which it cannot be followed."""
+    spelled: Line = ()
+    for target, group in groupby(cells, lambda cell: split_tag(cell[1])[1]):
+        spelled += tuple((text, split_tag(tag)[0]) for text, tag in group)
+        if target:
+            spelled += ((f" ({target})", "dim"),)
+    return spelled
 
 
 def read_paragraphs(text: str) -> list[Paragraph]:
@@ -34,7 +60,7 @@ def read_paragraphs(text: str) -> list[Paragraph]:
         elif code:
             paragraphs.append(Paragraph(line((make_visible(row), "code")), form="code"))
         elif heading := _HEADING.fullmatch(bare):
-            paragraphs.append(Paragraph(embolden(style_prose(heading[1])), form="heading"))
+            paragraphs.append(Paragraph(embolden(_style(heading[1])), form="heading"))
         elif bare:
             part.append(bare)
             broken = row.endswith(("  ", "\\"))
@@ -44,6 +70,21 @@ def read_paragraphs(text: str) -> list[Paragraph]:
     return paragraphs
 
 
+def _style(text: str) -> Line:
+    """Style emphasis, code and links."""
+    cells = style_prose(text)
+    masked = "".join("`" * len(words) if tag == "code" else words for words, tag in cells)
+    styled: Line = ()
+    at = 0
+    for link in WEB_LINK.finditer(masked):
+        target = quote(link["target"], safe="%/:?#=&+,;@!~()*'$")
+        label = slice_line(cells, *link.span("text"))
+        styled += slice_line(cells, at, link.start())
+        styled += tuple((words, make_link_tag(style, target)) for words, style in label)
+        at = link.end()
+    return styled + slice_line(cells, at, len(masked))
+
+
 def _join_rows(rows: list[str]) -> Paragraph:
     """Join the source rows of a paragraph or list item."""
     if rows[0].startswith("> "):  # quoted
@@ -51,11 +92,11 @@ def _join_rows(rows: list[str]) -> Paragraph:
     joined = " ".join(rows).removesuffix("\\")
     item = _ITEM.fullmatch(joined)
     if item is None:
-        return Paragraph(style_prose(joined))
+        return Paragraph(_style(joined))
     mark, words = item.groups()
     if mark[0].isdigit():
-        return Paragraph(style_prose(words), mark=mark, number=int(mark[:-1]))
-    return Paragraph(style_prose(words), mark=BULLET)
+        return Paragraph(_style(words), mark=mark, number=int(mark[:-1]))
+    return Paragraph(_style(words), mark=BULLET)
 
 
 def _ends_paragraph(row: str, item: bool) -> bool:

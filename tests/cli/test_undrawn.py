@@ -49,7 +49,7 @@ def test_check_warns_with_the_line_and_keeps_its_status(cli):
     assert result.status == 0
     image, link = result.err.splitlines()
     assert "course.toml:13: the image gone.png is not drawn" in image
-    assert "lesson.toml:7: a link is not drawn in `say`" in link
+    assert "lesson.toml:7: a link other than [text](https://…) is not drawn in `say`" in link
     assert "course.toml: fine, with 2 warnings" in result.out
 
 
@@ -93,6 +93,13 @@ def test_what_narration_does_not_draw_is_named(text, line, what):
 def test_text_that_only_resembles_markdown_draws_no_warning(text):
     Path("lesson.toml").write_text(LESSON.format(text))
     assert not check_narration(Path("lesson.toml"))
+
+
+def test_a_link_to_the_web_is_drawn_except_in_a_question():
+    link = '"See [it](https://a.b/c)."'
+    Path("lesson.toml").write_text(f"lesson = {link}\n[[step]]\nask = {{ question = {link} }}\n")
+    [warning] = check_narration(Path("lesson.toml"))
+    assert warning.sentence.startswith("a link is not drawn in `question`")
 
 
 def test_each_kind_of_narration_is_checked_but_no_other_text():

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from playground.text.markdown import parse_paragraphs
+from playground.text.blocks import split_tag
+from playground.text.markdown import parse_line, parse_paragraphs, read_paragraphs
 from playground.text.styled_text import plain_text
 
 
@@ -62,3 +63,20 @@ def test_a_row_may_be_ended_and_a_quotation_has_no_signs() -> None:
     assert told("Roses  \nare\\\nred.") == ["Roses", "are", "red."]
     assert told("> To be\n> or not") == ["To be or not"]
     assert told("a majority: n\n> 5") == ["a majority: n > 5"]
+
+
+def test_a_link_keeps_its_styles_and_a_terminal_shows_its_address() -> None:
+    text = "See [*the* `log`](https://a.b/c_(d)?é=1), twice."
+    [paragraph] = read_paragraphs(text)
+    linked = [(words, *split_tag(tag)) for words, tag in paragraph.cells if split_tag(tag)[1]]
+    target = "https://a.b/c_(d)?%C3%A9=1"
+    assert linked == [("the", "strong", target), (" ", "", target), ("log", "code", target)]
+    assert told(text) == [f"See the log ({target}), twice."]
+    assert [parse_line(text)] == parse_paragraphs(text)
+
+
+@pytest.mark.parametrize(
+    "text", ["log[1](https://a.b)", "[a](b)", "![a](https://a.b)", "`[a](https://a.b)`"]
+)
+def test_what_only_resembles_a_link_to_the_web_stays_text(text: str) -> None:
+    assert told(text) == [text.strip("`")]

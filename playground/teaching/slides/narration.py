@@ -13,7 +13,7 @@ from typing import TypeVar
 
 from playground.teaching.slides.instructions import find_instruction, is_command, mask_code
 from playground.text.blocks import Block, Paragraph
-from playground.text.markdown import read_paragraphs
+from playground.text.markdown import read_paragraphs, spell_out_links
 from playground.text.styled_text import Line, line, merge_cells, plain_text, slice_line
 
 B = TypeVar("B", bound=Block)
@@ -43,7 +43,8 @@ _MEANS = re.compile(r"\b(?:Press|Hit|Type|Use) \S+ to (?=[a-z])")
 
 def parse_narration(text: str) -> list[Line]:
     """Return the paragraphs of Markdown as lines, without instructions."""
-    return [paragraph.marked_cells for paragraph in omit_instructions(read_paragraphs(text))]
+    paragraphs = omit_instructions(read_paragraphs(text))
+    return [spell_out_links(paragraph.marked_cells) for paragraph in paragraphs]
 
 
 def omit_instructions(blocks: Iterable[B]) -> list[B | Paragraph]:

@@ -13,7 +13,7 @@ from playground.catalog.scenario import Question, Scenario
 from playground.session.given import GivenState
 from playground.session.playback.expectations import Expectation
 from playground.text.elision import elide
-from playground.text.markdown import parse_paragraphs
+from playground.text.markdown import parse_line, parse_paragraphs
 from playground.text.styled_text import Line, line, line_width, make_visible, style_prose
 from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
@@ -87,10 +87,10 @@ def _choice_line(narrator: Questions, question: Question, number: int) -> Line:
 def _feedback_line(narrator: Questions, question: Question) -> Line:
     """Return a line that says whether the user's answer is correct, and explains the right one."""
     if narrator.picked is None:
-        return style_prose(question.why) if narrator.answered else ()
+        return parse_line(question.why) if narrator.answered else ()
     if question.choices[narrator.picked - 1] == question.answer:
-        return line(("Correct. ", "good"), *style_prose(question.why))
-    return line(("Incorrect. ", "bad"), *style_prose(question.why or "✓ marks the answer."))
+        return line(("Correct. ", "good"), *parse_line(question.why))
+    return line(("Incorrect. ", "bad"), *parse_line(question.why or "✓ marks the answer."))
 
 
 def answer_hint(narrator: Questions, reveal_key: str) -> str:

@@ -253,3 +253,15 @@ def test_a_failed_export_leaves_the_old_one_whole(
     with pytest.raises(BadInput, match="is unchanged: No space"):
         write_markdown([COVER, make_figure_page("c")], tmp_path)
     assert read_folder(tmp_path) == before
+
+
+def test_links_in_narration_are_links_and_notes_keep_their_address(tmp_path: Path) -> None:
+    link = "[it](https://a.b/c)"
+    step = {"say": f"Read {link}.", "notes": f"Open {link}."}
+    lesson = write_file(tmp_path / "a.toml", {"title": "A", "protocol": "paxos", "step": [step]})
+    parts = [{"play": str(lesson), "minutes": 1}]
+    course = write_file(tmp_path / "c.toml", {"title": "C", "lesson": link, "part": parts})
+    write_markdown(make_deck(course).pages, tmp_path)
+    slides = (tmp_path / "slides.md").read_text("utf-8")
+    assert f'subtitle: "{link}"' in slides and f"Read {link}." in slides
+    assert "Open it (https://a.b/c)." in slides

@@ -6,10 +6,9 @@ import json
 from collections.abc import Sequence
 from textwrap import indent
 
-from playground.teaching.slides.markdown.inline import render_plain
+from playground.teaching.slides.markdown.inline import render_line, render_plain
 from playground.teaching.slides.markdown.symbols import declare_symbols
 from playground.teaching.slides.page import Page
-from playground.text.styled_text import plain_text
 
 
 def render_document(
@@ -19,10 +18,10 @@ def render_document(
 
     `settings` are lines of YAML. `latex` and `html` go into the head of these formats.
     """
-    below = [cover.place, *(plain_text(each.marked_cells) for each in cover.paragraphs)]
-    subtitle = "\\\n".join(_render_title(each) for each in below if each.strip())
-    titles = {"title": _render_title(cover.title), "subtitle": subtitle}
-    header = [f"{key}: {_quote(value)}" for key, value in titles.items() if value]
+    below = [render_plain(cover.place)]
+    below += [render_line(each.marked_cells) for each in cover.paragraphs]
+    titles = {"title": render_plain(cover.title), "subtitle": "\\\n".join(filter(None, below))}
+    header = [f"{key}: {_quote(_cut_shortcodes(value))}" for key, value in titles.items() if value]
     body = "".join(f"{part}\n\n" for part in parts if part)
     preamble = "\n".join([*latex, *declare_symbols("".join([*header, body]))])
     heads = {"latex": preamble, "html": html}
@@ -33,9 +32,9 @@ def render_document(
     return "\n".join(["---", *header, "---", "", body])
 
 
-def _render_title(text: str) -> str:
+def _cut_shortcodes(markdown: str) -> str:
     """Quarto expands `{{< x >}}` in a title even if escaped, unless invisible spaces cut it."""
-    opened = render_plain(text).replace(r"\{\{\<", r"\{&#8203;\{&#8203;\<")
+    opened = markdown.replace(r"\{\{\<", r"\{&#8203;\{&#8203;\<")
     return opened.replace(r"\>\}\}", r"\>&#8203;\}\}")
 
 
