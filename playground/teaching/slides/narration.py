@@ -12,7 +12,7 @@ from itertools import groupby
 from typing import TypeVar
 
 from playground.teaching.slides.instructions import find_instruction, is_command, mask_code
-from playground.text.blocks import Block, Paragraph
+from playground.text.blocks import Block, Paragraph, split_tag
 from playground.text.markdown import read_paragraphs, spell_out_links
 from playground.text.styled_text import Line, line, merge_cells, plain_text, slice_line
 
@@ -90,6 +90,11 @@ def reword_question(cells: Line) -> Line:
     return rest if plain_text(rest).count("?") == plain_text(cells).count("?") and rest else cells
 
 
+def _has_link(cells: Line) -> bool:
+    """A sentence such as "Click on the form" works on a slide, if it has the link."""
+    return any(split_tag(tag)[1] for _, tag in cells)
+
+
 def _is_code(block: Block) -> bool:
     return isinstance(block, Paragraph) and block.form == "code"
 
@@ -104,10 +109,11 @@ def _are_commands(rows: Sequence[Block]) -> bool:
 
 
 def _drop_lead_in(blocks: list[B | Paragraph]) -> None:
-    """Remove the last sentence, if it ends in a colon."""
+    """Remove the last sentence, if it ends in a colon and has no link."""
     last = blocks[-1] if blocks else None
     if isinstance(last, Paragraph) and plain_text(last.cells).endswith(":"):
-        rest = _join([*_split_sentences(last.cells)][:-1])
+        *sentences, lead_in = _split_sentences(last.cells)
+        rest = last.cells if _has_link(lead_in) else _join(sentences)
         blocks[-1:] = [last._replace(cells=rest)] if rest else []
 
 
@@ -120,6 +126,10 @@ def _drop_sentences(cells: Line, follows_instruction: bool) -> tuple[Line, bool]
     kept: list[Line] = []
     leaves_script = follows_instruction  # so that what "then" happens is on no slide
     for sentence in sentences:
+        if _has_link(sentence):
+            kept.append(sentence)
+            follows_instruction = leaves_script = False
+            continue
         words = plain_text(sentence)
         if follows_instruction and _SEQUEL.match(words):
             continue

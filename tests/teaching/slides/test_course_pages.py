@@ -209,3 +209,17 @@ def test_everything_stays_on_the_slide_in_legible_letters(seed: int) -> None:
             if isinstance(each, Bitmap):
                 assert each.x >= MARGIN and each.y + each.height <= HEIGHT - MARGIN
     assert shown.count("W") >= source.count("W")
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Click on [the form](form.pdf) to hand in.",
+        "Get it (click [here](form.pdf)).",
+        "Read [the form](form.pdf), and run:\n```\nplayground play px_duel\n```",
+    ],
+)
+def test_an_instruction_with_a_link_stays(text):
+    [page] = make_pages(text)
+    [paragraph] = page.text
+    assert any(tag.endswith(" form.pdf") for _, tag in paragraph.cells)
