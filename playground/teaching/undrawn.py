@@ -8,17 +8,21 @@ from pathlib import Path
 import tomli
 
 from playground.catalog.course import CourseFile, CoursePlace
+from playground.teaching.slides.narration import omit_instructions
 from playground.teaching.slides.text_page import fits_slide
-from playground.text.blocks import Table
+from playground.text.blocks import Paragraph, Table
 from playground.text.encodings import read_text
 from playground.text.errors import BadInput, Place
 from playground.text.markdown import WEB_LINK
-from playground.text.pages.images import load_image
+from playground.text.pages.images import is_turned, load_image
 from playground.text.pages.inline import ImageReference, Remark
 from playground.text.pages.reader import read_page
 from playground.text.places import locate_lines
+from playground.text.styled_text import clip, plain_text
 
 Keys = tuple[str | int, ...]
+
+MAX_QUOTED_LENGTH = 50
 
 NARRATION_KEYS = frozenset({"say", "lesson", "why", "notes", "recap", "about", "question"})
 
@@ -38,19 +42,34 @@ def check_page(place: CoursePlace) -> list[BadInput]:
     page = read_page(place.part.text)
     remarks = [*page.findings.foreign, *page.findings.warnings]
     for block in page.blocks:
-        if isinstance(block, Table) and not fits_slide(block):
+        if isinstance(block, Paragraph) and _is_omitted_item(block):
+            item = clip(plain_text(block.marked_cells), MAX_QUOTED_LENGTH)
+            sentence = f'slides and handouts leave out "{item}", as it says what to type or press'
+            remarks.append(Remark(0, sentence))
+        elif isinstance(block, Table) and not fits_slide(block):
             sentence = (
                 "this table is too wide for a slide, or one of its rows too high, and is shown as "
                 "a list; split it, or shorten its cells"
             )
             remarks.append(Remark(block.source_line, sentence))
         elif isinstance(block, ImageReference):
-            try:
-                load_image(block, place.file.path.parent)
-            except BadInput as bad:
-                sentence = f"the image {block.name} is not drawn: {bad.sentence}"
-                remarks.append(Remark(block.source_line, sentence))
+            remarks += _check_image(block, place.file.path.parent)
     return _locate(remarks, place.file.source, place.file.path, ("part", place.number, "text"))
+
+
+def _is_omitted_item(paragraph: Paragraph) -> bool:
+    """A hint that slides leave out is not missed, but an item of a list, such as a task, is."""
+    return bool(paragraph.mark) and not omit_instructions([paragraph])
+
+
+def _check_image(reference: ImageReference, folder: Path) -> Iterator[Remark]:
+    try:
+        if not is_turned(load_image(reference, folder)):
+            return
+        fault = "is upright only in a browser, as its EXIF data turns it; save it as a PNG"
+    except BadInput as bad:
+        fault = f"is not drawn: {bad.sentence}"
+    yield Remark(reference.source_line, f"the image {reference.name} {fault}")
 
 
 def check_narration(path: Path) -> list[BadInput]:

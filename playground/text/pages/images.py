@@ -27,6 +27,9 @@ _REMOTE = re.compile(r"[a-z][a-z\d+.-]+:|//", re.IGNORECASE)
 _JPEG_FRAMES = (0xC0, 0xC1, 0xC2)
 """The markers of the segment with the size, in the three codings that browsers read."""
 
+_ORIENTATION_TAG = 0x112
+"""In EXIF data. Its value is 1 for an image that is stored upright."""
+
 
 def load_image(reference: ImageReference, folder: Path) -> Image:
     """Read an image of the course in `folder`. Raises BadInput, with the reason and the fix."""
@@ -42,6 +45,22 @@ def load_image(reference: ImageReference, folder: Path) -> Image:
     if width * height > MAX_IMAGE_PIXELS:
         raise BadInput(f"it has {width}x{height} pixels; scale it down")
     return Image(path, reference.description, width, height, image_format, data)
+
+
+def is_turned(image: Image) -> bool:
+    """Check whether a photograph's EXIF data says to turn or mirror it. TeX and office programs
+    ignore that.
+    """
+    _, _, exif = image.data.partition(b"Exif\0\0")
+    order = "<" if exif.startswith(b"II") else ">"
+    try:
+        [start] = struct.unpack_from(f"{order}I", exif, 4)
+        [count] = struct.unpack_from(f"{order}H", exif, start)
+        entries = exif[start + 2 : start + 2 + 12 * count]
+        values = dict(struct.iter_unpack(f"{order}H6xH2x", entries))
+    except struct.error:  # it has no such data, or that is damaged
+        return False
+    return bool(values.get(_ORIENTATION_TAG, 0) > 1)
 
 
 def _find_file(address: str, folder: Path) -> Path:

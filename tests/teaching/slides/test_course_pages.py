@@ -223,3 +223,23 @@ def test_an_instruction_with_a_link_stays(text):
     [page] = make_pages(text)
     [paragraph] = page.text
     assert any(tag.endswith(" form.pdf") for _, tag in paragraph.cells)
+
+
+def test_check_names_a_task_that_slides_leave_out() -> None:
+    text = "Press `x` to drop it.\n\n1. Run `playground play px_duel`.\n2. Explain why."
+    [page] = make_pages(text)
+    assert [each.number for each in page.text] == [2]
+    [warning] = check_page(open_page(text))
+    assert 'leave out "1. Run playground play px_duel."' in warning.sentence
+
+
+@pytest.mark.parametrize(("mark", "order"), [(b"II", "<"), (b"MM", ">")])
+@pytest.mark.parametrize("orientation", [1, 6])
+def test_check_names_a_photograph_that_only_browsers_turn(mark, order, orientation):
+    exif = b"Exif\0\0" + mark + struct.pack(f"{order}HIHHHIH6x", 42, 8, 1, 0x112, 3, 1, orientation)
+    segment = b"\xff\xe1" + struct.pack(">H", len(exif) + 2) + exif
+    Path("a.jpg").write_bytes(JPEG[:2] + segment + JPEG[2:])
+    [page] = make_pages("![](a.jpg)")
+    assert isinstance(page.text[0], Image)
+    warnings = [each.sentence for each in check_page(open_page("![](a.jpg)"))]
+    assert ["upright only in a browser" in each for each in warnings] == [True] * (orientation > 1)
