@@ -11,7 +11,7 @@ from itertools import groupby, pairwise
 from urllib.parse import quote
 
 from playground.text.blocks import BULLET, Paragraph, embolden, make_link_tag, split_tag
-from playground.text.styled_text import Line, line, make_visible, slice_line, style_prose
+from playground.text.styled_text import Cell, Line, line, make_visible, merge_cells, style_prose
 
 WEB_LINK = re.compile(
     r"""
@@ -40,12 +40,12 @@ def parse_line(text: str) -> Line:
 
 def spell_out_links(cells: Line) -> Line:
     """Put each link's address after its text, for a place in which it cannot be followed."""
-    spelled: Line = ()
+    spelled: list[Cell] = []
     for target, group in groupby(cells, lambda cell: split_tag(cell[1])[1]):
-        spelled += tuple((text, split_tag(tag)[0]) for text, tag in group)
+        spelled += [(text, split_tag(tag)[0]) for text, tag in group]
         if target:
-            spelled += ((f" ({target})", "dim"),)
-    return spelled
+            spelled.append((f" ({target})", "dim"))
+    return tuple(spelled)
 
 
 def read_paragraphs(text: str) -> list[Paragraph]:
@@ -73,16 +73,19 @@ def read_paragraphs(text: str) -> list[Paragraph]:
 def _style(text: str) -> Line:
     """Style emphasis, code and links."""
     cells = style_prose(text)
-    masked = "".join("`" * len(words) if tag == "code" else words for words, tag in cells)
-    styled: Line = ()
+    if "](" not in text:
+        return cells
+    tagged = [(char, tag) for words, tag in cells for char in words]
+    masked = "".join("`" if tag == "code" else char for char, tag in tagged)
+    styled: list[Cell] = []
     at = 0
     for link in WEB_LINK.finditer(masked):
         target = quote(link["target"], safe="%/:?#=&+,;@!~()*'$")
-        label = slice_line(cells, *link.span("text"))
-        styled += slice_line(cells, at, link.start())
-        styled += tuple((words, make_link_tag(style, target)) for words, style in label)
+        label = tagged[link.start("text") : link.end("text")]
+        styled += tagged[at : link.start()]
+        styled += [(char, make_link_tag(style, target)) for char, style in label]
         at = link.end()
-    return styled + slice_line(cells, at, len(masked))
+    return tuple(merge_cells(styled + tagged[at:]))
 
 
 def _join_rows(rows: list[str]) -> Paragraph:
