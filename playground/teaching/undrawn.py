@@ -66,7 +66,7 @@ def _check_image(reference: ImageReference, folder: Path) -> Iterator[Remark]:
     try:
         if not is_turned(load_image(reference, folder)):
             return
-        fault = "is upright only in a browser, as its EXIF data turns it; save it as a PNG"
+        fault = "is turned by its EXIF data, which TeX and LibreOffice ignore; save it as a PNG"
     except BadInput as bad:
         fault = f"is not drawn: {bad.sentence}"
     yield Remark(reference.source_line, f"the image {reference.name} {fault}")

@@ -48,9 +48,7 @@ def load_image(reference: ImageReference, folder: Path) -> Image:
 
 
 def is_turned(image: Image) -> bool:
-    """Check whether a photograph's EXIF data says to turn or mirror it. TeX and office programs
-    ignore that.
-    """
+    """Check whether a photograph's EXIF data says to turn or mirror it."""
     _, _, exif = image.data.partition(b"Exif\0\0")
     order = "<" if exif.startswith(b"II") else ">"
     try:

@@ -242,4 +242,4 @@ def test_check_names_a_photograph_that_only_browsers_turn(mark, order, orientati
     [page] = make_pages("![](a.jpg)")
     assert isinstance(page.text[0], Image)
     warnings = [each.sentence for each in check_page(open_page("![](a.jpg)"))]
-    assert ["upright only in a browser" in each for each in warnings] == [True] * (orientation > 1)
+    assert ["turned by its EXIF data" in each for each in warnings] == [True] * (orientation > 1)
