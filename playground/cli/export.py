@@ -17,7 +17,7 @@ from playground.catalog import comparisons, courses
 from playground.catalog.parts import Until
 from playground.cli import names
 from playground.cli.compare import comparison_json, open_comparison
-from playground.cli.export_names import describe_misleading_name
+from playground.cli.export_names import advise_on_format, describe_misleading_name
 from playground.cli.options import UntilOption, argument, complete_among, option
 from playground.cli.out import is_terminal, print_error, print_text, print_warning
 from playground.cli.play import open_playback, scenario_json
@@ -284,7 +284,7 @@ def command(
 ) -> int:
     """Export a run as slides (SVG, Markdown or PPTX), a diagram, a recording, or a trace."""
     if to not in FORMAT_NAMES:
-        raise BadInput(describe_unknown("format", to, FORMAT_NAMES))
+        raise BadInput(describe_unknown("format", to, FORMAT_NAMES) + advise_on_format(to))
     if week is not None and to not in DECK_FORMATS:
         raise BadInput(f"--week selects a week of a course; export that as {_DECK_CHOICE}")
     if week is not None and until is not None:

@@ -28,6 +28,15 @@ def describe_misleading_name(output: Path, to: str) -> str:
     return f"{output} {content}, despite its name; {advice}"
 
 
+def advise_on_format(unknown: str) -> str:
+    """Return a clause that says how to get a format which needs another program, or ""."""
+    if unknown.lower() == "pdf":
+        return "; for a PDF, export with --to slides, then print index.html from a browser"
+    if unknown.lower() == "png":
+        return f"; for a PNG, {_advise_on_figure(Path('figure'), 'png')}"
+    return ""
+
+
 def _advise_on_pdf(output: Path, to: str) -> str:
     if to == "slides":
         return f"for a PDF, open {output / 'index.html'} in a browser and print it"

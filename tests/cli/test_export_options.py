@@ -81,3 +81,9 @@ def test_a_name_that_promises_another_format_draws_a_warning(
 def test_a_fitting_name_draws_no_warning(cli: Cli, tmp_path: Path, to: str, name: str) -> None:
     ran = cli("export", "px_happy", "--until", "1", "--to", to, "-o", tmp_path / name)
     assert ran.status == 0 and "warning" not in ran.err
+
+
+@pytest.mark.parametrize(("to", "advice"), [("pdf", "print index.html"), ("PNG", "-f png")])
+def test_a_format_that_needs_another_program_names_it(cli: Cli, to: str, advice: str) -> None:
+    ran = cli("export", "px_happy", "--to", to)
+    assert ran.status == 2 and advice in ran.err
