@@ -86,6 +86,7 @@ def test_the_handout_is_shorter_and_its_answers_begin_a_sheet(tmp_path: Path, en
     assert len(sheets) < len(pages) and "Overfull" not in log
     first = next(sheet for sheet in sheets if "Answer:" in sheet)
     assert first.startswith("Answers Question 1.")
+    assert not any(sheet.startswith("Figure") for sheet in sheets)  # a caption stays with it
 
 
 def test_reveal_js_has_a_slide_for_each_page_and_keeps_the_notes(tmp_path: Path) -> None:
@@ -100,3 +101,13 @@ def test_reveal_js_has_a_slide_for_each_page_and_keeps_the_notes(tmp_path: Path)
         assert "Private." not in shown and bool(notes) == bool(page.speaker_notes)
         assert ('alt="Figure for' in shown) == bool(page.figure.elements)
     assert html.count("Private.") == 1
+
+
+@pytest.mark.parametrize("engine", ENGINES[:1])
+def test_a_printed_handout_has_the_addresses_of_its_links(tmp_path: Path, engine: str) -> None:
+    text = "Read [this](https://a.b/c_d%20e#f).\n\ng | h\n-|-\n[i](i.pdf) | j"
+    parts = [{"title": "Reading", "text": text, "minutes": 1}]
+    course = write_file(tmp_path / "course.toml", {"title": "T", "part": parts})
+    write_markdown(make_deck(course).pages, tmp_path)
+    [sheet], _ = print_pdf(tmp_path / "handout.md", engine, "latex")
+    assert "https://a.b/c_d%20e#f" in sheet and "i.pdf" in sheet

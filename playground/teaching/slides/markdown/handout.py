@@ -20,7 +20,13 @@ from playground.teaching.slides.page import Block, Image, Page, Paragraph
 from playground.teaching.slides.slide import Shape, Text
 from playground.text.styled_text import Line, line
 
-_SETTINGS = "geometry: margin=2cm"
+_SETTINGS = "geometry: margin=2cm\nlinks-as-notes: true"
+"""On paper, a link's address is a footnote."""
+
+_LATEX = [r"\interlinepenalty=10000"]
+"""A sheet ends between paragraphs, and so not between a figure and its caption. No paragraph is
+longer than a slide.
+"""
 
 PICTURE_PERCENT = 80
 """Of the text's width. Three figures then fit on a sheet, and their labels are about 6 pt."""
@@ -32,7 +38,7 @@ def render_handout(pages: Sequence[Page], pictures: Pictures) -> str:
     handout = _Handout(pictures, cover)
     for page, following in zip(rest, _list_following_kinds(rest), strict=True):
         handout.add(page, is_within_lesson=following == "figure")
-    return render_document(cover, handout.finish(), _SETTINGS)
+    return render_document(cover, handout.finish(), _SETTINGS, _LATEX)
 
 
 def _list_following_kinds(pages: Sequence[Page]) -> list[str]:

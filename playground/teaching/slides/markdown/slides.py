@@ -45,13 +45,16 @@ height: 1080
 navigationMode: linear
 aspectratio: 169
 classoption: 10pt
+urlcolor: blue
+linkcolor: "."
 format:
   revealjs:
     include-in-header:
       text: |
 {indent(_STYLE, " " * 8)}"""
 """`format` is for Quarto, which drops the raw blocks of `header-includes`. `fontsize` in place of
-`classoption` would also reach its reveal.js, and make the text tiny.
+`classoption` would also reach its reveal.js, and make the text tiny. Coloured links would make
+Beamer's sections red, but for a `linkcolor` that means the current one.
 """
 
 _COMPACT = f" {{.compact shrink={round(100 - 100 * COMPACT_SIZE / TEXT_SIZE)}}}"
