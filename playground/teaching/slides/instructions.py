@@ -48,14 +48,19 @@ _OTHER = "\ue005"
 
 _CODE = f"[{_CONTROL}-{_OTHER}]+"
 _KEY = f"[{_NAMED_KEY}{_CHARACTER}]+"
-_BARE_KEY = rf"(?:{_KEY_NAME}|the (?:space ?bar|\S+ key|arrow keys)|\S(?= to |[ .,]*$|, ))(?![\w-])"
+_SPELLED_KEY = r"(?:the space ?bar|(?:the \S+|any) keys?|the (?:left|right|up|down) arrow)\b"
+_QUOTED_KEY = rf"""["'“‘\[<](?:{_KEY_NAME}|\S)["'”’\]>]"""
+_LONE_CHARACTER = r"\S(?= (?:to|on|for|twice|again|until)\b|[ .,]*$|, )"
+_BARE_KEY = rf"(?:{_KEY_NAME}|F\d|{_SPELLED_KEY}|{_QUOTED_KEY}|{_LONE_CHARACTER})(?![\w-])"
 
-_ADVERBS = r"(?:(?:and|or|so|now|then|first|next|just|also|simply|please),? )*"
+_ADVERBS = r"(?:(?:and|or|so|now|then|first|next|just|also|simply|please|keep|let['’]s),? )*"
 _CLAUSE = rf"(?:^|[,;:–—] |\(){_ADVERBS}"
-_YOU = rf"\byou (?:(?:can|may|could|should|must|need to|have to) )?{_ADVERBS}"
+_MODAL = r"(?:can|may|could|should|must|need to|have to) "
+_YOU = rf"\b(?:you (?:{_MODAL})?|students {_MODAL}){_ADVERBS}"
 _READER = rf"(?:{_CLAUSE}|{_YOU}|\b(?:and|or|then|by|try) )"
 """What precedes a verb whose subject is the reader."""
 
+_TYPE = r"(?:typ(?:e|ing)|enter|run|try|execute|paste)"
 _TARGET = r"(?:it|them|(?:an?|the|this|that|any) (?:\w+ )?(?:message|node|card|link|network|run))\b"
 _CLICKED = rf"(?:(?:an?|the|any|its|it|here|[a-z]+\d+|[a-z])\b|{_CODE})"
 
@@ -63,10 +68,12 @@ _INSTRUCTION = re.compile(
     "|".join(
         [
             _CONTROL,
-            rf"{_READER}(?:press|hit|tap)(?:ing|ting|ping)? (?:{_KEY}|{_BARE_KEY})",
-            rf"{_READER}(?:typ(?:e|ing)|enter|run|try|execute|paste) [{_COMMAND}{_WORD}]",
+            rf"{_READER}(?!hit \d)(?:press|hit|tap)(?:ing|ting|ping)? (?:{_KEY}|{_BARE_KEY})",
+            rf"^{_ADVERBS}(?:press {_CODE}|use the (?:arrow keys|space ?bar)|type {_KEY} and then)",
+            rf"^{_ADVERBS}type (?:{'|'.join(COMMAND_WORDS)}) [a-z]+\d",
+            rf"{_READER}{_TYPE} (?:in |the command )?[{_COMMAND}{_WORD}]",
             rf"{_READER}(?:type|use) (?:{_KEY} to |[{_COMMAND}{_NAMED_KEY}])",
-            rf"(?:{_CLAUSE}|\b(?:with|using|via|as in|after|try:|type:|run:) ){_COMMAND}",
+            rf"(?:{_CLAUSE}| (?:with|using|via|as in) |\b(?:try|type|run): ){_COMMAND}",
             rf"{_CLAUSE}{_NAMED_KEY}+ (?:plays|advances|continues|shows|opens|closes|goes|steps)\b",
             rf"\b(?:continue|advance|go on|go back|step) with {_NAMED_KEY}",
             rf"(?:^{_ADVERBS}|{_YOU}|: )(?:double-|right-)?click (?:on |{_CLICKED})",

@@ -18,17 +18,24 @@ from playground.text.styled_text import Line, line, merge_cells, plain_text, sli
 
 B = TypeVar("B", bound=Block)
 
-_SENTENCE = re.compile(r".+?(?:(?<!\b\w\.\w)(?<!\bFig)[.?!]['\")]*\s+(?![a-z]{2,}\b|\d)|$)")
-"""A sentence may begin with the name of a node, such as c or p1, but with no other small letter."""
+_ABBREVIATIONS = (r"\w\.\w", "Fig", "Sec", "Ch", "No", "pp", "al", "cf", "vs", "approx", "resp")
+_NO_ABBREVIATION = "".join(rf"(?<!\b{each})" for each in _ABBREVIATIONS)
+_SENTENCE = re.compile(rf".+?(?:{_NO_ABBREVIATION}(?<!\betc(?=\. [a-z]))[.?!]['\")]*\s+|$)")
+"""A sentence may begin with anything, such as a number or the name of a node or a program."""
 
 _LABEL = re.compile(r"(?:Hint|Note|Tip|Task|Exercise)(?: \d+)?: ")
 _ASIDE = re.compile(r" \([^()]*\)")
-_JOINT = re.compile(r", (?:and|so|but|then|or) |; ")
+_JOINT = re.compile(r", (?:and|so|but|then|or) |[;:] | [–—] ")
 
-_NO_STATEMENT = re.compile(
-    r"(?:if|when|once|after|before|while|to|select|open|mark|move|go|now|then)\b", re.IGNORECASE
+_STATEMENT = re.compile(
+    r"(?:(?:now|then),? )?+(?:(?:if|when|once|after|before|while|to)\b[^,]*, )*+"
+    r"(?!(?:if|when|once|after|before|while|to|select|open|mark|move|go|and|or)\b)\S+ \S",
+    re.IGNORECASE,
 )
-"""The beginning of a clause that only leads up to an instruction."""
+"""A main clause, after any subordinate ones, that does not just lead up to an instruction."""
+
+MAX_LABEL_WORDS = 2
+"""So few words before a colon or a dash only announce the instruction, as "Your turn" does."""
 
 _SEQUEL = re.compile(
     r"(?:(?:then|now|and),? )*(?:watch|see|notice|observe|look) (?:what|how|whether|at what)\b"
@@ -37,7 +44,14 @@ _SEQUEL = re.compile(
     re.IGNORECASE,
 )
 _CONSEQUENCE = re.compile(r"(?:then|afterwards|after that|or)\b", re.IGNORECASE)
-_GO_ON = re.compile(r"\b(?:press|hit) space\b", re.IGNORECASE)
+_GO_ON = re.compile(r"\b(?:press|hit)(?:t?ing)? (?:the )?\W?space", re.IGNORECASE)
+"""This instruction plays the script, as the next slide does, so what it leads to stays true."""
+
+_OUTCOME = re.compile(
+    r"[;:] | [–—] |,? and (?=(?:the|an?|each|every|all|both|no|it|they|[a-z]\d*) )"
+)
+_EMPTY_SEQUEL = re.compile(r"(?:\w+,? ){0,3}what happens\W*$", re.IGNORECASE)
+_WORD = re.compile(r"(?:[a-z]{2,}|a) ")
 _MEANS = re.compile(r"\b(?:Press|Hit|Type|Use) \S+ to (?=[a-z])")
 
 
@@ -120,15 +134,17 @@ def _drop_sentences(cells: Line, follows_instruction: bool) -> tuple[Line, bool]
     leaves_script = follows_instruction  # so that what "then" happens is on no slide
     for sentence in sentences:
         words = plain_text(sentence)
-        if follows_instruction and _SEQUEL.match(words):
+        if follows_instruction and _EMPTY_SEQUEL.match(words):
             continue
-        if leaves_script and _CONSEQUENCE.match(words):
+        if leaves_script and (_SEQUEL.match(words) or _CONSEQUENCE.match(words)):
             continue
         rest = _drop_asides(sentence)
         position = find_instruction(mask_code(rest), plain_text(rest))
-        kept.append(rest if position is None else _keep_statement(rest, position))
         follows_instruction = position is not None
         leaves_script = follows_instruction and not _GO_ON.search(words)
+        kept.append(rest if position is None else _keep_statement(rest, position))
+        if position is not None and not leaves_script:
+            kept.append(_keep_outcome(rest, position))
     if kept == sentences:
         return cells, follows_instruction
     rest = _join(kept)
@@ -160,6 +176,33 @@ def _keep_statement(sentence: Line, position: int) -> Line:
     """Return the clauses before the instruction at `position`, if they can stand alone."""
     mask = mask_code(sentence)
     joints = [*_JOINT.finditer(mask, 0, position)]
-    if not joints or _NO_STATEMENT.match(mask):
+    if not joints:
         return ()
-    return line(*slice_line(sentence, 0, joints[-1].start()), ". ")
+    joint = joints[-1]
+    if _is_lead_in(mask, joint) or not _STATEMENT.match(mask, 0, joint.start()):
+        return ()
+    return line(*slice_line(sentence, 0, joint.start()), ". ")
+
+
+def _is_lead_in(mask: str, joint: re.Match[str]) -> bool:
+    """Check whether the words before a colon or a dash are a label, or introduce a bare command."""
+    if joint[0].startswith((",", ";")):
+        return False
+    after = mask[joint.end() :]
+    is_bare = not after[:1].isalpha() or after.startswith("playground ")
+    return is_bare or len(mask[: joint.start()].split()) <= MAX_LABEL_WORDS
+
+
+def _keep_outcome(sentence: Line, position: int) -> Line:
+    """Return the clause after the instruction at `position`: "Press space, and p1 decides"."""
+    mask = mask_code(sentence)
+    joint = _OUTCOME.search(mask, position)
+    if joint is None:
+        return ()
+    outcome = slice_line(sentence, joint.end(), len(mask))
+    mask, text = mask_code(outcome), plain_text(outcome)
+    if _EMPTY_SEQUEL.match(text) or find_instruction(mask, text) is not None:
+        return ()
+    if not _WORD.match(mask):  # code and the names of nodes keep their case
+        return outcome
+    return line((text[0].upper(), outcome[0][1]), *slice_line(outcome, 1, len(text)))
