@@ -49,7 +49,7 @@ _OTHER = "\ue005"
 _CODE = f"[{_CONTROL}-{_OTHER}]+"
 _KEY = f"[{_NAMED_KEY}{_CHARACTER}]+"
 _SPELLED_KEY = r"(?:the space ?bar|(?:the \S+|any) keys?|the (?:left|right|up|down) arrow)\b"
-_QUOTED_KEY = rf"""["'“‘\[<](?:{_KEY_NAME}|\S)["'”’\]>]"""
+_QUOTED_KEY = rf"""["'“\u2018\[<](?:{_KEY_NAME}|\S)["'”’\]>]"""
 _LONE_CHARACTER = r"\S(?= (?:to|on|for|twice|again|until)\b|[ .,]*$|, )"
 _BARE_KEY = rf"(?:{_KEY_NAME}|F\d|{_SPELLED_KEY}|{_QUOTED_KEY}|{_LONE_CHARACTER})(?![\w-])"
 
