@@ -31,6 +31,7 @@ def read_csv(*rows):
         # A file that is named like a classmate's never gets that number.
         ("in/Sam_7024_assignsubmission_file_Al_7025_assignsubmission_file_s.toml", "7024"),
         ("in/doesam_12345_67890_Al_7025_assignsubmission_file_s.toml", ""),
+        ("in/doesam12345_question_555_67890_s.toml", ""),
         ("in/anon_83921_67890_s.toml", ""),
         ("in/LATE_anon_83921_67890_s.toml", ""),
         ("in/Default group_assignsubmission_file/s.toml", ""),

@@ -37,6 +37,9 @@ A year is not accepted as an ID, because course names such as cs_451_2026_fall l
 CANVAS_ANONYMOUS_NAMES = ("anon", "LATE_anon")
 """What anonymous grading puts in place of a name. A random code follows, and not the user ID."""
 
+CANVAS_QUIZ_MARK = "_question"
+"""What follows the name in a file that answers a quiz. The number after it is the question's."""
+
 
 class Submission(NamedTuple):
     """A file to grade; it is `explicit` if an argument names it directly."""
@@ -84,6 +87,8 @@ def find_student_id(file: str) -> str:
     """Return Moodle's participant identifier or Canvas's user ID from a path, or ""."""
     label = _match_student(Path(file))
     if label is None or label[1] in CANVAS_ANONYMOUS_NAMES:
+        return ""
+    if label[1].endswith(CANVAS_QUIZ_MARK):
         return ""
     fits_both_platforms = CANVAS_PATTERN.match(f"{label[1]}_")
     return "" if fits_both_platforms else label.groupdict().get("id", "")
