@@ -45,8 +45,11 @@ def list_marks(
 def _judge_availability(
     known: Standing | None, index: int, answers: Sequence[Answer]
 ) -> Iterator[Line]:
-    """A client that waits may yet be served, unless its lane is known to be stuck."""
-    if known and known.lanes[index].is_stuck and any(answer.waits for answer in answers):
+    """A client that waits may yet be served, unless the run shows that it will not be."""
+    if known is None or not any(answer.waits for answer in answers):
+        return
+    lane = known.lanes[index]
+    if lane.is_stuck or (lane.whole.store and lane.retries_in_vain):
         yield line(("✗ unavailable", "warn"))
 
 

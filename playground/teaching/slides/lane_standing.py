@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
+from itertools import takewhile
 from typing import NamedTuple
 
 from playground.core import World
@@ -54,6 +55,13 @@ class LaneRun:
             step -= 1
         return step
 
+    def find_phase_end(self, step: int) -> int:
+        """Return the last step after which the sides still hold that do after `step`."""
+        first, *later = self.worlds[step - self.track.start.step :]
+        sides = partition_of(first).sides
+        same = takewhile(lambda world: partition_of(world).sides == sides, later)
+        return step + len([*same])
+
 
 class LaneStanding(NamedTuple):
     """A lane after a step.
@@ -85,6 +93,22 @@ class LaneStanding(NamedTuple):
     @property
     def is_stuck(self) -> bool:
         return any(word in STUCK for _, word in self.summary.goals)
+
+    @property
+    def retries_in_vain(self) -> bool:
+        """Whether a client has timed out, and gets no reply for the rest of this partition.
+
+        No goal may be known to be stuck then, as Raft's terms can grow forever.
+        """
+        if not self.is_split:
+            return False
+        track = self.run.track
+        now = self.run.state.step
+        end = track.get_state(self.whole.find_phase_end(now))
+        records = (step.record for step in track.steps[: now - track.start.step + 1])
+        timeouts = {each.pid: each.n for each in records if each and each.action == "fire"}
+        unanswered = (each for each in end.requests if each.pending and not each.crashed)
+        return any(timeouts.get(request.pid, 0) > request.step for request in unanswered)
 
     @property
     def failures(self) -> dict[str, Status]:

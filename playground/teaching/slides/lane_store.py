@@ -5,7 +5,8 @@ No protocol declares this. A variable is a copy of the store if it behaves like 
 - it holds written values, under their keys if they have any, and only one at a time unless they
   are a set of siblings under one key, which rules out logs;
 - it does not lose its value while its node is up, which rules out queues and requests;
-- some server has had in it whatever a read returned.
+- some server has had in it whatever a read returned, and each number whose write was acknowledged,
+  which rules out terms and counters that equal a written number by chance.
 
 Of such variables, those that the most servers use are kept. Where they disagree, as a tentative
 and a committed value do, the server's value is unknown.
@@ -49,10 +50,13 @@ class Store:
         self._keys = {key for key, _ in self._written}
         self.has_keys = len({op.key for op in history}) > 1
         returned = self._written & {(op.key, op.result) for op in history if op.f == "read"}
+        acknowledged = (op for op in history if op.f == "write" and op.outcome == "ok")
+        numbers = {(op.key, op.value) for op in acknowledged if isinstance(op.value, int | float)}
+        required = returned | numbers
         users = {
             name: len(evidence.holders)
             for name, evidence in self._gather_evidence(worlds).items()
-            if evidence.holders and not evidence.is_refuted and returned <= evidence.held
+            if evidence.holders and not evidence.is_refuted and required <= evidence.held
         }
         most = max(users.values(), default=0)
         self._names = {name for name, count in users.items() if count == most}

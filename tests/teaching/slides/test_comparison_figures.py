@@ -184,6 +184,31 @@ def test_the_value_of_a_users_store_is_shown_only_if_it_is_certain(tmp_path, kee
     assert rows[0] == (["✗ inconsistent"], (left, "write B → ok"), (right, "read → A ✗ stale"))
 
 
+def replicate(log):
+    setup = {"n": 3, "clients": 2, "object": "register", "order": f"replication/{log}"}
+    return {"protocol": "replication/state_machine", "setup": setup}
+
+
+def test_a_counter_that_equals_a_written_number_is_no_copy(tmp_path):
+    commands = ["leader * p1", "ask c1 Call f=write value=1", "finish", "cut {p1,c1} | {p2,p3,c2}"]
+    later = ["ask c2 Call f=write value=2", "run fifo 100", "ask c1 Call f=read", "run fifo 60"]
+    steps = [{"say": "Go.", "do": [*commands, *later, "heal", "finish"]}]
+    path = write_script(tmp_path, dict.fromkeys("XY", replicate("multi_paxos")), steps)
+    assert read_rows(record(path)[-1])[0][1][0] == "2 2 2"
+
+
+def test_a_client_that_retries_until_the_heal_finds_its_store_unavailable(tmp_path):
+    cut = ["finish", "ask c1 Call f=write value=A", "finish", "cut {p1,c1} | {p2,p3,c2}"]
+    steps = [
+        {"say": "Slow.", "do": [*cut, "ask c2 Call f=write value=B", "fire c2 Resend"]},
+        {"say": "Served.", "do": ["run fifo 100"]},
+        {"say": "Never.", "do": ["ask c1 Call f=read", "run fifo 60"]},
+        {"say": "Healed.", "do": ["heal", "finish"]},
+    ]
+    frames = record(write_script(tmp_path, dict.fromkeys("XY", replicate("raft")), steps))
+    assert [read_rows(frame)[0][0] for frame in frames] == [[], [], ["✗ unavailable"], []]
+
+
 def test_each_lane_has_its_own_sides(tmp_path):
     cuts = {
         "three": "cut {S1,w1} | {S2,w2,r2} | {S3,r1}",
