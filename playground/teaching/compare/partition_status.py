@@ -9,7 +9,7 @@ A client that reaches several sides belongs to none, and such clients are judged
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -19,6 +19,7 @@ from playground.protocol.consistency import registers as kinds
 from playground.protocol.consistency.causality import convergent
 from playground.protocol.consistency.history import UNKNOWN, History, Operation, format_value
 from playground.protocol.labels import describe_in_full
+from playground.protocol.roles import variables
 from playground.session.session import Session
 from playground.session.transitions import CrashInStep
 from playground.values import text
@@ -129,7 +130,7 @@ def partition_status(session: Session, last: PartitionStatus | None = None) -> P
     events = read_register_events(session, world)
     if events is None:
         return PartitionStatus(sides)
-    history = registers.history_of(events)
+    history = build_history(session, events)
     clients = tuple(_judge_clients(session, events, history))
     totals = tuple(_judge_groups(world, clients, history))
     if last and last.sides == sides:
@@ -148,6 +149,24 @@ def read_register_events(session: Session, world: World) -> Events | None:
     if _is_observed(session, services.operations):
         return _as_register(world) or None
     return None
+
+
+def build_history(session: Session, events: Events) -> History:
+    """Return the operations. A value that the store began with counts as written before them all.
+
+    That is a value which a read has returned, which no client has written under that key, and which
+    a node had in a variable at the start.
+    """
+    history = registers.history_of(events)
+    nodes = session.history.at(0).world.nodes.values()
+    initial = [value for node in nodes for _, value, _ in variables(node) if isinstance(value, str)]
+    written = [(op.key, op.value) for op in history if not kinds.is_read(op)]
+    first: dict[Hashable, Operation] = {}
+    for read in filter(kinds.is_read, history):
+        if read.result in initial and (read.key, read.result) not in written:
+            write = Operation(None, "write", read.result, invoked=-2, responded=-1, key=read.key)
+            first.setdefault(read.key, write)
+    return [*first.values(), *history]
 
 
 def _is_observed(session: Session, trace: object) -> bool:

@@ -81,7 +81,8 @@ def _list_operations(lane: LaneStanding, since: int, asking: bool) -> Iterator[A
     has_keys = bool(lane.whole.store and lane.whole.store.has_keys)
     for op in sorted(history, key=lambda op: inf if op.responded is None else op.responded):
         waits = op.responded is None and op is latest[op.process] and op.process in pending
-        if waits or op not in earlier:
+        is_initial_value = op.process is None
+        if waits or not (op in earlier or is_initial_value):
             outcome = [_describe_wait(lane, asking)] if waits else _describe_result(op, op in stale)
             cells = line(_describe_call(op, has_keys), " → ", *outcome)
             yield Answer([str(op.process)], cells, waits=waits, is_stale=op in stale)

@@ -9,7 +9,6 @@ from itertools import takewhile
 from typing import NamedTuple
 
 from playground.core import World
-from playground.protocol import registers
 from playground.protocol.consistency.history import History
 from playground.protocol.services import Executed
 from playground.session.outlook import STUCK
@@ -17,7 +16,7 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verdicts import Status
 from playground.teaching.compare.lanes import LaneSummary
-from playground.teaching.compare.partition_status import read_register_events
+from playground.teaching.compare.partition_status import build_history, read_register_events
 from playground.teaching.slides.lane_store import Store
 from playground.teaching.slides.snapshots import Snapshot, Track
 from playground.views.partitions import partition_of
@@ -45,7 +44,7 @@ class LaneRun:
 
     def read_history(self, world: World) -> History:
         """Return the reads and writes so far. A protocol that is no store has none."""
-        return registers.history_of(read_register_events(self.session, world) or ())
+        return build_history(self.session, read_register_events(self.session, world) or ())
 
     def find_phase_start(self, step: int) -> int:
         """Return the step that formed the sides which hold after `step`."""

@@ -4,12 +4,13 @@ No protocol declares this. A variable is a copy of the store if it behaves like 
 
 - it holds written values, under their keys if they have any, and only one at a time unless they
   are a set of siblings under one key, which rules out logs;
-- it does not lose its value while its node is up, which rules out queues and requests;
+- it does not lose its value while its node is up, which rules out queues, caches and requests;
+- it has held more than its own node's unanswered writes, which rules out requests that still wait;
 - some server has had in it whatever a read returned, and each number whose write was acknowledged,
   which rules out terms and counters that equal a written number by chance.
 
-Of such variables, those that the most servers use are kept. Where they disagree, as a tentative
-and a committed value do, the server's value is unknown.
+The first two rules judge each role apart. Of such variables, those whose name the most servers use
+are kept. Where they disagree, as a tentative and a committed value do, the value is unknown.
 """
 
 from __future__ import annotations
@@ -25,18 +26,26 @@ from playground.protocol.consistency.history import History
 from playground.protocol.roles import variables
 from playground.values import parts_of
 from playground.views.partitions import list_servers
+from playground.views.view import group_by
 
 Contents = frozenset[tuple[Hashable, Any]]
 """Pairs of a key and a value. A register's only key is None."""
 
+_Variable = tuple[type[Role], str]
+
 
 @dataclass
 class _Evidence:
-    """What one variable has held in a run, and at which servers."""
+    """What one variable of a role has held in a run, and at which servers."""
 
     holders: set[Pid] = field(default_factory=set)
     held: set[tuple[Hashable, Any]] = field(default_factory=set)
     is_refuted: bool = False
+
+    @property
+    def may_be_copy(self) -> bool:
+        has_only_requests = bool(self.held) and not self.holders
+        return not (self.is_refuted or has_only_requests)
 
 
 class Store:
@@ -46,29 +55,30 @@ class Store:
     """
 
     def __init__(self, worlds: Iterable[World], history: History) -> None:
-        self._written = frozenset((op.key, op.value) for op in history if op.f == "write")
+        writes = [op for op in history if op.f == "write"]
+        self._written = frozenset((op.key, op.value) for op in writes)
         self._keys = {key for key, _ in self._written}
         self.has_keys = len({op.key for op in history}) > 1
+        self._unanswered = {(op.process, (op.key, op.value)) for op in writes if op.outcome != "ok"}
         returned = self._written & {(op.key, op.result) for op in history if op.f == "read"}
-        acknowledged = (op for op in history if op.f == "write" and op.outcome == "ok")
+        acknowledged = (op for op in writes if op.outcome == "ok")
         numbers = {(op.key, op.value) for op in acknowledged if isinstance(op.value, int | float)}
-        required = returned | numbers
-        users = {
-            name: len(evidence.holders)
-            for name, evidence in self._gather_evidence(worlds).items()
-            if evidence.holders and not evidence.is_refuted and required <= evidence.held
-        }
-        most = max(users.values(), default=0)
-        self._names = {name for name, count in users.items() if count == most}
+        self._copies = _choose_copies(self._gather_evidence(worlds), returned | numbers)
 
     def read(self, node: Role) -> Contents | None:
         """Return what a server stores, or None if that is unknown."""
-        own = (value for name, value, _ in variables(node) if name in self._names)
-        copies = set(map(self._extract, own))
+        own = (value for name, value, _ in variables(node) if (type(node), name) in self._copies)
+        copies = set(map(self._read_copy, own))
         return copies.pop() if len(copies) == 1 else None
 
-    def _gather_evidence(self, worlds: Iterable[World]) -> dict[str, _Evidence]:
-        found: dict[str, _Evidence] = defaultdict(_Evidence)
+    def _read_copy(self, variable: Any) -> Contents | None:
+        """A plain value may be one that the store began with, and that nobody wrote."""
+        if isinstance(variable, str | int | float) and variable != "":
+            return frozenset({(None, variable)})
+        return self._extract(variable)
+
+    def _gather_evidence(self, worlds: Iterable[World]) -> dict[_Variable, _Evidence]:
+        found: dict[_Variable, _Evidence] = defaultdict(_Evidence)
         nodes: dict[Pid, Role] = {}
         filled: dict[Pid, set[str]] = defaultdict(set)
         for world in worlds:
@@ -81,18 +91,19 @@ class Store:
         return found
 
     def _observe(
-        self, pid: Pid, node: Role, found: Mapping[str, _Evidence], filled: set[str]
+        self, pid: Pid, node: Role, found: Mapping[_Variable, _Evidence], filled: set[str]
     ) -> None:
         """Note what a node's variables hold. Those in `filled` have held a value before."""
         for name, value, _ in variables(node):
-            evidence = found[name]
+            evidence = found[type(node), name]
             if evidence.is_refuted:
                 continue
             contents = self._extract(value)
             if contents:
                 filled.add(name)
-                evidence.holders.add(pid)
                 evidence.held |= contents
+                if any((pid, pair) not in self._unanswered for pair in contents):
+                    evidence.holders.add(pid)
             elif contents is None or name in filled:
                 evidence.is_refuted = True
 
@@ -113,6 +124,19 @@ class Store:
                     return None
                 contents |= pairs
         return frozenset(contents)
+
+
+def _choose_copies(found: Mapping[_Variable, _Evidence], required: Contents) -> set[_Variable]:
+    """Return the variables whose name most servers use, among those that have held these values."""
+    possible = [variable for variable, evidence in found.items() if evidence.may_be_copy]
+    users: dict[str, int] = {}
+    for name, namesakes in group_by(lambda variable: variable[1], possible).items():
+        held = {pair for variable in namesakes for pair in found[variable].held}
+        count = sum(len(found[variable].holders) for variable in namesakes)
+        if count and required <= held:
+            users[name] = count
+    most = max(users.values(), default=0)
+    return {(role, name) for role, name in possible if users.get(name) == most}
 
 
 def _find_written(

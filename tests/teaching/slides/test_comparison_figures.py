@@ -61,6 +61,53 @@ def workload(nodes):
 properties = [atomic]
 """
 
+GATEWAY_STORE = """
+from playground.protocol import *
+from playground.protocol.registers import Read, Returned, Write, Written, answered
+
+class Save(Message):
+    value: str
+
+class Saved(Message):
+    pass
+
+class Gateway(Role):
+    value: str | None = None
+
+    @upon(Write)
+    def write(self, value):
+        self.value = value
+        self.send(Save(value), to="d" + self.pid[1])
+
+    @upon(Saved)
+    def saved(self, src):
+        self.output(Written(self.value))
+        self.value = None
+
+class Disk(Role):
+    value: str = "old"
+
+    @upon(Save)
+    def save(self, src, value):
+        self.value = value
+        self.send(Saved(), to=src)
+
+    @upon(Read)
+    def read(self):
+        self.output(Returned(self.value))
+
+def setup():
+    return [Gateway("g1"), Gateway("g2"), Disk("d1"), Disk("d2")]
+
+def model(nodes):
+    return Model()
+
+def workload(nodes):
+    return []
+
+properties = [answered]
+"""
+
 
 def format_toml(value):
     if isinstance(value, dict):
@@ -182,6 +229,37 @@ def test_the_value_of_a_users_store_is_shown_only_if_it_is_certain(tmp_path, kee
     path = write_script(tmp_path, lanes, [{"say": "Go.", "do": [*commands, "ask n2 Read"]}])
     rows = read_rows(record(path)[-1])
     assert rows[0] == (["✗ inconsistent"], (left, "write B → ok"), (right, "read → A ✗ stale"))
+
+
+@pytest.mark.parametrize(
+    ("delivered", "left", "right"),
+    [
+        ([], "g1,d1", "g2,d2"),
+        (["Save"], "g1 d1  A", "g2 d2  old"),
+        (["Save", "Saved"], "g1 d1  A", "g2 d2  old"),
+    ],
+)
+def test_a_request_is_no_copy_and_an_initial_value_is_one(tmp_path, delivered, left, right):
+    (tmp_path / "own.py").write_text(GATEWAY_STORE)
+    commands = ["cut {g1,d1} | {g2,d2}", "ask g1 Write value=A"]
+    commands += [f"deliver {kind} *>*" for kind in delivered]
+    lanes = {name: {"protocol": "own.py"} for name in "XY"}
+    path = write_script(tmp_path, lanes, [{"say": "Go.", "do": commands}])
+    assert [box[0] for box in read_rows(record(path)[-1])[0][1:]] == [left, right]
+
+
+def test_an_initial_value_is_stale_only_after_a_write(tmp_path):
+    (tmp_path / "own.py").write_text(GATEWAY_STORE)
+    steps = [
+        {"say": "Early.", "do": ["cut {g1,d1} | {g2,d2}", "ask d2 Read"]},
+        {"say": "Late.", "do": ["ask g1 Write value=A", "deliver *", "deliver *", "ask d2 Read"]},
+    ]
+    path = write_script(tmp_path, {name: {"protocol": "own.py"} for name in "XY"}, steps)
+    early, late = (read_rows(frame)[0] for frame in record(path))
+    assert (early[0], early[1][1:], early[2][1:]) == ([], (), ("read → old",))
+    assert (late[0], late[2][1:]) == (["✗ inconsistent"], ("read → old", "read → old ✗ stale"))
+    statuses = (row.views["X"].partition_status for row in SideBySide(path).play(None))
+    assert [status.totals[1].consistent for status in statuses] == [True, False]
 
 
 def replicate(log):
