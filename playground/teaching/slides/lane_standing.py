@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
+from itertools import takewhile
 from typing import NamedTuple
 
 from playground.core import World
-from playground.protocol import registers
 from playground.protocol.consistency.history import History
 from playground.protocol.services import Executed
 from playground.session.outlook import STUCK
@@ -16,7 +16,7 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verdicts import Status
 from playground.teaching.compare.lanes import LaneSummary
-from playground.teaching.compare.partition_status import read_register_events
+from playground.teaching.compare.partition_status import build_history, read_register_events
 from playground.teaching.slides.lane_store import Store
 from playground.teaching.slides.snapshots import Snapshot, Track
 from playground.views.partitions import partition_of
@@ -44,7 +44,7 @@ class LaneRun:
 
     def read_history(self, world: World) -> History:
         """Return the reads and writes so far. A protocol that is no store has none."""
-        return registers.history_of(read_register_events(self.session, world) or ())
+        return build_history(self.session, read_register_events(self.session, world) or ())
 
     def find_phase_start(self, step: int) -> int:
         """Return the step that formed the sides which hold after `step`."""
@@ -53,6 +53,13 @@ class LaneRun:
         while step > first and partition_of(self.worlds[step - first - 1]).sides == sides:
             step -= 1
         return step
+
+    def find_phase_end(self, step: int) -> int:
+        """Return the last step after which the sides still hold that do after `step`."""
+        first, *later = self.worlds[step - self.track.start.step :]
+        sides = partition_of(first).sides
+        same = takewhile(lambda world: partition_of(world).sides == sides, later)
+        return step + len([*same])
 
 
 class LaneStanding(NamedTuple):
@@ -85,6 +92,22 @@ class LaneStanding(NamedTuple):
     @property
     def is_stuck(self) -> bool:
         return any(word in STUCK for _, word in self.summary.goals)
+
+    @property
+    def retries_in_vain(self) -> bool:
+        """Whether a client has timed out, and gets no reply for the rest of this partition.
+
+        No goal may be known to be stuck then, as Raft's terms can grow forever.
+        """
+        if not self.is_split:
+            return False
+        track = self.run.track
+        now = self.run.state.step
+        end = track.get_state(self.whole.find_phase_end(now))
+        records = (step.record for step in track.steps[: now - track.start.step + 1])
+        timeouts = {each.pid: each.n for each in records if each and each.action == "fire"}
+        unanswered = (each for each in end.requests if each.pending and not each.crashed)
+        return any(timeouts.get(request.pid, 0) > request.step for request in unanswered)
 
     @property
     def failures(self) -> dict[str, Status]:
