@@ -25,6 +25,7 @@ from playground.teaching.slides.lane_standing import LaneRun, LaneStanding, Stan
 from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.why_slides import CAP_CONSISTENCY
 from playground.text.styled_text import line
+from playground.why import Explanation
 
 MAX_NAMED_LANES = 2
 """Narration that names more lanes than this is about the comparison as a whole."""
@@ -79,14 +80,6 @@ def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]
             is_chosen=step.shows_overview,
             has_own_lanes=step.lanes is not None,
         )
-        is_about_cap = is_last and standing.is_about_cap  # which needs the whole run
-        preferred = CAP_CONSISTENCY if is_about_cap else ""
-        failures = [
-            failure
-            for run, lane in zip(runs, lanes.lanes, strict=True)
-            if is_last and lanes.over
-            for failure in explain_expected(run, lanes.list_expectations(lane), preferred)
-        ]
         yield Frame(
             lanes.place,
             row.number,
@@ -98,9 +91,17 @@ def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]
             standing=standing,
             unmet=unmet,
             notes=collect_notes(steps, shown, row.number),
-            failures=failures,
+            failures=_explain_lanes(lanes, standing) if is_last and lanes.over else (),
         )
         unmet = unmet if is_last else []
+
+
+def _explain_lanes(lanes: SideBySide, standing: Standing) -> list[tuple[Snapshot, Explanation]]:
+    preferred = CAP_CONSISTENCY if standing.is_about_cap else ""
+    failures: list[tuple[Snapshot, Explanation]] = []
+    for each, lane in zip(standing.lanes, lanes.lanes, strict=True):
+        failures += explain_expected(each.run, lanes.list_expectations(lane), preferred)
+    return failures
 
 
 def _take_standing(
