@@ -7,6 +7,7 @@ import re
 import pytest
 
 from playground.catalog import scenarios
+from playground.text.styled_text import plain_text
 from tests.helpers import find_foreign_steps
 from tests.teaching.slides.checks import make_deck, read_figure, read_prose
 
@@ -32,8 +33,10 @@ def test_commands_give_a_step_number_only_to_a_step_of_the_lesson(cli, name: str
 
 @pytest.mark.parametrize("name", [*LESSONS[:3], "px_duel", "omega_no_relay"])
 def test_slides_cite_events_and_no_steps(name: str) -> None:
-    slides = make_deck(scenarios.find(name)).slides
-    shown = "\n".join(f"{read_figure(slide)}\n{read_prose(slide)}" for slide in slides)
+    deck = make_deck(scenarios.find(name))
+    texts = [f"{read_figure(slide)}\n{read_prose(slide)}" for slide in deck.slides]
+    texts += [plain_text(note) for page in deck.pages if page.place == "why" for note in page.notes]
+    shown = "\n".join(texts)
     assert "event " in shown and not find_foreign_steps(shown, 0)
 
 
