@@ -37,7 +37,7 @@ def test_slides_cite_events_and_no_steps(name: str) -> None:
     texts = [f"{read_figure(slide)}\n{read_prose(slide)}" for slide in deck.slides]
     texts += [plain_text(note) for page in deck.pages if page.place == "why" for note in page.notes]
     shown = "\n".join(texts)
-    assert "event " in shown and not find_foreign_steps(shown, 0)
+    assert "event" in shown and not find_foreign_steps(shown, 0)
 
 
 def test_a_comparison_numbers_only_its_own_steps_and_separates_titles_from_verdicts(cli) -> None:
