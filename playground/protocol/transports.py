@@ -7,6 +7,7 @@ over lossy, duplicating links or over shared memory.
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterable
 from typing import Any
 
 from playground.protocol.channels import Arrived as Arrived
@@ -39,9 +40,12 @@ def in_order(system: System) -> Verdict:
     """Each sender's messages arrive in order, without duplicates or gaps."""
     for (src, dst), (sent, arrived) in sorted(streams(system).items()):
         if sent[: len(arrived)] != arrived:
-            came, went = (", ".join(map(str, bodies)) or "nothing" for bodies in (arrived, sent))
-            return Clash(f"{dst} received {came} from {src}, which sent {went}")
+            return Clash(f"{dst} received {_quote(arrived)} from {src}, which sent {_quote(sent)}")
     return True
+
+
+def _quote(bodies: Iterable[Any]) -> str:
+    return ", ".join(f'"{body}"' for body in bodies) or "nothing"
 
 
 @always(sees=[handed], label="Integrity")
@@ -69,10 +73,10 @@ def traffic(system: System) -> Table:
     """The messages sent on each link, and those that have arrived."""
     cells: dict[tuple[str, str], Any] = {}
     for (src, dst), (sent, arrived) in streams(system).items():
-        link = f"{src}>{dst}"
-        cells["sent", link] = " ".join(map(str, sent))
+        link = f"{src}→{dst}"
+        cells["sent", link] = ", ".join(map(str, sent))
         right = sent[: len(arrived)] == arrived
-        came = " ".join(map(str, arrived))
+        came = ", ".join(map(str, arrived))
         cells["arrived", link] = Cell(came, "good") if right else Cell(f"{came} ✗", "bad")
     return grid("", ["sent", "arrived"], sorted({link for _, link in cells}), cells)
 

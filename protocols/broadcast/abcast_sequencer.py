@@ -14,11 +14,10 @@ Rules    1. The view is the current list of members. Its first process is the se
          3. The sequencer gives each new message the next sequence number, and sends both to all, as
             Order.
          4. Every process delivers by number, and holds back whatever follows a gap.
-         5. After a crash, NewView names the survivors. The first of them collects everyone's
-            messages (Flush), and sends one final order (Install). Once all have it, they deliver it
-            and continue.
-         6. With the option `direct`, Data goes to all, and the sequencer sends only a Number. With
-            `uniform`, delivery waits until all members have acknowledged the Order.
+         5. After a crash, the survivors form a new view. Its first process collects their messages,
+            and sends one final order, which they deliver once all have it.
+Options  With `direct`, Data goes to all, and the sequencer sends only a Number. With `uniform`,
+         delivery waits until all members have acknowledged the Order.
 Why      No agreement on the order is needed if one process determines it. The price is a bottleneck
          through which every message passes, and which must be replaced when it crashes.
 Roles    p1, p2, .. are identical. `direct` takes more messages, but large payloads do not all pass
@@ -26,6 +25,7 @@ Roles    p1, p2, .. are identical. `direct` takes more messages, but large paylo
 Cost     n messages and 2 delays; n-1 messages and 1 delay if the sequencer itself is the sender.
          With `direct` 2(n-1) messages; with `uniform` 3n-2 messages and 4 delays.
 Code     The log and the view change are in the base class `Member`, in `_total_order.py`.
+         NewView names the survivors, Flush collects their messages, and Install has the order.
 Source   Kaashoek and Tanenbaum, "Group Communication in the Amoeba Distributed Operating System"
          (1991): their method PB and, for `direct`, BB.
 Aliases  fixed sequencer, sequencer-based total order, Amoeba

@@ -138,11 +138,12 @@ class Account(Role):
     def __pane__(self) -> Pane:
         recordings = self.recordings.values()
         awaited = {pid for recording in recordings for pid in recording.open}
+        in_flight = (f"{n} from {pid}" for r in recordings for pid, n in r.channels.items())
         return Pane(
             "recording" if awaited else "account",
             balance=self.balance,
             recorded=as_list(recording.balance for recording in recordings),
-            channels=as_list(f"{pid}:{n}" for r in recordings for pid, n in r.channels.items()),
+            channels=as_list(in_flight),
             awaits=as_list(awaited),
         )
 
@@ -165,8 +166,8 @@ label_as(
 )
 label_as(Pay, "{amount} to {to}")
 label_as(Transfer, "{amount}")
-label_as(Marker, "snapshot of {snapshot}")
-label_as(Recorded, "{state} · snapshot of {snapshot}")
+label_as(Marker, "started by {snapshot}")
+label_as(Recorded, "{state} · for {snapshot}'s snapshot")
 
 
 def setup(
@@ -302,7 +303,7 @@ def the_cut(system: System) -> Timeline:
             lanes.append((a.pid, [Bar(0, None, f"has {a.balance}", "dim")]))
     for src, dst in permutations([a.pid for a in accounts], 2):
         if bars := [*transfers(system, src, dst, newest, cut)]:
-            lanes.append((f"{src}>{dst}", bars))
+            lanes.append((f"{src}→{dst}", bars))
     totals = "; ".join(total(system, snapshot) for snapshot in cuts)
     return Timeline(lanes, Cell(totals, "strong" if conserved(system) else "bad"))
 

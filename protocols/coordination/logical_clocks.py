@@ -36,7 +36,7 @@ from playground.protocol import Ask, Clash, Input, Instant, Map, Message, Model,
 from playground.protocol import Record, Role, System, Verdict
 from playground.protocol import always, eventually, outputs, pids, ranked, showpiece, stable, upon
 from playground.protocol.demos import Demo
-from playground.protocol.display import OnDisk, Pane, label_as
+from playground.protocol.display import OnDisk, Pane, describe, label_as, phrase
 from playground.protocol.display import as_pairs as as_pairs  # importable in earlier releases
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Table, picture
@@ -113,7 +113,15 @@ class Process(Role):
         return Pane(lamport=OnDisk(self.time), vector=self.vector)
 
 
-label_as(Event, "{pid}.{number} · time {time} · {vector}")
+def _describe_event(event: Event) -> str:
+    """Beside a wall clock, "time" would be ambiguous, and the vector is beside the point."""
+    name = f"{event.pid}.{event.number}"
+    if event.wall is None:
+        return phrase(name, f"time {event.time}", describe(event.vector))
+    return phrase(name, f"wall {describe(event.wall)}", f"Lamport {event.time}")
+
+
+label_as(Event, _describe_event)
 
 
 def setup(n: int = 3, wall: bool = False) -> Nodes:
@@ -244,18 +252,14 @@ caused = caused.unless("loss")  # nothing is retransmitted
 
 @picture(sees=[events])
 def clocks(system: System) -> Table:
-    """Each event with its Lamport timestamp and vector clock V, ordered by (time, process)."""
-    wall, names = system.all(Process)[0].wall, [p.pid for p in system.all(Process)]
-    rows = [
-        [
-            f"{e.pid}.{e.number}",
-            e.time,
-            *(e.vector.get(p, 0) for p in names),
-            *([e.wall] if wall else []),
-        ]
-        for e in sorted((h.event for _, h in system.seen(events)), key=lambda e: (e.time, e.pid))
-    ]
-    return Table(["event", "time", *(f"V[{p}]" for p in names), *(["wall"] if wall else [])], rows)
+    """Each event with its timestamps, sorted by Lamport time and then by process."""
+    processes = system.all(Process)
+    ordered = sorted((h.event for _, h in system.seen(events)), key=lambda e: (e.time, e.pid))
+    if processes[0].wall:
+        rows = [[f"{e.pid}.{e.number}", e.time, e.wall] for e in ordered]
+        return Table(["event", "Lamport time", "wall clock"], rows)
+    rows = [[f"{e.pid}.{e.number}", e.time, describe(e.vector)] for e in ordered]
+    return Table(["event", "Lamport time", "vector"], rows)
 
 
 @showpiece(("p1", Act()), ("p2", Act()), ("p2", Tell("p3")), sees=[events])

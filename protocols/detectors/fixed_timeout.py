@@ -5,15 +5,14 @@ Promise  Complete, but not accurate. Every running process eventually suspects e
          new heartbeat from it.
 Model    No bound on delays is known. Links may reorder and duplicate messages, but do not lose
          them. Nodes may crash and recover.
-Rules    1. Every `period`, each process sends a numbered Heartbeat to all others.
+Rules    1. Each process sends a numbered Heartbeat to all others, once per period.
          2. It keeps a timer, Check, for each other process. A new Heartbeat restarts that timer; an
             old or repeated one is ignored.
-         3. When the timer reaches the `timeout`, a heartbeat counts as missed. After a set number
-            of misses in a row (`retries`, by default 1), the process is suspected.
+         3. When the timer reaches the timeout, the process is suspected.
          4. A new Heartbeat from a suspected process withdraws the suspicion.
-         5. A process counts its restarts on disk (its incarnation), so that its later Heartbeats
-            count as new.
-         6. With the option `tuned`, the timeout follows the recent gaps between Heartbeats.
+         5. A process counts its restarts on disk, so that its later Heartbeats count as new.
+Options  `period` and `timeout` set the two durations. A suspicion takes `retries` timeouts in a
+         row, by default 1. With `tuned`, the timeout follows the recent gaps between Heartbeats.
 Why      Real systems work this way: they assume bounded delays, allow several retries, and tune the
          timeout to observed delays. Such a detector is live, but not accurate: no timeout is long
          enough for the slowest message. A system that acts on it needs a plan for a suspected node

@@ -9,13 +9,13 @@ Promise  None that can be kept. The goals are agreement (both attack, or neither
 Model    Two processes that never fail, and lossy links. The deadline comes when you fire its timer.
          A message that arrives after it counts as lost.
 Rules    1. General A sends its plan to general B, as message 1.
-         2. A general that receives message k acknowledges it with message k + 1, up to the last
-            message, number K. Only that one may be sent several times (option `copies`).
-         3. A general ignores duplicates, and whatever arrives after its Deadline.
-         4. At its Deadline, a general attacks if the highest number that it has received reaches
-            its threshold, and otherwise stays. Without a plan, A always stays.
-         5. By default, a general's threshold is the number of the last message addressed to it. The
-            options `tA` and `tB` set other thresholds; with 0, a general needs no message.
+         2. A general acknowledges message k with message k + 1, up to a fixed last one.
+         3. At its Deadline, a general attacks if it has received the message that it needs, or a
+            later one. Otherwise it stays. Without a plan, A always stays.
+         4. A general ignores duplicates, and whatever arrives after its Deadline.
+Options  `K` is the number of the last message, which is sent `copies` times. By default, a general
+         needs the last message addressed to it. `tA` and `tB` set other thresholds; with 0, a
+         general needs no message.
 Why      Let R_j be the run in which the first j messages arrive and the rest are lost. R_j and
          R_j+1 are indistinguishable to the sender of message j+1, so it decides the same in both.
          By agreement, so does the other general. By induction, R_0 ends like R_K, in which both
@@ -87,8 +87,8 @@ class General(Role):
         return self.got >= self.threshold
 
     def __pane__(self) -> Pane:
-        got = f"{self.got or 'none'} · needs {self.threshold or 'none'}"
-        return Pane(got=got, decision=self.decision)
+        got = _name_message(self.got)
+        return Pane(got=got, needs=_name_message(self.threshold), decision=self.decision)
 
 
 class Planner(General):
@@ -109,6 +109,10 @@ class Planner(General):
 
     def __pane__(self) -> Pane:
         return super().__pane__().plus(plan=self.plan)
+
+
+def _name_message(k: int) -> str:
+    return f"message {k}" if k else "nothing"
 
 
 label_as(M, "#{k} · {plan}")
@@ -200,16 +204,14 @@ def decided(system: System) -> Verdict:
 
 @picture()
 def courage(system: System) -> Table:
-    """For each general: the last message that it received, the message that it needs in order to
-    attack, and its decision.
-    """
+    """What each general last received, what it needs in order to attack, and its decision."""
     generals = {general.pid: general for general in system.all(General)}
     cells: dict[tuple[str, Pid], object] = {}
     for pid, general in generals.items():
-        cells["last message", pid] = general.got or "none"
-        cells["needs", pid] = general.threshold or "none"
+        cells["received", pid] = _name_message(general.got)
+        cells["needs", pid] = _name_message(general.threshold)
         cells["decided to", pid] = general.decision or ""
-    return grid("", ["last message", "needs", "decided to"], generals, cells)
+    return grid("", ["received", "needs", "decided to"], generals, cells)
 
 
 @showpiece(sees=[decisions], timers=2)

@@ -7,16 +7,16 @@ Promise  The storage applies writes in the order of their grants: once it has se
 Model    Messages may be lost, delayed, reordered and duplicated. Nodes crash and recover with their
          stable storage, and may pause for any length of time. Clocks drift as in the lease service,
          but safety does not depend on them.
-Rules    1. The grantor leases the storage to one client at a time. Each LeaseGrant carries a higher
-            epoch, written to disk first.
-         2. A client checks its lease on its own clock, and then sends Write or Fetch (a read) with
-            that epoch, its fencing token.
-         3. The storage answers Refused if the token is below the highest that it has recorded.
-         4. Otherwise it writes the token and any new value to disk, and then replies. A repeated
-            Write is acknowledged, but not applied again.
+Rules    1. The grantor leases the storage to one client at a time. Each grant has a higher epoch,
+            written to disk first.
+         2. A client checks its lease on its own clock. It then sends its write or read with that
+            epoch, its fencing token.
+         3. The storage refuses a token below the highest that it has recorded.
+         4. Otherwise it writes the token and any new value to disk, and replies. It acknowledges a
+            repeated write without applying it.
          5. A refused client gets a new lease, and retries.
-         6. With `policy=kill`, the storage checks no tokens: it blocks the previous holder forever,
-            before another client gets the lease.
+Options  With `policy=kill`, the storage checks no tokens: it blocks the previous holder forever,
+         before another client gets the lease.
 Why      A client checks its lease and then writes.  A process pause or a network delay can separate
          the two, and no lease is long enough to cover it: by then the lease may have expired and
          been granted to another client.  Only the storage can detect this, because it sees the

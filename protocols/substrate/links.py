@@ -3,16 +3,15 @@
 Promise  Every message that arrives was sent. Whether it arrives once, in order, or at all depends
          on the links that you choose.
 Model    Asynchronous, or timed with a `delay`. No crashes or Byzantine faults.
-Rules    1. A node sends each Text once, and outputs each Text that arrives. It never numbers,
+Rules    1. A node sends each message once, and outputs each that arrives. It never numbers,
             acknowledges or resends one.
-         2. By default a link delivers each message exactly once, after any finite delay, so one may
+         2. A reliable link delivers each message exactly once, after any finite delay. So one may
             overtake another.
-         3. The option `fifo` keeps each link's messages in order. The option `loss` lets it lose
-            them, and `duplication` repeat them.
-         4. The option `delay` bounds the time that a message takes. With a `capacity`, the sender
-            waits while its link is full.
-         5. A partition separates groups of nodes, and holds their messages to each other until it
-            heals. With `partitions=drop` it loses them.
+         3. A partition separates groups of nodes, and holds their messages to each other until it
+            heals.
+Options  `fifo` keeps each link's messages in order. `loss` lets a link lose them, and `duplication`
+         repeat them. `delay` bounds the time that a message takes. With a `capacity`, the sender
+         waits while its link is full. With `partitions=drop`, a partition loses messages.
 Links    Protocols whose model says "lossy, duplicating, reordering" tolerate all three faults, as
          they must on the Internet.
 Cuts     A partition that holds messages is like a network that keeps retrying: it is just a long

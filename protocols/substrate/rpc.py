@@ -15,16 +15,17 @@ Roles    Clients c1, c2, .. call `Deposit`, which is not idempotent. The server 
          on disk, and returns the balance.
 Model    Asynchronous. Links may lose, duplicate and reorder messages; with `maybe` they do not
          duplicate. Any node may crash and recover with its disk.
-Rules    1. A client numbers its calls, on disk, and makes one at a time. It sends Call, and waits
-            for the Result with that number.
-         2. On a timeout it resends the same Call; under `maybe` semantics, it gives up.
-         3. Under `maybe` and `at_least_once`, the server executes every Call that arrives.
-         4. Under `at_most_once`, the default, a table holds each client's last number and Result.
-            The server executes a higher number, resends the Result for an equal one, and discards a
-            lower one.
-         5. A crash erases this table. So the server numbers its lives (incarnations), and answers a
-            Call to an earlier one with Rejected: that call fails.
-         6. Under `durable`, the table survives on disk, written atomically with the call's effect.
+Rules    1. A client numbers its calls, on disk, and makes one at a time. On a timeout it resends
+            the same Call.
+         2. The server keeps a table with each client's last number and Result.
+         3. It executes a higher number, resends the Result for an equal one, and discards a lower
+            one.
+         4. A crash erases the table. So the server numbers its lives (incarnations), and rejects a
+            Call to an earlier one.
+Options  These rules are for the default `semantics`, `at_most_once`. Under `at_least_once` and
+         `maybe`, the server has no table, and executes every Call that arrives. Under `maybe`, the
+         client also gives up on a timeout. Under `durable`, the table survives on disk, written
+         atomically with the call's effect.
 Cost     2 messages and 2 delays per call: the result acknowledges the call.
 Source   Birrell and Nelson, "Implementing Remote Procedure Calls" (1984), for `at_most_once`; known
          here from excerpts and summaries. Their client also reports a failure when the server stays
@@ -41,7 +42,8 @@ from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model
 from playground.protocol import Record, Role, System, Timer, Verdict, always, eventually, outputs
 from playground.protocol import pids, stable, traces, upon
 from playground.protocol.demos import Demo
-from playground.protocol.display import Pane, as_log, as_pairs, label_as, phrase
+from playground.protocol.display import Pane, as_list, as_log, label_as, phrase
+from playground.protocol.display import as_pairs as as_pairs  # importable in earlier releases
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.replies import answers, one_at_a_time
 from playground.protocol.steps import DroppedRequests, seen_if_listed, told_if_listed
@@ -159,7 +161,7 @@ class AtMostOnceServer(Server):
         self.incarnation += 1
 
     def __pane__(self) -> Pane:
-        last = as_pairs({client: f"#{result.seq}" for client, result in self.last.items()})
+        last = as_list(f"{client}#{result.seq}" for client, result in self.last.items())
         status = phrase("server", _describe_incarnation(self.incarnation))
         return Pane(status, **super().__pane__().rows).plus(last=last)
 

@@ -6,13 +6,12 @@ Model    Messages may be lost, delayed, reordered and duplicated. The server's c
          ahead of the clients'; with a negative value, theirs are ahead. Clocks run at a rate
          between 1 - `rho` and 1 + `rho`. No node crashes.
 Rules    1. The client notes the time on its own clock, and sends a numbered TimeRequest.
-         2. The server answers at once with a TimeReply, which holds its clock's time T.
-         3. The client measures the round trip R on its own clock. It estimates that the server's
-            clock now shows T + R/2, with an error of at most R/2.
-         4. If clocks may drift by a fraction `rho`, it enlarges R to allow for that, and its error
-            bound grows until the next reading.
-         5. Without a reply within its `timeout`, it starts a new attempt, and ignores replies to
-            earlier ones.
+         2. The server answers at once with its clock's time T.
+         3. The client measures the round trip R. It estimates that the server's clock now shows T +
+            R/2, with an error of at most R/2.
+         4. If clocks may drift, it enlarges R to allow for that, and its error bound grows until
+            the next reading.
+         5. On a timeout it tries again, and ignores replies to earlier attempts.
 Why      The server read the time T at some moment of the round trip R. When the reply arrives, its
          clock therefore shows between T and T + R. The midpoint is exact if both messages took
          equally long.
