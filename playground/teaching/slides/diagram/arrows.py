@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import pairwise
 from typing import Literal, NamedTuple
 
 from playground.session.state import State
 from playground.teaching.slides.diagram.lifelines import Window
-from playground.teaching.slides.diagram.placement import Anchor, Point, Segment
+from playground.teaching.slides.diagram.placement import Anchor, Point, Stroke
 from playground.teaching.slides.diagram.positions import LOSS_GAP, STUB
 from playground.teaching.slides.diagram.record import Message, Step
 from playground.teaching.slides.geometry import trace_cross, trace_line
@@ -27,6 +28,17 @@ LATE_WIDTH = 16
 FLIGHT_GAP = 0.3
 """How far before its receiver a message in flight ends, as a share of the gap between lifelines."""
 
+MAX_LABELLED_ARROWS = 8
+"""How many of some equal arrows are tried for their label."""
+
+SIDES = (
+    (0, 0, 0),
+    *((4, across, 0) for across in (0.85, -0.85)),
+    *((5, 0, down) for down in (0.8, -0.8)),
+    *((8, across, down) for across in (0.95, -0.95) for down in (0.9, -0.9)),
+)
+"""The cost of a label on an arrow, beside, above or below it, and with a corner on it."""
+
 
 class Arrow(NamedTuple):
     """A message as one slide shows it. Its `fate` is "delivered", "lost" or under way."""
@@ -42,6 +54,12 @@ class Arrow(NamedTuple):
         unit = (tip - start) / max(abs(tip - start), 1)
         tip -= unit * 8 if self.fate == "delivered" else 0
         return tip, tip if self.fate == "lost" else tip - unit * HEAD_LENGTHS[self.weight]
+
+    def list_strokes(self) -> list[Stroke]:
+        message = self.message
+        is_faint = self.weight == "faint"
+        segments = pairwise(self.points)
+        return [Stroke(each, message.content, message.colour, is_faint) for each in segments]
 
 
 def route(message: Message, window: Window, steps: Sequence[Step], now: State) -> Arrow:
@@ -78,7 +96,7 @@ def route(message: Message, window: Window, steps: Sequence[Step], now: State) -
 
 def draw_arrow(arrow: Arrow) -> Iterator[Shape]:
     message, points, fate, weight = arrow
-    colour = message.hue or "message"
+    colour = message.colour
     tip, base = arrow.find_head()
     faded = weight == "faint"
     dashes = "9 8" if fate in UNDER_WAY else ""
@@ -99,17 +117,17 @@ def draw_arrow(arrow: Arrow) -> Iterator[Shape]:
         yield Shape("forgery", diamond, "bad", "paper", faded=faded)
 
 
-def list_spots_along(segments: Sequence[Segment]) -> list[Anchor]:
-    """Return the spots for a label of these arrows. The cheapest lie on the middle of one."""
+def list_spots_along(arrows: Sequence[tuple[float, Arrow]]) -> list[Anchor]:
+    """Return the spots for the label of some arrows, each of which comes with its own cost.
+
+    The cheapest lie on the middle of one.
+    """
     spots = []
-    for (ax, ay), (bx, by) in segments[:6]:
-        for share in (n / 12 for n in range(2, 11)):
+    for own_cost, arrow in sorted(arrows, key=lambda pair: pair[0])[:MAX_LABELLED_ARROWS]:
+        (ax, ay), (bx, by) = arrow.points[-2:]
+        for share in (n / 14 for n in range(2, 13)):
             x = ax + (bx - ax) * share
             y = ay + (by - ay) * share
-            cost = abs(share - 0.5) * 6
-            spots += [Anchor(cost + 4 * abs(side), x, y, side) for side in (0, 0.85, -0.85)]
-            spots += [
-                Anchor(cost + 8, x, y, side, down)
-                for side, down in ((1, -1), (-1, 1), (1, 1), (-1, -1))
-            ]
+            cost = own_cost + abs(share - 0.5) * 6
+            spots += [Anchor(cost + more, x, y, across, down) for more, across, down in SIDES]
     return spots

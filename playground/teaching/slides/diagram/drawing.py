@@ -7,7 +7,6 @@ in flight looks the same whatever will become of it.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from itertools import pairwise
 from typing import NamedTuple
 
 from playground.session.state import State
@@ -48,6 +47,9 @@ MAX_THICK_ARROWS = 24
 
 MAX_LOSS_LABELS = 3
 """With more lost messages that differ, their crosses speak for themselves."""
+
+UNARRIVED_COST = 8
+"""The label of equal messages belongs on one that has arrived."""
 
 RING_RADIUS, CRASH_RADIUS, DOT_RADIUS = 20, 14, 7
 
@@ -167,13 +169,12 @@ class Drawing:
         around = self._around
         for arrow in self._arrows.values():
             yield from draw_arrow(arrow)
+            around.strokes.extend(arrow.list_strokes())
             if arrow.weight == "faint":
-                around.faint_arrows.extend(pairwise(arrow.points))
                 continue
-            around.arrows.extend(pairwise(arrow.points))
             tip, base = arrow.find_head()
             middle = (tip + base) / 2
-            obstacles = around.marks if arrow.fate == "lost" else around.dots
+            obstacles = around.marks if arrow.fate == "lost" else around.heads
             obstacles.append(Box.around(middle.real, middle.imag, 11))
 
     def _label_losses(self) -> list[Label]:
@@ -236,9 +237,9 @@ class Drawing:
         if isinstance(subject, Event):
             return Label(caption.rows, self._list_spots_around(subject, caption), caption.least)
         arrows = [arrow for message, arrow in self._arrows.items() if message in caption.subjects]
-        segments = [(arrow.points[-2], arrow.points[-1]) for arrow in arrows]
-        border = subject.hue or "message"
-        return Label(caption.rows, list_spots_along(segments), caption.least, segments, border)
+        costs = [(0 if arrow.fate == "delivered" else UNARRIVED_COST, arrow) for arrow in arrows]
+        contents = {arrow.message.content for arrow in arrows}
+        return Label(caption.rows, list_spots_along(costs), caption.least, contents, subject.colour)
 
     def _label_breaks(self) -> Iterator[Label]:
         for x, omitted in self._layout.breaks:
@@ -282,7 +283,7 @@ class Drawing:
                     cost = (0 if down == side else 5) + (away - near) / 4
                     spots += [
                         Anchor(cost + 4 * abs(across), x, y + down * away, across, down)
-                        for across in (0, 0.5, -0.5, 0.95, -0.95)
+                        for across in (0, 0.5, -0.5, 0.95, -0.95, 1.1, -1.1)
                     ]
         return spots
 

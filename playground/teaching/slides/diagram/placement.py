@@ -6,7 +6,7 @@ rows if it must, and is dropped if it still finds no room.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
@@ -19,11 +19,27 @@ from playground.text.styled_text import Line, line
 Point = tuple[float, float]
 Segment = tuple[Point, Point]
 
-ROW_COST, DOT_COST, LIFELINE_COST, CROSSING_COST = 40, 14, 5, 3
-"""What it costs to omit a row, and to cover a dot or an arrowhead, a lifeline, or another arrow."""
+LIFELINE_COST, DOT_COST = 5, 14
+"""What it costs to cover these. The spots of a label differ by up to about 12."""
 
-MAX_CROSSINGS = 4
-"""Among many arrows, a label that covers more than this is no harder to read."""
+HEAD_COST = 45
+"""Without its head, an arrow has no direction and seems to end at the label."""
+
+CROSSING_COST = 8
+"""What it costs to cover an arrow with the text of an event, which nobody takes for its label."""
+
+STRANGER_COST = 24
+"""What it costs a message's label to lie on another message, which it then seems to describe. It
+outweighs any choice among the label's own spots, and counts twice if the values differ."""
+
+FAINT_SHARE = 0.4
+"""The share of these costs that a faint arrow has."""
+
+FURTHER_SHARE = 0.25
+"""The share that counts for all arrows but the worst, as the first does most of the harm."""
+
+ROW_COST = 200
+"""What it costs to omit a row: more than what the row is likely to cover."""
 
 
 class Box(NamedTuple):
@@ -72,13 +88,25 @@ class Anchor(NamedTuple):
     down: float = 0
 
 
+class Stroke(NamedTuple):
+    """A straight piece of an arrow, with the `content` of its message."""
+
+    segment: Segment
+    content: object
+    colour: str
+    is_faint: bool
+
+
 class Label(NamedTuple):
-    """Rows of text, of which `least` are needed. One on `arrows` has a border of their colour."""
+    """Rows of text, of which `least` are needed.
+
+    That of messages has a border of their colour, and is true of arrows with these `contents`.
+    """
 
     rows: Sequence[Line]
     spots: Sequence[Anchor]
     least: int = 1
-    arrows: Sequence[Segment] = ()
+    contents: Collection[object] = ()
     border: str = ""
 
     def abridge(self, count: int) -> Sequence[Line]:
@@ -92,8 +120,8 @@ class Surroundings(NamedTuple):
     area: Box
     marks: list[Box]
     dots: list[Box]
-    arrows: list[Segment]
-    faint_arrows: list[Segment]
+    heads: list[Box]
+    strokes: list[Stroke]
     lifelines: Sequence[float]
 
 
@@ -113,17 +141,23 @@ def _narrow(scene: Surroundings, label: Label) -> Surroundings:
     reach = 1.2 * measure_label(label.rows)
     left = min(spot.x for spot in label.spots) - reach
     right = max(spot.x for spot in label.spots) + reach
-    own = {*label.arrows}
-    margin = 6 if label.arrows else 0  # lest it seem to be the label of a dot
-
-    def keep_near(arrows: list[Segment]) -> list[Segment]:
-        return [(a, b) for a, b in arrows if a[0] < right and b[0] > left and (a, b) not in own]
-
+    margin = 6 if label.border else 0  # lest it seem to be the label of a dot
+    near = (s for s in scene.strokes if s.segment[0][0] < right and s.segment[1][0] > left)
     return scene._replace(
         dots=[dot.widen(margin) for dot in scene.dots if left < dot.left < right],
-        arrows=keep_near(scene.arrows),
-        faint_arrows=keep_near(scene.faint_arrows) if label.border else [],
+        heads=[head for head in scene.heads if left < head.left < right],
+        strokes=[stroke for stroke in near if _weigh_stroke(stroke, label)],
     )
+
+
+def _weigh_stroke(stroke: Stroke, label: Label) -> float:
+    """Return what it costs a label to lie on an arrow."""
+    if not label.border:
+        return 0 if stroke.is_faint else CROSSING_COST
+    if stroke.content in label.contents:
+        return 0
+    cost = STRANGER_COST if stroke.colour == label.border else 2 * STRANGER_COST
+    return FAINT_SHARE * cost if stroke.is_faint else cost
 
 
 def _find_box(label: Label, scene: Surroundings, taken: Sequence[Box]) -> Box | None:
@@ -141,22 +175,23 @@ def _find_box(label: Label, scene: Surroundings, taken: Sequence[Box]) -> Box | 
             y = spot.y + spot.down * half_height
             box = Box(x - half_width, y - half_height, x + half_width, y + half_height)
             if scene.area.contains(box) and not any(map(box.overlaps, taken)):
-                cost += _weigh_covered(box, scene, lowest - cost)
+                cost += _weigh_covered(box, label, scene, lowest - cost)
                 if cost < lowest:
                     best = box
                     lowest = cost
     return best
 
 
-def _weigh_covered(box: Box, scene: Surroundings, limit: float) -> float:
+def _weigh_covered(box: Box, label: Label, scene: Surroundings, limit: float) -> float:
     """Return the cost of what a box covers. Once that is over `limit`, it need not be exact."""
     cost: float = LIFELINE_COST * sum(box.top - 4 < y < box.bottom + 4 for y in scene.lifelines)
     cost += DOT_COST * sum(map(box.overlaps, scene.dots))
+    cost += HEAD_COST * sum(map(box.overlaps, scene.heads))
     if cost >= limit:
         return cost
-    crossings = sum(map(box.is_crossed, scene.arrows))
-    faint_crossings = sum(map(box.is_crossed, scene.faint_arrows))
-    return cost + CROSSING_COST * min(crossings + faint_crossings / 3, MAX_CROSSINGS)
+    crossed = [_weigh_stroke(s, label) for s in scene.strokes if box.is_crossed(s.segment)]
+    worst = max(crossed, default=0)
+    return cost + worst + min(FURTHER_SHARE * (sum(crossed) - worst), worst)
 
 
 def draw_label(label: Label, box: Box) -> Iterator[Element]:

@@ -99,6 +99,15 @@ class Message:
         return self.envelope.src, self.envelope.dst
 
     @property
+    def content(self) -> tuple[str, tuple[str, ...], str]:
+        """All that its label could say."""
+        return self.kind, self.parts, self.origin
+
+    @property
+    def colour(self) -> str:
+        return self.hue or "message"
+
+    @property
     def is_tampered(self) -> bool:
         return self.origin in ("forged", "edited")
 
