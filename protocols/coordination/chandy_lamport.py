@@ -8,17 +8,13 @@ Promise  The recorded node and channel states form a consistent cut: the system 
          is missing from it, and none is counted twice.
 Model    Asynchronous. Links are reliable and FIFO, unless `carried` is set. No crashes or Byzantine
          faults.
-Rules    1. Each node has a channel, a reliable one-way FIFO link, to every other. Any node may
-            start a snapshot.
-         2. The node that starts records its own state, and sends a Marker on every outgoing channel
+Rules    1. Each node has a channel, a reliable one-way FIFO link, to every other.
+         2. To start, any node records its state, and sends a Marker on every outgoing channel
             before any further message.
-         3. A node that receives its first Marker does the same, and records that Marker's channel
-            as empty.
-         4. After recording its state, a node records the messages that arrive on each incoming
-            channel before that channel's Marker. They are the channel's state. It also processes
-            them as usual.
-         5. A node is done when it has a Marker from every incoming channel; the snapshot, when all
-            nodes are.
+         3. A node that receives its first Marker does the same.
+         4. What a node receives after recording its state, but before a channel's Marker, it
+            processes and also records, as that channel's state.
+         5. The snapshot is complete when a Marker has arrived on every channel.
 Why      Links are FIFO, so the marker separates the messages sent before the sender recorded its
          state from those sent afterwards. Every message recorded as received is therefore also
          recorded as sent.
