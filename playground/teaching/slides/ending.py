@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from playground.teaching.slides.diagram.summary import list_words
 from playground.teaching.slides.figure_page import divide_text, make_figure_page
 from playground.teaching.slides.figures import choose_picture, count_values, list_pictures
 from playground.teaching.slides.frames import Frame
@@ -28,7 +29,7 @@ def make_ending(title: str, frames: Sequence[Frame], conclusion: str) -> list[Pa
         return [page for shot in shots for page in _conclude(title, shot, text)]
     if not run.state.step:
         return make_text_pages(title, "conclusion", text) if text else []
-    settled = run._replace(before=run.state, known=run.verdicts)
+    settled = run._replace(before=run.state, known=run.verdicts, words=list_words(conclusion))
     pages = _show_picture(title, settled) if _is_picture_telling(settled, frames) else []
     [whole] = shoot(settled, ["run"], asking=False)
     return [*pages, *_conclude(title, whole, text)]

@@ -22,13 +22,17 @@ def draw_run(
     left: int = MARGIN,
     right: int = WIDTH - MARGIN,
     marked: Collection[Pid] = (),
+    words: frozenset[str] = frozenset(),
 ) -> Figure:
-    """Draw a run from its start up to the snapshot's state, highlighting the `marked` nodes."""
+    """Draw a run from its start up to the snapshot's state, highlighting the `marked` nodes.
+
+    The messages that the slide's `words` name stand out.
+    """
     track = run.track
     beat = Beat(run.state.step, fields=track.beats[run.beat].fields)
     page = Page(range(run.state.step - track.start.step + 1), beat)
     violations = run.find_violations(track.beats[: run.beat + 1])
-    focus = Focus("overview", violations=violations, marked=marked)
+    focus = Focus("overview", violations=violations, marked=marked, words=words)
     return track.diagram.draw(page, top, bottom, focus, left, right)
 
 

@@ -34,6 +34,7 @@ def has_diagram(run: Snapshot) -> bool:
 
 def shoot(run: Snapshot, names: Sequence[FigureName], asking: bool) -> Iterator[Shot]:
     """Yield the figures with these names, or else those that suit the step."""
+    words = run.track.beats[run.beat].words if asking else run.words
     chosen = [name for name in names if name != "none"]
     for name in chosen or _choose_figures(run):
         if name == "picture" and run.session.protocol.pictures:
@@ -41,9 +42,9 @@ def shoot(run: Snapshot, names: Sequence[FigureName], asking: bool) -> Iterator[
         elif name == "stage" or not has_diagram(run):
             yield Shot(partial(draw_stage, run, is_only_figure=not has_diagram(run)), run)
         elif name == "run":
-            yield Shot(partial(draw_run, run), run)
+            yield Shot(partial(draw_run, run, words=words), run)
         else:
-            yield _shoot_diagram(run, asking)
+            yield _shoot_diagram(run, asking, words)
 
 
 def _choose_figures(run: Snapshot) -> Sequence[FigureName]:
@@ -73,7 +74,7 @@ def _count_arrows(run: Snapshot) -> int:
     return 0 if page.is_still else len(list_messages(diagram.list_steps(page)))
 
 
-def _shoot_diagram(run: Snapshot, asking: bool) -> Shot:
+def _shoot_diagram(run: Snapshot, asking: bool, words: frozenset[str]) -> Shot:
     diagram = run.track.diagram
-    focus = Focus(is_question=asking, violations=run.violating_steps)
+    focus = Focus(is_question=asking, violations=run.violating_steps, words=words)
     return Shot(partial(diagram.draw, diagram.pages[run.beat], focus=focus), run)

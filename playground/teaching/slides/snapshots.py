@@ -82,6 +82,7 @@ class Snapshot(NamedTuple):
     known     those of them that the previous step has shown too
     outside   the assumptions that the run has violated
     paused    the run before the output that answers the step's question, if there is one
+    words     those of the step, with the explanation of its answer
     """
 
     name: str
@@ -95,6 +96,7 @@ class Snapshot(NamedTuple):
     known: Sequence[PropertyRow] = ()
     outside: Sequence[str] = ()
     paused: Snapshot | None = None
+    words: frozenset[str] = frozenset()
 
     @property
     def violation(self) -> PropertyRow | None:
@@ -173,6 +175,7 @@ class Recorder:
         self._verdicts = [*self._judge(expected, before.step, suspected)]
         shown = {(row.name, row.word) for row in earlier}
         known = [row for row in self._verdicts if (row.name, row.word) in shown]
+        run = run._replace(words=words | list_words(step.ask.why if step.ask else ""))
         return run._replace(verdicts=self._verdicts, known=known, outside=session.outside())
 
     def _list_checked(self, table: Mapping[str, Any]) -> list[str]:

@@ -6,7 +6,7 @@ in flight looks the same whatever will become of it.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from playground.session.state import State
@@ -16,6 +16,11 @@ from playground.teaching.slides.diagram.arrows import (
     draw_arrow,
     list_spots_along,
     route,
+)
+from playground.teaching.slides.diagram.attempts import (
+    label_attempts,
+    list_attempts,
+    shade_attempts,
 )
 from playground.teaching.slides.diagram.captions import Caption, Rank
 from playground.teaching.slides.diagram.cuts import describe_cuts
@@ -36,6 +41,7 @@ from playground.teaching.slides.diagram.placement import (
 from playground.teaching.slides.diagram.positions import TIGHT_GAP
 from playground.teaching.slides.diagram.record import Event, Message, Step
 from playground.teaching.slides.diagram.summary import Focus, count_kinds, list_messages
+from playground.teaching.slides.diagram.traffic import Traffic
 from playground.teaching.slides.diagram.wording import ROW_HEIGHT, wrap_cuts
 from playground.teaching.slides.geometry import trace_box, trace_circle, trace_cross, trace_line
 from playground.teaching.slides.slide import Element, Figure, Shape
@@ -48,8 +54,8 @@ MAX_THICK_ARROWS = 24
 MAX_LOSS_LABELS = 3
 """With more lost messages that differ, their crosses speak for themselves."""
 
-UNARRIVED_COST = 8
-"""The label of equal messages belongs on one that has arrived."""
+UNNAMED_COST, UNARRIVED_COST = 14, 8
+"""The label of equal messages belongs on one that the words name, and that has arrived."""
 
 RING_RADIUS, CRASH_RADIUS, DOT_RADIUS = 20, 14, 7
 
@@ -61,7 +67,7 @@ class Scene(NamedTuple):
     steps    the figure's own, and `before` the state before them
     past     earlier steps, which show if the layout has room for them
     carried  earlier messages that show in any case
-    idle     routine messages, which are faint
+    traffic  its own messages
     has_band its own steps are new, and shaded if there is a past
     """
 
@@ -70,7 +76,7 @@ class Scene(NamedTuple):
     before: State
     past: Sequence[Step]
     carried: Sequence[Message]
-    idle: Collection[Message]
+    traffic: Traffic
     rings: Mapping[Event, Sequence[Line]]
     focus: Focus
     has_band: bool
@@ -92,8 +98,10 @@ class Drawing:
             event: words for event, words in rings if event.n >= self._first or self._past
         }
         self._around = Surroundings(window.area, [], [], [], [], [*window.ys.values()])
+        self._attempts = list_attempts(scene.traffic.attempts, window)
         self._arrows = self._route_arrows()
         self._senders = {m.source for m, arrow in self._arrows.items() if arrow.weight != "faint"}
+        self._captioned = {subject for each in layout.captions for subject in each.subjects}
         self._tampered = {message.source for message in self._arrows if message.is_tampered}
 
     def finish(self) -> Figure:
@@ -106,6 +114,7 @@ class Drawing:
         captions = sorted(self._layout.captions, key=_order_caption)
         labels = [*self._label_breaks(), *self._label_cuts()]
         labels += map(self._make_label, captions)
+        labels += label_attempts(self._attempts, self._window.area)
         placed = place_labels([*labels, *self._label_losses()], self._around)
         for label, box in placed:
             elements += draw_label(label, box)
@@ -130,6 +139,7 @@ class Drawing:
         if layout.start > left and self._scene.has_band:
             band = trace_box(layout.start, top, layout.end - layout.start, bottom - top, 12)
             yield Shape("step", band, fill="step")
+        yield from shade_attempts(self._attempts, self._window.area)
         for y in (y for pid, y in self._window.ys.items() if pid in self._scene.focus.marked):
             yield Shape("marked", trace_box(left, y - 18, right - left, 36, 12), fill="chip")
         steps = [*self._past, *self._scene.steps]
@@ -149,10 +159,13 @@ class Drawing:
         own = dict.fromkeys(list_messages(self._shown))
         earlier = (m for step in self._past for m in step.ended if m.fate != "withdrawn")
         weights: dict[Message, Weight] = dict.fromkeys([*earlier, *scene.carried], "faint")
-        busy = [message for message in own if message not in scene.idle]
-        is_dense = len(busy) > MAX_THICK_ARROWS or bool(scene.focus.cited)
+        routine = () if scene.focus.view == "row" else scene.traffic.routine
+        busy = [message for message in own if message not in routine]
+        salient = scene.traffic.salient if scene.traffic.is_outline else busy
         weights |= dict.fromkeys(own, "faint")
-        weights |= dict.fromkeys(busy, "thin" if is_dense else "thick")
+        weights |= dict.fromkeys(busy, "thin")
+        if len(salient) <= MAX_THICK_ARROWS and not scene.focus.cited:
+            weights |= dict.fromkeys(salient, "thick")
         for caption in self._layout.captions:
             for message in (m for m in caption.subjects if isinstance(m, Message) and m in weights):
                 is_special = message.origin or message.late or message.end in scene.focus.cited
@@ -204,7 +217,7 @@ class Drawing:
         x = self._window.locate(event)
         y = self._window.ys[event.pid]
         hue = event.hue or "ink"
-        faded = event.n < self._first
+        faded = event.n < self._first or self._is_routine(event)
         if event.action == "crash":
             yield Shape("crash", trace_cross(x, y, CRASH_RADIUS), "bad", width=8, faded=faded)
         elif event not in self._tampered:  # these have diamonds
@@ -222,6 +235,14 @@ class Drawing:
         elif not faded or event in self._senders:
             self._around.dots.append(Box.around(x, y, radius))
 
+    def _is_routine(self, event: Event) -> bool:
+        """Check whether an event of an outline only sends and receives faint messages."""
+        if not self._scene.traffic.is_outline or event in self._captioned or event.outputs:
+            return False
+        arrows = [self._arrows[m] for m in (*event.received, *event.sent) if m in self._arrows]
+        is_quiet = bool(arrows) and all(arrow.weight == "faint" for arrow in arrows)
+        return is_quiet and event.action in ("", "fire")
+
     def _measure_mark(self, event: Event) -> int:
         if event in self._rings:
             return RING_RADIUS + 3
@@ -237,7 +258,7 @@ class Drawing:
         if isinstance(subject, Event):
             return Label(caption.rows, self._list_spots_around(subject, caption), caption.least)
         arrows = [arrow for message, arrow in self._arrows.items() if message in caption.subjects]
-        costs = [(0 if arrow.fate == "delivered" else UNARRIVED_COST, arrow) for arrow in arrows]
+        costs = [(_weigh_bearer(arrow, caption), arrow) for arrow in arrows]
         contents = {arrow.message.content for arrow in arrows}
         return Label(caption.rows, list_spots_along(costs), caption.least, contents, subject.colour)
 
@@ -286,6 +307,12 @@ class Drawing:
                         for across in (0, 0.5, -0.5, 0.95, -0.95, 1.1, -1.1)
                     ]
         return spots
+
+
+def _weigh_bearer(arrow: Arrow, caption: Caption) -> float:
+    """Return what it costs to put the caption of equal messages on this one."""
+    cost = 0 if arrow.fate == "delivered" else UNARRIVED_COST
+    return cost if arrow.message in caption.favoured else cost + UNNAMED_COST
 
 
 def _order_caption(caption: Caption) -> tuple[bool, int, Rank]:

@@ -2,24 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from playground.protocol import Pid
 from playground.session.state import State
 from playground.teaching.slides.diagram import cards, ends
-from playground.teaching.slides.diagram.captions import (
-    Caption,
-    Captioner,
-    Rank,
-    caption_batch,
-    find_rings,
-    list_batches,
-)
+from playground.teaching.slides.diagram.captions import Caption, Rank
 from playground.teaching.slides.diagram.cast import CAST_CARD_HEIGHT, draw_cast
 from playground.teaching.slides.diagram.cuts import number_sides
 from playground.teaching.slides.diagram.drawing import Drawing, Scene
+from playground.teaching.slides.diagram.event_captions import EventCaptioner, find_rings
 from playground.teaching.slides.diagram.layout import Fitter, Layout, Past
 from playground.teaching.slides.diagram.lifelines import ROOMY_GAP, Window, space_lifelines
+from playground.teaching.slides.diagram.message_captions import MessageCaptioner, caption_batch
 from playground.teaching.slides.diagram.placement import Box
 from playground.teaching.slides.diagram.record import Message, Step
 from playground.teaching.slides.diagram.summary import (
@@ -30,6 +25,7 @@ from playground.teaching.slides.diagram.summary import (
     find_mentioned,
     list_messages,
 )
+from playground.teaching.slides.diagram.traffic import Traffic, list_batches
 from playground.teaching.slides.diagram.wording import Wording
 from playground.teaching.slides.slide import MARGIN, TEXT_WIDTH, WIDTH, Figure
 from playground.text.english import format_count
@@ -102,7 +98,7 @@ class Diagram:
         while first < page.steps.stop:
             steps = self.steps[first : min(first + MAX_ROW_STEPS, page.steps.stop)]
             beat = page.beat._replace(last=steps[-1].n)
-            captions = Captioner(steps, beat, Focus("row"), self.wording, {}, gap).list_captions()
+            _, captions = self._caption(steps, beat, Focus("row"), {}, gap)
             count = fitter.count_fitting(steps, captions)
             if first + count < page.steps.stop:
                 count = _find_pause(self.steps[first : first + count + 1])
@@ -177,16 +173,40 @@ class Diagram:
             for card in shown_cards
             for pid in card.pids
         }
-        captioner = Captioner(shown, page.beat, focus, self.wording, on_cards, gap)
+        traffic, captions = self._caption(shown, page.beat, focus, on_cards, gap)
         is_complete = focus.view == "row"
-        layout = fitter.fit(steps, shown, past, captioner.list_captions(), is_complete)
-        rings = find_rings(past.steps, focus) | captioner.rings
-        idle = () if is_complete else captioner.idle
-        before = self._get_state_before(page)
-        has_band = focus.view == "step" and not page.is_still
-        return Scene(
-            self.steps, steps, before, past.steps, past.messages, idle, rings, focus, has_band
-        ), layout
+        layout = fitter.fit(steps, shown, past, captions, is_complete)
+        scene = Scene(
+            run=self.steps,
+            steps=steps,
+            before=self._get_state_before(page),
+            past=past.steps,
+            carried=past.messages,
+            traffic=traffic,
+            rings=find_rings([*past.steps, *shown], focus),
+            focus=focus,
+            has_band=focus.view == "step" and not page.is_still,
+        )
+        return scene, layout
+
+    def _caption(
+        self,
+        steps: Sequence[Step],
+        beat: Beat,
+        focus: Focus,
+        on_cards: Mapping[Pid, Collection[tuple[str, str]]],
+        gap: int,
+    ) -> tuple[Traffic, list[Caption]]:
+        """Return the messages of some steps, and all their captions, the most needed first."""
+        told = beat._replace(words=focus.words or beat.words)
+        traffic = Traffic(steps, told, focus, self.wording)
+        events = EventCaptioner(steps, beat, focus, self.wording, traffic, on_cards, gap)
+        captions = [*events.caption_moments()]
+        captions += MessageCaptioner(traffic, self.wording, gap).list_captions()
+        captions += events.list_captions()
+        if traffic.is_outline:
+            captions = [caption for caption in captions if caption.rank <= Rank.KIND]
+        return traffic, sorted(captions, key=lambda caption: caption.rank)
 
     def _recall(self, page: Page, focus: Focus, gap: int) -> Past:
         """Return what a page shows of the time before it."""

@@ -24,7 +24,7 @@ from playground.session.transitions import (
     Transition,
 )
 from playground.views.partitions import node_list
-from playground.views.view import NodeView, event_text, node_view
+from playground.views.view import REFUSAL_WORDS, NodeView, event_text, is_refusal, node_view
 
 Move = tuple[SessionAction, Transition]
 
@@ -76,6 +76,7 @@ class Message:
     healed  the step that ended its wait at a partition
     late    it comes late or never in a race that the run's failure needs
     parts   what its label could say besides its kind, the most telling first
+    fields  all its parts, for a slide whose words name one
     """
 
     source: Event
@@ -87,8 +88,9 @@ class Message:
     target: Event | None = None
     healed: Step | None = None
     late: bool = False
-    hue: str = ""  # `wording` sets this and the parts
+    hue: str = ""  # `wording` sets this, the parts and the fields
     parts: tuple[str, ...] = ()
+    fields: tuple[str, ...] = ()
 
     @property
     def kind(self) -> str:
@@ -106,6 +108,11 @@ class Message:
     @property
     def colour(self) -> str:
         return self.hue or "message"
+
+    @property
+    def is_refusal(self) -> bool:
+        event = self.envelope.message
+        return is_refusal(event) or event_text(event).split()[-1] in REFUSAL_WORDS
 
     @property
     def is_tampered(self) -> bool:

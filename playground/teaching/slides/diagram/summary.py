@@ -57,6 +57,7 @@ class Focus(NamedTuple):
     cited        steps that are shown and labelled in any case
     decisive     a step to ring as the decisive one
     marked       nodes whose lifelines are highlighted
+    words        those on the slide, if they are not just its beat's: an answer, or a conclusion
     """
 
     view: Literal["step", "overview", "row"] = "step"
@@ -65,6 +66,7 @@ class Focus(NamedTuple):
     cited: Collection[int] = ()
     decisive: int | None = None
     marked: Collection[Pid] = ()
+    words: frozenset[str] = frozenset()
 
 
 def list_words(text: str) -> frozenset[str]:
@@ -87,34 +89,6 @@ def list_messages(steps: Sequence[Step]) -> list[Message]:
     """Return the messages that these steps send or end, except those that they withdraw."""
     messages = dict.fromkeys(m for step in steps for m in (*step.ended, *step.sent))
     return [m for m in messages if m.fate != "withdrawn" or m.end > steps[-1].n]
-
-
-def find_idle(
-    messages: Sequence[Message], beat: Beat, changing: Collection[object]
-) -> set[Message]:
-    """Return the routine messages: a timer sent them, and they and their replies change nothing.
-
-    `changing` has the events that change something of interest.
-    """
-    in_order = sorted(messages, key=lambda message: message.n)
-    effective: set[Message] = set()
-    for message in reversed(in_order):
-        event = message.target if message.end <= beat.last else None
-        if event and (event in changing or not effective.isdisjoint(event.sent)):
-            effective.add(message)
-    idle: set[Message] = set()
-    for message in in_order:
-        source = message.source
-        if source.action == "fire" and source not in changing:
-            has_arrived = any(each.end <= beat.last for each in source.sent)
-            is_named = source.cause.partition(" ")[0] in beat.words
-            is_routine = has_arrived and effective.isdisjoint(source.sent) and not is_named
-        else:
-            is_routine = bool(source.received) and idle.issuperset(source.received)
-        is_faulty = message.origin or (message.fate == "lost" and message.end <= beat.last)
-        if is_routine and not is_faulty and message.kind not in beat.words:
-            idle.add(message)
-    return idle
 
 
 def find_mentioned(

@@ -19,7 +19,7 @@ from playground.text.styled_text import Line, line
 from playground.values import text
 from playground.views.hues import Hues
 from playground.views.node_rows import VariableRow, fit_value
-from playground.views.view import REFUSAL_WORDS, NodeView, event_text, is_refusal, node_view
+from playground.views.view import NodeView, event_text, node_view
 
 SIZE, ROW_HEIGHT = MIN_SIZE, 34
 
@@ -31,6 +31,9 @@ Rows = tuple[Line, ...]
 MAX_SPARSE_LABELS = 2
 
 MAX_CUTS_WIDTH = 640
+
+FILLERS = ("at", "by", "for", "from", "in", "of", "on", "to")
+"""Parts may begin with these words, which any narration has without meaning the part."""
 
 _OMITTED_ENTRIES = re.compile(r"(?<![^ ])\+\d+(?=,? |$)")
 """The count of a listing's other entries, which an audience would read as a sum."""
@@ -102,7 +105,7 @@ class Wording:
                 led = proposed.get(event.pid, "") if event.action not in ("", "ask") else ""
                 event.hue = hue or next(inherited, "") or led
             for message in step.sent:
-                message.parts = _split_message(message)
+                message.parts = message.fields = _split_message(message)
                 tampered = "bad" if message.is_tampered else ""
                 own = self.hues.find(" ".join(message.parts))
                 message.hue = own or tampered or message.source.hue
@@ -143,30 +146,33 @@ class Wording:
     def label_messages(self, messages: Sequence[Message], beat: Beat) -> dict[Message, Rows]:
         """Label the messages of one figure with their kinds, and with one or two parts.
 
-        Unless the figure is sparse, the second must be a value, be narrated or forged, or tell the
-        message from another on its link.
+        Unless the figure is sparse, the second must be a value, be narrated or forged, tell the
+        message from another on its link, or be the reason why one of its kind is refused.
         """
         others: dict[object, set[tuple[str, ...]]] = defaultdict(set)
         for message in messages:
             others[message.kind, message.parts[:1], message.link].add(message.parts[1:])
         is_sparse = len({(m.kind, m.parts) for m in messages}) <= MAX_SPARSE_LABELS
         is_one_forgery = len({(m.kind, m.parts) for m in messages if m.is_tampered}) == 1
+        grounds = _find_grounds(messages, beat)
         labels = {}
         for message in messages:
             first = message.parts[:1]
             rest = message.parts[1:]
             alike = others[message.kind, first, message.link]
             needed = [part for part in rest if not all(part in parts for parts in alike)]
+            needed += list_named_fields(message, beat)
+            needed += [p for p in message.fields if (message.kind, _name_part(p)) in grounds]
             needed += [part for part in rest if self.hues.find(part) or _is_named(part, beat)]
             needed += rest if is_sparse or (message.is_tampered and is_one_forgery) else ()
+            needed = [part for part in needed if part not in first]
             labels[message] = self.stack(message, [*first, *needed[:1]])
         return labels
 
     def stack(self, message: Message, parts: Sequence[str]) -> Rows:
         """Return the rows of a message's label: its kind, and then these parts."""
-        event = message.envelope.message
-        refused = is_refusal(event) or event_text(event).split()[-1] in REFUSAL_WORDS
-        rows = [shorten(line((message.kind, "bad" if refused else "strong")), SIZE, NOTE_WIDTH)]
+        tag = "bad" if message.is_refusal else "strong"
+        rows = [shorten(line((message.kind, tag)), SIZE, NOTE_WIDTH)]
         for part in parts:
             cells = self.hues.paint(line(part))
             joined, wrapped = line(*rows[-1], " ", *cells), abridge(cells, SIZE, 2, PART_WIDTH)
@@ -315,6 +321,31 @@ def _sort_parts(
     # An echo of the request still tells one exchange from the next.
     echoes = [part for part in worth if worth[part] == 0 and part not in constant]
     return tuple(sorted(telling or echoes[:1], key=lambda part: -worth[part]))
+
+
+def _name_part(part: str) -> str:
+    """Return "term" for "term 2", and "" for a part that is no name with a short value."""
+    words = part.split()
+    return words[0] if len(words) == 2 and words[0].isalpha() else ""
+
+
+def list_named_fields(message: Message, beat: Beat) -> list[str]:
+    """Return the parts of a message whose names are narrated, if its kind is too."""
+    if not beat.mentions(message.kind):
+        return []
+    named = (part for part in message.fields if beat.mentions(_name_part(part)))
+    return [part for part in named if _name_part(part) not in FILLERS and not part.endswith(" -")]
+
+
+def _find_grounds(messages: Sequence[Message], beat: Beat) -> set[tuple[str, str]]:
+    """Return each kind that is refused, with the name of the part that the refusal objects to."""
+    return {
+        (request.kind, name)
+        for refusal in messages
+        if refusal.parts and refusal.is_refusal and refusal.n <= beat.last
+        if (name := _name_part(refusal.parts[0]))
+        for request in refusal.source.received
+    }
 
 
 def _is_named(part: str, beat: Beat) -> bool:

@@ -1,0 +1,53 @@
+"""Marks a repetition: each attempt has a heading, such as its ballot, and every other is shaded."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from playground.teaching.slides.diagram.lifelines import Window
+from playground.teaching.slides.diagram.placement import Anchor, Box, Label
+from playground.teaching.slides.diagram.record import Message
+from playground.teaching.slides.diagram.wording import PART_WIDTH, SIZE
+from playground.teaching.slides.geometry import trace_box
+from playground.teaching.slides.prose import shorten
+from playground.teaching.slides.slide import Shape
+from playground.text.styled_text import line
+
+LEAD = 10
+"""How far before its first event an attempt begins, so that the dot lies inside."""
+
+MIN_WIDTH = 60
+"""Attempts that begin closer together are concurrent, and no sequence."""
+
+
+class Attempt(NamedTuple):
+    """The stretch from the message `first` to the beginning of the next attempt."""
+
+    first: Message
+    left: float
+    right: float
+
+
+def list_attempts(firsts: Sequence[Message], window: Window) -> list[Attempt]:
+    """Return the attempts that begin with these messages, if one clearly follows the other."""
+    area = window.area
+    edges = [max(window.locate(first.source) - LEAD, area.left) for first in firsts]
+    edges.append(window.layout.end)
+    attempts = [Attempt(first, edges[n], edges[n + 1]) for n, first in enumerate(firsts)]
+    is_sequence = all(each.right - each.left >= MIN_WIDTH for each in attempts)
+    return attempts if is_sequence and not window.layout.breaks else []
+
+
+def shade_attempts(attempts: Sequence[Attempt], area: Box) -> Iterator[Shape]:
+    for _, left, right in attempts[1::2]:
+        band = trace_box(left, area.top, right - left, area.bottom - area.top, 12)
+        yield Shape("attempt", band, fill="card")
+
+
+def label_attempts(attempts: Sequence[Attempt], area: Box) -> Iterator[Label]:
+    for first, left, right in attempts:
+        heading = shorten(line((first.parts[0], first.hue or "strong")), SIZE, PART_WIDTH)
+        middle = (left + right) / 2
+        spots = [Anchor(abs(across), middle, area.top, across, 1) for across in (0, 0.5, -0.5)]
+        yield Label([heading], [*spots, Anchor(9, middle, area.bottom, 0, -1)])

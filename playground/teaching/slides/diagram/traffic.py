@@ -1,0 +1,173 @@
+"""Decides which messages of a figure stand out, and which are routine and recede.
+
+In a step, only idle exchanges such as heartbeats recede. A long run would be a tangle, so it is an
+outline: acknowledgements recede too, and what its words name stands out. A run that tries again and
+again is divided into its attempts. An explanation needs only what leads to its cited events.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Mapping, Sequence
+
+from playground.teaching.slides.diagram.record import Event, Message, Step
+from playground.teaching.slides.diagram.summary import UNDER_WAY_WORDS, Beat, Focus, list_messages
+from playground.teaching.slides.diagram.wording import Rows, Wording
+
+MAX_DETAILED_BATCHES, MAX_DETAILED_ARROWS = 9, 20
+"""The overview of a larger run is an outline, whose labels have hardly any values."""
+
+ATTEMPTS = range(3, 9)
+"""How many attempts, such as ballots or terms, an outline counts."""
+
+
+class Traffic:
+    """The messages of some steps, as a slide with the words of `beat` shows them.
+
+    batches   those that share one of the `labels`
+    attempts  the messages with which an outline's attempts begin, one for each
+    salient   those that stand out of an outline
+    routine   those that recede
+    """
+
+    def __init__(self, steps: Sequence[Step], beat: Beat, focus: Focus, wording: Wording) -> None:
+        self.beat = beat
+        self.focus = focus
+        self._steps = steps
+        self._wording = wording
+        self._events = [event for step in steps for event in step.events.values()]
+        self._messages = messages = list_messages(steps)
+        self.labels = wording.label_messages(messages, beat)
+        self.batches = list_batches(messages, self.labels)
+        is_large = len(self.batches) > MAX_DETAILED_BATCHES or len(messages) > MAX_DETAILED_ARROWS
+        self.is_outline = focus.view == "overview" and is_large
+        self.routine = _find_idle(messages, beat, self._find_changing())
+        self.routine |= set() if "lost" in beat.words else _find_unheard(steps)
+        self.attempts = self._find_attempts() if self.is_outline else []
+        self.salient: set[Message] = set()
+        if self.is_outline:
+            self.salient = {*filter(self._is_salient, messages)} - self.routine
+            self.routine |= {*filter(self._is_background, messages)} - self.salient
+        if self.is_outline and focus.cited:
+            self.routine |= self._find_uncited()
+
+    def has_ended(self, message: Message) -> bool:
+        return message.end <= self._steps[-1].n
+
+    def _find_changing(self) -> set[Event]:
+        """Return the events that change something of interest."""
+        return {
+            event
+            for event in self._events
+            if event.outputs or event.status or self._wording.list_changes(event, self.beat.fields)
+        }
+
+    def _find_attempts(self) -> list[Message]:
+        """Return the messages with which timers begin one attempt after another, if any do."""
+        if any(event.status and event.view.leads for event in self._events):
+            return []  # the elections count them
+        by_kind: dict[str, dict[tuple[str, ...], Message]] = defaultdict(dict)
+        for first, *_ in self.batches:
+            if first.source.action and first.parts and first not in self.routine:
+                by_kind[first.kind].setdefault(first.parts[:1], first)
+        series = ([*each.values()] for each in by_kind.values() if len(each) in ATTEMPTS)
+        retried = (each for each in series if any(m.source.action == "fire" for m in each))
+        return next(retried, [])
+
+    def _is_faulty(self, message: Message) -> bool:
+        is_lost = message.fate == "lost" and self.has_ended(message)
+        return bool(message.origin or message.late or is_lost)
+
+    def _is_salient(self, message: Message) -> bool:
+        begins_attempt = any(message.source is first.source for first in self.attempts)
+        return begins_attempt or self.beat.mentions(message.kind)
+
+    def _is_background(self, message: Message) -> bool:
+        if self._is_faulty(message) or message.is_refusal or message.end in self.focus.cited:
+            return False
+        if not self.has_ended(message):
+            return self.beat.words.isdisjoint(UNDER_WAY_WORDS)
+        repeats_first_attempt = bool(self.attempts) and message.n >= self.attempts[1].n
+        return repeats_first_attempt or self._is_acknowledgement(message)
+
+    def _is_acknowledgement(self, message: Message) -> bool:
+        """Check whether a message is a reply that tells no value which its request lacks."""
+        requests = [m for m in message.source.received if m.link == message.link[::-1]]
+        asked = {part for request in requests for part in request.parts}
+        news = (part for part in message.parts if part not in asked)
+        return bool(requests) and not any(map(self._wording.hues.find, news))
+
+    def _find_uncited(self) -> set[Message]:
+        """Return the ordinary messages that neither lead to a cited event nor come from one."""
+        cited = {*self.focus.cited, self._steps[-1].n}
+        needed = {message for message in self._messages if message.n in self.focus.cited}
+        waiting = set()  # the nodes whose earlier events lead to a cited one
+        senders = set()
+        for event in reversed(self._events):
+            if event.n in cited or event in senders or event.pid in waiting:
+                waiting.add(event.pid)
+                needed.update(event.received)
+                senders.update(message.source for message in event.received)
+        return {m for m in self._messages if m not in needed and not self._is_faulty(m)}
+
+
+def _find_idle(
+    messages: Sequence[Message], beat: Beat, changing: Collection[object]
+) -> set[Message]:
+    """Return the idle messages: a timer sent them, and they and their replies change nothing.
+
+    `changing` has the events that change something of interest.
+    """
+    in_order = sorted(messages, key=lambda message: message.n)
+    effective: set[Message] = set()
+    for message in reversed(in_order):
+        event = message.target if message.end <= beat.last else None
+        if event and (event in changing or not effective.isdisjoint(event.sent)):
+            effective.add(message)
+    idle: set[Message] = set()
+    for message in in_order:
+        source = message.source
+        if source.action == "fire" and source not in changing:
+            has_arrived = any(each.end <= beat.last for each in source.sent)
+            is_named = source.cause.partition(" ")[0] in beat.words
+            is_routine = has_arrived and effective.isdisjoint(source.sent) and not is_named
+        else:
+            is_routine = bool(source.received) and idle.issuperset(source.received)
+        is_faulty = message.origin or (message.fate == "lost" and message.end <= beat.last)
+        if is_routine and not is_faulty and message.kind not in beat.words:
+            idle.add(message)
+    return idle
+
+
+def _find_unheard(steps: Sequence[Step]) -> set[Message]:
+    """Return the messages that are lost at the end of a round, because their receivers are down."""
+    ends = (step for step in steps if step.action == "tick")
+    lost = ((m, step) for step in ends for m in step.ended if m.fate == "lost")
+    return {message for message, step in lost if message.envelope.dst in step.state.world.down}
+
+
+def list_batches(
+    messages: Sequence[Message], labels: Mapping[Message, Rows]
+) -> list[list[Message]]:
+    """Group equal messages of one phase, such as a broadcast, or the replies to it.
+
+    A message that is forwarded has come more hops, and one that is sent again is of a later wave.
+    """
+    hops: dict[Message, int] = {}
+    senders: dict[object, dict[Event, int]] = defaultdict(dict)
+    batches: dict[object, list[Message]] = defaultdict(list)
+    for message in sorted(messages, key=lambda message: message.n):
+        hops[message] = max(
+            (hops.get(cause, 0) + 1 for cause in message.source.received), default=0
+        )
+        look = labels[message], message.origin, message.late, find_round(message)
+        sendings = senders[look, message.link]
+        wave = sendings.setdefault(message.source, len(sendings))
+        batches[look, hops[message], wave].append(message)
+    return [*batches.values()]
+
+
+def find_round(message: Message) -> int:
+    """Return the step that sent a message at the start of a round, or 0 if another cause did."""
+    source = message.source
+    return 0 if source.received or source.action or message.origin else source.n
