@@ -41,14 +41,22 @@ def _conclude(title: str, shot: Shot, text: Sequence[Paragraph]) -> list[Page]:
 
 
 def _is_picture_telling(run: Snapshot, frames: Sequence[Frame]) -> bool:
-    """Check whether the run has changed the protocol's picture since a slide last showed it."""
-    if not run.session.protocol.pictures:
+    """Check whether the run has changed the protocol's picture since a slide last showed it.
+
+    While messages are on their way, the state is not final, and its gaps would puzzle.
+    """
+    if not run.session.protocol.pictures or _has_pending_messages(run):
         return False
     _, final, _ = choose_picture(run)
     shown = [frame.runs[0].state for frame in frames if "picture" in frame.figures]
     earlier = list_pictures(run._replace(state=shown[-1] if shown else run.track.start))
     is_new = all(final != drawing for drawing, _ in earlier)
     return is_new and count_values(final) in TELLING_VALUES
+
+
+def _has_pending_messages(run: Snapshot) -> bool:
+    flights = run.state.flights.values()
+    return any(flight.envelope.dst not in run.state.world.down for flight in flights)
 
 
 def _show_picture(title: str, run: Snapshot) -> list[Page]:

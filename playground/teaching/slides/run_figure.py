@@ -60,4 +60,4 @@ def draw_cited(
     violations = {row.step for row in run.verdicts if row.word == "violated"} & {last}
     diagram = replace(track, late=late).diagram if late else track.diagram
     focus = Focus("overview", violations=violations, cited=cited, decisive=decisive)
-    return diagram.draw(page, top, bottom, focus)
+    return diagram.narrow(page).draw(page, top, bottom, focus)

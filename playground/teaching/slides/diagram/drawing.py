@@ -23,6 +23,7 @@ from playground.teaching.slides.diagram.attempts import (
     shade_attempts,
 )
 from playground.teaching.slides.diagram.captions import Caption, Rank
+from playground.teaching.slides.diagram.clearance import Clearer, join_crashes
 from playground.teaching.slides.diagram.cuts import describe_cuts
 from playground.teaching.slides.diagram.lifelines import (
     Window,
@@ -98,6 +99,9 @@ class Drawing:
             event: words for event, words in rings if event.n >= self._first or self._past
         }
         self._around = Surroundings(window.area, [], [], [], [], [*window.ys.values()])
+        events = self._list_events()
+        join_crashes(events, window)
+        Clearer(events, [*self._route_arrows().values()], window).clear()
         self._attempts = list_attempts(scene.traffic.attempts, window)
         self._arrows = self._route_arrows()
         self._senders = {m.source for m, arrow in self._arrows.items() if arrow.weight != "faint"}
@@ -105,7 +109,8 @@ class Drawing:
         self._tampered = {message.source for message in self._arrows if message.is_tampered}
 
     def finish(self) -> Figure:
-        marks = [*self._draw_arrows(), *self._draw_events()]
+        marks = [*self._draw_arrows()]
+        marks += (shape for event in self._list_events() for shape in self._draw_event(event))
         elements: list[Element] = [*self._draw_background()]
         marks.sort(key=lambda shape: not shape.faded)
         elements += marks
@@ -205,13 +210,11 @@ class Drawing:
 
     # ---- events
 
-    def _draw_events(self) -> Iterator[Shape]:
+    def _list_events(self) -> list[Event]:
         steps = [*self._past, *self._shown]
         events = [event for step in steps for event in step.events.values()]
         events += (message.source for message in self._scene.carried)
-        for event in dict.fromkeys(events):
-            if event.is_visible or event in self._rings:
-                yield from self._draw_event(event)
+        return [e for e in dict.fromkeys(events) if e.is_visible or e in self._rings]
 
     def _draw_event(self, event: Event) -> Iterator[Shape]:
         x = self._window.locate(event)

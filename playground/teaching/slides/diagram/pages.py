@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from copy import copy
 
 from playground.protocol import Pid
 from playground.session.state import State
@@ -49,6 +50,9 @@ MAX_STEPS_WITH_CARDS = 30
 MAX_ROW_STEPS = 30
 """The most steps in one row of a figure that labels everything."""
 
+MAX_ROOMY_LANES = 6
+"""More lifelines leave no room for two rows of a label between them."""
+
 ROLE_DEPTH = 46
 """How far below its lifeline the name of a role ends."""
 
@@ -79,6 +83,8 @@ class Diagram:
             own = self.steps[first:stop]
             if page and not any(step.is_visible for step in own):
                 page = page._replace(steps=range(page.steps.start, stop), beat=beat, is_still=True)
+            elif page and any(event.interrupts for event in own[0].events.values()):
+                page = self._resume(page, first - 1, stop, beat)
             else:
                 recent = [start for start in starts[-3:] if first - start <= MAX_PAST_STEPS]
                 page = Page(range(first, stop), beat, min(recent, default=first), [*flying])
@@ -87,8 +93,27 @@ class Diagram:
             _update_flying(flying, own)
             first = stop
 
+    def _resume(self, earlier: Page, first: int, stop: int, beat: Beat) -> Page:
+        """Return a page that begins with an earlier page's last step, which a crash interrupts."""
+        flying = dict.fromkeys(earlier.carried)
+        _update_flying(flying, self.steps[earlier.steps.start : first])
+        is_recent = first - earlier.steps.start <= MAX_PAST_STEPS
+        return Page(
+            range(first, stop), beat, earlier.steps.start if is_recent else first, [*flying]
+        )
+
     def list_steps(self, page: Page) -> list[Step]:
         return self.steps[page.steps.start : page.steps.stop]
+
+    def narrow(self, page: Page) -> Diagram:
+        """Return this diagram without the nodes that have no part in a page, if they are many."""
+        steps = self.list_steps(page)
+        used = {pid for step in steps for pid, event in step.events.items() if event.is_visible}
+        used |= {pid for message in list_messages(steps) for pid in message.link}
+        narrowed = copy(self)
+        if used and len(self.lanes) > MAX_ROOMY_LANES:
+            narrowed.lanes = [pid for pid in self.lanes if pid in used]
+        return narrowed
 
     def list_rows(self, page: Page, gap: int) -> Iterator[Page]:
         """Divide a page into as many as it takes to label everything."""

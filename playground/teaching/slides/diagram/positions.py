@@ -182,6 +182,8 @@ class Positions:
         if not event.is_visible:
             return max(limits)
         event_gap = EVENT_GAP * self._scale
+        if event.interrupts in self.events:
+            return on + event_gap
         order_gap = ORDER_GAP * self._scale
         limits.append(on + event_gap * (2 if event.cause else 1))
         siblings = (m.target for each in event.received for m in each.source.sent)

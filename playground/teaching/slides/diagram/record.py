@@ -44,6 +44,8 @@ class Event:
     view    the node afterwards, with its changes since it was last up
     status  its status, if that is new, or else a mishap, such as "ignored"
     action  the verb of the step if no message set it off, and `cause` says more
+
+    A crash in mid-step `interrupts` the event before it.
     """
 
     pid: Pid
@@ -57,6 +59,7 @@ class Event:
     outputs: list[str] = field(default_factory=list)
     received: list[Message] = field(default_factory=list)
     sent: list[Message] = field(default_factory=list)
+    interrupts: Event | None = None
     hue: str = ""  # which `wording` sets
 
     @property
@@ -238,6 +241,8 @@ class _Recorder:
             if message.fate == "lost" and message.envelope not in result.step.lost:
                 message.fate = "withdrawn"
         for pid, event in previous.events.items():
+            if crash := self.step.events.get(pid):
+                crash.interrupts = event
             effects = (
                 e for done in result.step.node_steps if done.pid == pid for e in done.effects
             )

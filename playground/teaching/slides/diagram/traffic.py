@@ -76,7 +76,8 @@ class Traffic:
 
     def _is_faulty(self, message: Message) -> bool:
         is_lost = message.fate == "lost" and self.has_ended(message)
-        return bool(message.origin or message.late or is_lost)
+        is_held = not self.has_ended(message) and message.link in self._steps[-1].state.world.cuts
+        return bool(message.origin or message.late or is_lost or is_held)
 
     def _is_salient(self, message: Message) -> bool:
         begins_attempt = any(message.source is first.source for first in self.attempts)
@@ -100,7 +101,8 @@ class Traffic:
     def _find_uncited(self) -> set[Message]:
         """Return the ordinary messages that neither lead to a cited event nor come from one."""
         cited = {*self.focus.cited, self._steps[-1].n}
-        needed = {message for message in self._messages if message.n in self.focus.cited}
+        # An event with an output is cited for that, and not for what it sends.
+        needed = {m for m in self._messages if m.n in self.focus.cited and not m.source.outputs}
         waiting = set()  # the nodes whose earlier events lead to a cited one
         senders = set()
         for event in reversed(self._events):

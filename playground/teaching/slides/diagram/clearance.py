@@ -1,0 +1,115 @@
+"""Moves events a little, so that no arrow seems to touch an event that it only passes.
+
+An event stays between its neighbours on its lifeline, after its causes and before its effects.
+Inputs, outputs and faults keep their order, and nothing crosses a vertical line.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import pairwise
+from math import hypot
+
+from playground.teaching.slides.diagram.arrows import Arrow
+from playground.teaching.slides.diagram.lifelines import Window
+from playground.teaching.slides.diagram.placement import Point
+from playground.teaching.slides.diagram.record import FAULTS, Event
+
+CLEARANCE = 17
+"""The least distance from a dot's centre to a passing arrow: its radius, and a visible gap."""
+
+MIN_DISTANCE = 16
+"""How close an event may come to one that it must not pass. Their dots then nearly touch."""
+
+SHIFTS = [sign * size for size in range(10, 100, 10) for sign in (1, -1)]
+"""The moves that are tried, the smallest first."""
+
+MAX_ARROWS = 40
+"""Among more arrows, a move would only trade one near miss for another."""
+
+MID_STEP_GAP = 30
+"""The distance from an event to the crash that interrupts it. The cross then touches the dot."""
+
+
+def join_crashes(events: Sequence[Event], window: Window) -> None:
+    """Move each crash in mid-step next to the event that it interrupts."""
+    xs = window.layout.events
+    for event in events:
+        if event.interrupts and event.interrupts in xs:
+            xs[event] = min(xs[event], xs[event.interrupts] + MID_STEP_GAP)
+
+
+class Clearer:
+    """Moves the visible `events` of a window, given the `arrows` as they run now."""
+
+    def __init__(self, events: Sequence[Event], arrows: Sequence[Arrow], window: Window) -> None:
+        self._events = events
+        self._arrows = [arrow for arrow in arrows if arrow.weight != "faint"]
+        self._window = window
+        self._xs = window.layout.events
+
+    def clear(self) -> None:
+        if len(self._arrows) > MAX_ARROWS:
+            return
+        for arrow, passed in [*self._list_touches(self._arrows, self._events)]:
+            for event in (passed, arrow.message.target):
+                if event and event in self._events and any(self._list_touches([arrow], [passed])):
+                    self._move(event)
+
+    def _trace(self, arrow: Arrow) -> list[Point]:
+        """Return the corners of an arrow, with its ends where its events are now."""
+        message = arrow.message
+        points = [*arrow.points]
+        points[0] = self._window.locate(message.source), points[0][1]
+        if message.target and arrow.fate == "delivered":
+            points[-1] = self._window.locate(message.target), points[-1][1]
+        return points
+
+    def _list_touches(
+        self, arrows: Sequence[Arrow], events: Sequence[Event]
+    ) -> Iterator[tuple[Arrow, Event]]:
+        for arrow in arrows:
+            for (ax, ay), (bx, by) in pairwise(self._trace(arrow)):
+                for event in events:
+                    y = self._window.ys[event.pid]
+                    if min(ay, by) < y < max(ay, by):
+                        area = (self._xs[event] - ax) * (by - ay) - (y - ay) * (bx - ax)
+                        if abs(area) < CLEARANCE * hypot(bx - ax, by - ay):
+                            yield arrow, event
+
+    def _move(self, event: Event) -> None:
+        """Give an event the nearest position at which it and its arrows touch the least."""
+        start = self._xs[event]
+        own = [a for a in self._arrows if event in (a.message.source, a.message.target)]
+        left, right = self._find_range(event)
+
+        def count_touches(x: float) -> int:
+            self._xs[event] = x
+            passing = self._list_touches(self._arrows, [event])
+            return len([*passing, *self._list_touches(own, self._events)])
+
+        allowed = [start + shift for shift in SHIFTS if left <= start + shift <= right]
+        self._xs[event] = min([start, *allowed], key=count_touches)
+
+    def _find_range(self, event: Event) -> tuple[float, float]:
+        """Return how far an event can move. One on a vertical line cannot."""
+        layout = self._window.layout
+        x = self._xs[event]
+        limits = [layout.start, layout.end, self._window.area.left, *layout.moments.values()]
+        limits += (each.x for each in layout.breaks)
+        limits += (self._xs[other] for other in self._events if _are_ordered(event, other))
+        limits += (self._window.locate(message.source) for message in event.received)
+        limits += (self._xs[m.target] for m in event.sent if m.target and m.target in self._xs)
+        limits += (tip for m, tip in layout.tips.items() if m.source is event)
+        left = max((limit + MIN_DISTANCE for limit in limits if limit <= x), default=x)
+        right = min((limit - MIN_DISTANCE for limit in limits if limit >= x), default=x)
+        return left, right
+
+
+def _are_ordered(event: Event, other: Event) -> bool:
+    """Check whether the order of two events has a meaning, although no message links them."""
+    if event is other:
+        return False
+    are_external = all(each.action or each.outputs for each in (event, other))
+    has_fault = any(each.action in FAULTS for each in (event, other))
+    return event.pid == other.pid or are_external or has_fault
