@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from playground.teaching.slides.diagram.summary import list_words
 from playground.teaching.slides.figure_page import divide_text, make_figure_page
 from playground.teaching.slides.figures import choose_picture, count_values, list_pictures
 from playground.teaching.slides.frames import Frame
@@ -28,7 +29,7 @@ def make_ending(title: str, frames: Sequence[Frame], conclusion: str) -> list[Pa
         return [page for shot in shots for page in _conclude(title, shot, text)]
     if not run.state.step:
         return make_text_pages(title, "conclusion", text) if text else []
-    settled = run._replace(before=run.state, known=run.verdicts)
+    settled = run._replace(before=run.state, known=run.verdicts, words=list_words(conclusion))
     pages = _show_picture(title, settled) if _is_picture_telling(settled, frames) else []
     [whole] = shoot(settled, ["run"], asking=False)
     return [*pages, *_conclude(title, whole, text)]
@@ -40,14 +41,22 @@ def _conclude(title: str, shot: Shot, text: Sequence[Paragraph]) -> list[Page]:
 
 
 def _is_picture_telling(run: Snapshot, frames: Sequence[Frame]) -> bool:
-    """Check whether the run has changed the protocol's picture since a slide last showed it."""
-    if not run.session.protocol.pictures:
+    """Check whether the run has changed the protocol's picture since a slide last showed it.
+
+    While messages are on their way, the state is not final, and its gaps would puzzle.
+    """
+    if not run.session.protocol.pictures or _has_pending_messages(run):
         return False
     _, final, _ = choose_picture(run)
     shown = [frame.runs[0].state for frame in frames if "picture" in frame.figures]
     earlier = list_pictures(run._replace(state=shown[-1] if shown else run.track.start))
     is_new = all(final != drawing for drawing, _ in earlier)
     return is_new and count_values(final) in TELLING_VALUES
+
+
+def _has_pending_messages(run: Snapshot) -> bool:
+    flights = run.state.flights.values()
+    return any(flight.envelope.dst not in run.state.world.down for flight in flights)
 
 
 def _show_picture(title: str, run: Snapshot) -> list[Page]:

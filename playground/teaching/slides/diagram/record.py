@@ -24,7 +24,7 @@ from playground.session.transitions import (
     Transition,
 )
 from playground.views.partitions import node_list
-from playground.views.view import NodeView, event_text, node_view
+from playground.views.view import REFUSAL_WORDS, NodeView, event_text, is_refusal, node_view
 
 Move = tuple[SessionAction, Transition]
 
@@ -44,6 +44,8 @@ class Event:
     view    the node afterwards, with its changes since it was last up
     status  its status, if that is new, or else a mishap, such as "ignored"
     action  the verb of the step if no message set it off, and `cause` says more
+
+    A crash in mid-step `interrupts` the event before it.
     """
 
     pid: Pid
@@ -57,6 +59,7 @@ class Event:
     outputs: list[str] = field(default_factory=list)
     received: list[Message] = field(default_factory=list)
     sent: list[Message] = field(default_factory=list)
+    interrupts: Event | None = None
     hue: str = ""  # which `wording` sets
 
     @property
@@ -76,6 +79,7 @@ class Message:
     healed  the step that ended its wait at a partition
     late    it comes late or never in a race that the run's failure needs
     parts   what its label could say besides its kind, the most telling first
+    fields  all its parts, for a slide whose words name one
     """
 
     source: Event
@@ -87,8 +91,9 @@ class Message:
     target: Event | None = None
     healed: Step | None = None
     late: bool = False
-    hue: str = ""  # `wording` sets this and the parts
+    hue: str = ""  # `wording` sets this, the parts and the fields
     parts: tuple[str, ...] = ()
+    fields: tuple[str, ...] = ()
 
     @property
     def kind(self) -> str:
@@ -106,6 +111,11 @@ class Message:
     @property
     def colour(self) -> str:
         return self.hue or "message"
+
+    @property
+    def is_refusal(self) -> bool:
+        event = self.envelope.message
+        return is_refusal(event) or event_text(event).split()[-1] in REFUSAL_WORDS
 
     @property
     def is_tampered(self) -> bool:
@@ -231,6 +241,8 @@ class _Recorder:
             if message.fate == "lost" and message.envelope not in result.step.lost:
                 message.fate = "withdrawn"
         for pid, event in previous.events.items():
+            if crash := self.step.events.get(pid):
+                crash.interrupts = event
             effects = (
                 e for done in result.step.node_steps if done.pid == pid for e in done.effects
             )
