@@ -5,14 +5,12 @@ Promise  If no sender crashes, every correct process delivers every message exac
          senders are not ordered: an answer may be delivered before its question.
 Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. Any number
          of processes may crash, without recovery. No Byzantine faults.
-Rules    1. To broadcast, a process gives the message its next sequence number (seq), counting from
-            1, and sends it as FB to every process, itself included.
-         2. For each sender, a process remembers the last number that it has delivered, that is,
-            passed to its application.
-         3. It delivers a sender's next number at once, followed by any held messages that continue
-            the sequence.
-         4. It holds back a higher number until the gap is filled, and discards a number that it has
-            already delivered.
+Rules    1. To broadcast, a process gives the message its next sequence number (seq), and sends it
+            as FB to all, itself included.
+         2. For each sender, a process remembers the last number that it has delivered.
+         3. It delivers the next number at once, and then any held messages that continue the
+            sequence.
+         4. It holds back a higher number, and discards a lower one.
          5. No process relays or resends a message.
 Why      Sequence numbers reveal a gap: a process that has delivered number 3 holds back number 5
          until it has delivered number 4.

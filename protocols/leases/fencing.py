@@ -461,7 +461,8 @@ def epochs_in_order(before: System, after: System) -> Verdict:
     """
     for old, new in zip(before.all(Storage), after.all(Storage), strict=True):
         if new.epoch < old.epoch:
-            return Clash(f"{new.value} of epoch {new.epoch} replaces {old.value} of {old.epoch}")
+            replaced = f"{old.value} of epoch {old.epoch}"
+            return Clash(f"{new.value} of epoch {new.epoch} replaces {replaced}")
     mistakes = [
         mistake
         for _, mistake in seen_if_listed(after, _served) - seen_if_listed(before, _served)

@@ -6,15 +6,13 @@ Promise  Mutual exclusion: at most one node holds the lease at any time, without
 Model    Messages may be lost, delayed, reordered and duplicated.  Nodes crash and recover with
          their stable storage.  Each node has its own clock.  Clocks need not be synchronized, but
          they run at a rate between 1 - `rho` and 1 + `rho`, and are never set.
-Rules    1. A node notes its local time and sends LeaseReq, or Renew while it holds the lease. It
-            retries until granted.
-         2. The grantor answers LeaseReq with Deny while another node's term runs on the grantor's
-            clock. Otherwise it writes the holder and the next epoch (grant number) to disk, and
-            sends LeaseGrant.
+Rules    1. A node sends LeaseReq until granted, or Renew while it holds the lease.
+         2. The grantor denies it while another node's term runs. Otherwise it writes the holder and
+            the next epoch (grant number) to disk, and grants it.
          3. A Renew for the current epoch starts a fresh term.
-         4. The holder counts the term from its request, shortened for clock drift, and stops when
-            it ends. It ignores replies to older requests.
-         5. To finish early, it stops, and then sends Release.
+         4. The holder counts the term from its request, shortened for clock drift. It ignores
+            replies to older requests.
+         5. It stops when the term ends, or stops earlier and then sends Release.
          6. A restarted grantor denies all but the recorded holder for one full term.
 Why      The grantor measures the term from when it granted, which is later than the *request*. The
          holder shortens its term to term * (1-rho)/(1+rho): even on the slowest clock, this ends
