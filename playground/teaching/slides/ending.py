@@ -6,7 +6,12 @@ from collections.abc import Sequence
 
 from playground.teaching.slides.diagram.summary import list_words
 from playground.teaching.slides.figure_page import divide_text, make_figure_page
-from playground.teaching.slides.figures import choose_picture, count_values, list_pictures
+from playground.teaching.slides.figures import (
+    choose_picture,
+    count_values,
+    list_pictures,
+    marks_failure,
+)
 from playground.teaching.slides.frames import Frame
 from playground.teaching.slides.lane_shots import shoot_last_lanes
 from playground.teaching.slides.narration_blocks import read_narration
@@ -43,11 +48,14 @@ def _conclude(title: str, shot: Shot, text: Sequence[Paragraph]) -> list[Page]:
 def _is_picture_telling(run: Snapshot, frames: Sequence[Frame]) -> bool:
     """Check whether the run has changed the protocol's picture since a slide last showed it.
 
-    While messages are on their way, the state is not final, and its gaps would puzzle.
+    While messages are on their way, the state is not final, and its gaps would puzzle. So would
+    a violation under a picture that does not show it.
     """
     if not run.session.protocol.pictures or _has_pending_messages(run):
         return False
     _, final, _ = choose_picture(run)
+    if run.violation and not marks_failure(final):
+        return False
     shown = [frame.runs[0].state for frame in frames if "picture" in frame.figures]
     earlier = list_pictures(run._replace(state=shown[-1] if shown else run.track.start))
     is_new = all(final != drawing for drawing, _ in earlier)

@@ -67,14 +67,17 @@ def count_values(drawing: Drawing) -> int:
     return sum(bool(text_of(value)) for value in _list_values(drawing))
 
 
+def marks_failure(drawing: Drawing) -> bool:
+    return any(mark_of(value) == "bad" for value in (*_list_values(drawing), drawing.note))
+
+
 def _rank(run: Snapshot, now: Drawing, then: Drawing) -> tuple[bool, ...]:
     """Prefer a picture that shows something, that has changed, and that marks a failure.
 
     Before anything has happened, a network sets the scene.
     """
-    is_bad = any(mark_of(value) == "bad" for value in (*_list_values(now), now.note))
     is_scene = isinstance(now, Network) and not run.state.step
-    return is_scene, count_values(now) > 0, now != then, is_bad
+    return is_scene, count_values(now) > 0, now != then, marks_failure(now)
 
 
 def _list_values(drawing: Drawing) -> Iterator[Any]:
@@ -103,7 +106,10 @@ def _draw(
     body = _draw_body(run, now, then, top + CAPTION_HEIGHT, bottom - _measure_note(run, now))
     texts = [each for each in body.elements if isinstance(each, Text)]
     caption = make_caption(picture, now, " ".join(plain_text(each.cells) for each in texts))
-    elements = [_centre(caption, MIN_SIZE, top + MIN_SIZE + 6), *body.elements]
+    y = top + MIN_SIZE + 6
+    if texts and not isinstance(now, Network):  # whose arrows may rise above its texts
+        y = max(y, min(each.y - each.size for each in texts) - CAPTION_HEIGHT)
+    elements = [_centre(caption, MIN_SIZE, y), *body.elements]
     lowest = max((each.y + each.size for each in texts), default=top + CAPTION_HEIGHT)
     for n, cells in enumerate(_wrap_note(run, now), 1):
         elements.append(_centre(cells, NOTE_SIZE, lowest + n * NOTE_ROW_HEIGHT))

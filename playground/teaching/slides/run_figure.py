@@ -31,7 +31,8 @@ def draw_run(
     track = run.track
     beat = Beat(run.state.step, fields=track.beats[run.beat].fields)
     page = Page(range(run.state.step - track.start.step + 1), beat)
-    violations = run.find_violations(track.beats[: run.beat + 1])
+    told = [beat._replace(words=words)] if words else track.beats[: run.beat + 1]
+    violations = run.find_violations(told)
     focus = Focus("overview", violations=violations, marked=marked, words=words)
     return track.diagram.draw(page, top, bottom, focus, left, right)
 

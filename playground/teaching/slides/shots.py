@@ -10,6 +10,7 @@ from playground.catalog.scenario import FigureName
 from playground.protocol.pictures import Network, Timeline
 from playground.teaching.slides import figures
 from playground.teaching.slides.diagram.summary import Focus, list_messages
+from playground.teaching.slides.diagram.traffic import MAX_TRACEABLE_ARROWS
 from playground.teaching.slides.run_figure import draw_run
 from playground.teaching.slides.slide import Figure
 from playground.teaching.slides.snapshots import Snapshot
@@ -17,8 +18,6 @@ from playground.teaching.slides.stage import draw_stage
 
 MAX_LIFELINES = 12
 """The most nodes in a diagram. A larger run is shown on the stage."""
-
-MAX_TRACEABLE_ARROWS = 80
 
 
 class Shot(NamedTuple):

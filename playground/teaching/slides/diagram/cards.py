@@ -101,6 +101,9 @@ class CardWriter:
         topics = {row.topic for own in rows.values() for row in own if row.need != Need.PEER}
         rows = {pid: [row for row in own if row.topic in topics] for pid, own in rows.items()}
         cards = _group(rows, gap)
+        has_outputs = any(event.outputs for own in self._events.values() for event in own)
+        if self._focus.view == "overview" and has_outputs and _count_words(cards) > WORD_LIMIT:
+            return []  # the outputs tell the outcome, and half of a state might contradict them
         for topic in _list_optional(rows):
             if _count_words(cards) <= WORD_LIMIT:
                 break
@@ -123,7 +126,8 @@ class CardWriter:
                 *self._list_status(view),
                 *self._list_calls(view, fields),
             ]
-            rows += [*fields, *self._list_times(view)]
+            rows += fields
+            rows += self._list_times(view) if self._beat.fields is None else ()
         paint = self._wording.hues.paint
         return [
             row._replace(
@@ -186,7 +190,11 @@ class CardWriter:
         if operation is not None:
             if not self._has_done(view.pid, "ask"):
                 yield Row("called", line(("called: ", "dim"), event_text(operation)), Need.CONTEXT)
-        elif output and not any(event.outputs for event in self._events[view.pid]):
+        elif (
+            output
+            and self._beat.fields != []
+            and not any(event.outputs for event in self._events[view.pid])
+        ):
             is_field = any(row.field and _is_akin(output, row.field[0]) for row in fields)
             yield from () if is_field else self._recall_output(view, output)
 

@@ -7,6 +7,7 @@ in flight looks the same whatever will become of it.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from math import dist
 from typing import NamedTuple
 
 from playground.session.state import State
@@ -55,6 +56,9 @@ MAX_THICK_ARROWS = 24
 MAX_LOSS_LABELS = 3
 """With more lost messages that differ, their crosses speak for themselves."""
 
+MIN_LOSS_DISTANCE = 80
+"""Crosses that are closer share their word."""
+
 UNNAMED_COST, UNARRIVED_COST = 14, 8
 """The label of equal messages belongs on one that the words name, and that has arrived."""
 
@@ -99,13 +103,13 @@ class Drawing:
             event: words for event, words in rings if event.n >= self._first or self._past
         }
         self._around = Surroundings(window.area, [], [], [], [], [*window.ys.values()])
+        self._captioned = {subject for each in layout.captions for subject in each.subjects}
         events = self._list_events()
         join_crashes(events, window)
         Clearer(events, [*self._route_arrows().values()], window).clear()
         self._attempts = list_attempts(scene.traffic.attempts, window)
         self._arrows = self._route_arrows()
         self._senders = {m.source for m, arrow in self._arrows.items() if arrow.weight != "faint"}
-        self._captioned = {subject for each in layout.captions for subject in each.subjects}
         self._tampered = {message.source for message in self._arrows if message.is_tampered}
 
     def finish(self) -> Figure:
@@ -198,14 +202,16 @@ class Drawing:
     def _label_losses(self) -> list[Label]:
         """Return a word for each loss of equal messages."""
         labels: dict[object, Label] = {}
+        crosses: list[tuple[float, float]] = []
         for message, arrow in self._arrows.items():
             if arrow.fate == "lost" and arrow.weight != "faint" and message.end >= self._first:
                 x, y = arrow.points[-1]
                 spots = [Anchor(0, x + 16, y, 1), Anchor(3, x - 16, y, -1)]
                 spots += [Anchor(2, x, y + 14 * down, 0, down) for down in (1, -1)]
-                labels.setdefault(
-                    (message.kind, message.parts), Label([line(("lost", "bad"))], spots)
-                )
+                if not any(dist((x, y), other) < MIN_LOSS_DISTANCE for other in crosses):
+                    label = Label([line(("lost", "bad"))], spots)
+                    labels.setdefault((message.kind, message.parts), label)
+                crosses.append((x, y))
         return [*labels.values()] if len(labels) <= MAX_LOSS_LABELS else []
 
     # ---- events
@@ -214,7 +220,12 @@ class Drawing:
         steps = [*self._past, *self._shown]
         events = [event for step in steps for event in step.events.values()]
         events += (message.source for message in self._scene.carried)
-        return [e for e in dict.fromkeys(events) if e.is_visible or e in self._rings]
+        return [e for e in dict.fromkeys(events) if e in self._rings or self._has_dot(e)]
+
+    def _has_dot(self, event: Event) -> bool:
+        """Check whether an event does more than follow the time or the round."""
+        acts = event.action or event.received or event.sent or event.outputs
+        return bool(acts) or event in self._captioned
 
     def _draw_event(self, event: Event) -> Iterator[Shape]:
         x = self._window.locate(event)
@@ -290,6 +301,10 @@ class Drawing:
         spots = [Anchor(2 + abs(across), x, top, across, 1) for across in sides]
         return spots + [Anchor(9 + abs(across), x, bottom, across, -1) for across in sides]
 
+    def _is_last(self, event: Event) -> bool:
+        later = (step.events.get(event.pid) for step in self._shown if step.n > event.n)
+        return not any(each and self._has_dot(each) for each in later)
+
     def _list_spots_around(self, event: Event, caption: Caption) -> list[Anchor]:
         """Return the spots around an event, except where a label would seem to be a neighbour's."""
         ys = self._window.ys
@@ -300,13 +315,15 @@ class Drawing:
         near = self._measure_mark(event) + 2
         beside = 0 if gap < TIGHT_GAP else 9
         spots = [Anchor(beside + (s != side), x + s * (near + 3), y, s) for s in (1, -1)]
+        # An output begins with an arrow, which should start at its own dot and at no earlier one.
+        best = 0.95 if caption.place == "below" and event.outputs and self._is_last(event) else 0
         half_height = len(caption.rows) * ROW_HEIGHT / 2
         for down, outermost in ((-1, min(ys.values())), (1, max(ys.values()))):
             for away in (near, near + 14):
                 if y == outermost or away + half_height < 0.6 * gap:
                     cost = (0 if down == side else 5) + (away - near) / 4
                     spots += [
-                        Anchor(cost + 4 * abs(across), x, y + down * away, across, down)
+                        Anchor(cost + 4 * abs(across - best), x, y + down * away, across, down)
                         for across in (0, 0.5, -0.5, 0.95, -0.95, 1.1, -1.1)
                     ]
         return spots

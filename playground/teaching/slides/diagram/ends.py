@@ -19,11 +19,13 @@ NAME_SIZE, MAX_NAME_WIDTH = 34, 230
 CARD_PADDING = 16
 
 
-def list_names(views: Sequence[NodeView], has_roles: bool) -> dict[Pid, list[Line]]:
+def list_names(
+    views: Sequence[NodeView], roles: Mapping[Pid, str], has_roles: bool
+) -> dict[Pid, list[Line]]:
     """Return each node's name, and below it the role, where that differs from the one above."""
     names = {}
-    has_roles = has_roles and len({view.role for view in views}) > 1
-    for role, group in groupby(views, lambda view: view.role):
+    has_roles = has_roles and len({roles[view.pid] for view in views}) > 1
+    for role, group in groupby(views, lambda view: roles[view.pid]):
         for n, view in enumerate(group):
             names[view.pid] = [_shorten_name(make_visible(view.pid))]
             if has_roles and not n and role != view.pid.rstrip("0123456789"):

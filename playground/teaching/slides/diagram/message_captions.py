@@ -11,6 +11,7 @@ from playground.teaching.slides.diagram.traffic import Traffic, find_round
 from playground.teaching.slides.diagram.wording import Rows, Wording, list_named_fields
 from playground.teaching.slides.prose import space_out
 from playground.text.styled_text import line
+from playground.views.view import REFUSAL_WORDS
 
 MAX_DETAILED_FORGERIES = 4
 """An overview with more gives only their kinds. Their colours still tell their values apart."""
@@ -41,18 +42,26 @@ class MessageCaptioner:
             first = batch[0]
             label = traffic.labels[first]
             # From another role, a kind has another purpose, as when a reader writes back.
-            kind = first.kind, first.source.view.role
+            kind = first.kind, self._wording.roles.get(first.source.pid), first.is_refusal
             look = kind, label, find_round(first)
             rank = self._rank_batch(batch, kind in kinds, look in said)
             is_passed_on = kind_by_part.setdefault(first.parts[:1], first.kind) != first.kind
+            is_echo = look in said and rank == Rank.VALUE
             if not traffic.routine.issuperset(batch):
                 kinds.add(kind)
                 said.add(look)
             if self._is_kind_enough(first, rank, is_passed_on):
-                label = self._wording.stack(first, list_named_fields(first, self._beat)[:1])
+                label = self._wording.stack(first, self._list_needed_parts(first)[:1])
+            elif is_echo:
+                label = self._wording.stack(first, ())
             caption = caption_batch(batch, label, rank, self._gap)
             captions.append(replace(caption, favoured=self._find_favoured(batch)))
         return sorted(captions, key=lambda caption: -max(map(self._count_named, caption.favoured)))
+
+    def _list_needed_parts(self, message: Message) -> list[str]:
+        """Return the parts without which a kind would mislead, or miss what the words name."""
+        verdicts = [part for part in message.fields if part in REFUSAL_WORDS]
+        return [*verdicts, *list_named_fields(message, self._beat)]
 
     def _count_named_ends(self, message: Message) -> int:
         return len(self._beat.words.intersection(message.link))
@@ -83,6 +92,8 @@ class MessageCaptioner:
     def _is_in_focus(self, message: Message) -> bool:
         focus = self._focus
         is_awaited = message.end in focus.cited or message.envelope.dst in focus.marked
+        if self._is_overview and message.fate == "delivered":
+            is_awaited = is_awaited or message.end in focus.violations
         return message.n == focus.decisive or (is_awaited and self._traffic.has_ended(message))
 
     def _rank_batch(self, batch: Sequence[Message], has_kind: bool, has_label: bool) -> Rank:
@@ -93,8 +104,11 @@ class MessageCaptioner:
             return Rank.ESSENTIAL
         if first.origin:
             return Rank.STORY
-        if routine.issuperset(batch) or has_label:
+        if routine.issuperset(batch):
             return Rank.REPEAT
+        if has_label:  # in an overview, a retransmission is part of the story
+            is_resent = self._is_overview and first.source.action == "fire"
+            return Rank.VALUE if is_resent else Rank.REPEAT
         if any(message.fate == "lost" and message not in routine for message in ended):
             return Rank.VALUE if has_kind and self._is_overview else Rank.STORY
         if not has_kind:

@@ -152,7 +152,7 @@ class Diagram:
                 return cast
         ys, gap = space_lifelines(self.lanes, top, bottom)
         has_roles = is_wide and gap >= ROOMY_GAP and ys[self.lanes[-1]] + ROLE_DEPTH <= bottom
-        names = ends.list_names(self._list_views(page), has_roles)
+        names = ends.list_names(self._list_views(page), self.wording.roles, has_roles)
         shown_cards = self._list_cards(page, focus, gap) if is_wide else []
         start = left + ends.measure_names(names) + SPACING
         end = right - ends.measure_cards(shown_cards)

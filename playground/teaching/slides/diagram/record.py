@@ -236,7 +236,9 @@ class _Recorder:
             self._end(message, "withdrawn")
         if unsent:
             receivers = node_list(dict.fromkeys(message.envelope.dst for message in unsent))
-            self._note_mishap(unsent[0].envelope.src, f"never sent to {receivers}")
+            is_only = len(unsent) == len(previous.sent) == 1
+            words = f"{unsent[0].kind} never sent" if is_only else f"never sent to {receivers}"
+            self._note_mishap(unsent[0].envelope.src, words)
         for message in previous.sent:
             if message.fate == "lost" and message.envelope not in result.step.lost:
                 message.fate = "withdrawn"

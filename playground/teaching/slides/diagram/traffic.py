@@ -17,6 +17,12 @@ from playground.teaching.slides.diagram.wording import Rows, Wording
 MAX_DETAILED_BATCHES, MAX_DETAILED_ARROWS = 9, 20
 """The overview of a larger run is an outline, whose labels have hardly any values."""
 
+MAX_TRACEABLE_ARROWS = 80
+"""In a longer outline, each kind of message recedes after its first phase."""
+
+MAX_SPARSE_ARROWS = 10
+"""An overview with so few arrows tells a story in which each counts, also one without effect."""
+
 ATTEMPTS = range(3, 9)
 """How many attempts, such as ballots or terms, an outline counts."""
 
@@ -41,14 +47,22 @@ class Traffic:
         self.batches = list_batches(messages, self.labels)
         is_large = len(self.batches) > MAX_DETAILED_BATCHES or len(messages) > MAX_DETAILED_ARROWS
         self.is_outline = focus.view == "overview" and is_large
-        self.routine = _find_idle(messages, beat, self._find_changing())
+        is_sparse = focus.view == "overview" and len(messages) <= MAX_SPARSE_ARROWS
+        self.routine = set() if is_sparse else _find_idle(messages, beat, self._find_changing())
         self.routine |= set() if "lost" in beat.words else _find_unheard(steps)
-        self.attempts = self._find_attempts() if self.is_outline else []
+        self.attempts: list[Message] = []
         self.salient: set[Message] = set()
         if self.is_outline:
-            self.salient = {*filter(self._is_salient, messages)} - self.routine
-            self.routine |= {*filter(self._is_background, messages)} - self.salient
-        if self.is_outline and focus.cited:
+            self._outline()
+
+    def _outline(self) -> None:
+        messages = self._messages
+        self.attempts = self._find_attempts()
+        self.routine -= {m for m in messages if m.is_refusal and self.beat.mentions(m.kind)}
+        self.salient = {*filter(self._is_salient, messages)} - self.routine
+        background = {*filter(self._is_background, messages), *self._find_repeats()}
+        self.routine |= {m for m in background - self.salient if not self._is_notable(m)}
+        if self.focus.cited:
             self.routine |= self._find_uncited()
 
     def has_ended(self, message: Message) -> bool:
@@ -81,15 +95,29 @@ class Traffic:
 
     def _is_salient(self, message: Message) -> bool:
         begins_attempt = any(message.source is first.source for first in self.attempts)
-        return begins_attempt or self.beat.mentions(message.kind)
+        violates = message.end in self.focus.violations
+        return begins_attempt or violates or self.beat.mentions(message.kind)
+
+    def _is_notable(self, message: Message) -> bool:
+        return self._is_faulty(message) or message.is_refusal or message.end in self.focus.cited
 
     def _is_background(self, message: Message) -> bool:
-        if self._is_faulty(message) or message.is_refusal or message.end in self.focus.cited:
-            return False
         if not self.has_ended(message):
             return self.beat.words.isdisjoint(UNDER_WAY_WORDS)
-        repeats_first_attempt = bool(self.attempts) and message.n >= self.attempts[1].n
-        return repeats_first_attempt or self._is_acknowledgement(message)
+        return self._is_acknowledgement(message)
+
+    def _find_repeats(self) -> list[Message]:
+        """Return what recedes because the run goes round in circles, or is very long."""
+        has_outcome = self.focus.violations or any(event.outputs for event in self._events)
+        if self.attempts and not has_outcome:
+            return [message for message in self._messages if message.n >= self.attempts[1].n]
+        if len(self._messages) <= MAX_TRACEABLE_ARROWS:
+            return []
+        busy = [batch for batch in self.batches if not self.routine.issuperset(batch)]
+        firsts = {batch[0].kind: batch for batch in reversed(busy)}
+        return [
+            message for batch in busy if batch is not firsts[batch[0].kind] for message in batch
+        ]
 
     def _is_acknowledgement(self, message: Message) -> bool:
         """Check whether a message is a reply that tells no value which its request lacks."""

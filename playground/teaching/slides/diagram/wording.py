@@ -67,7 +67,9 @@ class Wording:
         views += (event.view for step in steps for event in step.events.values())
         self._card_rows = {row.name for view in views for row in view.rows}
         times = [step.state.world.time for step in steps]
-        self._skewed = any(t.local(pid) != t.now for t in times if t for pid in t.clocks)
+        self._skewed = {pid for t in times if t for pid in t.clocks if t.local(pid) != t.now}
+        # A traitor that runs other code keeps the role that it plays for the others.
+        self.roles = {view.pid: view.role for view in reversed(views)}
         self._colour(steps)
         self._rank_parts(steps)
 
@@ -235,7 +237,8 @@ class Wording:
         if not view.up:
             return []
         if fields is not None:
-            return [row for row in self.choose_rows(view, fields) if row.was is not None]
+            changed = (row for row in self.choose_rows(view, fields) if row.was is not None)
+            return [row for row in changed if not re.fullmatch(r"0/\d+", row.now)]
         if event.action == "ask" and event.mode == "waits":
             return []  # a client's fields only repeat its request
         rows = [row for row in view.rows if row.was is not None]
@@ -244,15 +247,15 @@ class Wording:
         return sorted(rows, key=lambda row: -self.rank(view, row))
 
     def describe_cause(self, event: Event, most: int) -> list[Line]:
-        """Return an event's input, timer or fault, below its clock's reading if clocks differ."""
+        """Return an event's input, timer or fault, below its clock's reading if that is off."""
         rows = self._wrap(event.cause, CAUSE_TAGS.get(event.action, "warn"), most)
         is_timely = event.action in ("ask", "fire", "clock") or event.outputs or event.status
-        if self._skewed and event.view.clock and is_timely:
+        if event.pid in self._skewed and event.view.clock and is_timely:
             rows.insert(0, line((event.view.clock, "dim")))
         return rows
 
     def describe_outputs(self, event: Event, most: int) -> list[Line]:
-        outputs = event.outputs
+        outputs = [_omit_evident_sender(output, event) for output in event.outputs]
         if len(outputs) > 2:
             others = line((f"after {len(outputs) - 1} other outputs", "good"))
             return [*self.describe_output(outputs[-1], 1), others]
@@ -323,6 +326,13 @@ def _sort_parts(
     return tuple(sorted(telling or echoes[:1], key=lambda part: -worth[part]))
 
 
+def _omit_evident_sender(output: str, event: Event) -> str:
+    """Leave out a part such as "from p1", if that is the node itself or the start of its arrow."""
+    senders = [event.pid, *(message.envelope.src for message in event.received)]
+    evident = {f"from {pid}" for pid in senders} if len(event.outputs) == 1 else set()
+    return SEPARATOR.join(part for part in output.split(SEPARATOR) if part not in evident)
+
+
 def _name_part(part: str) -> str:
     """Return "term" for "term 2", and "" for a part that is no name with a short value."""
     words = part.split()
@@ -334,7 +344,8 @@ def list_named_fields(message: Message, beat: Beat) -> list[str]:
     if not beat.mentions(message.kind):
         return []
     named = (part for part in message.fields if beat.mentions(_name_part(part)))
-    return [part for part in named if _name_part(part) not in FILLERS and not part.endswith(" -")]
+    telling = (part for part in named if not part.endswith((" -", " 0", " none")))
+    return [part for part in telling if _name_part(part) not in FILLERS]
 
 
 def _find_grounds(messages: Sequence[Message], beat: Beat) -> set[tuple[str, str]]:
