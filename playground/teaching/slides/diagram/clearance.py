@@ -6,7 +6,7 @@ Inputs, outputs and faults keep their order, and nothing crosses a vertical line
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 from math import hypot
 
@@ -15,13 +15,13 @@ from playground.teaching.slides.diagram.lifelines import Window
 from playground.teaching.slides.diagram.placement import Point
 from playground.teaching.slides.diagram.record import FAULTS, Event
 
-CLEARANCE = 17
+CLEARANCE, RING_CLEARANCE = 17, 30
 """The least distance from a dot's centre to a passing arrow: its radius, and a visible gap."""
 
 MIN_DISTANCE = 16
 """How close an event may come to one that it must not pass. Their dots then nearly touch."""
 
-SHIFTS = [sign * size for size in range(10, 100, 10) for sign in (1, -1)]
+SHIFTS = [sign * size for size in range(10, 140, 10) for sign in (1, -1)]
 """The moves that are tried, the smallest first."""
 
 MAX_ARROWS = 40
@@ -42,8 +42,15 @@ def join_crashes(events: Sequence[Event], window: Window) -> None:
 class Clearer:
     """Moves the visible `events` of a window, given the `arrows` as they run now."""
 
-    def __init__(self, events: Sequence[Event], arrows: Sequence[Arrow], window: Window) -> None:
+    def __init__(
+        self,
+        events: Sequence[Event],
+        ringed: Collection[Event],
+        arrows: Sequence[Arrow],
+        window: Window,
+    ) -> None:
         self._events = events
+        self._ringed = ringed
         self._arrows = [arrow for arrow in arrows if arrow.weight != "faint"]
         self._window = window
         self._xs = window.layout.events
@@ -74,7 +81,8 @@ class Clearer:
                     y = self._window.ys[event.pid]
                     if min(ay, by) < y < max(ay, by):
                         area = (self._xs[event] - ax) * (by - ay) - (y - ay) * (bx - ax)
-                        if abs(area) < CLEARANCE * hypot(bx - ax, by - ay):
+                        least = RING_CLEARANCE if event in self._ringed else CLEARANCE
+                        if abs(area) < least * hypot(bx - ax, by - ay):
                             yield arrow, event
 
     def _move(self, event: Event) -> None:

@@ -106,7 +106,7 @@ class Drawing:
         self._captioned = {subject for each in layout.captions for subject in each.subjects}
         events = self._list_events()
         join_crashes(events, window)
-        Clearer(events, [*self._route_arrows().values()], window).clear()
+        Clearer(events, self._rings, [*self._route_arrows().values()], window).clear()
         self._attempts = list_attempts(scene.traffic.attempts, window)
         self._arrows = self._route_arrows()
         self._senders = {m.source for m, arrow in self._arrows.items() if arrow.weight != "faint"}

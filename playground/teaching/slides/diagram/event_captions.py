@@ -20,6 +20,9 @@ MAX_ECHOED_OUTPUTS = 5
 
 MAX_NAMED_TIMES = 3
 
+MAX_NAMED_INPUTS = 9
+"""An outline with more names the first and the last, or their captions would take all its width."""
+
 
 def find_rings(steps: Sequence[Step], focus: Focus) -> dict[Event, list[Line]]:
     """Return the events to ring, with the words for each. One of a step's events has them all."""
@@ -88,7 +91,10 @@ class EventCaptioner:
         self._events = [event for step in steps for event in step.events.values()]
         self._changes = {e: wording.list_changes(e, beat.fields) for e in self._events}
         self._traffic = traffic
-        self.rings = find_rings(steps, focus)
+        inputs = [event for event in self._events if event.action == "ask"]
+        has_many_inputs = traffic.is_outline and len(inputs) > MAX_NAMED_INPUTS
+        self._middle_inputs = {*inputs[1:-1]} if has_many_inputs else set()
+        self._rings = find_rings(steps, focus)
         self._outputs = _Outputs([event for event in self._events if event.outputs])
 
     def list_captions(self) -> list[Caption]:
@@ -115,11 +121,13 @@ class EventCaptioner:
 
     def _caption_cause(self, event: Event, is_repeat: bool) -> Iterator[Caption]:
         rows = self._wording.describe_cause(event, self._rows)
-        alarm = self.rings.get(event, [])
+        alarm = self._rings.get(event, [])
         if alarm or event.n in self._focus.cited or event.action in FAULTS:
             rank = Rank.ESSENTIAL
         elif event.action == "fire":
             rank = self._rank_timer(event, is_repeat)
+        elif event in self._middle_inputs:
+            rank = Rank.REPEAT
         else:
             rank = Rank.STORY
         if rows := [*alarm, *rows]:
@@ -138,7 +146,7 @@ class EventCaptioner:
         if outputs.are_stamps and self._rows > 1:
             rows = self._wording.stack_stamp(event.outputs[0])
             return Caption(Rank.ESSENTIAL, "below", [event], rows, len(rows))
-        if event in self.rings or event.n in self._focus.cited:
+        if event in self._rings or event.n in self._focus.cited:
             return Caption(Rank.ESSENTIAL, "below", [event], rows)
         if event.mode == "traitor":  # whose outputs mean nothing
             return Caption(Rank.REPEAT, "below", [event], rows)

@@ -30,6 +30,10 @@ BARE_SHARE = 0.6
 MAX_STRETCH = 3.4
 """Arrows that are stretched further get too flat to follow."""
 
+MAX_SCALE, ARROWS_SHARE = 2.5, 0.88
+"""How far arrows alone are widened, and up to which share of the width. The rest of the width keeps
+the captions apart."""
+
 MAX_CAPTIONS, MAX_TRIED = 22, 48
 """The most captions in a figure, and the most that are tried."""
 
@@ -151,10 +155,18 @@ class Fitter:
         while scale < 1 and (wider := place(chosen, scale * 1.2)).width <= room:
             scale *= 1.2  # which evens out the arrows with captions and those without
             positions = wider
+        # Spare room goes to the arrows first, since stretching also widens the gaps of captions.
+        while scale < MAX_SCALE and not (past.steps or is_complete):
+            wider = place(chosen, scale * 1.2)
+            if wider.width > ARROWS_SHARE * room:
+                break
+            scale *= 1.2
+            positions = wider
         layout = self._lay_out_past(past, positions.width)
         if past.steps and not layout.shows_past:
             return self.fit(steps, shown, past.drop_steps(), captions, is_complete)
-        zoom = min((self._left + self._room - layout.start) / positions.width, MAX_STRETCH)
+        most_zoom = MAX_STRETCH / max(scale, 1)
+        zoom = min((self._left + self._room - layout.start) / positions.width, most_zoom)
         layout.add(positions, layout.start, zoom)
         layout.end = layout.start + positions.width * zoom
         layout.scale = scale * zoom

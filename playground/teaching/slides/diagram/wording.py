@@ -68,6 +68,7 @@ class Wording:
         self._card_rows = {row.name for view in views for row in view.rows}
         times = [step.state.world.time for step in steps]
         self._skewed = {pid for t in times if t for pid in t.clocks if t.local(pid) != t.now}
+        self._violating = {step.n for step in steps if step.violates}
         # A traitor that runs other code keeps the role that it plays for the others.
         self.roles = {view.pid: view.role for view in reversed(views)}
         self._colour(steps)
@@ -250,7 +251,8 @@ class Wording:
         """Return an event's input, timer or fault, below its clock's reading if that is off."""
         rows = self._wrap(event.cause, CAUSE_TAGS.get(event.action, "warn"), most)
         is_timely = event.action in ("ask", "fire", "clock") or event.outputs or event.status
-        if event.pid in self._skewed and event.view.clock and is_timely:
+        is_compared = self._skewed and event.n in self._violating  # with a clock that is off
+        if (event.pid in self._skewed or is_compared) and event.view.clock and is_timely:
             rows.insert(0, line((event.view.clock, "dim")))
         return rows
 
