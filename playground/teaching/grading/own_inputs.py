@@ -9,7 +9,7 @@ from playground.core import Ask
 from playground.protocol import Input
 from playground.protocol.roles import stack
 from playground.session.session import Session
-from playground.text.commands import AskCommand
+from playground.text.commands import AskCommand, format_input
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.text.notation import ANY_NODE
@@ -42,6 +42,16 @@ class InputRule:
 
     def __str__(self) -> str:
         return str(self._command).removeprefix("ask ")
+
+    @property
+    def pid(self) -> str:
+        """The node that the entry names, or ANY_NODE."""
+        return self._command.pid
+
+    @property
+    def request(self) -> str:
+        """The input, with the fields that the entry fixes."""
+        return format_input(self._command.input, self._command.fields)
 
     def allows(self, pid: str, asked: Input) -> bool:
         fields = self._kinds.get(type(asked))

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from playground.catalog import comparisons, scenario
 from playground.catalog.course import CourseFile, CoursePlace
-from playground.catalog.parts import Until
+from playground.catalog.parts import Numbering, Until
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.slides.course_pages import make_course_pages
@@ -19,7 +19,7 @@ from playground.teaching.slides.page import Page, Paragraph
 from playground.teaching.slides.step_pages import make_step_pages
 from playground.teaching.slides.text_page import make_text_pages
 from playground.teaching.slides.title_page import make_title_pages
-from playground.teaching.slides.why_slides import make_why_pages
+from playground.teaching.slides.why_slides import list_why_notes, make_why_pages
 from playground.teaching.undrawn import check_page
 from playground.text.english import format_count
 from playground.text.errors import BadInput
@@ -67,14 +67,29 @@ class Deck:
         if place and place.part.title:
             title = place.part.title
         self._add_part(make_title_pages("lesson", title, caption), place)
-        self.pages += _make_body(title, frames, rules)
-        for run, explanation in frames[-1].failures:
-            self.pages += make_why_pages(title, run, explanation)
+        self.pages += _make_body(title, frames, rules, script.numbering)
+        is_overview = isinstance(script, SideBySide) and script.comparison.figure == "overview"
+        self._add_causes(title, frames[-1], is_overview)
         if script.over and conclusion is not None:
             self.pages += make_ending(title, frames, conclusion)
         self.unmet += [
             f"{title}, step {frame.place}: {text}" for frame in frames for text in frame.unmet
         ]
+
+    def _add_causes(self, title: str, last: Frame, is_overview: bool) -> None:
+        """Explain a lesson's failures.
+
+        The overview of stores in a partition shows a stale read and its cause, without the nodes
+        and messages that an explanation cites. If a lesson keeps to it, that goes to the notes.
+        """
+        is_about_cap = last.standing is not None and last.standing.is_about_cap
+        for run, explanation in last.failures:
+            if not (is_overview and is_about_cap):
+                self.pages += make_why_pages(title, run, explanation, is_about_cap)
+            else:
+                heading = line(f'The failure of the lane "{run.name}":')
+                notes = [*self.pages[-1].notes, heading, *list_why_notes(explanation)]
+                self.pages[-1] = self.pages[-1]._replace(notes=notes)
 
     def add_course(self, file: CourseFile, week: int | None = None) -> None:
         """Add a course, or one `week` of it, counted from 1. Raises BadInput."""
@@ -129,14 +144,18 @@ def _check_week(file: CourseFile, week: int) -> None:
         raise BadInput(f"there is no week {week}; the course {file.path.stem} has {counted}")
 
 
-def _make_body(title: str, frames: Sequence[Frame], rules: LessonRules) -> Iterator[Page]:
+def _make_body(
+    title: str, frames: Sequence[Frame], rules: LessonRules, numbering: Numbering
+) -> Iterator[Page]:
     """Yield the pages of the steps, with the rules after the step at which they are due."""
     waiting = [page for sheet in rules.list_introduced() for page in _make_rules_pages(sheet)]
     if not rules.due:
         yield from waiting
         waiting = []
     for frame, following in zip(frames, [*frames[1:], None], strict=True):
-        yield from make_step_pages(title, frame, following)
+        short = numbering.place(frame.done, separator="/") if frame.place else ""
+        for page in make_step_pages(title, frame, following):
+            yield page._replace(short_place=short)
         if frame.done >= rules.due:
             yield from waiting
             waiting = []
@@ -146,5 +165,6 @@ def _make_rules_pages(sheet: RuleSheet) -> list[Page]:
     text = [Paragraph(style_prose(sheet.rules.preamble))] if sheet.rules.preamble else []
     for number, rule in enumerate(sheet.rules.items, 1):
         text.append(Paragraph(style_prose(rule), mark=f"{number}.", number=number))
-    text += [Paragraph(line(("! ", "warn"), *style_prose(each))) for each in sheet.departures]
-    return make_text_pages(f"Rules: {sheet.title}", "", text)
+    text += [Paragraph(line(("! ", "warn"), *style_prose(each))) for each in sheet.briefly]
+    first, *others = make_text_pages(f"Rules: {sheet.title}", "", text)
+    return [first._replace(notes=[*map(style_prose, sheet.settings)]), *others]
