@@ -80,8 +80,9 @@ def _describe_order(order: Sequence[Operation]) -> str:
     same = [op for op in order if op.key == key]
     if not any(a.concurrent(b) for a, b in pairwise(same[-RECENT:])):
         return ""
-    listed = ", ".join(f"{op.process} {_format_briefly(op)}" for op in same[-RECENT:])
-    return f"possible order: …, {listed}" if len(same) > RECENT else f"possible order: {listed}"
+    shown = same if len(same) <= RECENT + 1 else same[-RECENT:]  # "…" is not worth it for one
+    listed = ", ".join(f"{op.process} {_format_briefly(op)}" for op in shown)
+    return f"possible order: {listed}" if shown is same else f"possible order: …, {listed}"
 
 
 def _format_with_process(op: Operation) -> str:

@@ -46,6 +46,7 @@ def draw_cited(
     cited: Collection[int],
     decisive: int | None = None,
     late: Collection[tuple[int | None, Envelope]] = (),
+    words: frozenset[str] = frozenset(),
 ) -> Figure:
     """Draw a run up to event `last`, with its `cited` events and `late` messages labelled.
 
@@ -60,5 +61,5 @@ def draw_cited(
     page = Page(range(first, last - start + 1), beat)
     violations = {row.step for row in run.verdicts if row.word == "violated"} & {last}
     diagram = replace(track, late=late).diagram if late else track.diagram
-    focus = Focus("overview", violations=violations, cited=cited, decisive=decisive)
+    focus = Focus("overview", violations=violations, cited=cited, decisive=decisive, words=words)
     return diagram.narrow(page).draw(page, top, bottom, focus)

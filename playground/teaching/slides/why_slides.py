@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from functools import partial
 
 from playground.teaching.slides.compose import NARRATION_WIDTH
+from playground.teaching.slides.diagram.summary import list_words
 from playground.teaching.slides.figure_page import make_figure_page
 from playground.teaching.slides.names import quote_values
 from playground.teaching.slides.page import Page, Paragraph
@@ -15,7 +16,7 @@ from playground.teaching.slides.shots import Shot, has_diagram
 from playground.teaching.slides.slide import MIN_SIZE
 from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.stage import draw_stage
-from playground.text.styled_text import Line
+from playground.text.styled_text import Line, plain_text
 from playground.why import EVENT_STYLE, Explanation
 from playground.why.summary import Point, list_causes, state_failure
 
@@ -79,5 +80,8 @@ def _shoot(run: Snapshot, found: Explanation, points: list[Point]) -> Shot:
     late = found.late if any(point.is_late for point in points) else []
     last = min(max(found.step, *cited, 0), run.state.step)
     decisive = next((n for n in found.decisive[:1] if n in cited), None)
-    draw = partial(draw_cited, run, last=last, cited=cited, decisive=decisive, late=late)
+    words = list_words(" ".join(plain_text(point.wordings[-1]) for point in points))
+    draw = partial(
+        draw_cited, run, last=last, cited=cited, decisive=decisive, late=late, words=words
+    )
     return Shot(draw, bare)

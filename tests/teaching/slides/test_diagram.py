@@ -16,7 +16,7 @@ from playground.core import Deliver, NotEnabled
 from playground.session.session import Session
 from playground.session.transitions import CrashInStep
 from playground.teaching.slides.diagram.positions import Positions
-from playground.teaching.slides.diagram.summary import Focus
+from playground.teaching.slides.diagram.summary import Focus, list_words
 from playground.teaching.slides.run_figure import draw_cited, draw_run
 from playground.teaching.slides.shots import MAX_LIFELINES
 from playground.teaching.slides.slide import MARGIN, MIN_SIZE, WIDTH, Shape, Slide, Text
@@ -181,8 +181,9 @@ def test_twelve_lifelines_fit_with_their_labels(height):
 def test_a_whole_run_has_every_message_and_counts_its_attempts():
     slide = show("px_duel", "conclusion")
     assert len(list_shapes(slide, "delivered")) == 60 and not list_shapes(slide, "card")
-    ballots = re.findall(r"Prepare\n(\(.*\))", read_figure(slide))
-    assert sorted(ballots) == ["(1,p1)", "(1,p2)", "(2,p1)", "(3,p2)", "(4,p1)", "(5,p2)"]
+    ballots = re.findall(r"^\(.*\)$", read_figure(slide), re.MULTILINE)
+    assert ballots == ["(1,p1)", "(1,p2)", "(2,p1)", "(3,p2)", "(4,p1)", "(5,p2)"]
+    assert len(list_shapes(slide, "attempt")) == 3
 
 
 def test_a_whole_run_names_each_phase():
@@ -233,8 +234,11 @@ def test_messages_in_flight_on_one_link_do_not_cross(tmp_path):
 
 
 def test_a_property_that_was_never_promised_gets_a_ring_only_where_it_is_narrated():
-    assert not list_shapes(show("cs_lost_ring", "4b of"), "ring")
-    assert list_shapes(show("cs_lost_ring", "conclusion"), "ring")
+    run = record("causal_store", "ask p1 Put key=x value=A", "ask p2 Get key=x")
+    [caption] = [row.caption for row in run.verdicts if row.waived]
+    for words, rings in (("All is well.", 0), (f"It lacks {caption}.", 1)):
+        figure = draw_run(run, 88, 900, words=list_words(words))
+        assert len(list_shapes(frame(figure, 88, 900), "ring")) == rings
 
 
 def test_a_message_in_flight_does_not_betray_its_fate(tmp_path):

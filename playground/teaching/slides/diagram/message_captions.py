@@ -54,9 +54,17 @@ class MessageCaptioner:
                 label = self._wording.stack(first, self._list_needed_parts(first)[:1])
             elif is_echo:
                 label = self._wording.stack(first, ())
+            if rank == Rank.REPEAT and self._is_distracting(batch):
+                continue
             caption = caption_batch(batch, label, rank, self._gap)
             captions.append(replace(caption, favoured=self._find_favoured(batch)))
         return sorted(captions, key=lambda caption: -max(map(self._count_named, caption.favoured)))
+
+    def _is_distracting(self, batch: Sequence[Message]) -> bool:
+        """Check whether a batch is routine, while others are not."""
+        routine = self._traffic.routine
+        has_others = not all(map(routine.issuperset, self._traffic.batches))
+        return routine.issuperset(batch) and has_others and self._focus.view != "row"
 
     def _list_needed_parts(self, message: Message) -> list[str]:
         """Return the parts without which a kind would mislead, or miss what the words name."""
@@ -73,6 +81,13 @@ class MessageCaptioner:
         has_value = any(self._wording.hues.find(word) and word in beat.words for word in words)
         has_part = has_value or bool(list_named_fields(message, beat))
         return self._count_named_ends(message) + beat.mentions(message.kind) + has_part
+
+    def _is_narrated(self, batch: Sequence[Message]) -> bool:
+        """Check whether the words are about these messages, and not just about their kind."""
+        first = batch[0]
+        if self._traffic.is_outline:
+            return self._beat.mentions(first.kind) and first.envelope.src in self._beat.words
+        return max(map(self._count_named, batch)) >= NAMED_ENOUGH
 
     def _find_favoured(self, batch: Sequence[Message]) -> list[Message]:
         """Return those of equal messages that run between the nodes that the words name."""
@@ -113,7 +128,7 @@ class MessageCaptioner:
             return Rank.VALUE if has_kind and self._is_overview else Rank.STORY
         if not has_kind:
             return Rank.STORY if self._beat.mentions(first.kind) else Rank.KIND
-        if not self._traffic.is_outline and max(map(self._count_named, batch)) >= NAMED_ENOUGH:
+        if self._is_narrated(batch):
             return Rank.KIND
         return Rank.VALUE if first.source.received else Rank.OPENING
 

@@ -38,6 +38,9 @@ FAINT_SHARE = 0.4
 FURTHER_SHARE = 0.25
 """The share that counts for all arrows but the worst, as the first does most of the harm."""
 
+TOUCH = 5
+"""An arrow that passes a label's border as closely as this seems to bear it."""
+
 ROW_COST = 200
 """What it costs to omit a row: more than what the row is likely to cover."""
 
@@ -189,7 +192,8 @@ def _weigh_covered(box: Box, label: Label, scene: Surroundings, limit: float) ->
     cost += HEAD_COST * sum(map(box.overlaps, scene.heads))
     if cost >= limit:
         return cost
-    crossed = [_weigh_stroke(s, label) for s in scene.strokes if box.is_crossed(s.segment)]
+    outer = box.widen(TOUCH) if label.border else box
+    crossed = [_weigh_stroke(s, label) for s in scene.strokes if outer.is_crossed(s.segment)]
     worst = max(crossed, default=0)
     return cost + worst + min(FURTHER_SHARE * (sum(crossed) - worst), worst)
 

@@ -155,6 +155,9 @@ class Positions:
         self.events |= dict.fromkeys(step.events.values(), x)
         self.moments[step] = self._reach = self._ink = x
         self._floor = x + ORDER_GAP * self._scale
+        if self._scale > 1:  # there is room for outputs to the right of the line
+            widths = (self._measure("below", event) for event in step.events.values())
+            self._extent = max(self._extent, x + max(widths, default=0))
         if half:
             self._orders["moment"] = x + half + EVENT_GAP
             self._extent = max(self._extent, x + half)

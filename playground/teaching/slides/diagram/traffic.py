@@ -59,6 +59,7 @@ class Traffic:
         messages = self._messages
         self.attempts = self._find_attempts()
         self.routine -= {m for m in messages if m.is_refusal and self.beat.mentions(m.kind)}
+        self.routine -= {*filter(self._begins_attempt, messages)}
         self.salient = {*filter(self._is_salient, messages)} - self.routine
         background = {*filter(self._is_background, messages), *self._find_repeats()}
         self.routine |= {m for m in background - self.salient if not self._is_notable(m)}
@@ -69,8 +70,9 @@ class Traffic:
         return message.end <= self._steps[-1].n
 
     def _find_changing(self) -> set[Event]:
-        """Return the events that change something of interest."""
-        return {
+        """Return the events that change something of interest. In a step, a refusal does too."""
+        refusals = (m for m in self._messages if m.is_refusal and self.focus.view == "step")
+        return {refusal.source for refusal in refusals} | {
             event
             for event in self._events
             if event.outputs or event.status or self._wording.list_changes(event, self.beat.fields)
@@ -78,11 +80,13 @@ class Traffic:
 
     def _find_attempts(self) -> list[Message]:
         """Return the messages with which timers begin one attempt after another, if any do."""
-        if any(event.status and event.view.leads for event in self._events):
+        if sum(bool(event.status and event.view.leads) for event in self._events) > 1:
             return []  # the elections count them
+        refused = {cause for m in self._messages if m.is_refusal for cause in m.source.received}
         by_kind: dict[str, dict[tuple[str, ...], Message]] = defaultdict(dict)
         for first, *_ in self.batches:
-            if first.source.action and first.parts and first not in self.routine:
+            is_earnest = first not in self.routine or first in refused
+            if first.source.action and first.parts and is_earnest:
                 by_kind[first.kind].setdefault(first.parts[:1], first)
         series = ([*each.values()] for each in by_kind.values() if len(each) in ATTEMPTS)
         retried = (each for each in series if any(m.source.action == "fire" for m in each))
@@ -93,10 +97,13 @@ class Traffic:
         is_held = not self.has_ended(message) and message.link in self._steps[-1].state.world.cuts
         return bool(message.origin or message.late or is_lost or is_held)
 
+    def _begins_attempt(self, message: Message) -> bool:
+        openings = {(first.kind, first.parts[:1]) for first in self.attempts}
+        return (message.kind, message.parts[:1]) in openings
+
     def _is_salient(self, message: Message) -> bool:
-        begins_attempt = any(message.source is first.source for first in self.attempts)
         violates = message.end in self.focus.violations
-        return begins_attempt or violates or self.beat.mentions(message.kind)
+        return self._begins_attempt(message) or violates or self.beat.mentions(message.kind)
 
     def _is_notable(self, message: Message) -> bool:
         return self._is_faulty(message) or message.is_refusal or message.end in self.focus.cited

@@ -176,6 +176,10 @@ class Wording:
         """Return the rows of a message's label: its kind, and then these parts."""
         tag = "bad" if message.is_refusal else "strong"
         rows = [shorten(line((message.kind, tag)), SIZE, NOTE_WIDTH)]
+        # A long value needs two rows, and is not worth cutting for the sake of another part.
+        values = filter(self.hues.find, parts)
+        long = [part for part in values if measure(self.hues.paint(line(part)), SIZE) > PART_WIDTH]
+        parts = long[:1] or parts
         for part in parts:
             cells = self.hues.paint(line(part))
             joined, wrapped = line(*rows[-1], " ", *cells), abridge(cells, SIZE, 2, PART_WIDTH)
@@ -298,10 +302,11 @@ class Wording:
 
     def format_row(self, row: VariableRow, tag: str, room: int = NOTE_WIDTH) -> Line:
         """Return a field's name and as much of its value as fits."""
+        name = row.name.replace("_", " ")
         for columns in range(32, 5, -2):
             value = spell_none(fit_value(row, columns))
             value = _OMITTED_ENTRIES.sub("…", value) if row.listing else value
-            cells = self.hues.paint(line((f"{row.name}: ", tag), value))
+            cells = self.hues.paint(line((f"{name}: ", tag), value))
             if measure(cells, SIZE) <= room:
                 return cells
         return shorten(cells, SIZE, room)

@@ -1,0 +1,136 @@
+"""What a diagram labels and emphasises, and that its labels and arrows mislead nobody."""
+
+from __future__ import annotations
+
+from itertools import pairwise
+from math import hypot
+
+import pytest
+
+from playground.catalog import scenarios
+from playground.teaching.slides.diagram.placement import Box
+from playground.teaching.slides.diagram.summary import list_words
+from playground.teaching.slides.run_figure import draw_cited, draw_run
+from tests.teaching.slides.checks import (
+    list_points,
+    list_shapes,
+    make_deck,
+    make_slides,
+    read_figure,
+)
+from tests.teaching.slides.test_diagram import PROPOSE, frame, list_diagrams, record, show, tell
+
+PUTS = ["ask w1 Write value=A", "finish", "ask r1 Read", "finish"]
+
+
+def list_arrows(slide):
+    return [*list_shapes(slide, "delivered"), *list_shapes(slide, "in-flight")]
+
+
+def list_plates(slide):
+    """Return the colour and the box of each label of a message."""
+    plates = [(shape.stroke, shape.outline) for shape in list_shapes(slide, "label")]
+    return [(hue, Box(r.x, r.y, r.x + r.width, r.y + r.height)) for hue, r in plates if hue]
+
+
+def list_covered(box, slide):
+    arrows = list_arrows(slide)
+    return [arrow for arrow in arrows if any(map(box.is_crossed, pairwise(list_points(arrow))))]
+
+
+def draw_whole(run, words=""):
+    return frame(draw_run(run, 88, 900, words=list_words(words)), 88, 900)
+
+
+def test_no_label_of_the_generals_lies_on_another_value_or_on_an_arrowhead():
+    slides = list_diagrams(make_deck(scenarios.find("om1_n4_commander")).slides)
+    plates = [(slide, *plate) for slide in slides for plate in list_plates(slide)]
+    assert len(plates) > 10
+    for slide, hue, box in plates:
+        covered = {arrow.stroke for arrow in list_covered(box, slide) if not arrow.faded}
+        assert covered <= {hue}, slide.title
+        tips = (list_points(head)[0] for head in list_shapes(slide, "head") if not head.faded)
+        assert not any(box.contains(Box.around(x, y, 0)) for x, y in tips), slide.title
+
+
+@pytest.mark.parametrize("lane", [1, 3])
+def test_of_equal_messages_the_one_between_the_named_nodes_has_the_label(tmp_path, lane):
+    do = [PROPOSE, "deliver Prepare p1>*"]
+    [slide] = tell(tmp_path, do, say=f"p1 asks a{lane}.", setup={"proposers": 1})
+    named = sorted(list_shapes(slide, "delivered"), key=lambda a: list_points(a)[-1][1])[lane - 1]
+    assert any(named in list_covered(box, slide) for _, box in list_plates(slide))
+
+
+def test_a_field_that_an_answer_explains_is_on_its_message_but_not_before(tmp_path):
+    ask = {"question": "Why?", "choices": ["so", "no"], "answer": "so"}
+    ask["why"] = "The Write carries an epoch."
+    do = ["ask c1 Store value=A", "deliver LeaseReq c1>g", "deliver LeaseGrant g>c1", "fire c1 Act"]
+    steps = [{"do": do, "ask": ask}]
+    slides = list_diagrams(make_slides(tmp_path, protocol="leases/fencing", step=steps))
+    assert [read_figure(slide).count("Write A\nepoch 1") for slide in slides[:2]] == [0, 1]
+
+
+def test_a_message_that_is_refused_shows_the_reason():
+    shown = read_figure(show("gc_pause", "conclusion"))
+    assert 'Write "x=1"\nepoch 1' in shown and "Refused\nepoch 2" in shown
+
+
+def test_a_kind_is_named_again_when_another_role_sends_it():
+    assert read_figure(show("abd_write_back", "conclusion")).splitlines().count("Store") == 2
+
+
+def test_acknowledgements_recede_in_a_long_run_unless_its_words_name_them():
+    run = record("registers/abd_mwmr", *PUTS, servers=3)
+    plain = draw_whole(run)
+    named = draw_whole(run, "It waits for Stored.")
+    assert "Stored" not in read_figure(plain) and "Stored" in read_figure(named)
+    assert named.figure.arrows == plain.figure.arrows + 6
+    assert len(list_arrows(named)) == len(list_arrows(plain)) == 24
+
+
+def test_elections_that_fail_are_counted_as_attempts():
+    slide = show("rf_split_vote", "conclusion")
+    assert {"term 1", "term 2", "term 3"} < {*read_figure(slide).splitlines()}
+    assert list_shapes(slide, "attempt")
+
+
+@pytest.mark.parametrize("name", ["gc_pause", "fb_causal_violation"])
+def test_no_arrow_passes_through_the_dot_of_another_event(name):
+    slide = show(name, "conclusion")
+    dots = [shape.outline for shape in list_shapes(slide, "event")]
+    distances = [
+        abs((dot.x - ax) * (by - ay) - (dot.y - ay) * (bx - ax)) / hypot(bx - ax, by - ay)
+        for (ax, ay), (bx, by) in map(list_points, list_shapes(slide, "delivered"))
+        for dot in dots
+        if min(ay, by) < dot.y < max(ay, by)
+    ]
+    assert min(distances) > 12
+
+
+@pytest.mark.parametrize("is_own_step", [False, True])
+def test_a_crash_in_mid_step_stands_beside_its_event(tmp_path, is_own_step):
+    call = ["ask c1 Deposit amount=10", "deliver Call c1>s"]
+    crash = ["crash s after=0"]
+    steps = [call, crash] if is_own_step else [call + crash]
+    slide = tell(tmp_path, *steps, protocol="rpc")[-1]
+    [cross] = [shape.outline for shape in list_shapes(slide, "crash")]
+    [dot] = [shape for shape in list_shapes(slide, "event") if shape.outline.y == cross.y]
+    assert 0 < cross.x - dot.outline.x <= 30 and not dot.faded
+    assert "Result never sent" in read_figure(slide)
+
+
+def test_an_explanation_of_many_nodes_omits_those_without_a_part():
+    run = record("paxos", PROPOSE, "deliver Prepare p1>a1", proposers=3, acceptors=5)
+    slide = frame(draw_cited(run, 88, 900, last=2, cited={2}), 88, 900)
+    assert {"p1", "p2", "p3", "a5"} & {*read_figure(slide).splitlines()} == {"p1", "a5"}
+
+
+@pytest.mark.parametrize(("last", "pages"), [("finish", 1), ("deliver Accept p1>*", 0)])
+def test_no_state_is_called_final_while_messages_are_on_their_way(tmp_path, last, pages):
+    do = [PROPOSE, "deliver Prepare p1>*", "deliver Promise *>p1", last]
+    slides = make_slides(tmp_path, step=[{"say": "Go.", "do": do}], setup={"proposers": 1})
+    assert sum("final state" in slide.title for slide in slides) == pages
+
+
+def test_a_traitor_keeps_the_name_of_its_role():
+    assert "commander" in read_figure(show("sm1_n3", "conclusion")).splitlines()
