@@ -31,7 +31,8 @@ def draw_run(
     track = run.track
     beat = Beat(run.state.step, fields=track.beats[run.beat].fields)
     page = Page(range(run.state.step - track.start.step + 1), beat)
-    violations = run.find_violations(track.beats[: run.beat + 1])
+    told = [beat._replace(words=words)] if words else track.beats[: run.beat + 1]
+    violations = run.find_violations(told)
     focus = Focus("overview", violations=violations, marked=marked, words=words)
     return track.diagram.draw(page, top, bottom, focus, left, right)
 
@@ -45,6 +46,7 @@ def draw_cited(
     cited: Collection[int],
     decisive: int | None = None,
     late: Collection[tuple[int | None, Envelope]] = (),
+    words: frozenset[str] = frozenset(),
 ) -> Figure:
     """Draw a run up to event `last`, with its `cited` events and `late` messages labelled.
 
@@ -59,5 +61,5 @@ def draw_cited(
     page = Page(range(first, last - start + 1), beat)
     violations = {row.step for row in run.verdicts if row.word == "violated"} & {last}
     diagram = replace(track, late=late).diagram if late else track.diagram
-    focus = Focus("overview", violations=violations, cited=cited, decisive=decisive)
+    focus = Focus("overview", violations=violations, cited=cited, decisive=decisive, words=words)
     return diagram.narrow(page).draw(page, top, bottom, focus)
