@@ -19,7 +19,7 @@ from playground.text.styled_text import Line, line
 from playground.values import text
 from playground.views.hues import Hues
 from playground.views.node_rows import VariableRow, fit_value
-from playground.views.view import REFUSAL_WORDS, NodeView, event_text, is_refusal, node_view
+from playground.views.view import NodeView, event_text, node_view
 
 SIZE, ROW_HEIGHT = MIN_SIZE, 34
 
@@ -31,6 +31,9 @@ Rows = tuple[Line, ...]
 MAX_SPARSE_LABELS = 2
 
 MAX_CUTS_WIDTH = 640
+
+FILLERS = ("at", "by", "for", "from", "in", "of", "on", "to")
+"""Parts may begin with these words, which any narration has without meaning the part."""
 
 _OMITTED_ENTRIES = re.compile(r"(?<![^ ])\+\d+(?=,? |$)")
 """The count of a listing's other entries, which an audience would read as a sum."""
@@ -64,7 +67,10 @@ class Wording:
         views += (event.view for step in steps for event in step.events.values())
         self._card_rows = {row.name for view in views for row in view.rows}
         times = [step.state.world.time for step in steps]
-        self._skewed = any(t.local(pid) != t.now for t in times if t for pid in t.clocks)
+        self._skewed = {pid for t in times if t for pid in t.clocks if t.local(pid) != t.now}
+        self._violating = {step.n for step in steps if step.violates}
+        # A traitor that runs other code keeps the role that it plays for the others.
+        self.roles = {view.pid: view.role for view in reversed(views)}
         self._colour(steps)
         self._rank_parts(steps)
 
@@ -102,7 +108,7 @@ class Wording:
                 led = proposed.get(event.pid, "") if event.action not in ("", "ask") else ""
                 event.hue = hue or next(inherited, "") or led
             for message in step.sent:
-                message.parts = _split_message(message)
+                message.parts = message.fields = _split_message(message)
                 tampered = "bad" if message.is_tampered else ""
                 own = self.hues.find(" ".join(message.parts))
                 message.hue = own or tampered or message.source.hue
@@ -143,30 +149,37 @@ class Wording:
     def label_messages(self, messages: Sequence[Message], beat: Beat) -> dict[Message, Rows]:
         """Label the messages of one figure with their kinds, and with one or two parts.
 
-        Unless the figure is sparse, the second must be a value, be narrated or forged, or tell the
-        message from another on its link.
+        Unless the figure is sparse, the second must be a value, be narrated or forged, tell the
+        message from another on its link, or be the reason why one of its kind is refused.
         """
         others: dict[object, set[tuple[str, ...]]] = defaultdict(set)
         for message in messages:
             others[message.kind, message.parts[:1], message.link].add(message.parts[1:])
         is_sparse = len({(m.kind, m.parts) for m in messages}) <= MAX_SPARSE_LABELS
         is_one_forgery = len({(m.kind, m.parts) for m in messages if m.is_tampered}) == 1
+        grounds = _find_grounds(messages, beat)
         labels = {}
         for message in messages:
             first = message.parts[:1]
             rest = message.parts[1:]
             alike = others[message.kind, first, message.link]
             needed = [part for part in rest if not all(part in parts for parts in alike)]
+            needed += list_named_fields(message, beat)
+            needed += [p for p in message.fields if (message.kind, _name_part(p)) in grounds]
             needed += [part for part in rest if self.hues.find(part) or _is_named(part, beat)]
             needed += rest if is_sparse or (message.is_tampered and is_one_forgery) else ()
+            needed = [part for part in needed if part not in first]
             labels[message] = self.stack(message, [*first, *needed[:1]])
         return labels
 
     def stack(self, message: Message, parts: Sequence[str]) -> Rows:
         """Return the rows of a message's label: its kind, and then these parts."""
-        event = message.envelope.message
-        refused = is_refusal(event) or event_text(event).split()[-1] in REFUSAL_WORDS
-        rows = [shorten(line((message.kind, "bad" if refused else "strong")), SIZE, NOTE_WIDTH)]
+        tag = "bad" if message.is_refusal else "strong"
+        rows = [shorten(line((message.kind, tag)), SIZE, NOTE_WIDTH)]
+        # A long value needs two rows, and is not worth cutting for the sake of another part.
+        values = filter(self.hues.find, parts)
+        long = [part for part in values if measure(self.hues.paint(line(part)), SIZE) > PART_WIDTH]
+        parts = long[:1] or parts
         for part in parts:
             cells = self.hues.paint(line(part))
             joined, wrapped = line(*rows[-1], " ", *cells), abridge(cells, SIZE, 2, PART_WIDTH)
@@ -229,7 +242,8 @@ class Wording:
         if not view.up:
             return []
         if fields is not None:
-            return [row for row in self.choose_rows(view, fields) if row.was is not None]
+            changed = (row for row in self.choose_rows(view, fields) if row.was is not None)
+            return [row for row in changed if not re.fullmatch(r"0/\d+", row.now)]
         if event.action == "ask" and event.mode == "waits":
             return []  # a client's fields only repeat its request
         rows = [row for row in view.rows if row.was is not None]
@@ -238,15 +252,16 @@ class Wording:
         return sorted(rows, key=lambda row: -self.rank(view, row))
 
     def describe_cause(self, event: Event, most: int) -> list[Line]:
-        """Return an event's input, timer or fault, below its clock's reading if clocks differ."""
+        """Return an event's input, timer or fault, below its clock's reading if that is off."""
         rows = self._wrap(event.cause, CAUSE_TAGS.get(event.action, "warn"), most)
         is_timely = event.action in ("ask", "fire", "clock") or event.outputs or event.status
-        if self._skewed and event.view.clock and is_timely:
+        is_compared = self._skewed and event.n in self._violating  # with a clock that is off
+        if (event.pid in self._skewed or is_compared) and event.view.clock and is_timely:
             rows.insert(0, line((event.view.clock, "dim")))
         return rows
 
     def describe_outputs(self, event: Event, most: int) -> list[Line]:
-        outputs = event.outputs
+        outputs = [_omit_evident_sender(output, event) for output in event.outputs]
         if len(outputs) > 2:
             others = line((f"after {len(outputs) - 1} other outputs", "good"))
             return [*self.describe_output(outputs[-1], 1), others]
@@ -287,10 +302,11 @@ class Wording:
 
     def format_row(self, row: VariableRow, tag: str, room: int = NOTE_WIDTH) -> Line:
         """Return a field's name and as much of its value as fits."""
+        name = row.name.replace("_", " ")
         for columns in range(32, 5, -2):
             value = spell_none(fit_value(row, columns))
             value = _OMITTED_ENTRIES.sub("…", value) if row.listing else value
-            cells = self.hues.paint(line((f"{row.name}: ", tag), value))
+            cells = self.hues.paint(line((f"{name}: ", tag), value))
             if measure(cells, SIZE) <= room:
                 return cells
         return shorten(cells, SIZE, room)
@@ -315,6 +331,39 @@ def _sort_parts(
     # An echo of the request still tells one exchange from the next.
     echoes = [part for part in worth if worth[part] == 0 and part not in constant]
     return tuple(sorted(telling or echoes[:1], key=lambda part: -worth[part]))
+
+
+def _omit_evident_sender(output: str, event: Event) -> str:
+    """Leave out a part such as "from p1", if that is the node itself or the start of its arrow."""
+    senders = [event.pid, *(message.envelope.src for message in event.received)]
+    evident = {f"from {pid}" for pid in senders} if len(event.outputs) == 1 else set()
+    return SEPARATOR.join(part for part in output.split(SEPARATOR) if part not in evident)
+
+
+def _name_part(part: str) -> str:
+    """Return "term" for "term 2", and "" for a part that is no name with a short value."""
+    words = part.split()
+    return words[0] if len(words) == 2 and words[0].isalpha() else ""
+
+
+def list_named_fields(message: Message, beat: Beat) -> list[str]:
+    """Return the parts of a message whose names are narrated, if its kind is too."""
+    if not beat.mentions(message.kind):
+        return []
+    named = (part for part in message.fields if beat.mentions(_name_part(part)))
+    telling = (part for part in named if not part.endswith((" -", " 0", " none")))
+    return [part for part in telling if _name_part(part) not in FILLERS]
+
+
+def _find_grounds(messages: Sequence[Message], beat: Beat) -> set[tuple[str, str]]:
+    """Return each kind that is refused, with the name of the part that the refusal objects to."""
+    return {
+        (request.kind, name)
+        for refusal in messages
+        if refusal.parts and refusal.is_refusal and refusal.n <= beat.last
+        if (name := _name_part(refusal.parts[0]))
+        for request in refusal.source.received
+    }
 
 
 def _is_named(part: str, beat: Beat) -> bool:
