@@ -11,11 +11,12 @@ Rules    1. Each replica keeps a state on disk. It applies an update, or answers
          2. Periodically (Gossip), it sends its whole state to all others in a Merge message.
          3. The receiver merges that state into its own. Merging is commutative, associative and
             idempotent, so order and duplicates do not matter.
-         4. A grow-only counter (g_counter) has a count for each replica, which increments only its
-            own. Merging takes each count's maximum; the value is their sum.
-         5. An observed-remove set (or_set) tags each add uniquely. A remove deletes only the tags
-            that it has seen.
-         6. A last-writer-wins register (lww_register) keeps the value with the highest timestamp.
+         4. A grow-only counter (`g_counter`) has a count for each replica, which increments only
+            its own. Merging takes each count's maximum; the value is their sum.
+         5. An observed-remove set (`or_set`) tags each add uniquely. A remove deletes only the
+            tags that it has seen.
+         6. A last-writer-wins register (`lww_register`) keeps the value with the highest
+            timestamp.
 Why      States only grow, and a merge computes the least upper bound of two states. It therefore
          does not matter in which order states arrive, or how often.
 Roles    p1, p2, .. are replicas, and each serves its local clients.

@@ -14,8 +14,7 @@ Rules    1. The nodes form a ring. A key's hash selects N consecutive nodes, its
             repair).
          4. Versions carry vector clocks. A later version replaces an earlier one; concurrent ones
             (siblings) are all kept and returned.
-         5. On a timeout, unless sloppy=false, the next nodes on the ring substitute for silent
-            owners (sloppy quorum).
+         5. With sloppy quorums, the next nodes on the ring substitute for owners that time out.
          6. A substitute stores a write with a hint that names the owner, and delivers it later
             (hinted handoff).
          7. After a recovery, nodes reconcile their data in the background (anti-entropy).

@@ -18,8 +18,6 @@ Rules    1. A client considers a server available until it fails to reply in tim
          5. A client probes missing servers, and relays versions between servers. The newer replaces
             the older; concurrent ones are marked as a conflict, until the next write.
          6. A recovered server answers no read until it gets a write or another server's version.
-         7. With the option `quorum`, every operation needs a majority instead, and the highest
-            timestamp wins.
 Why      A write waits for all available servers, so any one of them can serve a read. A server that
          was unavailable must be brought up to date before it counts again.
 Roles    c1, c2, .. are clients, and S1, S2, .. servers. `Probe` checks whether missing servers are

@@ -29,7 +29,6 @@ Rules    1. The coordinator sends CanCommit. Each participant moves from state q
          5. The new coordinator adopts any decision found. Otherwise it sends PreCommit if any state
             is p, or else aborts.
          6. A node recovering in q aborts; in w or p, it inquires.
-         7. With termination=quorum, commits and takeovers need a majority instead.
 Limits   Once every site has crashed, those that recover in doubt may block until all are up again.
          Bernstein et al. wait only for the last site to fail, which they find from logged sets of
          running sites, and may then commit. No property requires a commit, since a timeout may
@@ -429,12 +428,12 @@ class QuorumParticipant(Voter):
 
 
 _STATE_NAMES: dict[State, str] = {
-    "q": "q initial",
-    "w": "w waiting",
-    "p": "p precommit",
-    "pa": "pa preabort",
-    "a": "a aborted",
-    "c": "c committed",
+    "q": "initial (q)",
+    "w": "waiting (w)",
+    "p": "precommit (p)",
+    "pa": "preabort (pa)",
+    "a": "aborted (a)",
+    "c": "committed (c)",
 }
 
 

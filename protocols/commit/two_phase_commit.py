@@ -14,8 +14,7 @@ Rules    1. The coordinator logs BEGIN on disk, then sends Prepare to all partic
          2. Each logs PREPARED, keeps its locks and votes yes; or aborts and votes no.
          3. If all vote yes, the coordinator logs COMMIT; on a no or a timeout, ABORT. Then it sends
             Decision until acknowledged, and logs END.
-         4. A participant logs the decision, unlocks, and sends Ack. (The option `presume` omits
-            some steps.)
+         4. A participant logs the decision, unlocks, and sends Ack.
          5. Before voting, a participant may abort alone. Once prepared, it may not: on a timeout,
             it sends Inquire and waits.
          6. A recovering coordinator without END resends its logged decision, or aborts if there is

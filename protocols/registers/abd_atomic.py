@@ -7,8 +7,8 @@ Model    Asynchronous. Messages may be lost, delayed, reordered and duplicated. 
          a time. No Byzantine faults.
 Rules    1. The writer increments its timestamp t on disk, and sends Store with the value and t to
             all n servers.
-         2. A server saves a Store on disk if its timestamp is newer, and always replies Stored.
-         3. The write is complete once a majority, more than n/2 servers, has acknowledged it.
+         2. A server saves the value on disk if t is newer than its own, and always replies Stored.
+         3. The write is complete once a majority has replied.
          4. A reader sends Query, with a new operation id, to all servers. Each replies Present with
             its value and timestamp.
          5. Of a majority's replies, the reader takes the one with the highest timestamp.

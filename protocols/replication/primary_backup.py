@@ -17,8 +17,8 @@ Rules    1. Replicas keep a log of commands. The first unsuspected replica is th
             sends Done.
          5. If the primary is suspected, the next replica starts a higher epoch, and sends TakeOver:
             its log replaces the backups' logs.
-         6. With the option `lease`, the primary needs a lease from its one backup, and always waits
-            for that backup's replies. Takeover waits until the lease expires.
+Lease    With `lease`, the primary needs a lease from its one backup, and always waits for that
+         backup's replies. Takeover waits until the lease expires.
 Why      The primary waits for *all* live backups, so after a failover its successor has every
          committed command.  f+1 replicas tolerate f crashes, whereas Paxos needs 2f+1.  But Paxos
          tolerates false suspicions.  Here a single one causes split brain: two primaries that both

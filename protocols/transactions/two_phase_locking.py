@@ -115,7 +115,7 @@ class Database(BaseDatabase):
     def describe_locks(self, key: Key) -> str:
         held = [lock for lock in self.locks if lock.key == key]
         modes, clients = {lock.mode for lock in held}, {lock.client for lock in held}
-        return " ".join([max(modes), *sorted(clients)]) if held else ""
+        return " ".join([f"{max(modes)} lock", *sorted(clients)]) if held else ""
 
     def __pane__(self) -> Pane:
         rows = {
