@@ -96,7 +96,7 @@ PICTURES = (
         "cap",
         "compare/cap_tour",
         SIZE,
-        ("space",) * 9,
+        ("space",) * 10,
         ("four stores in one partition", "✗ unavailable", "✗ inconsistent", "… Write B waits",
          "step 5b of 8"),
     ),

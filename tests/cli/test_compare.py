@@ -37,7 +37,7 @@ def test_the_cap_tour_ends_with_a_table_of_availability_and_consistency(cli: Cli
 
 
 def test_sides_of_lanes_that_are_alike_are_reported_without_names(cli: Cli) -> None:
-    second = cli(*TOUR, "abd_mwmr", "causal_store", "rowaa", "--verbose").out.split("\n\n")[2]
+    second = cli(*TOUR, "abd_mwmr", "causal_store", "rowaa", "--verbose").out.split("\n\n")[4]
     assert "All protocols" in second and "    side 2: not asked." in second
 
 

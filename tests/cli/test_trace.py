@@ -130,7 +130,7 @@ def test_a_comparison_stops_at_a_step_and_pauses_between_steps(
     monkeypatch.setattr("playground.cli.trace_text.time", SimpleNamespace(sleep=pauses.append))
     ran = cli("compare", "cap_tour", "--until", "2", "--speed", "4")
     assert "Step 2 of 8." in ran.out and "Step 3" not in ran.out
-    assert (ran.status, pauses) == (0, [0.25, 0.25])
+    assert (ran.status, pauses) == (0, [0.25] * 4)  # step 1 has three parts
     assert len(cli("compare", "cap_tour", "--until", "2", "--json").json["steps"]) == 2
 
 

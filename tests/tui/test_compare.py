@@ -72,7 +72,7 @@ async def test_each_side_of_a_partition_shows_availability_and_consistency(
 ) -> None:
     async with starting(beside(), size) as d:
         assert "space starts the script" in d.text()
-        await go_on(d, 7)
+        await go_on(d, 10)
         unnamed = [
             re.sub(r"(?<=[⊘↻] ).*: |(?<=✗ )[A-Z].* (?=violated)", "", row) for row in verdicts(d)
         ]
@@ -103,7 +103,7 @@ async def test_each_side_of_a_partition_shows_availability_and_consistency(
 @on_screen
 async def test_long_verdicts_do_not_push_a_side_off_a_narrow_screen() -> None:
     async with starting(beside(), (80, 24)) as d:
-        await go_on(d, 3)
+        await go_on(d, 5)
         heading, abd, *_ = verdicts(d)
         assert "side 1 side 2" in heading and "✗ unavailable" in abd, d.text()
 

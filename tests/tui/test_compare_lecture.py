@@ -24,18 +24,18 @@ async def test_a_comparison_is_presented_and_the_audience_votes(
     monkeypatch.setattr(long_run_screen, "run_briefly", lambda _: False)  # as if steps were slow
     async with starting(Playground(lanes=SideBySide(find("cap_tour"))), (80, 24)) as d:
         await d.press("L")
-        for number in (1, 2):
+        for place in ("1a", "1b", "1c", "2"):
             await d.press("space")
-            await d.until(lambda number=number: f"{number} of 8" in d.text())  # type: ignore[misc]
+            await d.until(lambda place=place: f"{place} of 8" in d.text())  # type: ignore[misc]
         await d.press("1", "1")
         assert "Where can ABD finish a write?" in d.text() and "▇▇ 2" in d.text()
         assert "side 1" not in d.pane("table")  # no request since the partition
         await d.press("space")
         assert "✓  on side 2" in d.text() and "2 of 8" in d.text()
         await d.press("pageup")
-        assert "1 of 8" in d.text()
+        assert "1c of 8" in d.text()
         await d.press("escape")
-        assert d.where == "Compare" and "step 1 of 8" in d.text()
+        assert d.where == "Compare" and "step 1c of 8" in d.text()
 
 
 @on_screen
@@ -58,7 +58,7 @@ async def test_a_lecture_continues_in_the_next_part_of_a_course() -> None:
 @on_screen
 async def test_notes_and_audience_follow_a_lecture_on_another_terminal() -> None:
     async with starting(Playground(lanes=SideBySide(find("cap_tour"))), (80, 24)) as d:
-        await d.press("L", "space", "space")
+        await d.press("L", *["space"] * 4)
         await d.press("space", "down", "tab")
         seen = d.text().partition("\n")[2]  # only the lecturer's heading offers to leave
         assert "▶ 3 Read one" in d.pane("lane-3")
@@ -70,10 +70,10 @@ async def test_notes_and_audience_follow_a_lecture_on_another_terminal() -> None
         assert d.where == "WatchedComparison" and d.text().endswith(seen)
         publish(LecturePlace(str(scenarios.find("px_duel")), 1))
         await d.until(lambda: "Dueling leaders" in d.text() and "1 of 11" in d.text())
-    publish(LecturePlace(str(find("cap_tour")), 2))
+    publish(LecturePlace(str(find("cap_tour")), 4))
     async with starting(Playground(first=Notes), (80, 24)) as d:
         assert "four stores in one partition" in d.text() and "step 2 of 8" in d.text()
-        assert "The letters in the names say" in d.text()
+        assert "Ask whether CP means" in d.text()
         assert "the answer: on side 2" in d.text() and "Side 1 writes B" in d.text()
         publish(LecturePlace("", course=str(courses.find("cap")), part=0))
         await d.until(lambda: "part 1 of 8, 0′ to 3′" in d.text())

@@ -376,7 +376,7 @@ async def test_after_the_lecture_a_whole_step_of_the_script_is_undone() -> None:
 @on_screen
 async def test_a_lecture_shows_blocked_goals_and_can_go_to_a_violation() -> None:
     async with playing("commit/tpc_block", SMALL) as d:
-        await d.press("L", *["space"] * 4)
+        await d.press("L", *["space"] * 5)
         await d.until(lambda: "⊘" in d.text() and "blocked" in d.text())
     async with playing("consensus/px_decide_on_accept", SMALL) as d:
         await d.press("L")

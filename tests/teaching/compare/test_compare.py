@@ -80,11 +80,11 @@ def test_the_cap_tour_shows_which_clients_are_waiting() -> None:
         {name: view.partition_status.waiting for name, view in row.views.items()} for row in tour
     ]
     both = ("w1", "r1")
-    expected = [*[()] * 2, *[("w1",)] * 3, *[both] * 3, *[()] * 4]
+    expected = [*[()] * 4, *[("w1",)] * 4, *[both] * 3, *[()] * 4]
     assert [step["ABD (CP)"] for step in served] == expected
     others = ("Causal store (AP)", "Read one, write all (CA)")
     assert not any(step[name] for step in served for name in others)
-    cut_off = tour[5].views
+    cut_off = tour[8].views
     assert "w1 waits; r1 waits" in str(cut_off["ABD (CP)"]) and not cut_off["ABD (CP)"].broken
     assert all("atomic" in cut_off[name].broken for name in others)
 
@@ -361,4 +361,4 @@ def test_only_the_stale_read_is_marked_and_not_its_clients_later_reads() -> None
         [c.who for view in row.views.values() for c in view.partition_status.clients if c.stale]
         for row in tour
     ]
-    assert marked == [*[[]] * 5, *[["p2", "c2"]] * 5, [], []]
+    assert marked == [*[[]] * 8, *[["p2", "c2"]] * 5, [], []]

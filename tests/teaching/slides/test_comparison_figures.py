@@ -147,7 +147,7 @@ def test_a_stale_read_still_counts_after_the_heal():
 
 def test_the_tour_has_one_slide_for_each_part_and_no_diagram():
     pages = [p for p in make_pages(comparisons.find("cap_tour")) if count_shapes(p, "side")]
-    assert len({page.place for page in pages}) == len(pages) == 12 + 3 + 1  # answers, conclusion
+    assert len({page.place for page in pages}) == len(pages) == 14 + 3 + 1  # answers, conclusion
     assert not any(count_shapes(page, "lifeline") for page in pages)
     assert count_shapes(find_page("cap_tour", "conclusion"), "partition") == 1
 

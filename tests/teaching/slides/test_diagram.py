@@ -233,8 +233,8 @@ def test_messages_in_flight_on_one_link_do_not_cross(tmp_path):
 
 
 def test_a_property_that_was_never_promised_gets_a_ring_only_where_it_is_narrated():
-    assert not list_shapes(show("cs_lost_ring", "4b of"), "ring")
-    assert list_shapes(show("cs_lost_ring", "conclusion"), "ring")
+    assert not list_shapes(show("cs_lost_ring", "conclusion"), "ring")
+    assert list_shapes(show("abd_inversion", "conclusion"), "ring")
 
 
 def test_a_message_in_flight_does_not_betray_its_fate(tmp_path):
