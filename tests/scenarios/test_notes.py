@@ -103,7 +103,7 @@ def shown(step: int, told: bool = False) -> tuple[str, str]:
 
 def test_the_lecturer_knows_of_a_vote_before_it_comes_and_before_it_ends() -> None:
     assert "steps with a vote: 4" in shown(0)[0]
-    assert "a vote: What does r1 do then?" in shown(4)[1]
+    assert "a vote: What does r1 do when" in shown(4)[1]
     assert "Take the vote now" in shown(5)[1]
     assert "Take the vote now" not in shown(5, told=True)[1]
 
