@@ -12,6 +12,7 @@ from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from playground.nouns import format_count
 from playground.protocol.events import Decision, Input, Pid
 from playground.protocol.observations import inputs, outputs
 from playground.protocol.pictures import Cell, Table, crashed, grid, picture
@@ -107,7 +108,7 @@ def ballot_table(
     votes: Iterable[tuple[Pid, tuple[Any, Value]]],
     leading: Container[Any] | None = None,
 ) -> Table:
-    """Return a table of ballots by acceptors that shows votes, other `answers` and quorums.
+    """Return a table of ballots by acceptors that shows votes, other `answers` and statuses.
 
     If a bug or a forgery gives a ballot several values, each vote shows its own value. `leading`
     has the ballots whose proposers know that they lead; by default, those among the `commands`.
@@ -123,7 +124,7 @@ def ballot_table(
     values: dict[Any, list[str]] = {}
     for ballot, value in sorted({*commanded, *(vote for _, vote in cast)}, key=repr):
         values.setdefault(ballot, []).append(str(value))
-    cells = {**answers} | {(ballot, "quorum"): tally for ballot, tally in quorums.items()}
+    cells = {**answers} | {(ballot, "status"): tally for ballot, tally in quorums.items()}
     for ballot, some in values.items():
         one = f"{some[0]} ✓" if quorums.get(ballot) == CHOSEN else some[0]
         cells[ballot, "value"] = one if len(some) == 1 else Cell(f"{'+'.join(some)} ✗", "bad")
@@ -134,7 +135,7 @@ def ballot_table(
             cells[ballot, pid] = Cell(f"{own} accepted", "good")
     ballots = sorted({ballot for ballot, _ in cells})
     note = "" if agreed else _describe_majorities(chosen)
-    return grid("ballot", ballots, ["value", *acceptors, "quorum"], cells, note, extras=["quorum"])
+    return grid("ballot", ballots, ["value", *acceptors, "status"], cells, note, extras=["status"])
 
 
 CHOSEN = Cell("chosen", "good")
@@ -143,11 +144,11 @@ CHOSEN = Cell("chosen", "good")
 def _tally_promises(promised: list[Any], n: int, leading: Container[Any]) -> dict[Any, Cell]:
     """Return the status of each ballot in phase 1, given the promises of n acceptors."""
     counts = Counter(promised)
-    found = {ballot: Cell(f"{count}/{n}", "dim") for ballot, count in counts.items()}
+    found = {ballot: Cell(format_count(k, "promise"), "dim") for ballot, k in counts.items()}
     won = sorted(ballot for ballot, count in counts.items() if 2 * count > n)
     found |= dict.fromkeys(won[:-1], Cell("preempted", "dim"))
     if won and won[-1] in leading:  # promises that are still in flight make no leader
-        found[won[-1]] = Cell(f"{counts[won[-1]]}/{n} leads", "strong")
+        found[won[-1]] = Cell("leading", "strong")
     return found
 
 

@@ -369,7 +369,7 @@ def chosen_stays(system: System) -> Verdict:
 def ballots(system: System) -> Table:
     """Each ballot, the value that it imposes, and each process's response."""
     read = [(m.ballot, pid) for pid, m in system.seen(gathered)]
-    answers: dict[tuple[Ballot, Pid], object] = dict.fromkeys(read, "read")
+    answers: dict[tuple[Ballot, Pid], object] = dict.fromkeys(read, "promised")
     answers |= {(m.ballot, pid): Cell("aborted", "bad") for pid, m in system.seen(aborted)}
     values = [(m.ballot, m.value) for _, m in system.seen(imposed)]
     votes = [(pid, vote) for pid, vote in system.seen(accepted) if vote[0]]

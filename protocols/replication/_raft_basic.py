@@ -335,6 +335,11 @@ def _entry_label(entry: Entry) -> str:
     return logs.command_label(command) + subscript(term)
 
 
+def _appended_label(m: Appended) -> str:
+    outcome = f"ok up to #{m.match}" if m.success else "nothing: rejected"
+    return f"term {m.term} · {outcome}"
+
+
 def _append_label(m: AppendEntries) -> str:
     entries = f"#{m.prev_index + 1} {as_list(m.entries, _entry_label)}"
     return f"term {m.term} · {entries if m.entries else 'heartbeat'} · commit {m.commit}"
@@ -343,6 +348,4 @@ def _append_label(m: AppendEntries) -> str:
 label_as(RequestVote, "term {term} · last #{last_index} of term {last_term}")
 label_as(Vote, lambda m: f"term {m.term} · {'granted' if m.granted else 'denied'}")
 label_as(AppendEntries, _append_label)
-label_as(
-    Appended, lambda m: f"term {m.term} · {f'ok up to #{m.match}' if m.success else 'rejected'}"
-)
+label_as(Appended, _appended_label)

@@ -106,7 +106,7 @@ async def test_a_maximised_pane_keeps_updating() -> None:
         assert d.step == 8 and "8 of 8" in d.text()
         assert "─ event 8 ─" in d.text() and "deliver m7" in d.pane("effect")
         await d.press("5")  # another pane takes its place
-        assert "quorum" in d.text() and "space-time" not in d.text()
+        assert "status" in d.text() and "space-time" not in d.text()
         await d.press("s")
         assert "chosen" in d.text()
         await d.pilot.resize_terminal(70, 20)

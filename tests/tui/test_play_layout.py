@@ -205,7 +205,7 @@ async def test_on_a_short_screen_the_diagram_is_beside_the_picture_if_its_lanes_
             await d.pilot.resize_terminal(*size)
             await d.pilot.pause()
             assert picture.region.y == diagram.region.y and " now ─" not in d.text()
-            assert "a3" in d.pane("diagram") and "quorum" in d.pane("picture")
+            assert "a3" in d.pane("diagram") and "status" in d.pane("picture")
 
 
 @on_screen
@@ -224,7 +224,7 @@ async def test_a_truncated_picture_is_shown_in_full_by_its_key() -> None:
         await d.pilot.resize_terminal(60, 24)
         assert "5 shows all" in d.text()
         await d.press("5")
-        assert "quorum" in d.text() and "5 shows all" not in d.text()
+        assert "status" in d.text() and "5 shows all" not in d.text()
         await d.press("escape")
         assert d.pane("stage")
 

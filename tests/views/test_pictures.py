@@ -33,9 +33,9 @@ def test_paxos_is_ballots_against_acceptors() -> None:
     run.say("deliver Prepare p2>a1")
     run.say("deliver Accept p1>a1,a2")
     assert rows(run) == [
-        "ballot  value  a1        a2        a3        quorum",
-        "(1,p1)  A      refused   accepted  promised  3/3 leads",
-        "(1,p2)         promised                      1/3",
+        "ballot  value  a1        a2        a3        status",
+        "(1,p1)  A      refused   accepted  promised  leading",
+        "(1,p2)         promised                      1 promise",
     ]
 
 

@@ -218,11 +218,11 @@ def test_a_ballot_leads_only_while_its_proposer_knows_it():
 
     session = played("paxos", "ask p1 Propose value=A", "deliver Prepare *")
     session.say("deliver Promise a1>p1")
-    assert find_status() == "3/3"
+    assert find_status() == "3 promises"
     session.say("deliver Promise a2>p1")
-    assert find_status() == "3/3 leads"
+    assert find_status() == "leading"
     session.say("crash p1")
-    assert find_status() == "3/3"
+    assert find_status() == "3 promises"
 
 
 def test_a_read_of_siblings_ends_the_possible_order():
