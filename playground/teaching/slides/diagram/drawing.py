@@ -6,8 +6,7 @@ in flight looks the same whatever will become of it.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from itertools import pairwise
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from playground.session.state import State
@@ -18,7 +17,13 @@ from playground.teaching.slides.diagram.arrows import (
     list_spots_along,
     route,
 )
+from playground.teaching.slides.diagram.attempts import (
+    label_attempts,
+    list_attempts,
+    shade_attempts,
+)
 from playground.teaching.slides.diagram.captions import Caption, Rank
+from playground.teaching.slides.diagram.clearance import Clearer, join_crashes
 from playground.teaching.slides.diagram.cuts import describe_cuts
 from playground.teaching.slides.diagram.lifelines import (
     Window,
@@ -37,6 +42,7 @@ from playground.teaching.slides.diagram.placement import (
 from playground.teaching.slides.diagram.positions import TIGHT_GAP
 from playground.teaching.slides.diagram.record import Event, Message, Step
 from playground.teaching.slides.diagram.summary import Focus, count_kinds, list_messages
+from playground.teaching.slides.diagram.traffic import Traffic
 from playground.teaching.slides.diagram.wording import ROW_HEIGHT, wrap_cuts
 from playground.teaching.slides.geometry import trace_box, trace_circle, trace_cross, trace_line
 from playground.teaching.slides.slide import Element, Figure, Shape
@@ -49,6 +55,9 @@ MAX_THICK_ARROWS = 24
 MAX_LOSS_LABELS = 3
 """With more lost messages that differ, their crosses speak for themselves."""
 
+UNNAMED_COST, UNARRIVED_COST = 14, 8
+"""The label of equal messages belongs on one that the words name, and that has arrived."""
+
 RING_RADIUS, CRASH_RADIUS, DOT_RADIUS = 20, 14, 7
 
 
@@ -59,7 +68,7 @@ class Scene(NamedTuple):
     steps    the figure's own, and `before` the state before them
     past     earlier steps, which show if the layout has room for them
     carried  earlier messages that show in any case
-    idle     routine messages, which are faint
+    traffic  its own messages
     has_band its own steps are new, and shaded if there is a past
     """
 
@@ -68,7 +77,7 @@ class Scene(NamedTuple):
     before: State
     past: Sequence[Step]
     carried: Sequence[Message]
-    idle: Collection[Message]
+    traffic: Traffic
     rings: Mapping[Event, Sequence[Line]]
     focus: Focus
     has_band: bool
@@ -90,12 +99,18 @@ class Drawing:
             event: words for event, words in rings if event.n >= self._first or self._past
         }
         self._around = Surroundings(window.area, [], [], [], [], [*window.ys.values()])
+        events = self._list_events()
+        join_crashes(events, window)
+        Clearer(events, [*self._route_arrows().values()], window).clear()
+        self._attempts = list_attempts(scene.traffic.attempts, window)
         self._arrows = self._route_arrows()
         self._senders = {m.source for m, arrow in self._arrows.items() if arrow.weight != "faint"}
+        self._captioned = {subject for each in layout.captions for subject in each.subjects}
         self._tampered = {message.source for message in self._arrows if message.is_tampered}
 
     def finish(self) -> Figure:
-        marks = [*self._draw_arrows(), *self._draw_events()]
+        marks = [*self._draw_arrows()]
+        marks += (shape for event in self._list_events() for shape in self._draw_event(event))
         elements: list[Element] = [*self._draw_background()]
         marks.sort(key=lambda shape: not shape.faded)
         elements += marks
@@ -104,6 +119,7 @@ class Drawing:
         captions = sorted(self._layout.captions, key=_order_caption)
         labels = [*self._label_breaks(), *self._label_cuts()]
         labels += map(self._make_label, captions)
+        labels += label_attempts(self._attempts, self._window.area)
         placed = place_labels([*labels, *self._label_losses()], self._around)
         for label, box in placed:
             elements += draw_label(label, box)
@@ -128,6 +144,7 @@ class Drawing:
         if layout.start > left and self._scene.has_band:
             band = trace_box(layout.start, top, layout.end - layout.start, bottom - top, 12)
             yield Shape("step", band, fill="step")
+        yield from shade_attempts(self._attempts, self._window.area)
         for y in (y for pid, y in self._window.ys.items() if pid in self._scene.focus.marked):
             yield Shape("marked", trace_box(left, y - 18, right - left, 36, 12), fill="chip")
         steps = [*self._past, *self._scene.steps]
@@ -147,10 +164,13 @@ class Drawing:
         own = dict.fromkeys(list_messages(self._shown))
         earlier = (m for step in self._past for m in step.ended if m.fate != "withdrawn")
         weights: dict[Message, Weight] = dict.fromkeys([*earlier, *scene.carried], "faint")
-        busy = [message for message in own if message not in scene.idle]
-        is_dense = len(busy) > MAX_THICK_ARROWS or bool(scene.focus.cited)
+        routine = () if scene.focus.view == "row" else scene.traffic.routine
+        busy = [message for message in own if message not in routine]
+        salient = scene.traffic.salient if scene.traffic.is_outline else busy
         weights |= dict.fromkeys(own, "faint")
-        weights |= dict.fromkeys(busy, "thin" if is_dense else "thick")
+        weights |= dict.fromkeys(busy, "thin")
+        if len(salient) <= MAX_THICK_ARROWS and not scene.focus.cited:
+            weights |= dict.fromkeys(salient, "thick")
         for caption in self._layout.captions:
             for message in (m for m in caption.subjects if isinstance(m, Message) and m in weights):
                 is_special = message.origin or message.late or message.end in scene.focus.cited
@@ -167,13 +187,12 @@ class Drawing:
         around = self._around
         for arrow in self._arrows.values():
             yield from draw_arrow(arrow)
+            around.strokes.extend(arrow.list_strokes())
             if arrow.weight == "faint":
-                around.faint_arrows.extend(pairwise(arrow.points))
                 continue
-            around.arrows.extend(pairwise(arrow.points))
             tip, base = arrow.find_head()
             middle = (tip + base) / 2
-            obstacles = around.marks if arrow.fate == "lost" else around.dots
+            obstacles = around.marks if arrow.fate == "lost" else around.heads
             obstacles.append(Box.around(middle.real, middle.imag, 11))
 
     def _label_losses(self) -> list[Label]:
@@ -191,19 +210,17 @@ class Drawing:
 
     # ---- events
 
-    def _draw_events(self) -> Iterator[Shape]:
+    def _list_events(self) -> list[Event]:
         steps = [*self._past, *self._shown]
         events = [event for step in steps for event in step.events.values()]
         events += (message.source for message in self._scene.carried)
-        for event in dict.fromkeys(events):
-            if event.is_visible or event in self._rings:
-                yield from self._draw_event(event)
+        return [e for e in dict.fromkeys(events) if e.is_visible or e in self._rings]
 
     def _draw_event(self, event: Event) -> Iterator[Shape]:
         x = self._window.locate(event)
         y = self._window.ys[event.pid]
         hue = event.hue or "ink"
-        faded = event.n < self._first
+        faded = event.n < self._first or self._is_routine(event)
         if event.action == "crash":
             yield Shape("crash", trace_cross(x, y, CRASH_RADIUS), "bad", width=8, faded=faded)
         elif event not in self._tampered:  # these have diamonds
@@ -221,6 +238,14 @@ class Drawing:
         elif not faded or event in self._senders:
             self._around.dots.append(Box.around(x, y, radius))
 
+    def _is_routine(self, event: Event) -> bool:
+        """Check whether an event of an outline only sends and receives faint messages."""
+        if not self._scene.traffic.is_outline or event in self._captioned or event.outputs:
+            return False
+        arrows = [self._arrows[m] for m in (*event.received, *event.sent) if m in self._arrows]
+        is_quiet = bool(arrows) and all(arrow.weight == "faint" for arrow in arrows)
+        return is_quiet and event.action in ("", "fire")
+
     def _measure_mark(self, event: Event) -> int:
         if event in self._rings:
             return RING_RADIUS + 3
@@ -236,9 +261,9 @@ class Drawing:
         if isinstance(subject, Event):
             return Label(caption.rows, self._list_spots_around(subject, caption), caption.least)
         arrows = [arrow for message, arrow in self._arrows.items() if message in caption.subjects]
-        segments = [(arrow.points[-2], arrow.points[-1]) for arrow in arrows]
-        border = subject.hue or "message"
-        return Label(caption.rows, list_spots_along(segments), caption.least, segments, border)
+        costs = [(_weigh_bearer(arrow, caption), arrow) for arrow in arrows]
+        contents = {arrow.message.content for arrow in arrows}
+        return Label(caption.rows, list_spots_along(costs), caption.least, contents, subject.colour)
 
     def _label_breaks(self) -> Iterator[Label]:
         for x, omitted in self._layout.breaks:
@@ -282,9 +307,15 @@ class Drawing:
                     cost = (0 if down == side else 5) + (away - near) / 4
                     spots += [
                         Anchor(cost + 4 * abs(across), x, y + down * away, across, down)
-                        for across in (0, 0.5, -0.5, 0.95, -0.95)
+                        for across in (0, 0.5, -0.5, 0.95, -0.95, 1.1, -1.1)
                     ]
         return spots
+
+
+def _weigh_bearer(arrow: Arrow, caption: Caption) -> float:
+    """Return what it costs to put the caption of equal messages on this one."""
+    cost = 0 if arrow.fate == "delivered" else UNARRIVED_COST
+    return cost if arrow.message in caption.favoured else cost + UNNAMED_COST
 
 
 def _order_caption(caption: Caption) -> tuple[bool, int, Rank]:
