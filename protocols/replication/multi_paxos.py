@@ -449,7 +449,7 @@ committed = logs.progress(Server, caught_up=Server.is_caught_up)
 
 @picture(sees=[logs.commits])
 def logs_by_slot(system: System) -> Table:
-    """The log of each server: ✓ committed, ? accepted in this ballot, or waiting behind a gap."""
+    """The log of each server: ✓ committed, ? accepted in the ballot shown."""
     servers = system.all(Server)
     known = {
         s.pid: {i: f"{logs.command_label(c)} ({n},{by})" for i, ((n, by), c) in s.votes.items()}
