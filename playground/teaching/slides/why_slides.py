@@ -80,7 +80,7 @@ def _shoot(run: Snapshot, found: Explanation, points: list[Point]) -> Shot:
     late = found.late if any(point.is_late for point in points) else []
     last = min(max(found.step, *cited, 0), run.state.step)
     decisive = next((n for n in found.decisive[:1] if n in cited), None)
-    words = list_words(" ".join(plain_text(point.wordings[-1]) for point in points))
+    words = list_words(" ".join(plain_text(cells) for point in points for cells in point.wordings))
     draw = partial(
         draw_cited, run, last=last, cited=cited, decisive=decisive, late=late, words=words
     )

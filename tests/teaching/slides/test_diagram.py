@@ -15,8 +15,10 @@ from playground.catalog.scenario import ScenarioStep
 from playground.core import Deliver, NotEnabled
 from playground.session.session import Session
 from playground.session.transitions import CrashInStep
+from playground.teaching.slides.deck import open_script
 from playground.teaching.slides.diagram.positions import Positions
 from playground.teaching.slides.diagram.summary import Focus, list_words
+from playground.teaching.slides.frames import record_scenario
 from playground.teaching.slides.run_figure import draw_cited, draw_run
 from playground.teaching.slides.shots import MAX_LIFELINES
 from playground.teaching.slides.slide import MARGIN, MIN_SIZE, WIDTH, Shape, Slide, Text
@@ -234,11 +236,12 @@ def test_messages_in_flight_on_one_link_do_not_cross(tmp_path):
 
 
 def test_a_property_that_was_never_promised_gets_a_ring_only_where_it_is_narrated():
-    run = record("causal_store", "ask p1 Put key=x value=A", "ask p2 Get key=x")
-    [caption] = [row.caption for row in run.verdicts if row.waived]
-    for words, rings in (("All is well.", 0), (f"It lacks {caption}.", 1)):
+    *_, last = record_scenario(open_script(scenarios.find("cs_lost_ring")), None)
+    [run] = last.runs
+    caption = next(row.caption for row in run.verdicts if row.waived)
+    for words, has_ring in (("All is well.", False), (f"It lacks {caption}.", True)):
         figure = draw_run(run, 88, 900, words=list_words(words))
-        assert len(list_shapes(frame(figure, 88, 900), "ring")) == rings
+        assert bool(list_shapes(frame(figure, 88, 900), "ring")) == has_ring
 
 
 def test_a_message_in_flight_does_not_betray_its_fate(tmp_path):

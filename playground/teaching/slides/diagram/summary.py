@@ -106,12 +106,17 @@ def find_mentioned(
     named = [m for m in candidates if m.kind in beat.words]
     if not named and (is_about_delay or is_question):
         named = [m for m in candidates if beat.mentions(m.kind)]
-    if not named:  # as in "c1's write", while the figure's own are from other nodes
-        own_senders = {message.envelope.src for message in own}
-        earlier = (m for m in near if m.envelope.src in named_nodes - own_senders)
-        named = [m for m in earlier if beat.mentions(m.kind)]
+    named = named or _find_named_by_sender(near, own, beat)
     is_explained = named or any(message.end > beat.last for message in own)
     return near if "flight" in beat.words and not is_explained else named
+
+
+def _find_named_by_sender(
+    flying: Sequence[Message], own: Sequence[Message], beat: Beat
+) -> list[Message]:
+    """Return messages such as "c1's write", if the figure's `own` are all from other nodes."""
+    senders = beat.words - {message.envelope.src for message in own}
+    return [m for m in flying if m.envelope.src in senders and beat.mentions(m.kind)]
 
 
 def choose_shown(steps: Sequence[Step], most: int, needed: Collection[int]) -> set[int]:

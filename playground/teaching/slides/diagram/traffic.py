@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 
+from playground.protocol import Pid
 from playground.teaching.slides.diagram.record import Event, Message, Step
 from playground.teaching.slides.diagram.summary import UNDER_WAY_WORDS, Beat, Focus, list_messages
 from playground.teaching.slides.diagram.wording import Rows, Wording
@@ -138,8 +139,8 @@ class Traffic:
         cited = {*self.focus.cited, self._steps[-1].n}
         # An event with an output is cited for that, and not for what it sends.
         needed = {m for m in self._messages if m.n in self.focus.cited and not m.source.outputs}
-        waiting = set()  # the nodes whose earlier events lead to a cited one
-        senders = set()
+        waiting: set[Pid] = set()  # the nodes whose earlier events lead to a cited one
+        senders: set[Event] = set()
         for event in reversed(self._events):
             if event.n in cited or event in senders or event.pid in waiting:
                 waiting.add(event.pid)

@@ -7,10 +7,10 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
 
 from playground.protocol import Pid
-from playground.protocol.execution import one_of_many
 from playground.protocol.labels import SEPARATOR
 from playground.session.state import State
 from playground.teaching.slides.diagram.cuts import describe_cuts
+from playground.teaching.slides.diagram.parts import colour, rank_parts
 from playground.teaching.slides.diagram.record import Event, Message, Step, find_operation
 from playground.teaching.slides.diagram.summary import Beat
 from playground.teaching.slides.prose import abridge, measure, shorten
@@ -58,7 +58,6 @@ class Wording:
         self.hues = hues
         self._lanes = lanes
         self._last_tick = next((step for step in reversed(steps) if step.action == "tick"), None)
-        self._narrated = narrated
         self._ranks = self._rank_rows(steps, expected, narrated)
         self._least: dict[str, int] = defaultdict(int)  # the rank that a note needs, by role
         for (role, _), rank in self._ranks.items():
@@ -71,11 +70,8 @@ class Wording:
         self._violating = {step.n for step in steps if step.violates}
         # A traitor that runs other code keeps the role that it plays for the others.
         self.roles = {view.pid: view.role for view in reversed(views)}
-        self._colour(steps)
-        self._rank_parts(steps)
-
-    def is_narrated(self, *words: str) -> bool:
-        return any(word in self._narrated for word in words)
+        colour(steps, hues)
+        rank_parts(steps, hues, narrated)
 
     def name_moment(self, step: Step) -> Line:
         """Return the label of a step that concerns all nodes."""
@@ -94,57 +90,6 @@ class Wording:
         return line(("heal", "good"), *(wrap_cuts(f"; still {cuts}") if cuts else ()))
 
     # ---- messages
-
-    def _colour(self, steps: Sequence[Step]) -> None:
-        """Give events and messages the colour of their value, or else that of their cause."""
-        inputs = (e for step in steps[::-1] for e in step.events.values() if e.action == "ask")
-        # A node's timers have the colour of its latest value, or else of its first.
-        proposed = {e.pid: hue for e in inputs if (hue := self.hues.find(e.cause))}
-        for step in steps:
-            for event in step.events.values():
-                inherited = (m.hue for m in event.received if m.hue != "bad")
-                if hue := self.hues.find(event.cause):
-                    proposed[event.pid] = hue
-                led = proposed.get(event.pid, "") if event.action not in ("", "ask") else ""
-                event.hue = hue or next(inherited, "") or led
-            for message in step.sent:
-                message.parts = message.fields = _split_message(message)
-                tampered = "bad" if message.is_tampered else ""
-                own = self.hues.find(" ".join(message.parts))
-                message.hue = own or tampered or message.source.hue
-
-    def _rank_parts(self, steps: Sequence[Step]) -> None:
-        """Sort the parts of each message, and remove those that tell nothing."""
-        parts = {message: message.parts for step in steps for message in step.sent}
-        constant: dict[str, set[str]] = {}  # the parts that all messages of a kind share
-        for message, own in parts.items():
-            constant[message.kind] = constant.get(message.kind, {*own}) & {*own}
-        for step in steps:
-            replaced = {part for message in step.ended for part in parts[message]}
-            for message in step.sent:
-                echoed = {part for cause in message.source.received for part in parts[cause]}
-                shared = constant[message.kind]
-                worth = {p: self._weigh(p, message, shared, echoed) for p in parts[message]}
-                if step.action == "tick":  # whose vertical line names the round
-                    worth.pop(f"round {step.state.ticks}", None)
-                message.parts = _sort_parts(message, worth, replaced, shared)
-
-    def _weigh(self, part: str, message: Message, constant: set[str], echoed: set[str]) -> int:
-        """Prefer values and ballots, then what varies and does not just repeat the request."""
-        if self.hues.find(part):
-            return 3
-        src, dst = message.link
-        if (
-            re.fullmatch(r"\w+ \(\d+,\d+\)", part)
-            or part.endswith((f" {src}", " -"))
-            or part in (f"for {dst}", f"to {dst}")
-        ):
-            return -1  # an operation's id, what the arrow itself shows, or nothing
-        if part in constant or part in echoed:
-            name, _, value = part.partition(" ")
-            is_named = value not in ("0", "none") and self.is_narrated(name)
-            return 1 if is_named or not value else 0  # one word, such as "yes", costs little
-        return 1 if part.endswith((" 0", ",none)")) else 2
 
     def label_messages(self, messages: Sequence[Message], beat: Beat) -> dict[Message, Rows]:
         """Label the messages of one figure with their kinds, and with one or two parts.
@@ -319,20 +264,6 @@ class Wording:
         return [rows[name] for name in names if name in rows]
 
 
-def _sort_parts(
-    message: Message, worth: dict[str, int], replaced: Collection[str], constant: Collection[str]
-) -> tuple[str, ...]:
-    """Return the parts that are worth anything. An edit's new part, not in `replaced`, is first."""
-    if message.origin == "edited":
-        worth = worth | {part: 4 for part in worth if part not in replaced}
-    elif message.origin == "forged":
-        worth = {part: max(value, 1) for part, value in worth.items()}
-    telling = [part for part in worth if worth[part] > 0]
-    # An echo of the request still tells one exchange from the next.
-    echoes = [part for part in worth if worth[part] == 0 and part not in constant]
-    return tuple(sorted(telling or echoes[:1], key=lambda part: -worth[part]))
-
-
 def _omit_evident_sender(output: str, event: Event) -> str:
     """Leave out a part such as "from p1", if that is the node itself or the start of its arrow."""
     senders = [event.pid, *(message.envelope.src for message in event.received)]
@@ -388,10 +319,3 @@ def wrap_cuts(cuts: str) -> Line:
 
 def spell_none(value: str) -> str:
     return "(none)" if value == "-" else value
-
-
-def _split_message(message: Message) -> tuple[str, ...]:
-    parts = event_text(message.envelope.message).removeprefix(message.kind).strip()
-    node = message.source.view.node
-    layer = one_of_many(node, message.envelope.path) if node and message.envelope.path else ""
-    return tuple(part for part in (*parts.split(SEPARATOR), layer) if part)
