@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
-from math import hypot
+from math import copysign, hypot
 
 from playground.teaching.slides.diagram.arrows import Arrow
 from playground.teaching.slides.diagram.lifelines import Window
@@ -105,7 +105,9 @@ class Clearer:
         x = self._xs[event]
         limits = [layout.start, layout.end, self._window.area.left, *layout.moments.values()]
         limits += (each.x for each in layout.breaks)
-        limits += (self._xs[other] for other in self._events if _are_ordered(event, other))
+        for other in self._events:
+            if _are_ordered(event, other):  # of two that line up, the later step may move right
+                limits.append(self._xs[other] + copysign(0.1, other.n - event.n))
         limits += (self._window.locate(message.source) for message in event.received)
         limits += (self._xs[m.target] for m in event.sent if m.target and m.target in self._xs)
         limits += (tip for m, tip in layout.tips.items() if m.source is event)

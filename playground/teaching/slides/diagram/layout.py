@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from math import inf
+from math import inf, sqrt
 
 from playground.protocol import Pid
 from playground.teaching.slides.diagram.captions import Caption, Rank
@@ -165,7 +165,7 @@ class Fitter:
         layout = self._lay_out_past(past, positions.width)
         if past.steps and not layout.shows_past:
             return self.fit(steps, shown, past.drop_steps(), captions, is_complete)
-        most_zoom = MAX_STRETCH / max(scale, 1)
+        most_zoom = MAX_STRETCH / sqrt(max(scale, 1))  # wider arrows need less stretching
         zoom = min((self._left + self._room - layout.start) / positions.width, most_zoom)
         layout.add(positions, layout.start, zoom)
         layout.end = layout.start + positions.width * zoom

@@ -104,9 +104,9 @@ class Message:
         return self.envelope.src, self.envelope.dst
 
     @property
-    def content(self) -> tuple[str, tuple[str, ...], str]:
+    def content(self) -> tuple[str, tuple[str, ...], str, bool]:
         """All that its label could say."""
-        return self.kind, self.parts, self.origin
+        return self.kind, self.parts, self.origin, self.late
 
     @property
     def colour(self) -> str:
