@@ -261,7 +261,9 @@ def consistency(system: System) -> Verdict:
         if chain != longest[: len(chain)]:
             at = count_shared(chain, longest)
             ours, theirs = describe_fully(chain[at]), describe_fully(longest[at])
-            return Clash(f"{ours} was confirmed by {pid}, and {theirs} by {first}")
+            if pid == first:
+                return Clash(f"node {pid} confirmed both {ours} and {theirs}")
+            return Clash(f"node {pid} confirmed {ours}, but node {first} confirmed {theirs}")
     return True
 
 
@@ -313,7 +315,7 @@ def count_shared(one: Chain, other: Chain) -> int:
 
 @picture(sees=[chains])
 def block_tree(system: System) -> Table:
-    """The latest blocks by height, with one branch in each row and the nodes that follow it."""
+    """The branches of the chain. Each row has a branch's latest blocks, and who follows it."""
     nodes = system.all(Node)
     known = {chain for _, chain in system.seen(chains)} | {()}
     height = max(map(len, known))
@@ -343,11 +345,11 @@ def block_tree(system: System) -> Table:
 
 
 def _name_followers(nodes: list[Node], branch: Chain) -> str:
-    """Name the nodes on a branch, and the last block of those behind: "a; b shop at A1"."""
+    """Name the nodes on a branch, and the last block of those behind: "a; b, shop at A1"."""
     groups = []
     for chain in sorted({node.chain for node in nodes}, key=len, reverse=True):
         if chain == branch[: len(chain)]:
-            names = " ".join(node.pid for node in nodes if node.chain == chain)
+            names = ", ".join(node.pid for node in nodes if node.chain == chain)
             last = describe(chain[-1]) if chain else "G"
             groups.append(names if chain == branch else f"{names} at {last}")
     return "; ".join(groups)

@@ -413,6 +413,11 @@ def _describe_ballot(n: Number) -> str:
     return "0" if n == OWN else describe(n)
 
 
+def _describe_votes(n: Number, values: Values) -> str:
+    """Label a message with its ballot and votes. A bare 0 would read as a value."""
+    return phrase("ballot 0" if n == OWN else describe(n), _by_value(values))
+
+
 def _values(votes: Votes) -> Values:
     return Map((pid, value) for pid, (_, value) in votes.items())
 
@@ -426,9 +431,9 @@ def _by_value(values: Values) -> str:
     return phrase(*groups) or "no votes"
 
 
-label_as(Accept, lambda m: f"{_describe_ballot(m.n)} · {_by_value(m.values)}")
-label_as(Accepted, lambda m: f"{_describe_ballot(m.n)} · {_by_value(m.values)}")
-label_as(Promise, lambda m: f"{_describe_ballot(m.n)} · {_by_value(_values(m.votes))}")
+label_as(Accept, lambda m: _describe_votes(m.n, m.values))
+label_as(Accepted, lambda m: _describe_votes(m.n, m.values))
+label_as(Promise, lambda m: _describe_votes(m.n, _values(m.votes)))
 label_as(Refused, "{n} · seen {seen}")
 
 

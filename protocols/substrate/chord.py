@@ -447,7 +447,7 @@ def answered(system: System) -> Verdict:
 
 @picture()
 def identifier_ring(system: System) -> Network:
-    """The ring of best successors. Each member owns the keys after its predecessor."""
+    """Each node points to its first live successor. It owns the keys after its predecessor."""
     best = best_successors(system)
     nodes = {node.pid: node for node in system.up(Node)}
     keys: dict[Pid, str] = {}

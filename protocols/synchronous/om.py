@@ -42,7 +42,7 @@ from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, Role, Syst
 from playground.protocol import byzantine, pids, showpiece, upon
 from playground.protocol.byzantine import RETREAT, Command, Decided, Value
 from playground.protocol.display import Listing, Pane, as_list, label_as
-from playground.protocol.pictures import Cell, Table, picture
+from playground.protocol.pictures import Table, picture
 from protocols.synchronous._checks import require_decision, require_given_order
 
 Path = tuple[Pid, ...]  # the route of an order, from the commander to its sender
@@ -149,7 +149,15 @@ class Lieutenant(byzantine.Lieutenant):
         )
 
 
-label_as(Order, lambda m: f"{m.value} · via {'>'.join(m.path)}")
+def _describe_order(order: Order) -> str:
+    """Name the value and its route: "ATTACK · from c", or "ATTACK · from c via l1>l2"."""
+    origin = "".join(order.path[:1]) or "nobody"  # a forged path may be empty
+    relays = ">".join(order.path[1:])
+    route = f"{origin} via {relays}" if relays else origin
+    return f"{order.value} · from {route}"
+
+
+label_as(Order, _describe_order)
 
 
 def setup(n: int = 4, m: int = 1) -> Nodes:
@@ -203,26 +211,22 @@ decided = byzantine.decided
 
 @picture()
 def who_told_whom(system: System) -> Table:
-    """The orders that each loyal lieutenant received from the commander, and relayed by the others.
-    Brackets mark a report that contradicts the order. ☠ marks a traitor, unknown to the others.
+    """Who told whom: the orders that each loyal lieutenant has received, directly or relayed.
+    ☠ marks a traitor, unknown to the others.
     """
-    commander, *lieutenants = generals = system.all(Lieutenant)[0].generals
+    generals = system.all(Lieutenant)[0].generals
     traitors = {*generals} - {general.pid for general in system.correct(Role)}
-    cells: dict[tuple[Pid, Pid], object] = {}
+    cells: dict[tuple[Pid, Pid], str] = {}
     for l in system.correct(Lieutenant):
         for path, value in l.heard.items():
             if len(path) < 3:  # deeper levels would be unreadable
-                word = value if len(generals) < 5 else value[0]
-                same = value == l.heard.get((commander,))
-                cells[l.pid, path[-1]] = word if same else Cell(f"[{word}]", "warn")
+                cells[l.pid, path[-1]] = value if len(generals) < 5 else value[0]
         cells[l.pid, "decides"] = l.decision or ""
     columns = [*generals, "decides"]
     head = ["from", *(f"{g} ☠" if g in traitors else g for g in columns)]
-    loyal = [pid for pid in lieutenants if pid not in traitors]
+    loyal = [pid for pid in generals[1:] if pid not in traitors]
     rows = [[f"to {pid}", *(cells.get((pid, g), "") for g in columns)] for pid in loyal]
-    framed = any(isinstance(cell, Cell) for cell in cells.values())
-    note = f"[ ]: contradicts the order from {commander}" if framed else ""
-    return Table(head, rows, note)
+    return Table(head, rows)
 
 
 @showpiece(first=["corrupt c two_faced"])

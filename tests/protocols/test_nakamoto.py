@@ -96,7 +96,7 @@ def test_the_picture_draws_each_block_once_and_each_fork_below_its_parent():
         run.say(line)
     rows = [[getattr(c, "value", c) for c in row] for row in block_tree.draw(run.world).rows]
     assert rows == [
-        ["chain", "G", "A1", "A2", "A3", "a b c shop"],
+        ["chain", "G", "A1", "A2", "A3", "a, b, c, shop"],
         ["fork 1", "", FORK, "C2", "", "stale"],
         ["fork 2", FORK, "B1", "", "", "stale"],
     ]
@@ -104,10 +104,10 @@ def test_the_picture_draws_each_block_once_and_each_fork_below_its_parent():
 
 def test_the_picture_says_where_a_node_is_that_lacks_the_newest_block():
     run = played(NAME, "ask a Mine")
-    assert block_tree.draw(run.world).rows[0][-1] == "a; b c shop at G"
+    assert block_tree.draw(run.world).rows[0][-1] == "a; b, c, shop at G"
     for line in ["deliver NewBlock a>b,c", "ask b Mine"]:
         run.say(line)
-    assert block_tree.draw(run.world).rows[0][-1] == "b; a c at A1; shop at G"
+    assert block_tree.draw(run.world).rows[0][-1] == "b; a, c at A1; shop at G"
 
 
 def test_a_shortened_label_names_the_new_block_before_its_parent():

@@ -68,8 +68,8 @@ def words(run: Session, columns: int = 80) -> str:
 
 
 @pytest.mark.parametrize("world", ["om1_n3", "om1_n3_case2"])
-def test_the_same_report_is_framed_in_two_worlds_that_look_alike(world: str) -> None:
-    assert "to l1 ATTACK [RETREAT]" in words(after(world))
+def test_a_lieutenant_has_the_same_row_in_two_worlds_that_look_alike(world: str) -> None:
+    assert "to l1 ATTACK RETREAT" in words(after(world))
 
 
 @pytest.mark.parametrize(
@@ -180,6 +180,6 @@ def test_a_late_order_does_not_mark_a_general_as_a_traitor() -> None:
     playback = Playback(scenario.load(scenarios.find("om_async")))
     for _ in playback.play():
         pass
-    _, to_l1, _, note = rows(playback.session)
-    assert to_l1.count("[RETREAT]") == 2  # one of them from the loyal l2
-    assert note == "[ ]: contradicts the order from c"
+    head, to_l1, _ = rows(playback.session)
+    assert to_l1.split()[2:5] == ["ATTACK", "RETREAT", "RETREAT"]  # one from the loyal l2
+    assert "l2 ☠" not in head
