@@ -315,7 +315,9 @@ def count_shared(one: Chain, other: Chain) -> int:
 
 @picture(sees=[chains])
 def block_tree(system: System) -> Table:
-    """The branches of the chain. Each row has a branch's latest blocks, and who follows it."""
+    """The branches that grow from the initial block G. Each row has a branch's latest blocks, and
+    the nodes that follow it.
+    """
     nodes = system.all(Node)
     known = {chain for _, chain in system.seen(chains)} | {()}
     height = max(map(len, known))

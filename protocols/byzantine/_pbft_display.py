@@ -1,11 +1,12 @@
 """How PBFT's nodes and messages are shown. Nothing here affects a run."""
 
+from collections import Counter
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 from playground.protocol import Digest, Signed, name_fields, services
 from playground.protocol.display import Listing, Pane, as_list, as_log, describe, label_as, tally
-from playground.protocol.display import label_strings
+from playground.protocol.display import label_strings, phrase
 from protocols.byzantine._pbft_messages import Checkpoint, Commit, Executed, Fetch, NewView
 from protocols.byzantine._pbft_messages import Operation, Prepare, PrePrepare, Reply, Request
 from protocols.byzantine._pbft_messages import State, ViewChange, latest
@@ -55,11 +56,29 @@ def show_replica(replica: "BaseReplica") -> Pane:
 
 def digest_label(d: Digest) -> str:
     """Return a label such as "write A by c1" for the request that a digest stands for."""
+    return " ".join(_list_digest_parts(d))
+
+
+def label_digests(digests: Iterable[Digest]) -> dict[Digest, str]:
+    """Label requests by their operations. Only those with equal operations name their clients."""
+    operations = {d: _list_digest_parts(d)[0] for d in digests}
+    counts = Counter(operations.values())
+    return {d: digest_label(d) if counts[each] > 1 else each for d, each in operations.items()}
+
+
+def _list_digest_parts(d: Digest) -> list[str]:
+    """Return a request's operation, and its client if it has one: "write A" and "by c1"."""
     if d.count(".") < 2:
-        return d
+        return [d]
     call, client, t = d.rsplit(".", 2)
     call = call.replace("_", " ", 1).replace("'", "").replace(", ", ",")
-    return f"{_operation_label(call, t)} by {client}"
+    return [_operation_label(call, t), f"by {client}"]
+
+
+def _describe_phase(message: PrePrepare | Prepare | Commit) -> str:
+    """Label a message of the three phases. The client is a part of its own, which may be cut."""
+    operation, *client = _list_digest_parts(message.d)
+    return phrase(f"view {message.v}", f"#{message.n} {operation}", *client)
 
 
 def _operation_label(call: str, t: str) -> str:
@@ -72,9 +91,9 @@ def _numbers(certificates: Iterable[Signed]) -> Listing:
 
 label_strings(r"\w+(_.+)?\.[cr]\d+\.\d+", digest_label)
 label_as(Operation, lambda op: _operation_label(services.call_label(op.f, op.value), str(op.t)))
-label_as(PrePrepare, lambda m: f"view {m.v} · #{m.n} {digest_label(m.d)}")
-label_as(Prepare, lambda m: f"view {m.v} · #{m.n} {digest_label(m.d)}")
-label_as(Commit, lambda m: f"view {m.v} · #{m.n} {digest_label(m.d)}")
+label_as(PrePrepare, _describe_phase)
+label_as(Prepare, _describe_phase)
+label_as(Commit, _describe_phase)
 label_as(Reply, lambda m: f"view {m.v} · request {m.t} · {services.result_label(m.result)}")
 label_as(Checkpoint, "#{n} · {d}")
 label_as(ViewChange, lambda m: f"view {m.v} · prepared {_numbers(m.P)} · stable {_numbers(m.C)}")

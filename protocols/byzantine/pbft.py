@@ -69,6 +69,7 @@ from protocols.byzantine._pbft_basic import *  # noqa: F403
 from protocols.byzantine._pbft_basic import BaseReplica, Client, Replica
 from protocols.byzantine._pbft_display import _numbers, _operation_label  # noqa: F401
 from protocols.byzantine._pbft_display import digest_label as digest_label
+from protocols.byzantine._pbft_display import label_digests
 from protocols.byzantine._pbft_messages import NULL, Checkpoint, Commit, Executed, Operation
 from protocols.byzantine._pbft_messages import Prepare, PrePrepare, Reply, View, ViewChange, latest
 from protocols.byzantine._pbft_messages import _unambiguous, request_digest  # noqa: F401
@@ -223,15 +224,17 @@ def order(system: System) -> Table:
     differently elsewhere.
     """
     done = {(r, e.n): e.d for r, e in sorted(system.seen(executions), key=repr)}
+    proposed = [p.d for replica in system.all(BaseReplica) for p in replica.proposals()]
+    labels = label_digests([*proposed, *done.values()])
     cells: dict[tuple[Pid, str], Any] = {}
     for replica in system.all(BaseReplica):
         prepared = replica.prepared(replica.log)
         for n, p in latest(replica.proposals()).items():
-            stage = "prepared" if (p.v, n, p.d) in prepared else "?"
-            cells[replica.pid, str(n)] = f"{digest_label(p.d)} {stage}"
+            stage = "(prepared)" if (p.v, n, p.d) in prepared else "?"
+            cells[replica.pid, str(n)] = f"{labels[p.d]} {stage}"
     for (pid, n), d in done.items():
         split = len({other for (_, m), other in done.items() if m == n}) > 1
-        label = digest_label(d)
+        label = labels[d]
         cells[pid, str(n)] = Cell(f"{label} ✗", "bad") if split else f"{label} ✓"
     numbers = sorted({n for _, n in cells}, key=int)
     return of_nodes(

@@ -17,7 +17,7 @@ from playground.core import Ask, Corrupt, Envelope, Forge, Tick, World, step
 from playground.core.assumptions import tolerated_traitors
 from playground.protocol import Pid, upon
 from playground.protocol.byzantine import Command, Decided, Value
-from playground.protocol.display import pane_of
+from playground.protocol.display import describe, pane_of
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.transitions import EditInFlight
@@ -377,3 +377,11 @@ class Late(Lieutenant):
 @pytest.mark.parametrize(("wrong", "name"), [(Deaf, "validity"), (Late, "round_bound")])
 def test_an_ignored_command_or_a_late_decision_is_noticed(wrong: Any, name: str) -> None:
     assert list_failures("om", wrong, "ask c Command value=ATTACK; finish") == {name}
+
+
+@pytest.mark.parametrize(
+    ("path", "route"),
+    [(("c",), "c"), (("c", "l2"), "c via l2"), (("c", "l2", "l1"), "c via l2>l1"), ((), "nobody")],
+)
+def test_an_order_names_its_route(path, route):
+    assert describe(Order(path, "ATTACK")).endswith(f"ATTACK · from {route}")

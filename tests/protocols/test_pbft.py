@@ -282,3 +282,15 @@ def test_asking_for_ever_higher_views_does_not_restart_the_timer(name: str, clai
     higher = "advance 15", f"forge ViewChange r1>r2 v=7 P={{}} {claims}", "deliver ViewChange r1>r2"
     run = play_timed(name, *waiting, *timeouts, "deliver ViewChange *>r2", *higher)
     assert (run.world.all(BaseReplica)[2].views["r1"], find_deadline(run, "r2")) == (7, 40)
+
+
+@pytest.mark.parametrize(
+    ("second", "cells"),
+    [("B", ["write A ?", "write B ?"]), ("A", ["write A by c1 ?", "write A by c2 ?"])],
+)
+def test_the_picture_names_the_clients_only_of_equal_operations(second, cells):
+    run = session("byzantine/pbft", {"clients": 2})
+    run.say("ask c1 Call f=write value=A")
+    run.say(f"ask c2 Call f=write value={second}")
+    run.say("deliver Request *>r0")
+    assert [*run.protocol.pictures[0].draw(run.world).rows[0][1:]] == cells

@@ -67,7 +67,7 @@ async def test_a_long_log_shows_its_end_and_says_that_there_is_more() -> None:
 async def test_a_lecture_has_the_picture_below_a_crowded_stage() -> None:
     async with playing(PBFT, PROJECTOR, until=3) as d:
         await d.press("L")
-        assert "write B by c1 ✓" in d.text() and "r0 ✖ crashed" in d.text()
+        assert "write B ✓" in d.text() and "r0 ✖ crashed" in d.text()
 
 
 @pytest.mark.parametrize(("columns", "rows"), [(20, 2), (20, 3), (30, 12), (100, 20)])
