@@ -42,6 +42,7 @@ from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, Role, Syst
 from playground.protocol import byzantine, pids, showpiece, upon
 from playground.protocol.byzantine import RETREAT, Command, Decided, Value
 from playground.protocol.display import Listing, Pane, as_list, label_as
+from playground.protocol.pictures import Cell as Cell
 from playground.protocol.pictures import Table, picture
 from protocols.synchronous._checks import require_decision, require_given_order
 
