@@ -14,7 +14,7 @@ from playground.text.styled_text import Line, line, wrap
 from playground.views.marks import mark_of, text_of
 from playground.views.pictures import draw_state, drawing_of, split_wide_tables, stack_pictures
 
-ASCII_SYMBOLS = str.maketrans("├┤─→←✗✓☠", "[]-=<!+!")
+ASCII_SYMBOLS = str.maketrans("├┤└─→←✗✓☠", "[]+-=<!+!")
 ASCII_GRAPH_SYMBOLS = ASCII_SYMBOLS | str.maketrans("━┄│┃┆┌┐└┘┬├◀▶▲▼→", "=.||:++++++<>^v>")
 """ASCII replacements for the symbols in pictures, for screen readers."""
 
