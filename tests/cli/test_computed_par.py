@@ -76,11 +76,14 @@ def narrate_slide(source):
     return [frame.narration for frame in record_scenario(playback, 1)]
 
 
-def test_a_slide_has_the_computed_par_or_none():
+def test_a_slide_has_the_computed_par_or_none(cli):
     assert narrate_slide(remove_par(TASK)) == narrate_slide(TASK)
-    with pytest.warns(UserWarning, match="finds no solution"):
-        unsolvable = str(narrate_slide(remove_par(TASK).replace("forgeries=1", IMPOSSIBLE)))
-    assert "Par:" not in unsolvable and "possible?" not in unsolvable
+    assert "can be done in" in str(narrate_slide(TASK))
+    unsolvable = remove_par(TASK).replace("forgeries=1", IMPOSSIBLE)
+    assert "can be done in" not in str(narrate_slide(unsolvable))
+    write({"task.toml": unsolvable})
+    ran = cli("export", "task.toml", "--to", "slides", "-o", "deck")
+    assert ran.status == 0 and "warning: " in ran.err and "finds no solution" in ran.err
 
 
 @pytest.mark.parametrize("answer", ["false", '"?"'])

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from warnings import warn_explicit
-
 from playground.search.failing_run import FailingRun
 from playground.teaching.grading.challenge import Task
 from playground.teaching.grading.decidable import BOUND_OF_STOP
@@ -51,12 +49,5 @@ def _explain(task: Task, reason: str) -> BadInput:
 
 
 def find_par(task: Task) -> int | None:
-    """Return the written or computed par. Warn if it can't be computed."""
-    if not task.challenge.lacks_par:
-        return task.challenge.par
-    try:
-        return compute_par(task)
-    except BadInput as error:
-        place = task.file.place("challenge", "goal")
-        warn_explicit(error.sentence, UserWarning, place.file, place.line or 1)
-        return None
+    """Return the written or computed par, if the challenge has one. Raises BadInput."""
+    return compute_par(task) if task.challenge.lacks_par else task.challenge.par

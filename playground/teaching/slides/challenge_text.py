@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from playground.teaching.grading.challenge import Task
-from playground.teaching.grading.par import find_par
 from playground.text.english import format_count, join_words
 from playground.text.notation import ANY_NODE
 from playground.text.styled_text import Line, line
@@ -32,12 +31,12 @@ def describe_goal(task: Task) -> Line:
     return line(("Goal: ", "key"), task.goal, ending)
 
 
-def describe_moves(task: Task) -> Line:
+def describe_moves(task: Task, par: int | None) -> Line:
     """Return what a player may do, and how many moves are enough."""
     sentences = [f"{join_words([*_list_moves(task), *_list_inputs(task)])}."]
     if task.forbids_old_messages:
         sentences.append("No older messages are in flight.")
-    if not task.challenge.asks_if_possible and (par := find_par(task)) is not None:
+    if not task.challenge.asks_if_possible and par is not None:
         sentences.append(f"It can be done in {format_count(par, 'move')}.")
     return line(("You may ", "key"), " ".join(sentences))
 

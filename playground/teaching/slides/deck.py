@@ -31,7 +31,7 @@ from playground.views.rules import RuleSheet
 class Deck:
     """Pages in order, and a sentence for each expectation that their scripts did not meet.
 
-    The `warnings` name what is not drawn on a course's pages.
+    The `warnings` name what is not drawn on a course's pages, and each par that is unknown.
     """
 
     def __init__(self) -> None:
@@ -72,6 +72,7 @@ class Deck:
         self._add_causes(title, frames[-1], is_overview)
         if script.over and conclusion is not None:
             self.pages += make_ending(title, frames, conclusion)
+        self.warnings += [warning for frame in frames for warning in frame.warnings]
         self.unmet += [
             f"{title}, step {frame.place}: {text}" for frame in frames for text in frame.unmet
         ]

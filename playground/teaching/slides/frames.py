@@ -13,6 +13,7 @@ from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.grading.challenge import Task
+from playground.teaching.grading.par import find_par
 from playground.teaching.slides.challenge_text import describe_goal, describe_moves
 from playground.teaching.slides.lane_standing import Standing
 from playground.teaching.slides.narration import parse_narration
@@ -41,6 +42,7 @@ class Frame(NamedTuple):
     notes     the private notes of the steps since the previous frame
     failures  at the end of a lesson, the explanation of each run that has failed
     is_blank  the step needs no slide, and has a frame only because it is the last
+    warnings  for the lecturer, on what the slide lacks
     """
 
     place: str
@@ -55,6 +57,7 @@ class Frame(NamedTuple):
     notes: Sequence[Line] = ()
     failures: Sequence[tuple[Snapshot, Explanation]] = ()
     is_blank: bool = False
+    warnings: Sequence[BadInput] = ()
 
     @property
     def is_comparison(self) -> bool:
@@ -238,7 +241,13 @@ def _withhold_stuck_goals(run: Snapshot, expected: Mapping[str, Any]) -> Snapsho
 
 def _add_task(frame: Frame, task: Task, is_narrated: bool) -> Frame:
     """Add the allowed moves. Narration states the goal, so its formal wording goes to the notes."""
-    goal, moves = describe_goal(task), describe_moves(task)
+    try:
+        par = find_par(task)
+    except BadInput as error:  # the slide is still of use without it
+        par = None
+        frame = frame._replace(warnings=[error])
+    goal = describe_goal(task)
+    moves = describe_moves(task, par)
     if is_narrated:
         return frame._replace(narration=[*frame.narration, moves], notes=[*frame.notes, goal])
     return frame._replace(narration=[*frame.narration, goal, moves], is_blank=False)

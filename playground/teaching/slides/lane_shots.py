@@ -39,7 +39,8 @@ def shoot_last_lanes(frame: Frame) -> list[Shot]:
     standing = frame.standing
     featured = _choose_featured(frame, standing)
     if standing.twins or len(featured) == len(standing.lanes) == 2:
-        pair = _shoot_pair(standing, featured, frame.figures, asking=False)
+        names = [name for name in frame.figures if name != "none"]
+        pair = _shoot_pair(standing, featured, names, asking=False)
         if pair and not standing.is_about_cap:
             return [pair]
     caption = ""

@@ -309,8 +309,8 @@ def test_a_crash_in_mid_step_leaves_only_the_messages_that_were_sent():
 
 
 def test_clocks_that_differ_are_read_at_their_events():
-    shown = read_figure(show("pc_skew", "conclusion"))
-    assert "clock 5\nTell p2" in shown and "clock 1\nTell p3" in shown
+    assert "clock 5\nTell p2" in read_figure(show("pc_skew", "1c"))
+    assert "clock 1\nTell p3" in read_figure(show("pc_skew", "2a"))
 
 
 @pytest.mark.parametrize(("replicas", "arrows"), [(4, 29), (7, 92)])

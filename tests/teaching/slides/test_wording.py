@@ -92,7 +92,8 @@ def test_every_assumption_and_budget_has_its_words() -> None:
     ],
 )
 def test_a_challenges_moves_are_a_sentence(name: str, sentence: str) -> None:
-    assert sentence in plain_text(describe_moves(Task(scenario.load(scenarios.find(name)))))
+    task = Task(scenario.load(scenarios.find(name)))
+    assert sentence in plain_text(describe_moves(task, task.challenge.par))
 
 
 def test_a_challenge_states_its_moves_once_and_hints_at_no_answer() -> None:
