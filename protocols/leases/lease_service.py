@@ -7,8 +7,8 @@ Model    Messages may be lost, delayed, reordered and duplicated.  Nodes crash a
          their stable storage.  Each node has its own clock.  Clocks need not be synchronized, but
          they run at a rate between 1 - `rho` and 1 + `rho`, and are never set.
 Rules    1. A node sends LeaseReq until granted, or Renew while it holds the lease.
-         2. The grantor denies it while another node's term runs. Otherwise it writes the holder and
-            the next epoch (grant number) to disk, and grants it.
+         2. The grantor denies a LeaseReq while another node's term runs. Otherwise it writes the
+            holder and the next epoch (grant number) to disk, and grants it.
          3. A Renew for the current epoch starts a fresh term.
          4. The holder counts the term from its request, shortened for clock drift. It ignores
             replies to older requests.

@@ -22,7 +22,7 @@ Rules    1. A client numbers its calls, on disk, and makes one at a time. On a t
             one.
          4. A crash erases the table. So the server numbers its lives (incarnations), and rejects a
             Call to an earlier one.
-Options  These rules are for the default `semantics`, `at_most_once`. Under `at_least_once` and
+Options  The rules are for the default `semantics`, `at_most_once`. Under `at_least_once` and
          `maybe`, the server has no table, and executes every Call that arrives. Under `maybe`, the
          client also gives up on a timeout. Under `durable`, the table survives on disk, written
          atomically with the call's effect.
