@@ -343,7 +343,7 @@ def block_tree(system: System) -> Table:
         start = [*[""] * fork, FORK] if rows else ["G"]
         cells = [*start, *blocks, *[""] * (height - len(branch)), names or Cell("stale", "dim")]
         rows.append([f"fork {len(rows)}" if rows else "chain", *cells[first:]])
-    return Table(["height", *map(str, range(first, height + 1)), "followed by"], rows)
+    return Table(["height", *map(str, range(first, height + 1)), "nodes on it"], rows)
 
 
 def _name_followers(nodes: list[Node], branch: Chain) -> str:

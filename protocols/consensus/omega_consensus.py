@@ -8,14 +8,13 @@ Model    That of the two layers. Synod is asynchronous; Omega needs either clock
          oracle. Termination needs lossless links, a majority that stays up, and an Omega that
          stabilizes on a running process with a value, so let every process propose. Safety needs
          none of this.
-Rules    1. At each process, an oracle, Omega, names a leader. It may be wrong for a while, but
-            eventually it names the same correct process everywhere.
+Rules    1. At each process, the oracle Omega names a leader, perhaps wrongly. Eventually, Omega
+            names the same correct process everywhere.
          2. A process that has a value and has not decided begins a ballot of Paxos when Omega names
             that process. Every process is also an acceptor.
-         3. It runs one ballot at a time, and does not interrupt it when Omega names another.
-         4. If the ballot is refused, it waits. It then begins a higher one only if Omega still
-            names it.
-         5. When its ballot succeeds, it sends Decide to all. Each process decides on the first
+         3. A process runs one ballot at a time, to the end, even if Omega names another leader.
+         4. After a refusal, the process waits, and begins a higher ballot only if still named.
+         5. After a success, the process sends Decide to all. Each process decides on the first
             Decide, and relays it to all.
 Limits   A duplicate READ aborts its own ballot, so termination also needs duplicates to stop, or
          `idempotent_read`. Chandra, Hadzilacos and Toueg define Omega and prove it necessary for

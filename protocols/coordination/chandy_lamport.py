@@ -11,7 +11,8 @@ Model    Asynchronous. Links are reliable and FIFO, unless `carried` is set. No 
 Rules    1. Each node has a channel, a reliable one-way FIFO link, to every other.
          2. To start, any node records its state, and sends a Marker on every outgoing channel
             before any further message.
-         3. On its first Marker, a node does the same, and records that channel as empty.
+         3. On a Marker, a node that has not yet recorded its state does the same, and records that
+            channel as empty.
          4. What a node receives after recording its state, but before a channel's Marker, it
             processes and also records, as that channel's state.
          5. The snapshot is complete when a Marker has arrived on every channel.

@@ -435,7 +435,7 @@ async def test_a_question_is_shown_without_markdown_syntax() -> None:
         while "posts does" not in getattr(lecture(d).narrator.question, "question", ""):
             await d.press("space")
         told = " ".join(d.text().split())
-        assert "Now found arrives, but not lost. How many posts does p3 then show?" in told
+        assert "only the second, found, arrives. How many posts does p3 then show?" in told
 
 
 @on_screen
