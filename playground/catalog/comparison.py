@@ -56,6 +56,11 @@ class Lane(msgspec.Struct, forbid_unknown_fields=True):
         LaneVariables, msgspec.Meta(description="values of the script's variables")
     ] = {}
     end: Annotated[dict[str, Any], msgspec.Meta(description="expectations at the end")] = {}
+    title: Annotated[str, msgspec.Meta(description="what slides show in place of the name")] = ""
+
+    @property
+    def heading(self) -> str:
+        return self.title.strip() or self.name
 
 
 class ComparisonStep(msgspec.Struct, forbid_unknown_fields=True):

@@ -126,6 +126,10 @@ class SideBySide:
         for name in names:
             if names.count(name) > 1:
                 raise BadInput(f"lane {name} appears twice; give each lane a unique name")
+        headings = [lane.heading for lane in self.lanes]
+        for heading in headings:
+            if headings.count(heading) > 1:
+                raise BadInput(f"two lanes are called {heading}; give each lane a unique title")
         if len(self.lanes) < 2:
             raise BadInput(
                 f"a comparison needs at least two lanes; choose from {', '.join(self._numbers)}"
@@ -135,6 +139,11 @@ class SideBySide:
         self.rows: list[ComparisonRow] = []
         """The result of each turn."""
         self._check()
+
+    @property
+    def titled(self) -> dict[str, Session]:
+        """The sessions by what slides call their lanes."""
+        return {lane.heading: self.sessions[lane.name] for lane in self.lanes}
 
     @property
     def total(self) -> int:

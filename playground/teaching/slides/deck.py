@@ -60,9 +60,9 @@ class Deck:
             conclusion = None if is_challenge else script.conclusion  # it may give the solution
         else:
             frames = [*record_comparison(script, until)]
-            rules = LessonRules(script.comparison, script.sessions, script.path, place)
+            rules = LessonRules(script.comparison, script.titled, script.path, place)
             title = script.comparison.title
-            caption = caption or " · ".join(script.sessions)
+            caption = caption or " · ".join(script.titled)
             conclusion = script.comparison.lesson
         if place and place.part.title:
             title = place.part.title
@@ -88,7 +88,7 @@ class Deck:
             if not (is_overview and is_about_cap):
                 self.pages += make_why_pages(title, run, explanation, is_about_cap)
             else:
-                heading = line(f'The failure of the lane "{run.name}":')
+                heading = line(f'The failure of the lane "{run.title}":')
                 notes = [*self.pages[-1].notes, heading, *list_why_notes(explanation)]
                 self.pages[-1] = self.pages[-1]._replace(notes=notes)
 

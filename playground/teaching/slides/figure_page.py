@@ -44,7 +44,7 @@ def make_figure_page(
     size = _choose_size(text)
     alarms = describe_alarms(keep_news(shot.run) if shot.run else None, unmet)
     bottom = HEIGHT - _measure_band(text, size) - measure_alarms(alarms)
-    name = f"{title} · {shot.run.name}" if shot.run and shot.run.name else title
+    name = f"{title} · {shot.run.title}" if shot.run and shot.run.name else title
     figure = shot.draw(HEADING_HEIGHT, bottom)
     return Page("figure", name, place, text, size, figure, HEADING_HEIGHT, bottom, alarms)
 

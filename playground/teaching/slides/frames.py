@@ -73,7 +73,13 @@ def follow(script: Playback | SideBySide) -> list[Recorder]:
     nodes = (pid for session in script.sessions.values() for pid in session.world.nodes)
     hues = Hues(script.list_commands(), nodes)
     return [
-        Recorder(script.sessions[lane.name], hues, script.list_expectations(lane), lane.name)
+        Recorder(
+            script.sessions[lane.name],
+            hues,
+            script.list_expectations(lane),
+            lane.name,
+            lane.heading,
+        )
         for lane in script.lanes
     ]
 

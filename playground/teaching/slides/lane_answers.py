@@ -8,7 +8,7 @@ from math import inf
 from typing import NamedTuple
 
 from playground.protocol import Output, Pid
-from playground.protocol.consistency.history import Operation, format_value
+from playground.protocol.consistency.history import History, Operation, format_value
 from playground.protocol.labels import SEPARATOR
 from playground.protocol.replies import (
     declared_reply,
@@ -24,6 +24,7 @@ from playground.teaching.slides.snapshots import Snapshot
 from playground.text.styled_text import Cell, Line, line
 from playground.values import naturally
 from playground.views.hues import Hues
+from playground.views.partitions import partition_of
 from playground.views.requests import is_refused
 from playground.views.view import event_text, group_by
 
@@ -79,13 +80,58 @@ def _list_operations(lane: LaneStanding, since: int, asking: bool) -> Iterator[A
     pending = {request.pid for request in lane.run.state.requests if _waits(request, lane.run)}
     latest = {op.process: op for op in history}
     has_keys = bool(lane.whole.store and lane.whole.store.has_keys)
+    held_up = _list_waiting_at_heal(lane)
     for op in sorted(history, key=lambda op: inf if op.responded is None else op.responded):
         waits = op.responded is None and op is latest[op.process] and op.process in pending
         is_initial_value = op.process is None
         if waits or not (op in earlier or is_initial_value):
             outcome = [_describe_wait(lane, asking)] if waits else _describe_result(op, op in stale)
+            if op in stale:
+                outcome += _name_newer(op, history)
+            elif op.responded is not None:
+                outcome += _explain_timing(op, history, op.invoked in held_up)
             cells = line(_describe_call(op, has_keys), " → ", *outcome)
             yield Answer([str(op.process)], cells, waits=waits, is_stale=op in stale)
+
+
+def _list_waiting_at_heal(lane: LaneStanding) -> set[int]:
+    """Return where the operations were invoked that had no reply when the last partition healed."""
+    track = lane.run.track
+    heal = lane.whole.find_phase_start(lane.run.state.step)
+    if lane.is_split or heal == track.start.step:
+        return set()
+    world = track.get_state(heal - 1).world
+    history = lane.whole.read_history(world) if partition_of(world).split else ()
+    return {op.invoked for op in history if op.responded is None}
+
+
+def _precedes(first: Operation, second: Operation) -> bool:
+    return first.responded is not None and first.responded < second.invoked
+
+
+def _list_writes(read: Operation, history: History) -> list[Operation]:
+    return [op for op in history if op.f == "write" and op.key == read.key and op.outcome != "fail"]
+
+
+def _name_newer(read: Operation, history: History) -> list[Cell]:
+    """Name the last write that lies wholly between a stale read and all writes of its result."""
+    writes = _list_writes(read, history)
+    sources = [op for op in writes if op.value == read.result]
+    earlier = (op for op in writes if _precedes(op, read))
+    newer = [op for op in earlier if all(_precedes(source, op) for source in sources)]
+    return [(f": {format_value(newer[-1].value)} is newer", "bad")] if sources and newer else []
+
+
+def _explain_timing(op: Operation, history: History, was_held_up: bool) -> list[Cell]:
+    """The lines are in the order of the replies, which hides that an operation began earlier.
+
+    A read that stands below an acknowledged write may have overlapped it, and so may miss it.
+    """
+    writes = _list_writes(op, history) if op.f == "read" else []
+    above = (each for each in writes if (each.responded or inf) < (op.responded or inf))
+    if overlapped := [each for each in above if not _precedes(each, op)]:
+        return [(f" (overlapped write {format_value(overlapped[-1].value)})", "dim")]
+    return [(" (was waiting at the heal)", "dim")] if was_held_up else []
 
 
 def _describe_wait(lane: LaneStanding, asking: bool) -> Cell:

@@ -63,9 +63,9 @@ def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]
             continue
         narration = narrate(step, hues) or describe_commands(step)
         narration += [
-            line((f"{name} refused: {why}", "warn"))
-            for name, summary in row.views.items()
-            for why in summary.refused
+            line((f"{lane.heading} refused: {why}", "warn"))
+            for lane in lanes.lanes
+            for why in row.views[lane.name].refused
         ]
         is_last = row.number == last
         runs = [r.take(step, step.expect.get(name, {}), is_last) for name, r in recorders.items()]
@@ -154,10 +154,11 @@ def _choose_lanes(step: ComparisonStep, runs: Sequence[Snapshot]) -> list[int]:
         return [names.index(name) for name in dict.fromkeys(step.lanes) if name in names]
     said = " ".join(step.say.split())
     named: list[int] = []
-    for name in sorted(names, key=len, reverse=True):  # "Paxos Commit" does not name "Paxos"
+    numbers = {name: n for n, run in enumerate(runs) for name in (run.name, run.title)}
+    for name in sorted(numbers, key=len, reverse=True):  # "Paxos Commit" does not name "Paxos"
         short = re.escape(re.sub(r"\s*\(.*", "", name) or name)
         said, count = re.subn(rf"(?<!\w){short}(?!\w)", "", said, flags=re.IGNORECASE)
-        named = sorted([*named, names.index(name)]) if count else named
+        named = sorted({*named, numbers[name]}) if count else named
     if step.figure and not named:
         return [*range(len(runs))]
     active = [n for n in named if runs[n].state is not runs[n].before]

@@ -24,7 +24,7 @@ from playground.teaching.slides.slide import (
     Shape,
     Text,
 )
-from playground.text.styled_text import Line, line, make_visible
+from playground.text.styled_text import Line, line, make_visible, plain_text
 from playground.views.view import group_by
 
 MAX_LANES = 5
@@ -103,8 +103,22 @@ def _split_name(name: str) -> list[Line]:
     return [line((name, "title"))]
 
 
+def _measure_name(cells: Line) -> float:
+    """A name that needs two lines anyway gets only the room for two even ones."""
+    whole = measure(cells, NAME_SIZE)
+    if NUMBER_WIDTH + whole + PADDING <= MAX_NAME_WIDTH:
+        return whole
+    words = plain_text(cells).split()
+    breaks = ((words[:n], words[n:]) for n in range(1, len(words)))
+    widths = (
+        max(measure(line((" ".join(half), "title")), NAME_SIZE) for half in halves)
+        for halves in breaks
+    )
+    return min(widths, default=whole)
+
+
 def _measure_names(rows: Sequence[LaneRow]) -> int:
-    widths = [measure(cells, NAME_SIZE) for row in rows for cells in _split_name(row.name)]
+    widths = [_measure_name(cells) for row in rows for cells in _split_name(row.name)]
     widths += [measure(mark, MIN_SIZE) for row in rows for mark in row.marks]
     return round(min(max(NUMBER_WIDTH + max(widths) + PADDING + 2, MIN_NAME_WIDTH), MAX_NAME_WIDTH))
 

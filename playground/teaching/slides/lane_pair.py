@@ -77,7 +77,7 @@ def _draw_halves(
         elements.append(Text(left, top + 40, size, shorten(heading, size, right - left)))
         half = draw(run, top + HEADING_HEIGHT, bottom, left, right)
         elements += half.elements
-        remarks += [f"{run.name}: {remark}" for remark in half.remarks]
+        remarks += [f"{run.title}: {remark}" for remark in half.remarks]
         halves.append(half)
     arrows = sum(half.arrows for half in halves)
     return Figure(elements, remarks, arrows, sum(half.dropped for half in halves))

@@ -55,7 +55,7 @@ def describe_lane(standing: Standing, index: int, asking: bool) -> LaneRow:
         groups[BETWEEN_SIDES] = partition.bridges
     boxes = [_fill_box(standing, lane, label, pids, answers) for label, pids in groups.items()]
     marks = [*list_marks(standing, index, answers, asking)]
-    return LaneRow(index + 1, lane.run.name, marks, boxes)
+    return LaneRow(index + 1, lane.run.title, marks, boxes)
 
 
 def _align(sides: Sides, first: LaneStanding) -> Sides:

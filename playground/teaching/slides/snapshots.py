@@ -83,6 +83,7 @@ class Snapshot(NamedTuple):
     outside   the assumptions that the run has violated
     paused    the run before the output that answers the step's question, if there is one
     words     those of the step, with the explanation of its answer
+    title     what slides call its lane
     """
 
     name: str
@@ -97,6 +98,7 @@ class Snapshot(NamedTuple):
     outside: Sequence[str] = ()
     paused: Snapshot | None = None
     words: frozenset[str] = frozenset()
+    title: str = ""
 
     @property
     def violation(self) -> PropertyRow | None:
@@ -128,10 +130,16 @@ class Recorder:
     """Takes the snapshots of one session. `tables` are its script's expectations."""
 
     def __init__(
-        self, session: Session, hues: Hues, tables: Iterable[Mapping[str, Any]], name: str = ""
+        self,
+        session: Session,
+        hues: Hues,
+        tables: Iterable[Mapping[str, Any]],
+        name: str = "",
+        title: str = "",
     ) -> None:
         hues.complete(session.protocol)
         self.session, self._name = session, name
+        self._title = title
         self._verdicts: list[PropertyRow] = []
         expected = {name for table in tables for name in self._list_checked(table)}
         self._track = Track(session.history.at(0), hues, expected)
@@ -164,6 +172,7 @@ class Recorder:
         beat = Beat(state.step, words, self._fields)
         fields = self._fields or self._list_checked(expected)
         run = Snapshot(self._name, session, track, len(track.beats), before, state, fields)
+        run = run._replace(title=self._title)
         if step.ask and (answered := self._find_answer(step.ask, first)):
             paused = run._replace(state=track.get_state(answered - 1))
             run = run._replace(beat=run.beat + 1, before=paused.state, paused=paused)

@@ -44,7 +44,7 @@ LIFELINES_HEIGHT, MIN_GAP, MAX_GAP = 640, 130, 220
 def draw_whole_run(script: Playback | SideBySide) -> str:
     """Return an SVG of a script as far as it has been played, with each run below its name."""
     check_figures(script)
-    titles = [script.scenario.title] if isinstance(script, Playback) else [*script.sessions]
+    titles = [script.scenario.title] if isinstance(script, Playback) else [*script.titled]
     steps = list_steps(script)[: script.done]
     elements: list[Element] = []
     y, whole = SPACING, ScenarioStep(" ".join(step.say for step in steps))

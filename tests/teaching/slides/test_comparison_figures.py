@@ -8,11 +8,13 @@ import pytest
 
 from playground.catalog import comparisons
 from playground.teaching.compare.lanes import SideBySide
+from playground.teaching.slides.compose import compose
 from playground.teaching.slides.deck import Deck
 from playground.teaching.slides.lane_frames import record_comparison
 from playground.teaching.slides.lane_rows import describe_lane
 from playground.teaching.slides.prose import measure
 from playground.teaching.slides.slide import MIN_SIZE, WIDTH, Shape, Text
+from playground.teaching.slides.svg import render
 from playground.text.errors import BadInput
 from playground.text.styled_text import plain_text
 
@@ -180,7 +182,7 @@ def read_tour(place):
 def test_the_tour_shows_each_stores_values_and_answers_on_both_sides():
     right = ("C C C", "write C → ok", "read → C")
     waiting = (["✗ unavailable"], ("A A", "write B → waits", "read → waits"), right)
-    stale = (["✗ inconsistent"], ("B B", "write B → ok", "read → B ✗ stale"), right)
+    stale = (["✗ inconsistent"], ("B B", "write B → ok", "read → B ✗ stale: C is newer"), right)
     assert read_tour("5b of 8") == [waiting, stale, stale, waiting]
 
 
@@ -190,6 +192,49 @@ def test_a_stale_read_still_counts_after_the_heal():
     assert read_tour("8a of 8") == [good, bad, bad, good]
     assert read_figure(find_page("cap_tour", "7b of 8")).count("conflict") == 1
     assert "conflict" not in read_figure(find_page("cap_tour", "5b of 8"))
+
+
+def test_answers_after_the_heal_say_that_they_waited_or_overlapped():
+    write = "write B → ok (was waiting at the heal)"
+    for place in ("7a of 8", "7b of 8"):
+        abd, _, _, paxos = (row[1][1:] for row in read_tour(place))
+        assert abd == (write, "read → C (overlapped write B)")
+        assert paxos == (write, "read → B (overlapped write B)")
+
+
+def test_a_stale_read_names_no_newer_value_if_the_writes_overlapped(tmp_path):
+    (tmp_path / "own.py").write_text(GATEWAY_STORE)
+    writes = ["ask g1 Write value=A", "ask g2 Write value=B", "deliver *", "deliver *"]
+    commands = ["cut {g1,d1} | {g2,d2}", *writes, "ask d1 Read", "ask d2 Read"]
+    lanes = {name: {"protocol": "own.py"} for name in "XY"}
+    path = write_script(tmp_path, lanes, [{"say": "Go.", "do": commands}])
+    assert [box[-1] for box in read_rows(record(path)[-1])[0][1:]] == [
+        "read → A",
+        "read → B ✗ stale",
+    ]
+
+
+def test_slides_show_a_lanes_title_in_place_of_its_name(tmp_path):
+    lanes = {"Key": {**ABD, "title": "Shown"}, "Y": ABD}
+    steps = [
+        {"say": "Shown writes.", "do": WRITE_A, "expect": {"Key": {"atomic": "holds"}}},
+        {"say": "Both.", "do": ["ask r1 Read"], "lanes": ["Key", "Y"]},
+        {"say": "All.", "figure": "overview"},
+    ]
+    deck = Deck()
+    deck.add_script(SideBySide(write_script(tmp_path, lanes, steps)))
+    slides = [render(compose(page)) for page in deck.pages]
+    assert not any("Key" in slide for slide in slides)
+    assert "Shown" in slides[0]
+    figures = [page for page in deck.pages if page.kind == "figure"]
+    assert figures[0].title == "T · Shown"
+    assert all("Shown" in " ".join(read_figure(page)) for page in figures[1:3])
+
+
+def test_two_lanes_with_one_title_are_refused(tmp_path):
+    lanes = {"X": {**ABD, "title": "Y"}, "Y": ABD}
+    with pytest.raises(BadInput, match="unique title"):
+        SideBySide(write_script(tmp_path, lanes, [{"say": "Go."}]))
 
 
 def test_the_tour_has_one_slide_for_each_part_and_no_diagram():
@@ -228,7 +273,11 @@ def test_the_value_of_a_users_store_is_shown_only_if_it_is_certain(tmp_path, kee
     lanes = {name: {"protocol": "own.py"} for name in "XY"}
     path = write_script(tmp_path, lanes, [{"say": "Go.", "do": [*commands, "ask n2 Read"]}])
     rows = read_rows(record(path)[-1])
-    assert rows[0] == (["✗ inconsistent"], (left, "write B → ok"), (right, "read → A ✗ stale"))
+    assert rows[0] == (
+        ["✗ inconsistent"],
+        (left, "write B → ok"),
+        (right, "read → A ✗ stale: B is newer"),
+    )
 
 
 @pytest.mark.parametrize(
@@ -257,7 +306,10 @@ def test_an_initial_value_is_stale_only_after_a_write(tmp_path):
     path = write_script(tmp_path, {name: {"protocol": "own.py"} for name in "XY"}, steps)
     early, late = (read_rows(frame)[0] for frame in record(path))
     assert (early[0], early[1][1:], early[2][1:]) == ([], (), ("read → old",))
-    assert (late[0], late[2][1:]) == (["✗ inconsistent"], ("read → old", "read → old ✗ stale"))
+    assert (late[0], late[2][1:]) == (
+        ["✗ inconsistent"],
+        ("read → old", "read → old ✗ stale: A is newer"),
+    )
     statuses = (row.views["X"].partition_status for row in SideBySide(path).play(None))
     assert [status.totals[1].consistent for status in statuses] == [True, False]
 
