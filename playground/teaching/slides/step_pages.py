@@ -54,7 +54,10 @@ def _make_answer_pages(
     if _is_text_only(frame):
         return make_text_pages(title, _name_place(frame, answer), answer)
     if following and not _is_text_only(following) and _is_prediction(frame, question, following):
-        outcome = _list_shots(following, asking=following.question is not None)[-1]
+        # The answer's words stand under the next step's figure, and so they steer its labels too.
+        runs = [run._replace(words=run.words | frame.runs[0].words) for run in following.runs]
+        played = following._replace(runs=runs)
+        outcome = _list_shots(played, asking=following.question is not None)[-1]
         shots = [_reveal(outcome, frame)]
     else:
         shots = _list_shots(frame, asking=False)
