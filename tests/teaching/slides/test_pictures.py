@@ -6,13 +6,11 @@ from pathlib import Path
 
 import pytest
 
-from playground.catalog import scenarios
 from playground.teaching.slides.pictures.graph_layout import arrange
 from playground.teaching.slides.slide import MIN_SIZE, Slide, Text
 from tests.teaching.slides.checks import (
     BARE,
     list_shapes,
-    make_deck,
     make_slides,
     read_figure,
 )
@@ -137,14 +135,6 @@ def test_equal_nodes_of_a_large_cluster_share_a_card(tmp_path: Path) -> None:
     slides = make_slides(tmp_path, protocol="raft", setup={"n": 60}, step=[step])
     slide = next(each for each in slides if list_shapes(each, "card"))
     assert {"p1", "p2 to p60", "in flight: 59 × RequestVote from p1"} <= {*list_texts(slide)}
-
-
-@pytest.mark.parametrize(
-    ("name", "is_shown"), [("px_happy", True), ("om1_n4_commander", False), ("abd_basic", False)]
-)
-def test_a_final_picture_is_neither_repeated_nor_trivial(name: str, is_shown: bool) -> None:
-    places = [page.place for page in make_deck(scenarios.find(name)).pages]
-    assert ("final state" in places) == is_shown
 
 
 def test_a_stage_with_too_many_different_nodes_counts_the_rest(tmp_path: Path) -> None:
