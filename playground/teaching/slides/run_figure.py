@@ -7,7 +7,9 @@ from dataclasses import replace
 
 from playground.core import Envelope
 from playground.protocol import Pid
+from playground.teaching.slides.diagram.pages import Diagram
 from playground.teaching.slides.diagram.summary import Beat, Focus, Page
+from playground.teaching.slides.diagram.traffic import ATTEMPTS, Traffic
 from playground.teaching.slides.slide import MARGIN, WIDTH, Figure
 from playground.teaching.slides.snapshots import Snapshot
 
@@ -47,10 +49,12 @@ def draw_cited(
     decisive: int | None = None,
     late: Collection[tuple[int | None, Envelope]] = (),
     words: frozenset[str] = frozenset(),
+    is_cycle: bool = False,
 ) -> Figure:
     """Draw a run up to event `last`, with its `cited` events and `late` messages labelled.
 
-    Only a violation at that last event is marked, since it is the one to be explained.
+    Only a violation at that last event is marked, since it is the one to be explained. A run
+    that `is_cycle` is shown in whole attempts.
     """
     track = run.track
     start = track.start.step
@@ -58,8 +62,21 @@ def draw_cited(
     beat = Beat(last, fields=track.beats[run.beat].fields)
     lead_in = min([*cited, last]) - start
     first = lead_in if lead_in > MAX_LEAD_IN else 0
+    if is_cycle:
+        first = _find_whole_attempts(track.diagram, beat, first)
     page = Page(range(first, last - start + 1), beat)
     violations = {row.step for row in run.verdicts if row.word == "violated"} & {last}
     diagram = replace(track, late=late).diagram if late else track.diagram
     focus = Focus("overview", violations=violations, cited=cited, decisive=decisive, words=words)
     return diagram.narrow(page).draw(page, top, bottom, focus)
+
+
+def _find_whole_attempts(diagram: Diagram, beat: Beat, first: int) -> int:
+    """Return the index of a step, up to `first`, from which enough attempts get their columns."""
+    start = diagram.steps[0].n
+    steps = diagram.steps[: beat.last - start + 1]
+    attempts = Traffic(steps, beat, Focus("overview"), diagram.wording).attempts
+    if not attempts:
+        return first
+    openings = [message.n - start for message in attempts[: len(attempts) - min(ATTEMPTS) + 1]]
+    return max((index for index in openings[1:] if index <= first), default=0)

@@ -82,6 +82,13 @@ def _shoot(run: Snapshot, found: Explanation, points: list[Point]) -> Shot:
     decisive = next((n for n in found.decisive[:1] if n in cited), None)
     words = list_words(" ".join(plain_text(cells) for point in points for cells in point.wordings))
     draw = partial(
-        draw_cited, run, last=last, cited=cited, decisive=decisive, late=late, words=words
+        draw_cited,
+        run,
+        last=last,
+        cited=cited,
+        decisive=decisive,
+        late=late,
+        words=words,
+        is_cycle=bool(found.cycle),
     )
     return Shot(draw, bare)

@@ -125,12 +125,72 @@ def test_an_explanation_of_many_nodes_omits_those_without_a_part():
     assert {"p1", "p2", "p3", "a5"} & {*read_figure(slide).splitlines()} == {"p1", "a5"}
 
 
-@pytest.mark.parametrize(("last", "pages"), [("finish", 1), ("deliver Accept p1>*", 0)])
-def test_no_state_is_called_final_while_messages_are_on_their_way(tmp_path, last, pages):
-    do = [PROPOSE, "deliver Prepare p1>*", "deliver Promise *>p1", last]
-    slides = make_slides(tmp_path, step=[{"say": "Go.", "do": do}], setup={"proposers": 1})
-    assert sum("final state" in slide.title for slide in slides) == pages
+def test_the_conclusion_follows_the_last_step():
+    *_, step, conclusion = make_deck(scenarios.find("px_happy")).pages
+    assert step.place.endswith("of 8") and conclusion.place == "conclusion"
 
 
 def test_a_traitor_keeps_the_name_of_its_role():
     assert "commander" in read_figure(show("sm1_n3", "conclusion")).splitlines()
+
+
+@pytest.mark.parametrize(
+    ("name", "place", "row", "count"),
+    [
+        ("cl_money", "conclusion", "Marker", 2),
+        ("sm1_n3", "5 of 6", "Order", 4),
+        ("wv_majority", "conclusion", "Present none", 2),
+        ("px_agent_restart", "1 of 5", "Prepare", 1),
+    ],
+)
+def test_each_fan_of_a_roomy_figure_has_one_label(name, place, row, count):
+    assert read_figure(show(name, place)).splitlines().count(row) == count
+
+
+def test_an_answer_labels_the_earlier_messages_whose_values_it_names():
+    slides = list_diagrams(make_deck(scenarios.find("cs_lost_ring")).slides)
+    answer = [slide for slide in slides if "(3b" in slide.title][-1]
+    assert {"p1=lost", "p1=found"} < {*read_figure(answer).splitlines()}
+
+
+def test_a_named_kind_is_labelled_in_the_past_only_if_it_equals_the_steps_own():
+    assert not any(arrow.faded for arrow in list_arrows(show("pbft_equivocate", "4d")))
+    assert read_figure(show("px_duel", "4 of")).splitlines().count("Prepare") == 1
+
+
+def test_a_past_output_with_a_named_value_keeps_its_label():
+    assert "→ Returned A" in read_figure(show("one_register", "4 of 5"))
+
+
+def test_no_message_of_a_small_step_is_routine():
+    assert "StateReq" in read_figure(show("3pc_tm_crash_w", "4a"))
+
+
+def test_a_long_run_shows_what_the_named_replies_report():
+    shown = read_figure(show("px_most_frequent", "conclusion"))
+    assert "accepted (1,p1) A" in shown and "accepted (1,p2) B" in shown
+
+
+def test_a_late_message_without_effect_shows_only_its_kind():
+    shown = read_figure(show("px_unknown_success", "4b"))
+    assert "Promise" in shown and "accepted (1,p1) A" not in shown
+
+
+def test_a_note_beside_a_dot_cuts_no_arrow():
+    slide = show("rpc_restart", "1a")
+    notes = [shape.outline for shape in list_shapes(slide, "label") if not shape.stroke]
+    assert len(notes) == 4
+    assert not any(list_covered(Box(r.x, r.y, r.x + r.width, r.y + r.height), slide) for r in notes)
+
+
+def test_named_messages_in_flight_reach_beyond_all_deliveries():
+    slide = show("px_duel", "4 of")
+    tips = [list_points(arrow)[-1][0] for arrow in list_shapes(slide, "in-flight")]
+    arrivals = [list_points(arrow)[-1][0] for arrow in list_shapes(slide, "delivered")]
+    assert len(tips) == 6 and min(tips) > max(arrivals)
+
+
+def test_a_livelock_is_explained_with_whole_attempts():
+    slide = show("px_duel", "why")
+    assert {"(3,p2)", "(4,p1)", "(5,p2)"} < {*read_figure(slide).splitlines()}
+    assert list_shapes(slide, "attempt")

@@ -36,7 +36,8 @@ def list_attempts(firsts: Sequence[Message], window: Window) -> list[Attempt]:
     edges.append(window.layout.end)
     attempts = [Attempt(first, edges[n], edges[n + 1]) for n, first in enumerate(firsts)]
     is_sequence = all(each.right - each.left >= MIN_WIDTH for each in attempts)
-    return attempts if is_sequence and not window.layout.breaks else []
+    has_gap = any(each.steps for each in window.layout.breaks)  # one at the start has no steps
+    return attempts if is_sequence and not has_gap else []
 
 
 def shade_attempts(attempts: Sequence[Attempt], area: Box) -> Iterator[Shape]:

@@ -26,10 +26,11 @@ class Rank(IntEnum):
     ESSENTIAL = 0  # violations, forgeries, faults and cited events
     STORY = 1  # inputs, outputs, losses, rounds, and the messages that the narration names
     KIND = 2  # the first message of each kind, timers and elections
-    OPENING = 3  # a message with new values that begins an exchange
-    VALUE = 4  # any other message with new values
-    CHANGE = 5  # a value that a field has only for a while
-    REPEAT = 6  # what another caption has said already, and routine messages
+    FAN = 3  # any other message of a roomy figure, unless it is routine
+    OPENING = 4  # a message with new values that begins an exchange
+    VALUE = 5  # any other message with new values
+    CHANGE = 6  # a value that a field has only for a while
+    REPEAT = 7  # what another caption has said already, and routine messages
 
 
 @dataclass(eq=False)

@@ -316,7 +316,9 @@ class Drawing:
         beside = 0 if gap < TIGHT_GAP else 9
         spots = [Anchor(beside + (s != side), x + s * (near + 3), y, s) for s in (1, -1)]
         # An output begins with an arrow, which should start at its own dot and at no earlier one.
-        best = 0.95 if caption.place == "below" and event.outputs and self._is_last(event) else 0
+        # A note on a crash in mid-step leaves the other side to the event that is interrupted.
+        is_rightward = (event.outputs and self._is_last(event)) or event.interrupts
+        best = 0.95 if caption.place == "below" and is_rightward else 0
         half_height = len(caption.rows) * ROW_HEIGHT / 2
         for down, outermost in ((-1, min(ys.values())), (1, max(ys.values()))):
             for away in (near, near + 14):
@@ -324,7 +326,7 @@ class Drawing:
                     cost = (0 if down == side else 5) + (away - near) / 4
                     spots += [
                         Anchor(cost + 4 * abs(across - best), x, y + down * away, across, down)
-                        for across in (0, 0.5, -0.5, 0.95, -0.95, 1.1, -1.1)
+                        for across in (0, 0.5, -0.5, 0.95, -0.95, 1.1, -1.1, 1.3, -1.3)
                     ]
         return spots
 

@@ -40,6 +40,7 @@ MAX_CAPTIONS, MAX_TRIED = 22, 48
 WORD_LIMITS = {
     Rank.STORY: 48,
     Rank.KIND: 40,
+    Rank.FAN: 40,
     Rank.OPENING: 32,
     Rank.VALUE: 28,
     Rank.CHANGE: 18,
@@ -47,8 +48,11 @@ WORD_LIMITS = {
 }
 """A caption of such a rank is added only if the figure then has at most this many words."""
 
-SQUEEZES = {Rank.ESSENTIAL: 1.8, Rank.STORY: 1.15, Rank.KIND: 1.1}
+SQUEEZES = {Rank.ESSENTIAL: 1.8, Rank.STORY: 1.15, Rank.KIND: 1.1, Rank.FAN: 1.1}
 """How much wider than its room a figure may get for such a caption. It is then squeezed."""
+
+MAX_FEW_CAPTIONS, FEW_CAPTIONS_SQUEEZE = 12, 1.5
+"""So few captions find room above each other, and so they may squeeze a figure further."""
 
 PAST_WIDTH, CAPTIONED_PAST_WIDTH = 70, 270
 """The least width of the past, without and with captions."""
@@ -170,7 +174,7 @@ class Fitter:
         layout.add(positions, layout.start, zoom)
         layout.end = layout.start + positions.width * zoom
         layout.scale = scale * zoom
-        layout.tips |= dict.fromkeys(past.overtaken, layout.end - PAST_WIDTH / 2)
+        layout.tips |= dict.fromkeys(past.overtaken, layout.end)
         layout.keep_order([message for message in layout.tips if message.end > steps[-1].n])
         layout.captions += chosen
         return layout
@@ -233,6 +237,7 @@ def _choose_captions(
     """Return the captions that fit. Essential ones may squeeze the figure a little."""
     tried = captions[:MAX_TRIED]
     do_all_fit = place(tried).width <= room
+    are_few = sum(caption.rank in SQUEEZES for caption in tried) <= MAX_FEW_CAPTIONS
     chosen: list[Caption] = []
 
     def fits(caption: Caption) -> bool:
@@ -240,7 +245,10 @@ def _choose_captions(
         is_cheap = caption.words == 1 and caption.rank <= Rank.KIND
         if words > WORD_LIMITS.get(caption.rank, inf) and not is_cheap:
             return False
-        return do_all_fit or place([*chosen, caption]).width <= room * SQUEEZES.get(caption.rank, 1)
+        squeeze = SQUEEZES.get(caption.rank, 1)
+        if are_few and caption.rank in SQUEEZES:
+            squeeze = max(squeeze, FEW_CAPTIONS_SQUEEZE)
+        return do_all_fit or place([*chosen, caption]).width <= room * squeeze
 
     for caption in tried:
         best = next(filter(fits, caption.list_versions()), None)

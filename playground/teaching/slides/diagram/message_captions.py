@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from playground.teaching.slides.diagram.captions import FLAT_GAP, Caption, Rank
 from playground.teaching.slides.diagram.record import Message
+from playground.teaching.slides.diagram.summary import UNDER_WAY_WORDS
 from playground.teaching.slides.diagram.traffic import Traffic, find_round
 from playground.teaching.slides.diagram.wording import Rows, Wording, list_named_fields
 from playground.teaching.slides.prose import space_out
@@ -50,9 +51,11 @@ class MessageCaptioner:
             if not traffic.routine.issuperset(batch):
                 kinds.add(kind)
                 said.add(look)
-            if self._is_kind_enough(first, rank, is_passed_on):
+            if news := self._list_narrated_news(first):
+                label = label if rank == Rank.ESSENTIAL else self._wording.stack(first, news[:1])
+            elif self._is_kind_enough(first, rank, is_passed_on):
                 label = self._wording.stack(first, self._list_needed_parts(first)[:1])
-            elif is_echo:
+            elif is_echo or self._is_beside_the_point(batch, rank):
                 label = self._wording.stack(first, ())
             if rank == Rank.REPEAT and self._is_distracting(batch):
                 continue
@@ -66,6 +69,20 @@ class MessageCaptioner:
         has_others = not all(map(routine.issuperset, self._traffic.batches))
         return routine.issuperset(batch) and has_others and self._focus.view != "row"
 
+    def _is_beside_the_point(self, batch: Sequence[Message], rank: Rank) -> bool:
+        """Check whether messages come late and to no effect, while the words are about others."""
+        traffic = self._traffic
+        if rank <= Rank.STORY or not self._beat.words.isdisjoint(UNDER_WAY_WORDS):
+            return False
+        kinds = {each[0].kind for each in traffic.batches if not traffic.is_straggler(each[0])}
+        has_others = bool(kinds) and batch[0].kind not in kinds
+        return self._focus.view == "step" and has_others and all(map(traffic.is_straggler, batch))
+
+    def _list_narrated_news(self, message: Message) -> list[str]:
+        """Return the values that a reply reports, if the words of an outline name its kind."""
+        is_named = self._traffic.is_outline and self._beat.mentions(message.kind)
+        return self._traffic.list_news(message) if is_named and not message.is_refusal else []
+
     def _list_needed_parts(self, message: Message) -> list[str]:
         """Return the parts without which a kind would mislead, or miss what the words name."""
         verdicts = [part for part in message.fields if part in REFUSAL_WORDS]
@@ -77,14 +94,15 @@ class MessageCaptioner:
     def _count_named(self, message: Message) -> int:
         """Return how much of a message the words name: its ends, its kind, and any of its parts."""
         beat = self._beat
-        words = (word for part in message.parts for word in part.split())
-        has_value = any(self._wording.hues.find(word) and word in beat.words for word in words)
-        has_part = has_value or bool(list_named_fields(message, beat))
+        values = self._wording.find_named_values(message.parts, beat)
+        has_part = bool(values or list_named_fields(message, beat))
         return self._count_named_ends(message) + beat.mentions(message.kind) + has_part
 
     def _is_narrated(self, batch: Sequence[Message]) -> bool:
         """Check whether the words are about these messages, and not just about their kind."""
         first = batch[0]
+        if self._list_narrated_news(first):
+            return True
         if self._traffic.is_outline:
             return self._beat.mentions(first.kind) and first.envelope.src in self._beat.words
         return max(map(self._count_named, batch)) >= NAMED_ENOUGH
@@ -121,6 +139,8 @@ class MessageCaptioner:
             return Rank.STORY
         if routine.issuperset(batch):
             return Rank.REPEAT
+        if has_label and self._traffic.is_roomy:
+            return Rank.FAN
         if has_label:  # in an overview, a retransmission is part of the story
             is_resent = self._is_overview and first.source.action == "fire"
             return Rank.VALUE if is_resent else Rank.REPEAT
@@ -130,6 +150,8 @@ class MessageCaptioner:
             return Rank.STORY if self._beat.mentions(first.kind) else Rank.KIND
         if self._is_narrated(batch):
             return Rank.KIND
+        if self._traffic.is_roomy:
+            return Rank.FAN
         return Rank.VALUE if first.source.received else Rank.OPENING
 
 

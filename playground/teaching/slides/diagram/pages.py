@@ -17,6 +17,7 @@ from playground.teaching.slides.diagram.layout import Fitter, Layout, Past
 from playground.teaching.slides.diagram.lifelines import ROOMY_GAP, Window, space_lifelines
 from playground.teaching.slides.diagram.message_captions import MessageCaptioner, caption_batch
 from playground.teaching.slides.diagram.placement import Box
+from playground.teaching.slides.diagram.recall import Recall
 from playground.teaching.slides.diagram.record import Message, Step
 from playground.teaching.slides.diagram.summary import (
     Beat,
@@ -25,6 +26,7 @@ from playground.teaching.slides.diagram.summary import (
     count_kinds,
     find_mentioned,
     list_messages,
+    list_near,
 )
 from playground.teaching.slides.diagram.traffic import Traffic, list_batches
 from playground.teaching.slides.diagram.wording import Wording
@@ -41,8 +43,8 @@ MAX_BYSTANDERS = 9
 
 MAX_PAST_CAPTIONS = 3
 
-MAX_SPARSE_ARROWS = 7
-"""Among so few arrows, a delayed message can cross the whole figure without hiding any."""
+MAX_OVERTAKEN = 6
+"""So many delayed messages can cross the whole figure without hiding its own."""
 
 MAX_STEPS_WITH_CARDS = 30
 """The overview of a longer run needs the cards' room."""
@@ -243,17 +245,21 @@ class Diagram:
             has_more = self._get_state_before(page).step > 0
             return Past((), arriving, is_cut=focus.view == "overview" and has_more)
         flying = [message for message in page.carried if message.end > own_steps[-1].n]
+        told = page.beat._replace(words=focus.words or page.beat.words)
+        recall = Recall(own, told, self.wording)
         mentioned = find_mentioned(flying, own, page.beat, focus.is_question)
-        is_sparse = len(mentioned) + len(own) <= MAX_SPARSE_ARROWS
+        mentioned = mentioned or recall.find_by_value(list_near(flying, own, told))
         bystanders = [m for m in flying if m.is_tampered or len(flying) <= MAX_BYSTANDERS]
         steps = self.steps[page.past : page.steps.start]
         steps = steps if any(step.is_visible for step in steps) else []
         ended = [m for step in steps for m in step.ended if m.fate != "withdrawn"]
-        captions = self._caption_earlier(mentioned, [*ended, *flying], page.beat, gap)
+        named = [*mentioned, *recall.find_arrived(ended, mentioned)]
+        captions = self._caption_earlier(named, [*ended, *flying], page.beat, gap)
+        captions += recall.caption_outputs(steps, own_steps)
         for event, words in find_rings(steps, focus).items():
             captions += [Caption(Rank.STORY, "above", [event], words)] if words else []
         messages = [*dict.fromkeys([*arriving, *mentioned, *bystanders])]
-        return Past(steps, messages, captions, mentioned if is_sparse else ())
+        return Past(steps, messages, captions, mentioned if len(mentioned) <= MAX_OVERTAKEN else ())
 
     def _caption_earlier(
         self, mentioned: Sequence[Message], earlier: Sequence[Message], beat: Beat, gap: int

@@ -25,8 +25,8 @@ LIFELINE_COST, DOT_COST = 5, 14
 HEAD_COST = 45
 """Without its head, an arrow has no direction and seems to end at the label."""
 
-CROSSING_COST = 8
-"""What it costs to cover an arrow with the text of an event, which nobody takes for its label."""
+CROSSING_COST = 20
+"""What it costs to cut an arrow with the text of an event: more than any spot around its dot."""
 
 STRANGER_COST = 24
 """What it costs a message's label to lie on another message, which it then seems to describe. It

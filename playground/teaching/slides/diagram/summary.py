@@ -99,7 +99,7 @@ def find_mentioned(
     The name of a kind means the figure's `own` messages, unless the narration is about delay.
     """
     is_about_delay = not beat.words.isdisjoint(UNDER_WAY_WORDS)
-    near = _list_near(flying, own, beat)
+    near = list_near(flying, own, beat)
     own_kinds = {message.kind for message in own}
     candidates = [m for m in near if is_about_delay or m.kind not in own_kinds]
     named = [m for m in candidates if m.kind in beat.words]
@@ -110,7 +110,7 @@ def find_mentioned(
     return near if "flight" in beat.words and not is_explained else named
 
 
-def _list_near(flying: Sequence[Message], own: Sequence[Message], beat: Beat) -> list[Message]:
+def list_near(flying: Sequence[Message], own: Sequence[Message], beat: Beat) -> list[Message]:
     """Return the messages in flight from or to a narrated node, or all if none is named."""
     named = beat.words.intersection(pid for m in (*flying, *own) for pid in m.link)
     return [m for m in flying if not named or not named.isdisjoint(m.link)]

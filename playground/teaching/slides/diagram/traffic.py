@@ -24,6 +24,12 @@ MAX_TRACEABLE_ARROWS = 80
 MAX_SPARSE_ARROWS = 10
 """An overview with so few arrows tells a story in which each counts, also one without effect."""
 
+MAX_SPARSE_STEP_ARROWS = 5
+"""The same for a step, in which a round of heartbeats among three nodes may still be routine."""
+
+MAX_LABELLED_FANS = 8
+"""A figure with more fans is crowded, and equal messages of one phase share a label."""
+
 ATTEMPTS = range(3, 9)
 """How many attempts, such as ballots or terms, an outline counts."""
 
@@ -32,6 +38,7 @@ class Traffic:
     """The messages of some steps, as a slide with the words of `beat` shows them.
 
     batches   those that share one of the `labels`
+    is_roomy  each fan is a batch of its own, and deserves its label
     attempts  the messages with which an outline's attempts begin, one for each
     salient   those that stand out of an outline
     routine   those that recede
@@ -48,13 +55,38 @@ class Traffic:
         self.batches = list_batches(messages, self.labels)
         is_large = len(self.batches) > MAX_DETAILED_BATCHES or len(messages) > MAX_DETAILED_ARROWS
         self.is_outline = focus.view == "overview" and is_large
-        is_sparse = focus.view == "overview" and len(messages) <= MAX_SPARSE_ARROWS
-        self.routine = set() if is_sparse else _find_idle(messages, beat, self._find_changing())
-        self.routine |= set() if "lost" in beat.words else _find_unheard(steps)
+        fans = [fan for batch in self.batches for fan in _split_into_fans(batch)]
+        self.is_roomy = not is_large and len(fans) <= MAX_LABELLED_FANS
+        if self.is_roomy:
+            self.batches = fans
+        self.routine = self._find_routine()
         self.attempts: list[Message] = []
         self.salient: set[Message] = set()
         if self.is_outline:
             self._outline()
+
+    def _find_routine(self) -> set[Message]:
+        messages = self._messages
+        if self.focus.view == "step" and len(messages) <= MAX_SPARSE_STEP_ARROWS:
+            return set()
+        unheard = set() if "lost" in self.beat.words else _find_unheard(self._steps)
+        if self.focus.view == "overview" and len(messages) <= MAX_SPARSE_ARROWS:
+            return unheard
+        return unheard | _find_idle(messages, self.beat, self._find_changing())
+
+    def is_straggler(self, message: Message) -> bool:
+        """Check whether a message of an earlier step arrives, and its receiver does nothing."""
+        event = message.target
+        if message.n >= self._steps[0].n or event is None or not self.has_ended(message):
+            return False
+        return not (event.sent or event.outputs or self._wording.list_changes(event, None))
+
+    def list_news(self, message: Message) -> list[str]:
+        """Return the values that a reply tells, and that its request lacks."""
+        requests = _list_requests(message)
+        asked = {part for request in requests for part in request.parts}
+        news = (part for part in message.parts if requests and part not in asked)
+        return [*filter(self._wording.hues.find, news)]
 
     def _outline(self) -> None:
         messages = self._messages
@@ -129,10 +161,7 @@ class Traffic:
 
     def _is_acknowledgement(self, message: Message) -> bool:
         """Check whether a message is a reply that tells no value which its request lacks."""
-        requests = [m for m in message.source.received if m.link == message.link[::-1]]
-        asked = {part for request in requests for part in request.parts}
-        news = (part for part in message.parts if part not in asked)
-        return bool(requests) and not any(map(self._wording.hues.find, news))
+        return bool(_list_requests(message)) and not self.list_news(message)
 
     def _find_uncited(self) -> set[Message]:
         """Return the ordinary messages that neither lead to a cited event nor come from one."""
@@ -147,6 +176,20 @@ class Traffic:
                 needed.update(event.received)
                 senders.update(message.source for message in event.received)
         return {m for m in self._messages if m not in needed and not self._is_faulty(m)}
+
+
+def _list_requests(reply: Message) -> list[Message]:
+    return [message for message in reply.source.received if message.link == reply.link[::-1]]
+
+
+def _split_into_fans(batch: Sequence[Message]) -> list[list[Message]]:
+    """Group messages by their senders, or by their receivers if these are fewer."""
+    by_sender: dict[Pid, list[Message]] = defaultdict(list)
+    by_receiver: dict[Pid, list[Message]] = defaultdict(list)
+    for message in batch:
+        by_sender[message.envelope.src].append(message)
+        by_receiver[message.envelope.dst].append(message)
+    return [*min(by_sender, by_receiver, key=len).values()]
 
 
 def _find_idle(

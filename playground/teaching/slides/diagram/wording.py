@@ -117,6 +117,11 @@ class Wording:
             labels[message] = self.stack(message, [*first, *needed[:1]])
         return labels
 
+    def find_named_values(self, texts: Iterable[str], beat: Beat) -> set[str]:
+        """Return the values in some texts that the words name."""
+        words = (word for each in texts for word in re.findall(r"\w+", each))
+        return {word for word in words if word in beat.words and self.hues.find(word)}
+
     def stack(self, message: Message, parts: Sequence[str]) -> Rows:
         """Return the rows of a message's label: its kind, and then these parts."""
         tag = "bad" if message.is_refusal else "strong"
