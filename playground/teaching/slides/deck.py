@@ -71,7 +71,7 @@ class Deck:
         is_overview = isinstance(script, SideBySide) and script.comparison.figure == "overview"
         self._add_causes(title, frames[-1], is_overview)
         if script.over and conclusion is not None:
-            self.pages += make_ending(title, frames, conclusion)
+            self.pages += make_ending(title, frames[-1], conclusion)
         self.warnings += [warning for frame in frames for warning in frame.warnings]
         self.unmet += [
             f"{title}, step {frame.place}: {text}" for frame in frames for text in frame.unmet

@@ -14,9 +14,8 @@ from playground.teaching.slides.shots import Shot, shoot
 from playground.teaching.slides.text_page import make_text_pages
 
 
-def make_ending(title: str, frames: Sequence[Frame], conclusion: str) -> list[Page]:
+def make_ending(title: str, last: Frame, conclusion: str) -> list[Page]:
     """Return the pages after a script's last step."""
-    last = frames[-1]
     run = last.runs[0]
     text = read_narration(conclusion, run.track.hues)
     if last.is_comparison:

@@ -21,13 +21,14 @@ SYMBOL = re.compile(r"(?<!\S)[^\w\s](?![^\s.,])")
 def make_caption(picture: Picture, drawing: Drawing, shown: str) -> Line:
     """Return the docstring's first clause, and those that explain a symbol in the text `shown`.
 
-    The picture's name replaces the first if they are too long, or if it might announce a row or a
-    column that is left out.
+    The picture's name replaces the first if they are too long, or if it names a row or a column
+    that is left out.
     """
     first, *rest = CLAUSE_END.split(" ".join(picture.doc.split()))
     legend = [clause for clause in rest if any(sign in shown for sign in SYMBOL.findall(clause))]
     name = capitalise(picture.name.replace("_", " "))
-    if not first or not all(heading in shown for heading in _list_headings(drawing)):
+    omitted = [heading for heading in _list_headings(drawing) if heading not in shown]
+    if not first or any(heading.lower() in first.lower() for heading in omitted):
         first = name
     for clauses in ([first, *legend], [name, *legend], [first], [name]):
         cells = line(("  ·  ".join(clause.rstrip(".:;") for clause in clauses), "dim"))
