@@ -96,7 +96,7 @@ PICTURES = (
         "cap",
         "compare/cap_tour",
         SIZE,
-        ("space",) * 10,
+        ("space",) * 12,
         ("four stores in one partition", "✗ unavailable", "✗ inconsistent", "… Write B waits",
          "step 5b of 8"),
     ),

@@ -54,7 +54,7 @@ def test_each_slide_leads_to_a_narrated_step_of_an_installed_lesson(name: str) -
     ("title", "narration"),
     [
         ("Leader: Choosing a Suitable Value", "p2 drops its own value"),
-        ("2PC: Phase 2", "logs COMMIT"),
+        ("2PC: Phase 2", "logs the decision"),
         ("A Paxos Round", "point of no return"),
         ("Phase 2-3: Leading a Round", "(2a)"),
         ("Synod OFCons III", "decides on the first Ack"),

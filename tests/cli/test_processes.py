@@ -168,7 +168,7 @@ def test_an_old_encoding_spells_out_what_it_can_not_write() -> None:
 
 def test_a_picture_is_utf_8_whatever_the_terminal_is() -> None:
     ran = process("export", "px_happy", "--to", "svg", PYTHONIOENCODING="ascii")
-    assert "·" in ran.out and "\\xb7" not in ran.out
+    assert "→" in ran.out and "\\u2192" not in ran.out
 
 
 @pytest.mark.parametrize(

@@ -402,7 +402,7 @@ async def test_pasted_text_goes_to_the_command_line_of_a_comparison() -> None:
 @on_screen
 async def test_a_projector_shows_all_four_stores_and_the_question() -> None:
     async with starting(beside(), (100, 30)) as d:
-        await d.press("space", "space")
+        await d.press(*["space"] * 4)
         assert "1 ABD" in d.text() and "4 Paxos" in d.text() and "pick 1-" in d.text()
         await d.press("space")
         assert "✓ on side 2" in d.text() and "step 2 of 8" in d.text()

@@ -102,7 +102,7 @@ SCENES = {
     "causes": Scene(DUEL, BROKEN, "is violated", last=("3", "M", *("up",) * 8), sizes=MIDDLE),
     "history": Scene(DUEL, BRANCHED, last=("T", "down"), sizes=MIDDLE),
     "traitor": Scene("synchronous/om1_n4_commander", ("space",) * 7, sizes=MIDDLE),
-    "lanes": Scene("compare/cap_tour", ("space",) * 10, "unavailable", sizes=MIDDLE),
+    "lanes": Scene("compare/cap_tour", ("space",) * 12, "unavailable", sizes=MIDDLE),
 }
 PICTURES = [
     pytest.param(scene, size, theme, id=f"{name}-{size[0]}x{size[1]}-{theme}")
