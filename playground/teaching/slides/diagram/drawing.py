@@ -219,7 +219,8 @@ class Drawing:
     def _list_events(self) -> list[Event]:
         steps = [*self._past, *self._shown]
         events = [event for step in steps for event in step.events.values()]
-        events += (message.source for message in self._scene.carried)
+        ended = (m for step in self._past for m in step.ended if m.fate != "withdrawn")
+        events += (message.source for message in (*self._scene.carried, *ended))
         return [e for e in dict.fromkeys(events) if e in self._rings or self._has_dot(e)]
 
     def _has_dot(self, event: Event) -> bool:

@@ -219,7 +219,8 @@ class Fitter:
                 layout.start = self._left + width
                 layout.shows_past = True
                 layout.add(positions, first_free, min(zoom, MAX_STRETCH))
-        senders = dict.fromkeys(m.source for m in past.messages if m.source not in layout.events)
+        drawn = [*past.messages, *(message for step in past.steps for message in step.ended)]
+        senders = dict.fromkeys(m.source for m in drawn if m.source not in layout.events)
         for n, event in enumerate(sorted(senders, key=lambda event: event.n), 1):
             layout.events[event] = self._left + n * (first_free - self._left) / len(senders)
         for message in past.messages:
