@@ -214,7 +214,7 @@ async def test_a_solution_is_downloaded_and_graded_and_nothing_else_is_written(
 @on_screen
 async def test_a_link_to_a_part_of_an_index_opens_the_step_of_its_slide(browser: Browser) -> None:
     async with browser.visiting("?open=courses/chase&part=tpc_plain.2pc-phase-2") as d:
-        assert "4b of 5" in d.text() and "Phase 2 begins" in d.text()
+        assert "4b of 5" in d.text() and "Phase 2: each" in d.text()
 
 
 def rewrite_course(*parts: str) -> None:

@@ -159,7 +159,7 @@ def test_a_named_kind_is_labelled_in_the_past_only_if_it_equals_the_steps_own():
 
 
 def test_a_past_output_with_a_named_value_keeps_its_label():
-    assert "→ Returned A" in read_figure(show("one_register", "4 of 5"))
+    assert "→ Returned found" in read_figure(show("cs_lost_ring", "4b"))
 
 
 def test_no_message_of_a_small_step_is_routine():

@@ -38,7 +38,7 @@ def list_texts(slide: Slide) -> list[str]:
 def test_a_table_drops_empty_rows_and_columns_but_not_those_of_nodes(tmp_path: Path) -> None:
     rows = '[["kept", "x", ""], ["blank", "", ""], ["p1", "", ""]]'
     texts = list_texts(show(tmp_path, f'Table(["", "vote", "locks"], {rows})'))
-    assert texts == ["Sketch0", "vote", "kept", "x", "p1"]
+    assert texts == ["A caption", "vote", "kept", "x", "p1"]
 
 
 def test_a_cell_that_the_step_has_emptied_stays_and_is_framed(tmp_path: Path) -> None:
@@ -59,6 +59,11 @@ def test_a_large_table_keeps_what_has_changed_and_marks_the_rest(tmp_path: Path)
     assert {"fresh", "7", "r9", "59", "r59", "…"} <= {*list_texts(slide)}
     assert "r0" not in list_texts(slide)
     assert len(slide.figure.remarks) == 2
+
+
+def test_a_caption_does_not_announce_a_column_that_is_left_out(tmp_path: Path) -> None:
+    table = 'Table(["", "vote", "locks"], [["a", "x", ""]])'
+    assert list_texts(show(tmp_path, table, doc="Votes and locks."))[0] == "Sketch0"
 
 
 def test_a_caption_explains_only_the_symbols_that_are_shown(tmp_path: Path) -> None:
