@@ -2,6 +2,7 @@
 
     python -m tests.lessons              the faults of all lessons, and the balance of the answers
     python -m tests.lessons NAME...      also the events and the chain of each part of these
+    python -m tests.lessons --parts      print the parts' fingerprints for `released_parts.txt`
     python -m tests.lessons --record     print the steps' fingerprints for `released_steps.txt`
 
 The rules are in docs/teaching.md. A part is one press of `space`. Its chain is its longest path of
@@ -32,6 +33,7 @@ MAX_ADVANTAGE = 0.05
 """By how much a rule of thumb, such as "pick the longest choice", may beat guessing."""
 
 RECORD = Path(__file__).parent / "compatibility" / "released_steps.txt"
+PARTS_RECORD = RECORD.with_name("released_parts.txt")
 
 SOURCE = re.compile(r"\b(?:lectures?|slides?|decks?|quiz\w*)\b", re.IGNORECASE)
 SOURCE_IN_NOTES = re.compile(r"\bthe (?:lectures?|decks?|slides?)\b|\b(?:quiz|slide) \d", re.I)
@@ -130,9 +132,16 @@ def format_steps(name, parts):
     return [str(script.start), *(f"{part.fingerprint % 0x10000:04x}" for part in ends)]
 
 
+def format_parts(name, parts):
+    """Return the fingerprint of each part that has a letter, as in "1a=5706"."""
+    numbering = Numbering(script_of(name).step)
+    labelled = ((numbering.label(n), part) for n, part in enumerate(parts, 1))
+    return [f"{n}={part.fingerprint % 0x10000:04x}" for n, part in labelled if not n.isdigit()]
+
+
 @cache
-def released():
-    rows = RECORD.read_text(encoding="utf-8").splitlines()
+def released(record=RECORD):
+    rows = record.read_text(encoding="utf-8").splitlines()
     return {row.split()[0]: row.split()[1:] for row in rows if not row.startswith("#")}
 
 
@@ -147,6 +156,8 @@ def find_faults(name, parts):
         else:
             first = next(n for n in range(len(was)) if now[n] != was[n])
             yield f"step {first} does not end where it did when it was released"
+    for moved in sorted({*released(PARTS_RECORD).get(name, ())} - {*format_parts(name, parts)}):
+        yield f"step {moved.partition('=')[0]} does not end where it did when it was released"
     if SOURCE.search(f"{script.title} {script.lesson} {script.recap}"):
         yield "the title, conclusion or recap cites a lecture"
     for done, (step, part) in enumerate(zip(script.step, parts, strict=True), 1):
@@ -189,11 +200,14 @@ def rate_rules_of_thumb(names):
 
 
 def main(words):
-    names = [word for word in words if word != "--record"] or [*files()]
+    names = [word for word in words if not word.startswith("--")] or [*files()]
     for name in names:
         parts = measure(name)
         if "--record" in words:
             print(name, *format_steps(name, parts))
+            continue
+        if "--parts" in words:
+            print(name, *format_parts(name, parts))
             continue
         if words:
             numbering = Numbering(script_of(name).step)
@@ -202,7 +216,7 @@ def main(words):
             print(f"{name}, events/chain:", ", ".join(sizes))
         for fault in find_faults(name, parts):
             print(f"{name}: {fault}")
-    if "--record" not in words:
+    if not {"--record", "--parts"} & {*words}:
         for rule, (right, chance, total) in rate_rules_of_thumb(names).items():
             print(f"{rule} is right in {right:.0f} of {total} questions, guessing in {chance:.0f}")
 

@@ -339,7 +339,7 @@ def test_a_crash_in_mid_step_leaves_only_the_messages_that_were_sent():
 
 
 def test_clocks_that_differ_are_read_at_their_events():
-    assert "clock 5\nTell p2" in read_figure(show("pc_skew", "1c"))
+    assert "clock 5\nTell p2" in read_figure(show("pc_skew", "1b"))
     assert "clock 1\nTell p3" in read_figure(show("pc_skew", "2a"))
 
 

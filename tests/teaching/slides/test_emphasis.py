@@ -153,8 +153,17 @@ def test_an_answer_labels_the_earlier_messages_whose_values_it_names():
     assert {"p1=lost", "p1=found"} < {*read_figure(answer).splitlines()}
 
 
-def test_a_named_kind_is_labelled_in_the_past_only_if_it_equals_the_steps_own():
-    assert not any(arrow.faded for arrow in list_arrows(show("pbft_equivocate", "4d")))
+def test_a_named_kind_is_labelled_in_the_past_only_if_it_equals_the_steps_own(tmp_path):
+    steps = [
+        {"say": "One.", "do": ["fire r0 Timeout", "deliver ViewChange r0>*", "fire r1 Timeout"]},
+        {"say": "Each has two ViewChanges.", "do": ["deliver ViewChange r1>*"]},
+    ]
+    request = {
+        "say": "Ask.",
+        "do": ["ask c1 Call f=write value=A", "fire c1 Retry", "deliver Request c1>*"],
+    }
+    slide = make_slides(tmp_path, protocol="pbft", step=[request, *steps])[3]
+    assert sum(not arrow.faded for arrow in list_shapes(slide, "delivered")) == 6
     assert read_figure(show("px_duel", "4 of")).splitlines().count("Prepare") == 1
 
 
