@@ -45,7 +45,8 @@ class Channel:
     """One end of the pipes between parent and child. `at_end` is called when the other closes."""
 
     def __init__(self, incoming: IO[bytes], outgoing: IO[bytes], at_end: Callable[[], Any]) -> None:
-        self._outgoing, self._at_end = outgoing, at_end
+        self._outgoing = outgoing
+        self._at_end = at_end
         self._frames: SimpleQueue[bytes] = SimpleQueue()
         # Windows can't poll pipes.
         threading.Thread(target=self._read, args=(incoming,), daemon=True).start()
@@ -83,7 +84,8 @@ class Child(Channel):
 
     def __init__(self, module: str, quiet: bool = False) -> None:
         """A `quiet` child writes nothing to the terminal, where it would tear a screen."""
-        pipe, errors = subprocess.PIPE, subprocess.DEVNULL if quiet else None
+        pipe = subprocess.PIPE
+        errors = subprocess.DEVNULL if quiet else None
         command = make_command(module)
         self.process = subprocess.Popen(command, stdin=pipe, stdout=pipe, stderr=errors)
         assert self.process.stdin is not None and self.process.stdout is not None
@@ -107,7 +109,8 @@ def connect_to_parent() -> Channel:
     """Take over standard input and output, so that a protocol that prints or reads can't disturb
     the exchange. The process ends with its input, so it never outlives the parent.
     """
-    incoming, outgoing = os.fdopen(os.dup(0), "rb"), os.fdopen(os.dup(1), "wb")
+    incoming = os.fdopen(os.dup(0), "rb")
+    outgoing = os.fdopen(os.dup(1), "wb")
     nothing = os.open(os.devnull, os.O_RDWR)
     os.dup2(nothing, 0)
     os.dup2(nothing, 1)

@@ -66,7 +66,8 @@ def stop_asking() -> None:
 
 def require(path: Path, arguments: Sequence[str] = ()) -> None:
     """Raise NotAllowed unless the user has agreed, or agrees now."""
-    current, command = _policies[-1], _format_command(path, arguments)
+    current = _policies[-1]
+    command = _format_command(path, arguments)
     if current.everything or command in current.commands:
         return
     if current.ask is None or not current.ask(command):

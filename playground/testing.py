@@ -144,7 +144,8 @@ def _add_new_steps(session: Session, line: str, named: set[str]) -> None:
 
     def deliver_new() -> bool:
         for _ in range(MAX_ADDED_STEPS):
-            flights, world = session.state.in_flight(), session.world
+            flights = session.state.in_flight()
+            world = session.world
             if any(session.resolver.means(command.which, f.envelope) for f in flights):
                 return True
             new = (f for f in flights if type(f.envelope.message).__name__ not in named)

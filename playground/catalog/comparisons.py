@@ -8,7 +8,8 @@ from playground.catalog import scenarios
 from playground.text.errors import BadInput, describe_unknown
 
 KIND = scenarios.ScriptKind(scenarios.COMPARISONS, scenarios.LANE_PATTERN)
-files, exists = KIND.files, KIND.exists
+files = KIND.files
+exists = KIND.exists
 
 
 def names() -> list[str]:

@@ -124,7 +124,8 @@ class CourseFile:
 
     def title(self, number: int) -> str:
         """Return a part's title, or else that of its script. Raises BadInput."""
-        part, script = self.course.part[number], self.script(number)
+        part = self.course.part[number]
+        script = self.script(number)
         return part.title or (scenarios.read_title(script) if script else part.slide)
 
 

@@ -36,7 +36,8 @@ FAMILIES = (
 )
 """The families in teaching order. Any others follow."""
 
-LOCAL_FAMILY, MAX_LOCAL_FILES = "yours", 100
+LOCAL_FAMILY = "yours"
+MAX_LOCAL_FILES = 100
 """The family of the files in the current folder, and the most files to examine there."""
 
 NORMAL_CASE = "normal case"
@@ -233,7 +234,8 @@ def _describe_script(kind: str, name: str, path: Path, family: str) -> tuple[Ent
     """Return what all TOML files have in common, and the text above the first table."""
     source = try_read_text(path)
     top = f"\n{source}".partition("\n[")[0]  # also where the first line begins a table
-    title, about = _read_value(top, "title") or path.stem, _read_value(top, "lesson")
+    title = _read_value(top, "title") or path.stem
+    about = _read_value(top, "lesson")
     aliases = _read_list(top, "aliases")
     return Entry(kind, name, family, title, about, aliases=aliases, source=source), top
 

@@ -119,7 +119,8 @@ def warn_of_redefined_functions(module: ModuleType, roles: Iterable[type[Role]])
     own = [f for f in own if f.__module__ == module.__name__ and not _is_used(f, f.__name__)]
     methods = [m for role in roles for m in vars(role).values() if inspect.isfunction(m)]
     for function in own:
-        name, code = function.__name__, function.__code__
+        name = function.__name__
+        code = function.__code__
         callers = [m for m in methods if name in m.__code__.co_names and name in m.__globals__]
         if caller := next((m for m in callers if m.__globals__[name] is not function), None):
             problem = f"the imported roles still call the original {name}"

@@ -20,7 +20,8 @@ def warn_of_lost_messages(module: ModuleType, roles: Iterable[type[Role]]) -> No
     """Warn of handlers that a namesake replaces, and of sent messages that no role handles."""
     try:
         source = Path(str(module.__file__)).read_bytes()
-        nodes, lines = list(ast.walk(parse_python(source))), source.splitlines()
+        nodes = list(ast.walk(parse_python(source)))
+        lines = source.splitlines()
     except (OSError, SyntaxError):  # a module without a source file
         return
     shown = vars(module).setdefault("__warningregistry__", {})

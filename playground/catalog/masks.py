@@ -38,7 +38,8 @@ class Mask(NamedTuple):
 
     def spell(self, place: str = "shell") -> str:
         """Write the needed settings as they are typed in this place."""
-        pairs, whole = format_settings(self.needs), {**self.setup, **self.needs}
+        pairs = format_settings(self.needs)
+        whole = {**self.setup, **self.needs}
         toml = " and ".join(f"{name} = {json.dumps(value)}" for name, value in self.needs.items())
         return {
             "shell": " ".join(f"--set {quote(pair)}" for pair in pairs),
@@ -102,7 +103,8 @@ def find_mask(protocol: ProtocolFile, bug: Bug, setup: Mapping[str, Any]) -> Mas
     unmet: dict[str, Any] = {}
     for word in needs.split():
         [name] = needed = parse_settings([word.replace(">=", "=")])
-        given, wanted = read(name), read(name, needed)
+        given = read(name)
+        wanted = read(name, needed)
         if (given is not None and given < wanted) if ">=" in word else given != wanted:
             unmet |= needed
     cause = " ".join(f"{name}={text(read(name))}" for name in unmet)

@@ -60,7 +60,8 @@ def import_bundled(name: str) -> ModuleType:
     """Import a bundled protocol, even if the user has a module or package called `protocols`."""
     family = name.rpartition(".")[0]
     for parent in ("protocols", family):
-        package, ours = importlib.import_module(parent), str(ROOT.joinpath(*parent.split(".")))
+        package = importlib.import_module(parent)
+        ours = str(ROOT.joinpath(*parent.split(".")))
         if ours not in (folders := getattr(package, "__path__", [])):
             package.__path__ = [*folders, ours]
     return import_from_package(name, name)
@@ -231,7 +232,8 @@ def list_sources(protocol: ModuleType) -> list[Path]:
     """Return the file of a protocol, and those from its folder that have been imported."""
     if (file := getattr(protocol, "__file__", None)) is None:
         return []
-    own, others = Path(file).resolve(), map(_source_file, [*sys.modules.values()])
+    own = Path(file).resolve()
+    others = map(_source_file, [*sys.modules.values()])
     return [own, *(other for other in others if other and other.parent == own.parent)]
 
 

@@ -74,7 +74,8 @@ class Numbering:
         number = self.number(done)
         if not number:
             return "0"
-        first, end = self._starts[number - 1], self.count(number)
+        first = self._starts[number - 1]
+        end = self.count(number)
         told = min(end, self.last) if done <= self.last else end
         return f"{number}{ascii_lowercase[done - first - 1] if told - first > 1 else ''}"
 

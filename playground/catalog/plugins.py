@@ -11,7 +11,8 @@ from functools import cache
 from importlib.util import find_spec
 from pathlib import Path
 
-PROTOCOLS, SCENARIOS = "playground.protocols", "playground.scenarios"
+PROTOCOLS = "playground.protocols"
+SCENARIOS = "playground.scenarios"
 
 
 def find_entry_points(group: str) -> dict[str, str]:

@@ -108,7 +108,8 @@ class ProgramFile(ProtocolFile):
 
         A preview would change the state of the node's process, which only a replay could restore.
         """
-        node, message = world.nodes[envelope.dst], envelope.message
+        node = world.nodes[envelope.dst]
+        message = envelope.message
         if not (isinstance(node, Node) and isinstance(message, JsonMessage)) or node.stopped:
             return ()
         line = line_of(envelope.src, envelope.dst, message)

@@ -19,7 +19,9 @@ LANE_PATTERN = re.compile(r"^[ \t]*\[\[\s*lane\s*\]\]", re.MULTILINE)
 PART_PATTERN = re.compile(r"^[ \t]*\[\[\s*part\s*\]\]", re.MULTILINE)
 """Matches a [[part]] header, which identifies a file as a course."""
 
-COMPARISONS, COURSES, CHALLENGES = "compare", "courses", "challenges"
+COMPARISONS = "compare"
+COURSES = "courses"
+CHALLENGES = "challenges"
 """The folders of comparisons, courses and challenges."""
 
 CONTINUED_SUFFIX = ", continued"

@@ -99,7 +99,8 @@ class PlaygroundCommand(TyperCommand):
 
 def _write_parameters(command: Any, ctx: Any, formatter: Any) -> None:
     """Write the help of a command's arguments, and that of its options under their headings."""
-    arguments, options = [], {}
+    arguments = []
+    options = {}
     for parameter in command.get_params(ctx):
         if record := parameter.get_help_record(ctx):
             if parameter.param_type_name == "argument":

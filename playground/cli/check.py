@@ -34,7 +34,8 @@ def command(file: Files, as_json: JSON = False) -> int:
     a search checks the answer, and it computes a missing par. Markdown that will not be drawn gets
     a warning. Exits with 0 if all files are valid, and with 2 otherwise.
     """
-    checker, printed = _Checker(), set[str]()
+    checker = _Checker()
+    printed = set[str]()
     results: list[_Checked] = []
     try:
         for name in file:

@@ -88,7 +88,8 @@ class ComparisonPrinter:
     def _print_ending(
         self, tail: list[tuple[str, Expectation]], end: list[tuple[str, Expectation]]
     ) -> int:
-        rows, out = self._lanes.rows, self._out
+        rows = self._lanes.rows
+        out = self._out
         if listed := [(name, e) for name, e in (*tail, *end) if self._verbose or not e.ok]:
             out.print_prose("", "At the end:")
         for name, expectation in listed:
@@ -100,7 +101,8 @@ class ComparisonPrinter:
         return int(not all(e.ok for e in compared))
 
     def _print_row(self, row: ComparisonRow) -> None:
-        step, out = self._lanes.comparison.step[row.number - 1], self._out
+        step = self._lanes.comparison.step[row.number - 1]
+        out = self._out
         print()
         heading = f"Step {self._lanes.place}."
         if row.say.strip():

@@ -30,7 +30,8 @@ def _check_config() -> None:
     if not (settings.keys or settings.theme):
         return
     # Checking these imports Textual, which would double the time of a short command.
-    checked, valid = state_folder() / "valid_config", ascii((__version__, settings, own))
+    checked = state_folder() / "valid_config"
+    valid = ascii((__version__, settings, own))
     with suppress(OSError):
         if checked.read_bytes() == valid.encode():
             return

@@ -28,7 +28,8 @@ def policy_for(arguments: list[str]) -> AbstractContextManager[None]:
     Raises BadInput if --allow-programs is given to a command that never starts programs.
     """
     first = next((word for word in arguments if not word.startswith("-")), "open")
-    command, flagged = first if first in COMMANDS else "open", remove_flag(arguments) != arguments
+    command = first if first in COMMANDS else "open"
+    flagged = remove_flag(arguments) != arguments
     if command not in PROGRAM_COMMANDS:
         never = f"{command} never starts a program"
         if flagged:

@@ -35,7 +35,8 @@ def print_counterexample(heading: str, found: Counterexample, verbose: bool) -> 
 
 
 def describe_length(found: Counterexample) -> str:
-    steps, commands = len(found.steps), len(found.script)
+    steps = len(found.steps)
+    commands = len(found.script)
     folded = f" in {format_count(commands, 'command')}" if commands < steps else ""
     return format_count(steps, "step") + folded
 
@@ -45,7 +46,8 @@ def print_trace(found: Counterexample, verbose: bool) -> None:
     if verbose:
         _print_sentences(found)
         return
-    out, trace = StyledPrinter(Hues(found.trace)), EventTrace(found.session)
+    out = StyledPrinter(Hues(found.trace))
+    trace = EventTrace(found.session)
     out.hues.complete(found.session.protocol)
     with redirect_stdout(sys.stderr):  # the handlers run again, and may print
         rows = list(_format_rows(found, trace))

@@ -27,7 +27,8 @@ if TYPE_CHECKING:
 DEFAULT_JOBS = 8
 """The maximum number of processes without --jobs. It is limited because each has its own cache."""
 
-DEFAULT_SECONDS, SECONDS_BEFORE_TIMED_RUN = 20.0, 5.0
+DEFAULT_SECONDS = 20.0
+SECONDS_BEFORE_TIMED_RUN = 5.0
 
 STATUS = {"bounded": 0, "violation": 1, "failed": 1, "inconclusive": 3}
 
@@ -112,7 +113,8 @@ def command(
         bin_, time_limit, rate, concurrency, latency, availability, topology, nemesis,
         consistency_models,
     )  # fmt: skip
-    words, load = [*filter(None, [bin_, target]), *(arguments or ())], None
+    words = [*filter(None, [bin_, target]), *(arguments or ())]
+    load = None
     is_save_given = save is not None
     if not words:
         raise BadInput("missing argument 'SCENARIO|PROTOCOL'; try playground fuzz --help")

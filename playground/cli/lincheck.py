@@ -136,8 +136,11 @@ def command(
         timeline = read_timeline(source, model, init)
         return EXIT_STATUS[check_timeline(timeline, guarantee, time, model is None, as_json)]
     recording = load(source, model, init, porcupine, strict)
-    result, notes = CheckResult(None, "the check was interrupted"), []
-    began, seconds, interrupted = perf_counter(), 0.0, False
+    result = CheckResult(None, "the check was interrupted")
+    notes = []
+    began = perf_counter()
+    seconds = 0.0
+    interrupted = False
     try:
         result = check_guarantee(guarantee, recording.operations, recording.obj, time)
         seconds = perf_counter() - began

@@ -29,7 +29,8 @@ def command(words: Filter = None, unfold: All = False, as_json: JSON = False) ->
     A protocol's lessons are only counted, unless you give a filter or --all. A filter lists what
     fits, best first.
     """
-    installed, query = entries.list_installed(), " ".join(words or ()).strip()
+    installed = entries.list_installed()
+    query = " ".join(words or ()).strip()
     found = _select(installed, query) if query else installed
     if as_json:
         print_json(_report(found))

@@ -13,10 +13,12 @@ from playground.text.errors import BadInput
 if TYPE_CHECKING:
     from playground.maelstrom.timed.schedule import Load
 
-DEFAULT_WORKLOAD, DEFAULT_NODES = "lin-kv", 5
+DEFAULT_WORKLOAD = "lin-kv"
+DEFAULT_NODES = 5
 """Maelstrom's defaults, which apply with --bin."""
 
-MAX_REQUESTS, MAX_SECONDS = 200_000, 3_600
+MAX_REQUESTS = 200_000
+MAX_SECONDS = 3_600
 
 
 Bin = Annotated[
@@ -101,7 +103,8 @@ class MaelstromOptions:
         from playground.maelstrom.timed.schedule import Load
 
         limit = next(s for s in (self.time_limit, seconds, Load.time_limit) if s is not None)
-        rate, latency = Load.rate if self.rate is None else self.rate, self.latency or 0
+        rate = Load.rate if self.rate is None else self.rate
+        latency = self.latency or 0
         if not 0 < limit <= MAX_SECONDS:
             raise BadInput(f"--time-limit must be above 0 and at most {MAX_SECONDS:,} seconds")
         if not (isfinite(rate) and isfinite(latency)):

@@ -36,7 +36,8 @@ def print_expectation(out: StyledPrinter, e: Expectation, verbose: bool, lane: s
 
 def count_expectations(compared: Sequence[Expectation]) -> tuple[str, str]:
     """Return a sentence on how many expectations are met, and its style."""
-    failed, total = [e for e in compared if not e.ok], len(compared)
+    failed = [e for e in compared if not e.ok]
+    total = len(compared)
     if not compared:
         return "There were no expectations to check.", ""
     if not failed:

@@ -68,7 +68,8 @@ def command(
 
 def _create_protocol(path: Path) -> None:
     """Write the template protocol and its test, renamed after the file."""
-    test, typed = path.with_name(f"test_{path.name}"), _format_path(path)
+    test = path.with_name(f"test_{path.name}")
+    typed = _format_path(path)
     words = {"Echo": path.stem.replace("_", " ").capitalize(), "echo": path.stem}
     with _create_all([path, test]):
         for file, template in ((path, "echo.py"), (test, "test_echo.py")):

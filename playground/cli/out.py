@@ -77,7 +77,8 @@ def terminal_width() -> int | None:
 
 def print_text(text: str = "", style: str = "", indent: int = 0, hang: int = 0) -> None:
     """Print one paragraph. Continuation lines are indented by `hang` more columns."""
-    margin, width = " " * indent, terminal_width()
+    margin = " " * indent
+    width = terminal_width()
     line = margin + escape_controls(text)
     if width is not None and len(line) > width:
         line = textwrap.fill(

@@ -65,7 +65,8 @@ class PlaybackPrinter:
 
         The tail of a lesson is played unprinted, so that all expectations are checked.
         """
-        playback, numbering = self._playback, self._playback.numbering
+        playback = self._playback
+        numbering = self._playback.numbering
         printed = numbering.last if until is None else numbering.count(until)
         try:
             self._print_opening()
@@ -129,7 +130,8 @@ class PlaybackPrinter:
         self._in_saved_run = bare
 
     def _print_state(self) -> None:
-        playback, out = self._playback, self._out
+        playback = self._playback
+        out = self._out
         print()
         out.print_prose("", "At the end:" if playback.over else "So far:")
         for sentence, style in self._summarize():
@@ -181,7 +183,8 @@ class PlaybackPrinter:
 
 def _spell_why_command(playback: Playback) -> str:
     """Return the command that explains what has failed in the run so far, or "" if none does."""
-    session, path = playback.session, playback.file.path
+    session = playback.session
+    path = playback.file.path
     if path.suffix.lower() != ".toml":  # a protocol's default workload has no file
         return ""
     broken = session.state.list_alarms()

@@ -28,7 +28,8 @@ def resolve_name(name: str, kinds: Collection[str] = KINDS) -> str:
 
 def resolve_arguments(command: str, argument: str, values: dict[str, Any]) -> None:
     """Resolve the names among a command's values in place. `argument` is its first argument."""
-    kinds, given = COMMANDS[command].accepts, values[argument]
+    kinds = COMMANDS[command].accepts
+    given = values[argument]
     if command == "fuzz" and (values["workload"] or values["bin_"] or values["nodes"] is not None):
         return  # the target is a program
     if command == "compare":
@@ -43,7 +44,8 @@ def resolve_arguments(command: str, argument: str, values: dict[str, Any]) -> No
 
 def _resolve_comparison(values: dict[str, Any], argument: str) -> None:
     """Resolve the script, and the protocols for a script that has no columns of its own."""
-    words, script = [*(values[argument] or ())], values["script"]
+    words = [*(values[argument] or ())]
+    script = values["script"]
     if not script and not words:
         return
     name = script or words.pop(0)
@@ -74,7 +76,8 @@ def join_name(arguments: Sequence[str], kinds: Collection[str], several: bool) -
 
 def _is_one_name(words: Sequence[str], kinds: Collection[str], several: bool) -> bool:
     own = [entry for end in (".toml", ".py") for entry in entries.list_local(end) if entry.aliases]
-    listed, name = [*entries.list_installed(), *own], " ".join(words)
+    listed = [*entries.list_installed(), *own]
+    name = " ".join(words)
     if resolver.match_whole_name(name, listed) or not_included.find(name):
         return True
     if several and all(len(resolver.find_candidates(w, listed, kinds)) == 1 for w in words):

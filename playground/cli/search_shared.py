@@ -66,7 +66,8 @@ def starting_point(
     if not scenarios.exists(target):
         if until:
             raise BadInput(f"{target} is a protocol and has no steps; leave out --until")
-        protocol, began = catalog.load(target), monotonic()
+        protocol = catalog.load(target)
+        began = monotonic()
         # A program has few nodes, and its first build takes long whatever their number.
         with nullcontext() if is_program(target) else _limit_setup(sets, bounds):
             session = Session(protocol, parse_settings(sets))

@@ -13,7 +13,8 @@ from playground.cli.options import argument, option
 from playground.cli.out import escape_controls, print_text
 from playground.text.errors import BadInput
 
-MAX_SESSIONS, MAX_FOLLOWERS = 20, 500
+MAX_SESSIONS = 20
+MAX_FOLLOWERS = 500
 """The default limits.  A session takes up to three processes, and a follower only a socket."""
 
 
@@ -58,7 +59,9 @@ def command(
     from playground.web.server.access import Address
     from playground.web.shared import SUFFIXES, SharedFiles, check, check_settings, collect
 
-    address, shared, title = Address.of(host, port, public_url), SharedFiles(), name
+    address = Address.of(host, port, public_url)
+    shared = SharedFiles()
+    title = name
     if name.lower().endswith(SUFFIXES):
         shared = collect([name])
         name = title = shared.listed[0]

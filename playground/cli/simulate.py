@@ -96,7 +96,8 @@ def command(
     plan = Plan(load(protocol), parse_settings(set_ or []), tuple(ask or ()), schedule, odds)
     plans = variations(plan, vary)
     outcomes: dict[str, list[RunResult]] = {name: [] for name in plans}
-    total, drawn = runs * len(plans), histogram or ()
+    total = runs * len(plans)
+    drawn = histogram or ()
     with suppress(KeyboardInterrupt), _show_progress(total) as advance:
         # The set-ups take turns, so that an interrupted comparison has results for each.
         for number in range(runs):

@@ -150,7 +150,8 @@ def _print_unanswered(summary: Summary, heading: str = "") -> None:
 
 def _describe_runs(plan: Plan, summary: Summary) -> str:
     """Describe the runs, as in "ring, 100 runs with seeds 0 to 99, random schedule, loss 0.1"."""
-    runs, first = len(summary.outcomes), summary.seed
+    runs = len(summary.outcomes)
+    first = summary.seed
     odds: dict[str, float] = {"loss": plan.odds.loss, "duplicate": plan.odds.duplicate}
     if isinstance(crashes := plan.odds.crashes, int):
         odds["crash"] = crashes
@@ -219,7 +220,8 @@ def _print_frequency(summary: Summary, name: str) -> BrokenInRun:
     violations = [v for v in summary.violations if v.property == name]
     first = min(violations, key=lambda v: not v.blame.bug)
     label = summary.labels.get(name, "")
-    runs, title = len(summary.outcomes), f"The property {quote_full_title(name, label)}"
+    runs = len(summary.outcomes)
+    title = f"The property {quote_full_title(name, label)}"
     if runs > 1:
         bugs = sum(v.blame.bug for v in violations)
         often = f"{title} was violated in {len(violations)} of {runs} runs"

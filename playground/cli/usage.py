@@ -30,7 +30,8 @@ def describe_repeats(command: Any, ctx: Any, arguments: list[str]) -> Iterator[s
     values, _, given = command.make_parser(ctx).parse_args(args=list(arguments))
     for option, times in Counter(given).items():
         if times > 1 and not (option.multiple or option.is_flag):
-            flag, last = long_flags(option)[0], values[option.name]
+            flag = long_flags(option)[0]
+            last = values[option.name]
             yield f"{flag} is given {times} times but takes one value; using the last, {last!r}"
 
 

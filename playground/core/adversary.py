@@ -23,7 +23,8 @@ def as_forged(world: World, envelope: Envelope) -> Envelope:
     """
     auth = world.rules.model.auth
     for proof in sorted(needed(envelope.message, auth, world.corrupt) - world.spoken, key=repr):
-        body, recipient = text(proof.body), ""
+        body = text(proof.body)
+        recipient = ""
         if isinstance(proof, Tagged):
             [reader] = proof.good
             recipient = f" for {reader}"

@@ -179,7 +179,8 @@ def find_excess_faults(world: World, rebooted: frozenset[Pid] = frozenset()) -> 
     down, group = count_crashes(world, (world.down | rebooted) - traitors)
     if world.rules.model.byzantine:
         traitors = traitors.intersection(counted_nodes(world))
-    byzantine, silent = len(traitors), max(0, down - group.crashes)
+    byzantine = len(traitors)
+    silent = max(0, down - group.crashes)
     bound = tolerated_traitors(world)
     if (excess := byzantine + silent - bound) <= 0:
         return None
@@ -272,7 +273,9 @@ def _timing_breaches(before: World, action: Elapse | Fire | SetClock, after: Wor
 
 def _check_clocks(before: World, after: World) -> list[Breach]:
     """Report the clocks that the step has taken beyond the model's bound on their error."""
-    bound, old, new = before.rules.model.clock_error, before.time, after.time
+    bound = before.rules.model.clock_error
+    old = before.time
+    new = after.time
     if bound is None or old is None or new is None:
         return []
     off = f"more than {text(bound)}"
@@ -289,7 +292,9 @@ def _find_late(before: World, after: World) -> list[Breach]:
     """Report the messages and timers that became late as time passed. With bounded delays, a
     due timer must fire immediately.
     """
-    delay, now, then = before.rules.model.delay, before.time, after.time
+    delay = before.rules.model.delay
+    now = before.time
+    then = after.time
     assert delay is not None and now is not None and then is not None
     due_by = [e.at + delay for e in before.network if e.at is not None and _is_late(before, e)]
     late = []

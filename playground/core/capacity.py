@@ -31,7 +31,8 @@ def describe_overflow(
     for envelope in sent:
         held[_queue_of(envelope)] += 1
         if held[_queue_of(envelope)] > capacity:
-            kind, link = type(envelope.message).__name__, f"{envelope.src}>{envelope.dst}"
+            kind = type(envelope.message).__name__
+            link = f"{envelope.src}>{envelope.dst}"
             summary = f"{envelope.src} cannot send {kind}: {link} is full"
             return Obstacle("full", summary, f"{link} full")
     return None

@@ -50,7 +50,8 @@ def resolve_choice(world: World, pid: Pid, option: Timer) -> World:
     """Return the world after a node has picked `option`: all options of that choice are removed.
     The option's handler is not run.
     """
-    gone, time = layer_options(option.path, pid, world.timers), world.time
+    gone = layer_options(option.path, pid, world.timers)
+    time = world.time
     for timer in gone:
         time = time and time.unset(*timer)
     timers = world.timers.difference(gone)

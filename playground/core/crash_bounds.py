@@ -125,12 +125,14 @@ def reliable_nodes(world: World) -> frozenset[Pid]:
 
 def resolve_groups(start: World) -> tuple[FixedGroup, ...]:
     """Return the model's fixed groups, and then one of the other nodes. Raises NotEnabled."""
-    model, groups = start.rules.model, list[FixedGroup]()
+    model = start.rules.model
+    groups = list[FixedGroup]()
     for nodes, most in model.fixed_groups.items():
         if isinstance(nodes, type) and not issubclass(nodes, Role):
             raise NotEnabled(f"the model's groups name {nodes.__name__}, which is not a role")
         if isinstance(nodes, type):  # a set-up may have no node of a role
-            name, members = nodes.__name__, _nodes_with_role(start, nodes)
+            name = nodes.__name__
+            members = _nodes_with_role(start, nodes)
         else:
             members = [nodes] if isinstance(nodes, str) else sorted(nodes)
             name = "/".join(members)

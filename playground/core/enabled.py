@@ -44,7 +44,8 @@ def time_until_due(world: World) -> Instant | None:
     With bounded delays, anything that is due now blocks time and the result is 0. A message that is
     already late does not block time.
     """
-    time, delay = time_of(world), world.rules.model.delay
+    time = time_of(world)
+    delay = world.rules.model.delay
     due = [when for when in map(time.when, time.due) if when is not None]
     if delay is None:
         return min((when - time.now for when in due if when > time.now), default=None)

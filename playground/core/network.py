@@ -30,7 +30,9 @@ class Envelope(Record, cache_hash=True):
 
 @lru_cache(maxsize=1 << 16)
 def _sort_key(envelope: Envelope) -> tuple[str, str, str, bool, str, Instant]:
-    src, dst, message = envelope.src, envelope.dst, repr(envelope.message)
+    src = envelope.src
+    dst = envelope.dst
+    message = repr(envelope.message)
     return src, dst, message, envelope.genuine, dotted(envelope.path), envelope.at or Instant(0)
 
 
@@ -99,7 +101,8 @@ class Fifo(Record):
     def swap(self, envelope: Envelope, position: int, others: tuple[Envelope, ...]) -> Fifo:
         """Replace the copy of `envelope` that has `position` copies ahead of it with `others`."""
         link = envelope.src, envelope.dst
-        queue, at = self.links.get(link, ()), -1
+        queue = self.links.get(link, ())
+        at = -1
         try:
             for _ in range(position + 1):
                 at = queue.index(envelope, at + 1)
@@ -130,7 +133,8 @@ Network = Bag | Fifo
 
 def find_reachable(start: Pid, pids: Iterable[Pid], cuts: Collection[Link]) -> set[Pid]:
     """Return `start`, and those of `pids` to which a path without a cut link leads from it."""
-    reached, rest = [start], set(pids) - {start}
+    reached = [start]
+    rest = set(pids) - {start}
     for src in reached:  # the list grows during the loop
         near = {dst for dst in rest if (src, dst) not in cuts}
         rest -= near
@@ -140,7 +144,8 @@ def find_reachable(start: Pid, pids: Iterable[Pid], cuts: Collection[Link]) -> s
 
 def find_sides(pids: Sequence[Pid], cuts: Collection[Link]) -> tuple[tuple[Pid, ...], ...]:
     """Return the connected components of these nodes, counting only links that work both ways."""
-    broken, sides = {*cuts, *((dst, src) for src, dst in cuts)}, []
+    broken = {*cuts, *((dst, src) for src, dst in cuts)}
+    sides = []
     while pids:
         reached = find_reachable(pids[0], pids, broken)
         sides.append(tuple(pid for pid in pids if pid in reached))

@@ -74,14 +74,16 @@ class ShardedMap(Mapping[K, V]):
         return cls(shards, len(items))
 
     def set(self, key: K, value: V) -> ShardedMap[K, V]:
-        shards, at = self._shards.copy(), hash(key) % SHARD_COUNT
+        shards = self._shards.copy()
+        at = hash(key) % SHARD_COUNT
         new = key not in shards[at]
         shards[at] = {**shards[at], key: value}
         return ShardedMap(shards, self._size + new)
 
     def delete(self, key: K) -> ShardedMap[K, V]:
         """Return a copy without the key. Raises KeyError if it is missing."""
-        shards, at = self._shards.copy(), hash(key) % SHARD_COUNT
+        shards = self._shards.copy()
+        at = hash(key) % SHARD_COUNT
         shards[at] = shards[at].copy()
         del shards[at][key]
         return ShardedMap(shards, self._size - 1)

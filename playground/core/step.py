@@ -211,7 +211,8 @@ def _tick(world: World) -> Step:
         if pid not in world.down:
             ticked = _react(result.world, pid, TickEvent())
             node_steps = result.node_steps + ticked.node_steps
-            sent, lost = result.sent + ticked.sent, result.lost + ticked.lost
+            sent = result.sent + ticked.sent
+            lost = result.lost + ticked.lost
             discarded = result.discarded + ticked.discarded
             result = Step(ticked.world, node_steps, sent, lost, discarded=discarded)
     return result
@@ -219,7 +220,8 @@ def _tick(world: World) -> Step:
 
 def _elapse(world: World, by: Instant) -> Step:
     """Advance time. With bounded delays, overdue messages to crashed nodes are lost."""
-    time, delay = time_of(world).advance(by), world.rules.model.delay
+    time = time_of(world).advance(by)
+    delay = world.rules.model.delay
     require_decided(world, *world.rules.pids)
     lost: tuple[Envelope, ...] = ()
     if delay is not None and world.down:
@@ -280,9 +282,13 @@ def _input_path(node: Role, asked: Input) -> Path:
 
 def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> Step:
     """Apply the effects in order, and update the observations."""
-    network, timers, time = world.network, world.timers, world.time
-    choosing, graph = world.choosing, world.rules.model.graph
-    sent, lost = [], []
+    network = world.network
+    timers = world.timers
+    time = world.time
+    choosing = world.choosing
+    graph = world.rules.model.graph
+    sent = []
+    lost = []
     now = time.now if time else None
     for node_step in node_steps:
         for effect in node_step.effects:
@@ -337,7 +343,8 @@ def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> S
 
 def _refuse_effect(node_step: NodeStep, error: Exception) -> HandlerFailed:
     """Return the failure for an invalid effect, located at the handler, which has returned."""
-    node, event = node_step.after, node_step.event
+    node = node_step.after
+    event = node_step.event
     if event is not None and (path := find_handling_layer(node, type(event))) is not None:
         part = part_of(node, path)
         point_at(error, getattr(part, part.handlers[type(event)]))

@@ -42,7 +42,8 @@ class SystemView:
         return events
 
     def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
-        kind, envelopes = messages.kind, self.envelopes(messages)
+        kind = messages.kind
+        envelopes = self.envelopes(messages)
         return [(e.src, e.dst, e.message) for e in envelopes if isinstance(e.message, kind)]
 
     def members(self, role: type[R]) -> list[R]:

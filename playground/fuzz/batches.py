@@ -43,7 +43,8 @@ class ProtocolSampler:
     """The batches of one seed, from the present state of a session."""
 
     def __init__(self, session: Session, scope: Scope) -> None:
-        self._session, self._seed = session, scope.seed
+        self._session = session
+        self._seed = scope.seed
         self.fuzzer = fuzzer_for(session, scope)
 
     def count_steps(self, number: int) -> float:
@@ -76,12 +77,14 @@ def pickle_job(session: Session, scope: Scope) -> bytes:
 def serve_batch(job: bytes, batch: Batch, tell: Tell) -> bytes:
     """Run a batch on a worker, and return its last report. `tell` gets the earlier ones."""
     sampler = _unpickle_job(job)
-    tally, reported = Tally(), monotonic()
+    tally = Tally()
+    reported = monotonic()
 
     def poll() -> None:
         nonlocal reported
         if monotonic() - reported >= REPORT_SECONDS:
-            reported, tally.reach = monotonic(), sampler.fuzzer.meter.read()
+            reported = monotonic()
+            tally.reach = sampler.fuzzer.meter.read()
             if not tell(pickle.dumps(Report(batch.number, tally, False))):
                 raise Stopped
 

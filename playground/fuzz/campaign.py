@@ -68,10 +68,12 @@ def _fuzz_within_model(
     """Fuzz a protocol. If the failure needs a crash that the model does not declare, set it aside,
     and spend the rest of the budget without such crashes: it must not hide a bug.
     """
-    began, effort = budget.clock(), Effort()
+    began = budget.clock()
+    effort = Effort()
     try:
         result = _fuzz_protocol(session, start, scope, budget, progress)
-        found, effort = result.violation, result.effort
+        found = result.violation
+        effort = result.effort
         if not (found and _has_undeclared_crash(found.session, found.first)):
             return result
         aside = OutsideFailure(found.property.name, found.headline(), found.fold(may_pad=False))
@@ -114,7 +116,8 @@ def _fuzz_protocol(
     if found and healing:
         found = replace(found, first=session.state.step, actions=(*healing, *found.actions))
     notes = tuple(replace(note, first=session.state.step) for note in notes)
-    fuzzer, reach = sampler.fuzzer, campaign.tally.reach
+    fuzzer = sampler.fuzzer
+    reach = campaign.tally.reach
     return FuzzResult(
         session=copy_session(session),
         violation=found,
@@ -140,7 +143,8 @@ def _sample_protocol(
     large cluster leaves no time for a run.
     """
     problems: tuple[str, ...] = ()
-    alarm, campaign = Alarm(budget.seconds), None
+    alarm = Alarm(budget.seconds)
+    campaign = None
     try:
         with alarm.watch(is_large(session)):
             sampler = ProtocolSampler(session, scope)

@@ -17,7 +17,8 @@ from playground.search.sentences import Sentence, describe_unrun_lines
 from playground.session.session import Session
 from playground.text.english import join_words
 
-MAX_ROLES, MAX_RANGES = 5, 12
+MAX_ROLES = 5
+MAX_RANGES = 12
 """The number of roles, and of ranges for each, that the text shows. JSON has them all."""
 
 
@@ -68,7 +69,8 @@ def _format_range(each: Range) -> str:
 
 def summarize_reach(session: Session, fuzzer: Fuzzer, reach: Reach) -> Reached:
     """Turn the record of all workers into names and lines."""
-    ranges, tracer = _sort_ranges(session, reach), fuzzer.meter.lines
+    ranges = _sort_ranges(session, reach)
+    tracer = fuzzer.meter.lines
     if is_large(session):  # starting the nodes again would overrun the time limit
         return Reached(ranges, (), ())
     # The nodes started before the first run, and their helpers may have other callers.

@@ -124,7 +124,8 @@ class Finding:
 
     def hints(self) -> list[str]:
         """Return what an author can do if the protocol was never meant to handle this run."""
-        hints, down = [], sorted(self.session.world.down)
+        hints = []
+        down = sorted(self.session.world.down)
         if self.doubt:
             hints.append(f"A replay has not confirmed this. {self.doubt}")
         elif not self.replayable:
@@ -164,9 +165,12 @@ class ProtocolReduction:
     """Shrinks a protocol's failure, and then confirms it."""
 
     def __init__(self, session: Session, fuzzer: Fuzzer, failure: Failure) -> None:
-        self._session, self._fuzzer, self._failure = session, fuzzer, failure
+        self._session = session
+        self._fuzzer = fuzzer
+        self._failure = failure
         self._shrinker = Shrinker(fuzzer, failure)
-        fuzzer.runner.steps, fuzzer.runner.poll = 0, lambda: None
+        fuzzer.runner.steps = 0
+        fuzzer.runner.poll = lambda: None
         failing = self._shrinker.find_failing_prefix(failure.actions)
         if failing is None:
             raise SearchError("a failing run cannot be repeated; a property is not deterministic")
@@ -177,7 +181,8 @@ class ProtocolReduction:
         """Yield the length of the run, at first and whenever it has become simpler. Raises Stopped
         after SHRINK_STEPS, and whatever `poll` raises.
         """
-        runner, shrinker = self._fuzzer.runner, self._shrinker
+        runner = self._fuzzer.runner
+        shrinker = self._shrinker
 
         def poll_within_budget() -> None:
             poll()
@@ -187,7 +192,8 @@ class ProtocolReduction:
         runner.poll = poll_within_budget
         yield len(self._best)
         for simpler in shrinker.shrink(self._best):
-            self._best, self._raised = simpler, shrinker.raised
+            self._best = simpler
+            self._raised = shrinker.raised
             self._stalls.append(shrinker.stall)
             yield len(simpler)
         if self._failure.kind == "liveness":
@@ -203,7 +209,8 @@ class ProtocolReduction:
         """If the live schedule leads into a dead end, its steps are part of the cause. So add them
         to the run, and keep those that the dead end needs.
         """
-        stall, runner = self._stalls[-1], self._fuzzer.runner
+        stall = self._stalls[-1]
+        runner = self._fuzzer.runner
         found = stall and _build_stall_finding(self._session, stall, False)
         if not (stall and found and found.kind == "dead_end" and found.ending):
             return
@@ -230,7 +237,8 @@ class ProtocolReduction:
         has_faults = any(isinstance(action, FaultAction) for action in stall.faulty)
         if has_faults or plan.start.rules.model.timing != "async":
             return ()
-        faults, bounds = Faults(extra=plan.inputs.workload), Bounds(SEARCH_STATES)
+        faults = Faults(extra=plan.inputs.workload)
+        bounds = Bounds(SEARCH_STATES)
         with suppress(SearchError, CannotStep):
             result = find_dead_end(
                 plan.start, stall.goal, faults, bounds, only_owed=True, single=True
@@ -242,7 +250,9 @@ class ProtocolReduction:
         """Confirm the simplest run so far by replay. For an exception in a handler, raise Raised
         with that run. `minimal` says whether shrinking ran to its end.
         """
-        runner, inputs, best = self._fuzzer.runner, self._fuzzer.plan.inputs, self._best
+        runner = self._fuzzer.runner
+        inputs = self._fuzzer.plan.inputs
+        best = self._best
         runner.poll = lambda: None
         if self._raised is not None:
             raise self._raised
@@ -285,9 +295,12 @@ def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Findi
     live = retried and run_live(session, stall._replace(requests=stall.requests[:1]))
     if live is None:
         return None
-    goal, world = stall.goal, session.world
+    goal = stall.goal
+    world = session.world
     left = [o.breach for o in session.state.outside if o.breach.assumption in goal.needs]
-    dead_end, ending, sequel = is_dead_end(world, goal), live.lines, list[LiveLine]()
+    dead_end = is_dead_end(world, goal)
+    ending = live.lines
+    sequel = list[LiveLine]()
     if dead_end and is_dead_end(stopped.world, goal) and stopped.verdicts()[goal.name] in FAILURES:
         session, ending, sequel = stopped, [], ending
     why = f"no progress in {live.steps:,} steps after the faults stopped"

@@ -92,7 +92,8 @@ def run_live(session: Session, stall: Stall) -> LiveRun | None:
 def _settle(session: Session, goal: Property) -> tuple[int, bool]:
     """Return how many steps the live schedule took, and whether it reached the goal."""
     live = SettlingSchedule(session.properties, lambda s: goal.name in s.goals, session.seed)
-    steps, reached = 0, False
+    steps = 0
+    reached = False
     while steps < MAX_LIVE_STEPS and (action := live.next(session.state)) is not None:
         session.history.do(action)
         steps += 1

@@ -37,7 +37,8 @@ def describe_verdict(result: FuzzResult, syntax: Syntax) -> list[Sentence]:
         session = result.session
         scope = qualify_violation(session, found.property, syntax) if session.changes else ()
         return [*describe_finding(found, syntax), *scope, *problems]
-    head, figures = result.headline(), result.timed.describe() if result.timed else []
+    head = result.headline()
+    figures = result.timed.describe() if result.timed else []
     if result.stopped == "interrupt":
         head = f"Interrupted. {head}"
     verdict = [Sentence(head, "bad" if result.complaints else "warn")]
@@ -91,7 +92,8 @@ def fuzz_report(
     """Fuzz a session and describe the result. `asks` are the script's remaining inputs."""
     limits = default_limits(session, request) | request.given
     unused = not asks and not session.state.asks
-    names, seconds = tuple(request.what.split()), limits["time"]
+    names = tuple(request.what.split())
+    seconds = limits["time"]
     scope = Scope(asks=None if unused else asks, properties=names, seed=limits["seed"] or 0)
     budget = Budget(inf if seconds is None else seconds)
     try:

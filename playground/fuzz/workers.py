@@ -43,7 +43,10 @@ class BatchWorkers:
     """
 
     def __init__(self, job: bytes, size: int, cluster: Cluster | None, stack: ExitStack) -> None:
-        self._job, self.size, self.cluster, self._stack = job, size, cluster, stack
+        self._job = job
+        self.size = size
+        self.cluster = cluster
+        self._stack = stack
         self.is_local = cluster is None
         self._busy: dict[int, Task] = {}
         self._steps: dict[int, int] = {}
@@ -64,12 +67,14 @@ class BatchWorkers:
     def collect(self, last: float, is_final: bool) -> list[Report]:
         if monotonic() - self._looked < LOOK_SECONDS and not is_final:
             return []
-        self._looked, reports = monotonic(), []
+        self._looked = monotonic()
+        reports = []
         for number, task in list(self._busy.items()):
             if number > last:
                 self._busy.pop(number).limit = 0
             elif news := task.answer or task.report:
-                report, task.report = unpickle_report(news), None
+                report = unpickle_report(news)
+                task.report = None
                 if report.done:
                     del self._busy[number]
                 # A batch that is repeated keeps what its first attempt has found.

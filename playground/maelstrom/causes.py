@@ -51,7 +51,9 @@ def _find_overwrites(steps: Sequence[Step]) -> Iterator[tuple[int, str]]:
     for n, world, action in steps:
         if not (isinstance(action, Deliver) and isinstance(action.envelope.message, JsonMessage)):
             continue
-        src, dst, body = action.envelope.src, action.envelope.dst, body_of(action.envelope.message)
+        src = action.envelope.src
+        dst = action.envelope.dst
+        body = body_of(action.envelope.message)
         if not isinstance(store := world.nodes.get(dst), LinKv):
             continue
         key = dst, encode(body.get("key"))

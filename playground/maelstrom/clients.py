@@ -143,7 +143,9 @@ class Client(Role):
                 self._complain(src, message, str(error))
 
     def _complete(self, number: int, request: Request, reply: Body) -> None:
-        code, result, expected = None, None, f"{request.__type__}_ok"
+        code = None
+        result = None
+        expected = f"{request.__type__}_ok"
         if reply.get("type") == "error":
             code = read_field(reply, "code", "an integer", is_integer)
         elif reply.get("type") == expected:

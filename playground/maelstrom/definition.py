@@ -108,7 +108,8 @@ def neighbours(nodes: tuple[Pid, ...], shape: Topology) -> Map[Pid, tuple[Pid, .
 def _client_role(workload: str) -> type[Client]:
     """Return the client role of a workload.  Pickle finds it here by its qualified name."""
     role = make_client_role(WORKLOADS[workload].requests)
-    role.__module__, role.__qualname__ = __name__, "Client_" + re.sub(r"\W", "_", workload)
+    role.__module__ = __name__
+    role.__qualname__ = "Client_" + re.sub(r"\W", "_", workload)
     globals()[role.__qualname__] = role
     return role
 
@@ -126,7 +127,8 @@ class ProgramProtocol(ModuleType):
             "`finish` stops all faults, lets the cluster settle, and checks every node.",
         )
         self.__file__ = str(program.path)
-        self.program, self.requests = program, requests
+        self.program = program
+        self.requests = requests
         self._client = _client_role(requests.name)
         for kind in requests.requests:
             fields = dict.fromkeys(name.rstrip("_") for name in (*kind.names(), "msg_id"))

@@ -58,7 +58,8 @@ def describe_logged_error(log: str) -> str:
     if panic := _RUST_PANIC.search(log):
         message, place = _read_panic(panic)
     elif report := _find_last_report(log):
-        message, place = _read_message(report), find_error_place(log[report.start() :])
+        message = _read_message(report)
+        place = find_error_place(log[report.start() :])
     else:
         return ""
     return excerpt(message, MAX_MESSAGE_LENGTH) + (f" ({excerpt(place, 300)})" if place else "")

@@ -19,7 +19,8 @@ def create_startable(create: Callable[[Mapping[str, bool]], Nodes]) -> Nodes:
     """
     nodes = create({})
     first = cast(Node, nodes[0])
-    program, error = first.program, _try_starting(nodes)
+    program = first.program
+    error = _try_starting(nodes)
     if error and program.unseen and not first.real_time:
         error = _try_starting(nodes := create({"real_time": True}))
     if error and program.counts["inputs"] and not (program.opened or isinstance(error, SlowStart)):

@@ -24,7 +24,8 @@ from playground.maelstrom.settling import (
 from playground.maelstrom.workloads.base import History, Workload
 from playground.protocol import Pid
 
-MAX_HOPS, MAX_PER_LINK = 150, 50
+MAX_HOPS = 150
+MAX_PER_LINK = 50
 """Traffic that outgrows either limit without any timeout or request is a storm."""
 
 MAX_STEPS = 20_000
@@ -60,7 +61,8 @@ def finish(run: SteppedRun, workload: Workload, max_steps: int = MAX_STEPS) -> N
 
 class _SteppedCluster:
     def __init__(self, run: SteppedRun, max_steps: int) -> None:
-        self._run, self._max_steps = run, max_steps
+        self._run = run
+        self._max_steps = max_steps
         self._last_step = len(run.actions) + max_steps
         self._stale = False  # otherwise the services answer from their current state
         self._choices = 0.0  # since the start, or since that of the last final read
@@ -183,9 +185,11 @@ class _RealTimeCluster(_SteppedCluster):
         super().ask(client, request, staleness)
 
     def pass_time(self, span: int, until: Callable[[], bool] = lambda: False) -> None:
-        run, end = self._run, monotonic() + span / SECOND
+        run = self._run
+        end = monotonic() + span / SECOND
         while True:
-            steps, began = len(run.actions), monotonic()
+            steps = len(run.actions)
+            began = monotonic()
             for envelope in self._list_deliverable():
                 self._deliver(envelope)
             if until() or monotonic() >= end:

@@ -89,7 +89,8 @@ def _build_for_wasi(path: Path, go: str, output: Path) -> str | None:
         link = builds.cache_path(bytes(root), ".goroot")
         with suppress(FileExistsError):
             link.symlink_to(root)
-        root, go = link, str(link / "bin" / "go")
+        root = link
+        go = str(link / "bin" / "go")
         variables |= {"GOROOT": str(root), "GOTOOLCHAIN": "local"}
     package = root / "src" / "os" / "signal"
     files = {package / "signal.go": SIGNAL_PACKAGE, package / "signal_unix.go": ""}

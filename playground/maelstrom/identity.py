@@ -10,7 +10,8 @@ from playground.values import Record
 SHIMS_VERSION = 2
 """The newest version of the random values, process ids and clocks that programs see."""
 
-EPOCH, LIFETIME_SECONDS = 1_700_000_000, 3_600
+EPOCH = 1_700_000_000
+LIFETIME_SECONDS = 3_600
 """The Unix time at which a node first starts, and how much later each restart is."""
 
 PIDS_PER_LIFE = 32

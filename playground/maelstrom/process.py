@@ -40,7 +40,8 @@ SECOND = 1_000_000
 DELIVERY_MICROS = 1_000
 """Time that a delivery takes, so that timestamps in milliseconds differ."""
 
-POLLING_MICROS, POLLING_SLICE = 20_000, 100_000
+POLLING_MICROS = 20_000
+POLLING_SLICE = 100_000
 """A node whose next deadline is within POLLING_MICROS gets up to a slice of time in one step."""
 
 WAKE_LIMIT = 10 * SECOND
@@ -115,7 +116,9 @@ class Process:
         self._stdin, self._stdout, self._stderr = (stream.fileno() for stream in self._streams)
         for stream in self._streams:
             os.set_blocking(stream.fileno(), False)
-        self._unsent, self._output, self._log = bytearray(), bytearray(), bytearray()
+        self._unsent = bytearray()
+        self._output = bytearray()
+        self._log = bytearray()
         self._pipes = select.poll()
         for fd in (self._stdout, self._stderr):
             self._pipes.register(fd, select.POLLIN)
@@ -126,7 +129,8 @@ class Process:
         self._unflushed = False
 
     def react(self, stimulus: Stimulus) -> Reaction:
-        failure, fatal = "", False
+        failure = ""
+        fatal = False
         try:
             if isinstance(stimulus, Wait):
                 self._wait(stimulus)
@@ -135,7 +139,9 @@ class Process:
                 self._unsent += line.encode() + b"\n"
                 self._deliver()
         except ProcessFailed as error:
-            failure, fatal, self._deadline = str(error), True, None
+            failure = str(error)
+            fatal = True
+            self._deadline = None
             self.close()
         *lines, self._output = self._output.split(b"\n")
         log, self._log = self._log.decode(errors="replace"), bytearray()
@@ -248,7 +254,8 @@ class VirtualProcess(Process):
         notice: Callable[[str], None],
         threads: float,
     ) -> None:
-        self._notice, self._threads = notice, threads
+        self._notice = notice
+        self._threads = threads
         self._control, theirs = socket.socketpair()
         with theirs:
             fd = theirs.fileno()
@@ -322,7 +329,8 @@ class VirtualProcess(Process):
             deadline, unflushed = map(int, self._control.recv(64).split())
         except (OSError, ValueError):
             raise self._exit_error() from None
-        self._deadline, self._unflushed = None if deadline < 0 else deadline, bool(unflushed)
+        self._deadline = None if deadline < 0 else deadline
+        self._unflushed = bool(unflushed)
         self._collect()
 
     def _check_usage(self, usage: Usage, cpu_seconds: float) -> None:

@@ -39,7 +39,8 @@ MAX_PROCESSES = 40
 SETUP_CLIENT = "c99"
 """The sender of `init` and `topology`."""
 
-IDS_PER_LIFE, ID_STRIDE = 1 << 24, 32
+IDS_PER_LIFE = 1 << 24
+ID_STRIDE = 32
 """Each life of a node has its own envelope ids, so they are unique and follow from its past."""
 
 OWN_THREADS = {"Python": 1, "JavaScript": inf}
@@ -61,7 +62,9 @@ class Program:
 
     def __init__(self, path: Path, arguments: tuple[str, ...] = (), workload: str = "") -> None:
         consent.require(path, arguments)
-        self.path, self.arguments, self.workload = path, arguments, workload
+        self.path = path
+        self.arguments = arguments
+        self.workload = workload
         self.language = runtimes.language_of(path)
         self.fingerprint = sources.fingerprint(path)
         self.kinds: dict[type[JsonMessage], None] = {}
@@ -70,7 +73,8 @@ class Program:
         self._commands: dict[bool, list[str]] = {}
         self._spares: dict[Origin, Process] | None = None
         self.is_patient = self.sends_ids = True
-        self.unseen, self.opened = "", False
+        self.unseen = ""
+        self.opened = False
         _latest_programs[path, arguments, workload] = self
 
     def __repr__(self) -> str:
@@ -121,7 +125,8 @@ class Program:
             self._commands[shimmed] = [*command, *self.arguments]
         variables = make_shim_variables(origin, is_wasi=self.language in ("Go", "WebAssembly"))
         environment = runtimes.make_environment(variables)
-        command, threads = self._commands[shimmed], OWN_THREADS.get(self.language, 0)
+        command = self._commands[shimmed]
+        threads = OWN_THREADS.get(self.language, 0)
         process = (
             VirtualProcess(command, environment, self._notice, threads)
             if shimmed
@@ -156,8 +161,11 @@ class Past:
         stimulus: Stimulus,
         reaction: Reaction,
     ) -> None:
-        self.program, self.origin, self.parent = program, origin, parent
-        self.stimulus, self.reaction = stimulus, reaction
+        self.program = program
+        self.origin = origin
+        self.parent = parent
+        self.stimulus = stimulus
+        self.reaction = reaction
         self.length: int = parent.length + 1 if parent else 0
         self.children: dict[Stimulus, Past] = {}
         name = f"{parent.digest} {stimulus}" if parent else repr(origin)
@@ -251,7 +259,8 @@ class Past:
         first = self.reaction
         if (again.lines, again.deadline, again.fatal) == (first.lines, first.deadline, first.fatal):
             return
-        pid, program = self.origin.pid, self.program
+        pid = self.origin.pid
+        program = self.program
         if sources.fingerprint(program.path) != program.fingerprint:
             raise CannotRun(f"{program} has been edited since it was opened; reload it")
         raise CannotRun(
@@ -263,7 +272,8 @@ class Past:
 
 def parse_output(reaction: Reaction, pid: Pid) -> tuple[list[tuple[Pid, JsonMessage]], str]:
     """Return a node's messages with their receivers, and what was wrong with its reaction."""
-    messages, failure = [], reaction.failure
+    messages = []
+    failure = reaction.failure
     for line in filter(str.strip, reaction.lines):
         try:
             messages.append(parse_line(line, pid))

@@ -25,7 +25,8 @@ class RealTimeProcess(Process):
     is_patient  if False, a reaction is whatever the program has printed so far
     """
 
-    QUIET, REPLY = 0.02, 0.1
+    QUIET = 0.02
+    REPLY = 0.1
     LOG_MEMORY = 10
     """Seconds of silence after which the log no longer explains an exit."""
 
@@ -35,7 +36,8 @@ class RealTimeProcess(Process):
         super().__init__(command, environment)
         self._began = monotonic()
         self.is_patient, self.usage = True, Usage(self._child.pid)
-        self._earlier_log, self._logged = "", -inf
+        self._earlier_log = ""
+        self._logged = -inf
 
     def react(self, stimulus: Stimulus) -> Reaction:
         reaction = super().react(stimulus)
@@ -100,7 +102,8 @@ class RealTimeProcess(Process):
 
     def _listen(self, seconds: float) -> None:
         """Wait this long for output, and then for a pause in it. A fast timer leaves no pause."""
-        end, latest = monotonic() + seconds, inf
+        end = monotonic() + seconds
+        latest = inf
         while (left := min(end, latest) - monotonic()) > 0:
             while self._unsent and self._write():
                 end = max(end, monotonic() + self.REPLY)

@@ -54,7 +54,8 @@ def language_of(path: Path) -> Language:
     """Raises CannotRun."""
     if path.is_dir():
         return "native" if sources.is_rust(path) else "Go"
-    shebang, suffix = scripts.read_shebang(path), path.suffix.lower()
+    shebang = scripts.read_shebang(path)
+    suffix = path.suffix.lower()
     if suffix in _SUFFIXES and not (shebang.interpreter and os.access(path, os.X_OK)):
         return _SUFFIXES[suffix]
     if suffix in sources.TYPESCRIPT_SUFFIXES and not shebang.interpreter:

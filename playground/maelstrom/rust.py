@@ -85,7 +85,8 @@ def _keep_lock_file_out(root: Path, target: Path) -> Iterator[None]:
     """Lend a Cargo.lock from the cache to a project that has none, since Cargo would leave one."""
     import fcntl  # this module is also imported on Windows, to refuse programs there
 
-    ours, theirs = target / "Cargo.lock", root / "Cargo.lock"
+    ours = target / "Cargo.lock"
+    theirs = root / "Cargo.lock"
     target.mkdir(exist_ok=True)
     target.touch()
     with (target / "building").open("w") as turn:

@@ -13,7 +13,8 @@ from playground.protocol.replies import no_reply
 MAX_OLD_VERSIONS = 32
 """Versions of a store that a stale answer may come from, as in Maelstrom."""
 
-MAX_SHOWN_KEYS, FAN_OUT = 64, 32
+MAX_SHOWN_KEYS = 64
+FAN_OUT = 32
 """A Map is copied on every update, so further keys go to a tree of Maps with this fan-out."""
 
 Data = Map[str, Any]
@@ -173,7 +174,8 @@ class StaleKv(LinKv):
         """Answer the pending request from the chosen version."""
         assert self.pending is not None
         client, request = self.pending
-        key, versions = _key_of(self.request_body), self.versions()
+        key = _key_of(self.request_body)
+        versions = self.versions()
         stored, answer = self.outcome(versions[stale])
         if stored is not None:
             self.earlier = ((key, versions[0]), *self.earlier)[: MAX_OLD_VERSIONS - 1]

@@ -25,7 +25,8 @@ PAUSES = (0, SECOND, 4 * SECOND, 5 * SECOND)
 TIMEOUT = 5 * SECOND
 """How long a client waits for an answer, as in Maelstrom."""
 
-MAX_LAG, MAX_HOLDUP = SECOND, 2 * SECOND
+MAX_LAG = SECOND
+MAX_HOLDUP = 2 * SECOND
 """If the machine has delayed messages, or kept a node from running, for longer than this, a missing
 answer may not be the program's fault."""
 

@@ -12,7 +12,8 @@ from pathlib import Path
 TYPESCRIPT_SUFFIXES = (".ts", ".mts", ".cts")
 SCRIPT_SUFFIXES = (".py", ".js", ".cjs", ".mjs", ".rb", *TYPESCRIPT_SUFFIXES)
 
-MAX_FILES, MAX_FOLDERS = 200, 2_000
+MAX_FILES = 200
+MAX_FOLDERS = 2_000
 
 _FOREIGN_FOLDERS = ("target", "vendor", "node_modules", "testdata", "store")
 """Folders with dependencies and output.  Maelstrom writes its results to store."""

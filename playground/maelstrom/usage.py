@@ -12,7 +12,8 @@ from typing import Any
 
 INTERVAL = 0.25
 
-IDLE_SHARE, STARVED_SHARE = 0.05, 0.75
+IDLE_SHARE = 0.05
+STARVED_SHARE = 0.75
 """An idle process computes for less of an interval, and a starved one waits for more of it."""
 
 
@@ -25,7 +26,9 @@ class Usage:
     """
 
     def __init__(self, pid: int) -> None:
-        self._pid, self._sampled, self._samples = pid, monotonic(), 0
+        self._pid = pid
+        self._sampled = monotonic()
+        self._samples = 0
         self._processes: list[Any] = []
         self._times: dict[int, float] = {}
         self._delays: dict[Path, float] = {}
@@ -53,7 +56,9 @@ class Usage:
             with suppress(psutil.Error):
                 root = psutil.Process(self._pid)
                 self._processes = [root, *root.children(recursive=True)]
-        used, is_held, self.threads = 0.0, False, 0
+        used = 0.0
+        is_held = False
+        self.threads = 0
         for process in self._processes:
             with suppress(psutil.Error, OSError), process.oneshot():
                 time = sum(process.cpu_times()[:2])

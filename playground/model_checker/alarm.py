@@ -85,7 +85,8 @@ class Alarm:
         self._overdue = self._overdue + 1 if (late or full) and not _pauses else 0
         cause: Cause = "memory" if full else "seconds"
         if self._overdue > GRACE_TICKS[cause]:
-            self.cause, self._overdue = cause, 0
+            self.cause = cause
+            self._overdue = 0
             raise KeyboardInterrupt
 
     def _is_full(self) -> bool:

@@ -70,7 +70,8 @@ def do_losses_matter(start: World, liveness: bool) -> bool:
 
 
 def _describe_node_bounds(start: World, faults: Faults) -> Iterator[str]:
-    model, crashes = start.rules.model, total_crashes(faults.crashes)
+    model = start.rules.model
+    crashes = total_crashes(faults.crashes)
     allowed = tolerated_crashes(start) + max(0, tolerated_traitors(start) - len(start.corrupt))
     # The model bounds the nodes that are down at once: with recovery, crashes are unlimited.
     if allowed and not isinstance(faults.crashes, int):

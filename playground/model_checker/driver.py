@@ -35,7 +35,8 @@ UNIT_STEPS = 50_000
 advances time in steps of 1.
 """
 
-NAMED_GOAL_STATES, UNNAMED_GOAL_STATES = 20_000, 2_000
+NAMED_GOAL_STATES = 20_000
+UNNAMED_GOAL_STATES = 2_000
 """The state limits when searching for a lasting goal that becomes false again. A protocol may run
 forever after reaching its goal, so this search is capped.
 """
@@ -163,7 +164,9 @@ class Driver:
 
     def check_safety(self, properties: tuple[Property, ...]) -> Finding:
         """Search from every start until a safety property breaks."""
-        began, busy, result = monotonic(), 0, None
+        began = monotonic()
+        busy = 0
+        result = None
         searches = ((start, self._launch(start, properties)) for start in self._starts())
         try:
             for start, search in list(searches) if self.distribute else searches:
@@ -211,7 +214,8 @@ class Driver:
     def _check_liveness(
         self, goals: tuple[Property, ...], result: Result | None, only_owed: bool
     ) -> Finding:
-        missed, gaps = dict[str, None](), dict[str, None]()
+        missed = dict[str, None]()
+        gaps = dict[str, None]()
         for start in self._starts():
             faults = replace(start.faults, timers=None)
             for goal in goals:

@@ -60,7 +60,8 @@ def run(
     widths = Widths().widen("body").widen("ghost")
     clock = time.monotonic()
     prover = Prover(properties, proof_work)
-    unlike, interchanged = set[tuple[Pid, Pid]](), ""
+    unlike = set[tuple[Pid, Pid]]()
+    interchanged = ""
     while True:
         try:
             space = DetectorSpace(behaviour, faults, exact, copies, widths, pairs=pairs)
@@ -74,14 +75,16 @@ def run(
         except Overflow as overflow:
             widths = widths.widen(str(overflow))
         except AsymmetricProperty as name:
-            symmetry, interchanged = "", f"none, as the property {name} distinguishes the nodes"
+            symmetry = ""
+            interchanged = f"none, as the property {name} distinguishes the nodes"
         except AsymmetricNodes as found:
             if symmetry != AUTO_SYMMETRY:
                 raise
             unlike.add(found.pair)
             behaviour = Behaviour(start)  # drop states caused by the false symmetry
             if bounds.seconds is not None and time.monotonic() - clock > bounds.seconds / 2:
-                symmetry, interchanged = "", "none was found in half of the time"
+                symmetry = ""
+                interchanged = "none was found in half of the time"
 
 
 def _choose_symmetry(

@@ -134,7 +134,8 @@ class Violation:
     def _replay(
         cls, start: World, broken: Property, trace: tuple[Action, ...], minimal: Minimality
     ) -> Violation:
-        worlds, breaches = [start], [*filter(None, [find_excess_faults(start)])]
+        worlds = [start]
+        breaches = [*filter(None, [find_excess_faults(start)])]
         rebooted = frozenset[Pid]()
         for action in trace:
             done = perform(worlds[-1], action)

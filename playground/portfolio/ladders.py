@@ -49,7 +49,8 @@ def list_ladders(world: World, options: SearchOptions, goals: bool) -> list[Ladd
 
 
 def _list_all_ladders(world: World, options: SearchOptions, goals: bool) -> Iterator[Ladder]:
-    model, asks = world.rules.model, tuple(options.asks)
+    model = world.rules.model
+    asks = tuple(options.asks)
     if not goals:
         sizes = [n for n in TIMEOUTS if 0 < n < len(asks)]
         yield Ladder("asks", [*(asks[:n] for n in sizes), asks], len(sizes))
@@ -78,7 +79,8 @@ def _list_all_ladders(world: World, options: SearchOptions, goals: bool) -> Iter
 
 def _list_crashes(world: World) -> list[Crashes]:
     """Return the bounds on crashes. A crash that counts as Byzantine is left to the traitors."""
-    free, tolerated = unbounded_nodes(world), tolerated_crashes(world)
+    free = unbounded_nodes(world)
+    tolerated = tolerated_crashes(world)
     if not (free or tolerated):
         return []
     most = tolerated + len(free) - len(world.down)

@@ -34,7 +34,9 @@ from playground.search.outcome import SearchOutcome
 from playground.search.traitors import select_forgeries, traitor_sets
 from playground.session.session import Session
 
-STEP_WEIGHT, INPUT_WEIGHT, TIME_WEIGHT = 3, 2, 0.5
+STEP_WEIGHT = 3
+INPUT_WEIGHT = 2
+TIME_WEIGHT = 0.5
 """The factors that divide a search's share of the time: for a step up a ladder, for a step to fewer
 inputs, and for a step to fewer timeouts or a nearer horizon, which keeps most bugs within reach.
 """
@@ -121,7 +123,8 @@ class RisingBounds:
         except KeyboardInterrupt:
             if self.best is None and not self.options.only_owed:
                 raise
-            self.stopped, self.unfinished = "interrupt", None
+            self.stopped = "interrupt"
+            self.unfinished = None
             return
         self.excused = {each.property.name: each for each in found.given_up} | self.excused
         if found.result.violation is None:
@@ -147,7 +150,8 @@ class RisingBounds:
 
     def _search(self, point: Point, limit: int | None, turn: Turn) -> SearchOutcome:
         values = {x.name: x.values[n] for n, x in zip(point, self.ladders, strict=True)}
-        options, world = replace(self.options, **values), self.session.world
+        options = replace(self.options, **values)
+        world = self.session.world
         if world.down and world.rules.model.recovery and "recoveries" not in options.given:
             options = replace(options, recoveries=total_crashes(options.crashes) + len(world.down))
         self.searches += 1
@@ -176,7 +180,8 @@ class RisingBounds:
         complete = result.stopped in (None, "depth")
         rank = complete, sum(point) if complete else -sum(point), result.states
         if rank >= self.rank and not self._is_reduced(point):
-            self.best, self.rank = found, rank
+            self.best = found
+            self.rank = rank
         if complete:
             self.completed[point] = self._summarize(found)
             limit = max(FIRST_STATES, GROWTH * result.states)

@@ -105,8 +105,10 @@ class Log(NamedTuple):
 
 @lru_cache(maxsize=10_000)
 def _build_log(pid: Pid, events: tuple[Event, ...]) -> Log:
-    broadcasts, receipts = Counter[tuple[Pid, Payload]](), Counter[tuple[Pid, Payload]]()
-    delivered, known = list[Copy](), dict[Copy, None]()
+    broadcasts = Counter[tuple[Pid, Payload]]()
+    receipts = Counter[tuple[Pid, Payload]]()
+    delivered = list[Copy]()
+    known = dict[Copy, None]()
     knew: dict[Copy, tuple[Copy, ...]] = {}
     for event in events:
         if isinstance(event, Delivered):

@@ -84,7 +84,8 @@ def bounded(run: Callable[[], T], inputs: object = None) -> T:
 
 
 def _run_with_limit(run: Callable[[], T], inputs: object) -> T:
-    total, frame_limit = 0, 0
+    total = 0
+    frame_limit = 0
 
     def enter(frame: FrameType, _event: str, _arg: Any) -> Any:
         if not is_protocol_module(str(frame.f_globals.get("__name__"))):  # saves a call

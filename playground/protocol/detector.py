@@ -133,7 +133,8 @@ def freshness(before: System, after: System) -> Verdict:
     """Only a new heartbeat counts as evidence that a process is alive; a duplicate does not."""
     for old, new in zip(before.all(Detector), after.all(Detector), strict=True):
         for who, sign in old.last.items():
-            was, now = who in old.suspected, who in new.suspected
+            was = who in old.suspected
+            now = who in new.suspected
             heard = new.last.get(who)
             if heard is not None and (heard < sign or (was and not now and heard == sign)):
                 return Clash(f"{new.pid} accepts a stale heartbeat from {who}")

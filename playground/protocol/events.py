@@ -33,7 +33,8 @@ Livelock detection treats two states as equal if an order-preserving renumbering
 other (0 stays 0).
 """
 
-moment, deadline = "moment", "deadline"
+moment = "moment"
+deadline = "deadline"
 Moment = Annotated[Instant, moment]
 """A time on the node's local clock. Only its distance from now matters, so livelock detection
 treats states that differ by a time shift as equal.

@@ -85,7 +85,8 @@ def stays(system: System) -> Iterator[tuple[Pid, list[Stay]]]:
 @picture(sees=[history])
 def views(system: System) -> Table:
     """The members of each view, and the messages that each process delivered in it."""
-    cells, vids = dict[tuple[Pid, str], str](), set[Vid]()
+    cells = dict[tuple[Pid, str], str]()
+    vids = set[Vid]()
     for pid, mine in stays(system):
         for view, delivered, _ in mine:
             vids.add(view.vid)
@@ -103,7 +104,8 @@ def same_members(system: System) -> Verdict:
         for stay in mine:
             other, view = first.setdefault(stay.view.vid, (pid, stay.view))
             if view != stay.view:
-                ours, theirs = " ".join(stay.view.members), " ".join(view.members)
+                ours = " ".join(stay.view.members)
+                theirs = " ".join(view.members)
                 return Clash(f"view {view.vid} is {ours} for {pid}, but {theirs} for {other}")
     return True
 

@@ -61,7 +61,8 @@ class Listing(Record):
         """Return a listing of the changed entries if a long map has any, or else this listing."""
         if self.whole is None or old.whole is None:
             return self
-        now, was = self.whole.entries, old.whole.entries
+        now = self.whole.entries
+        was = old.whole.entries
         keys = [key for key in now if key not in was or was[key] != now[key]][:MAX_ITEMS]
         return replace(self, items=tuple(map(self.whole.show, keys))) if keys else self
 

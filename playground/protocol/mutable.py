@@ -45,13 +45,17 @@ def _suggest_replacement(name: str, annotation: Any, value: object, on_disk: boo
     known = inner and all(isinstance(k, type) and issubclass(k, Hashable) for k in inner)
     items = ", ".join(k.__name__ for k in inner) if known else ""
     if isinstance(value, bytearray):
-        kind, update = "bytes", "+= data"
+        kind = "bytes"
+        update = "+= data"
     elif isinstance(value, Mapping):
-        kind, update = f"Map[{items}]" if items else "Map", "|= {key: value}"
+        kind = f"Map[{items}]" if items else "Map"
+        update = "|= {key: value}"
     elif isinstance(value, Set):
-        kind, update = f"frozenset[{items}]" if items else "frozenset", "|= {item}"
+        kind = f"frozenset[{items}]" if items else "frozenset"
+        update = "|= {item}"
     elif isinstance(value, Sequence):
-        kind, update = f"tuple[{items}, ...]" if items else "tuple", "+= (item,)"
+        kind = f"tuple[{items}, ...]" if items else "tuple"
+        update = "+= (item,)"
     else:
         return f"make {type(value).__name__} a Record, and assign a new one to change it"
     default = f"stable({_format_literal(value)})" if on_disk else _format_literal(value)

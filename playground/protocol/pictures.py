@@ -19,7 +19,8 @@ from playground.values import Instant, Record, text
 
 Mark = Literal["", "good", "bad", "warn", "dim", "strong"]
 
-LEADS, DOWN = " leads", " down"
+LEADS = " leads"
+DOWN = " down"
 """The suffixes that mark a node's name as leader or as crashed."""
 
 

@@ -217,7 +217,8 @@ def _zip_nodes(role: type[Role], systems: Sequence[System]) -> Iterable[tuple[Ro
 
 
 def _whole_nodes(system: System) -> Iterator[Role]:
-    parts, at = system.all(Role), 0
+    parts = system.all(Role)
+    at = 0
     while at < len(parts):
         yield parts[at]
         at += sum(1 for _ in stack(parts[at]))
@@ -239,7 +240,9 @@ def _describe_non_verdict(result: object) -> str:
 
 def _find_return_line(check: Callable[..., object], arguments: Sequence[Any]) -> int:
     """Call a check again, and return the line at which it returns; 0 if that is unknown."""
-    code, line, outer = getattr(unwrap(check), "__code__", None), 0, sys.getprofile()
+    code = getattr(unwrap(check), "__code__", None)
+    line = 0
+    outer = sys.getprofile()
 
     def note(frame: FrameType, event: str, _: object) -> None:
         nonlocal line
@@ -272,7 +275,8 @@ def _decorator(
 
         def make(check: Callable[..., Verdict]) -> Property:
             doc = cleandoc(check.__doc__ or "")
-            name, needed = check.__name__, frozenset(needs)
+            name = check.__name__
+            needed = frozenset(needs)
             made = Property(
                 name, kind, check, ids, tuple(sees), needed, doc, lasting, each, label=label
             )
@@ -311,7 +315,8 @@ def never_changes(
     """Return the property that a field never changes once set, even across a crash."""
 
     def check(old: Role, new: Role) -> Verdict:
-        was, now = getattr(old, field), getattr(new, field)
+        was = getattr(old, field)
+        now = getattr(new, field)
         if was != unset and was != now:
             return Clash(f"{old.pid}.{field} changed from {was} to {now}")
         return True
@@ -327,7 +332,8 @@ def monotone(role: type[Role], field: str, *ids: str, label: str = "") -> Proper
     """Return the property that a field never decreases, even across a crash."""
 
     def check(old: Role, new: Role) -> Verdict:
-        was, now = getattr(old, field), getattr(new, field)
+        was = getattr(old, field)
+        now = getattr(new, field)
         return now >= was or Clash(f"{old.pid}.{field} fell from {was} to {now}")
 
     doc = f"{role.__name__}.{field} never decreases."

@@ -26,7 +26,8 @@ class _WrongResults(OfOutputs[Any]):
     check: Callable[[Any, Any], bool] = field(kw_only=True)
 
     def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, Any]]:
-        node, found = node_step.after, list[Any]()
+        node = node_step.after
+        found = list[Any]()
         if node_step.interrupted or not isinstance(node, self.role):
             return ()
         for output in (e.output for e in node_step.effects if type(e) is Emit):

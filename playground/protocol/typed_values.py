@@ -36,7 +36,8 @@ def _fields_of(kind: Any) -> Mapping[str, Any]:
 
 def has_type(value: Any, kind: Any) -> bool:
     """Check shallowly whether a value has this type."""
-    origin, args = get_origin(kind), get_args(kind)
+    origin = get_origin(kind)
+    args = get_args(kind)
     if origin is Annotated:
         return has_type(value, args[0])
     if origin is Literal:

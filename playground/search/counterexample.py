@@ -34,7 +34,8 @@ from playground.views.narration import narrate
 def copy_session(session: Session) -> Session:
     """Return a copy of a session that can move without affecting it."""
     other = copy(session)
-    other.history, other.listeners = session.history.alone(), []
+    other.history = session.history.alone()
+    other.listeners = []
     return other
 
 

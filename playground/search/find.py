@@ -62,7 +62,8 @@ def find_violation(
     properties = options.select_properties(session)
     if options.properties and all(p.kind == "eventually" for p in properties):
         _refuse_for_goals(options)
-    named, model = bool(options.properties), session.world.rules.model
+    named = bool(options.properties)
+    model = session.world.rules.model
 
     def is_required(p: Property) -> bool:
         return (named and not options.only_owed) or is_guaranteed(model, p)
@@ -73,7 +74,8 @@ def find_violation(
         )
     if options.walks and not options.first:
         found = _shrink_traitors(session.world, found)
-    outcome, behaviour = _build_outcome(session, options, found), found.result.behaviour
+    outcome = _build_outcome(session, options, found)
+    behaviour = found.result.behaviour
     if (missed := found.result.violation) and _is_owed_dead_end(outcome, missed):
         outcome = replace(outcome, blame=Blame(True, given=session.world.rules.given))
     unforged = find_unforged_kinds(behaviour) if outcome.forging and behaviour else ()
@@ -201,7 +203,8 @@ def _search_within_limits(
             result, prefix = search_in_two_passes(session, driver, ask)
     except KeyboardInterrupt:
         seconds = monotonic() - driver.began
-        result, prefix = Result("bounded", session.world, 0, 0, 0, 0, seconds, 0, "interrupt"), ()
+        result = Result("bounded", session.world, 0, 0, 0, 0, seconds, 0, "interrupt")
+        prefix = ()
     if alarm.cause and result.stopped == "interrupt":
         result = replace(result, stopped=alarm.cause)
     return Finding(driver.review(result), prefix)
@@ -260,9 +263,11 @@ def _build_outcome(session: Session, options: SearchOptions, found: Finding) -> 
     result, prefix = found
     if (broken := result.violation) is None:
         return SearchOutcome(session, result, options=options)
-    here, actions = session.state.step, (*prefix, *broken.trace)
+    here = session.state.step
+    actions = (*prefix, *broken.trace)
     steps = replay_actions(session, actions)
-    state, p = session.state, broken.property
+    state = session.state
+    p = broken.property
     breaches = [each.breach for each in state.outside]
     blamed = [blame(state, p, b) for b in state.broken if b.property == p.name]
     outcome = SearchOutcome(
@@ -291,7 +296,8 @@ def _build_faults(
     forgeable = select_forgeries(session, traitors) if forgeries != 0 else ()
     if options.auto and not forgeable:  # it tries every traitor, also one that sends to nobody
         forgeries = 0
-    recoveries, time = options.recoveries, session.world.time
+    recoveries = options.recoveries
+    time = session.world.time
     if recoveries is None:
         recoveries = total_crashes(options.crashes) if session.world.rules.model.recovery else 0
     until = None if time is None or options.horizon is None else time.now + options.horizon

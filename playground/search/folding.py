@@ -204,7 +204,8 @@ class _Run:
     @property
     def _violation(self) -> str | None:
         """What the property says about its violation, if that is how the run ends."""
-        state, name = self.session.state, self.failed.name if self.failed else None
+        state = self.session.state
+        name = self.failed.name if self.failed else None
         last = (b for b in state.broken if b.step == state.step)
         return next((b.why for b in last if b.property == name), None)
 
@@ -235,7 +236,9 @@ class _Run:
 
     def _actions(self) -> Actions:
         """Return the core actions of the body. A crash point precedes the step that it cuts."""
-        history, body, actions = self.session.history, self._body, list[Action]()
+        history = self.session.history
+        body = self._body
+        actions = list[Action]()
         for number, result in history.skim(body[0], body[-1]) if body else ():
             if isinstance(done := history.action(number), CrashInStep):
                 actions.insert(len(actions) - 1, Crash(done.pid, done.after))
@@ -260,7 +263,8 @@ class _Run:
             ending = [line._replace(steps=session.say(line.command)) for line in self.ending]
         except (BadInput, CannotStep):
             return None
-        other, violation = _Run(session, self.first, self.failed, ending), self._violation
+        other = _Run(session, self.first, self.failed, ending)
+        violation = self._violation
         same = other._violation == violation if violation else session.world == self.session.world
         return other if same and session.outside() == self.session.outside() else None
 
@@ -280,7 +284,8 @@ class _Run:
 
     def list_lines(self, kept: Collection[int]) -> tuple[ScriptLine, ...]:
         """Return the script in which these steps, and all eventful ones, have their own line."""
-        session, lines = self.session, list[ScriptLine]()
+        session = self.session
+        lines = list[ScriptLine]()
         commands = dict(zip(self._body, trace_lines(session, self._body), strict=True))
         records = list(session.past(self._body))
         uneventful = {
@@ -302,7 +307,8 @@ class _Run:
 
         Asking for a state that is not cached replays many steps, so a long run is replayed once.
         """
-        history, body = self.session.history, self._body
+        history = self.session.history
+        body = self._body
         yield self._start
         if all(history.at_hand(number) is not None for number in body):
             yield from map(history.at, body)

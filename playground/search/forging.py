@@ -47,7 +47,8 @@ UNUSED_TEXT = "Z"
 
 def derive_forgeries(session: Session, corrupt: Collection[Pid]) -> Iterator[Envelope]:
     """Yield forgeries from these Byzantine nodes or, without any, from an external attacker."""
-    nodes, seen = session.world.nodes, _list_honest_messages(session, session.world.rules.model)
+    nodes = session.world.nodes
+    seen = _list_honest_messages(session, session.world.rules.model)
     candidates = Candidates(
         [e.message for e in seen], nodes, sorted(corrupt), _literal_types(session)
     )
@@ -148,7 +149,9 @@ class Candidates:
         corrupt: Collection[Pid],
         words: Iterable[tuple[Any, ...]],
     ) -> None:
-        self._pids, self._corrupt, self._words = tuple(pids), corrupt, tuple(words)
+        self._pids = tuple(pids)
+        self._corrupt = corrupt
+        self._words = tuple(words)
         self._seen: dict[Any, dict[Any, None]] = {}
         self._values: dict[tuple[Any, int], list[Any]] = {}
         for message in observed:
@@ -201,7 +204,8 @@ class Candidates:
 
     def _fresh_values(self, kind: Any, depth: int) -> Iterable[Any]:
         """Return candidate values derived from the type itself, such as an integer not yet seen."""
-        origin, args = get_origin(kind), get_args(kind)
+        origin = get_origin(kind)
+        args = get_args(kind)
         if origin is Annotated:
             return self._pids if "pid" in args[1:] else self.values(args[0], depth)
         if origin in (Union, UnionType):

@@ -11,7 +11,8 @@ from playground.session.session import Session
 
 def list_idle_options(session: Session, options: SearchOptions, result: Result) -> dict[str, str]:
     """Return the reason for each given option that has no effect."""
-    world, timed = session.world, session.world.time is not None
+    world = session.world
+    timed = session.world.time is not None
     checked = options.select_properties(session)
     goals = [p for p in checked if p.kind == "eventually"]
     only_goals = bool(goals) and len(goals) == len(checked)

@@ -15,7 +15,8 @@ from playground.text.grammar import parse
 
 def parse_inputs(session: Session, given: Iterable[str] = ()) -> tuple[Ask, ...]:
     """Parse inputs such as "p1 Propose value=A". Without any, return the protocol's workload."""
-    found, lines = [], [f"ask {line}" for line in given]
+    found = []
+    lines = [f"ask {line}" for line in given]
     for line in lines or workload(session):
         command = parse(line)
         assert isinstance(command, c.AskCommand)

@@ -102,14 +102,16 @@ class SearchOutcome:
 
     def scenario(self) -> Scenario:
         """Return the counterexample as a scenario. Raises BadInput if there is none."""
-        found, broken = self.counterexample, self.result.violation
+        found = self.counterexample
+        broken = self.result.violation
         assert broken is not None
         title = title_counterexample(broken.property, self.session.protocol.name)
         return build_scenario(found, title, f"Found by a search: {broken.why()}.")
 
     def report(self) -> dict[str, Any]:
         """Return the output of `playground search --json`."""
-        result, broken = self.result, self.result.violation
+        result = self.result
+        broken = self.result.violation
         idle = list_idle_options(self.session, self.options, result)
         unpromised = [_violation_json(each) for each in self.given_up]
         return {

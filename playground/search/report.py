@@ -56,7 +56,8 @@ class SearchReport:
         """Return the report with the first `limit` steps of a run, and its explanation. The screen
         walks one step per line, so nothing is folded.
         """
-        steps, explanation = found.steps[:limit], found.explanation
+        steps = found.steps[:limit]
+        explanation = found.explanation
         narration = dict(zip(steps, narrate_steps(found.session, steps), strict=True))
         stale = explanation.stale if explanation else {}
         return replace(

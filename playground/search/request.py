@@ -164,7 +164,8 @@ def _search_with_inputs_first(
     In a round-based protocol, a path that omits or delays inputs may be shorter but is less
     instructive. If this search fails, search again with inputs allowed at any time.
     """
-    wanted, began = goal(session, request), monotonic()
+    wanted = goal(session, request)
+    began = monotonic()
     here = find_path(session, wanted, options.with_bounds(depth=0))
     if here.result.violation is not None:
         return here
@@ -178,7 +179,8 @@ def _search_with_inputs_first(
 
 def _effective_inputs(session: Session, options: SearchOptions) -> list[Ask]:
     """Return the inputs that have an effect now, except those for Byzantine or crashed nodes."""
-    world, effective = session.world, []
+    world = session.world
+    effective = []
     with convert_errors(session, ()):
         for action in options.first:
             world = step(world, action)

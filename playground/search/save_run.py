@@ -45,7 +45,8 @@ def as_test(found: SearchOutcome, path: Path) -> str:
     """Return the source of a test that fails while this run violates the property. Raises BadInput
     if there is no run, or if its scenario overrides the model.
     """
-    trace, broken = found.counterexample.unfold(), found.result.violation
+    trace = found.counterexample.unfold()
+    broken = found.result.violation
     assert broken is not None
     name = broken.property.name
     claim = NO_BUG_ASSERTION if found.bug else HOLDS_ASSERTION

@@ -24,7 +24,8 @@ def build_scenario(found: Counterexample, title: str, lesson: str) -> Scenario:
     """Return the run from its initial state as a scenario."""
     before = trace_lines(found.session, range(1, found.first + 1))
     start = [ScenarioStep(say="The steps before the search.", do=before)] if before else []
-    script, end = _narrate_script(found), _expect_verdicts(found)
+    script = _narrate_script(found)
+    end = _expect_verdicts(found)
     earlier = copy_session(found.session)
     for fact in found.explanation.facts if found.explanation else ():
         earlier.history.go(fact.step)
@@ -48,7 +49,8 @@ def _narrate_script(found: Counterexample) -> dict[int, ScenarioStep]:
     stretches = (part for part in found.list_parts() if isinstance(part, range))
     records = {step.n: step for part in stretches for step in found.session.past(part)}
     for line in found.script:
-        previous, last = line.steps.start - 1, line.steps.stop - 1
+        previous = line.steps.start - 1
+        last = line.steps.stop - 1
         step = None if line.summary else records[line.steps.start]
         routine = step is not None and step.action in ROUTINE_ACTIONS and last not in alone
         if (routine and previous not in alone and previous in script) or last in script:

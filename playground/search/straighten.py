@@ -121,7 +121,8 @@ def pad(state: State, actions: Actions, broken: Property) -> Actions:
 
 class _Padder:
     def __init__(self, start: State, actions: Actions, broken: Property) -> None:
-        self._broken, self._budget = broken, PADDING_BUDGET
+        self._broken = broken
+        self._budget = PADDING_BUDGET
         self._why = self._describe_violation(start.world, actions)
         self._allowed = {o.breach.assumption for o in _take_all(start, actions).outside}
 
@@ -148,7 +149,9 @@ class _Padder:
 
     def _list_stretches(self, state: State, actions: Actions) -> Iterator[tuple[Actions, Actions]]:
         """Yield the fair stretches that end with one of these actions, with those that remain."""
-        fair, stretch, rest = FairSchedule(), list[Action](), list(actions)
+        fair = FairSchedule()
+        stretch = list[Action]()
+        rest = list(actions)
         with suppress(CannotStep):
             while len(stretch) < MAX_PADDED_STEPS and (delivery := _next_delivery(fair, state)):
                 self._budget -= 1

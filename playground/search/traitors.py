@@ -85,7 +85,8 @@ def list_forgeries(session: Session) -> list[Envelope]:
     """Return the protocol's listed forgeries. Raises BadInput for an invalid or endless list."""
     if (offer := getattr(session.protocol.module, "forgeries", None)) is None:
         return []
-    name, found = session.protocol.name, list[Envelope]()
+    name = session.protocol.name
+    found = list[Envelope]()
     try:
         made = list(islice(offer(session.nodes), MAX_FORGERIES + 1))
     except Exception as error:  # a user's protocol may raise anything

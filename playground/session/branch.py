@@ -9,7 +9,8 @@ from dataclasses import dataclass, field
 from playground.protocol import Pid
 from playground.session.checkpoint import Checkpoint
 
-NO_NODE, ALL_NODES = 0xFFFF, 0xFFFE
+NO_NODE = 0xFFFF
+ALL_NODES = 0xFFFE
 """Stand-ins for a node number, for steps in which no node ran or several did."""
 
 

@@ -56,7 +56,8 @@ class Checkpoint(Record):
 
 def pack(state: State) -> Checkpoint:
     flights = state.in_flight()
-    numbers, marks = array("q"), {}
+    numbers = array("q")
+    marks = {}
     for f in flights:
         numbers.extend((f.key, f.number, f.primes, f.step, f.depth, f.writes))
         if f.made or f.held:

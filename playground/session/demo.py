@@ -34,7 +34,8 @@ def find_cue(session: Session, demo: Demo) -> str | None:
 
 def find_addition(session: Session, demo: Demo, action: SessionAction | None) -> c.Command | None:
     """Return the delay or the recurring input that precedes the live schedule's next `action`."""
-    state, world = session.state, session.world
+    state = session.state
+    world = session.world
     if action is None and demo.recurring and (asks := demo.recurring(world)):
         pid, request, *_ = asks[int(Random(f"{session.seed} {state.step}").random() * len(asks))]
         return parse(f"ask {name_text(pid)} {spell_event(request)}")

@@ -177,7 +177,8 @@ def step_record(before: State, action: SessionAction, result: Transition) -> Ste
         for e in h.effects
         if isinstance(e, Emit) and not isinstance(action, CrashInStep)  # already reported
     ]
-    command, broken = spell(before, action), _last_entries(after.broken, after.step)
+    command = spell(before, action)
+    broken = _last_entries(after.broken, after.step)
     mishap, detail = _find_mishap(before, action, result)
     return StepRecord(
         n=after.step,
@@ -236,7 +237,8 @@ def spell(before: State, action: SessionAction) -> str:
         case Cut(links):
             return f"cut {groups_text(*partition_sides(links))}"
         case Corrupt(pid, strategy):
-            role, base = type(before.world.nodes[pid]), find_unsilenced_base
+            role = type(before.world.nodes[pid])
+            base = find_unsilenced_base
             if strategy and strategy._ignores and base(strategy) is base(role):
                 to = naturally(strategy._ignores - role._ignores) or naturally(strategy._ignores)
                 return str(c.CorruptCommand(pid, "silent", to=tuple(to)))
@@ -362,7 +364,8 @@ def _find_mishap(
 
 def _describe_hidden_effect(result: Transition) -> str:
     """Describe a change of hidden variables, of the time or of a clock."""
-    node_steps, time = result.step.node_steps, result.state.world.time
+    node_steps = result.step.node_steps
+    time = result.state.world.time
     if node_steps and hasattr(node_steps[0].after, "__note__"):
         last: Any = node_steps[-1].after
         return str(last.__note__(node_steps[0].before))

@@ -164,10 +164,12 @@ class History:
     def alone(self) -> History:
         """Return an independent copy of the path to the current step, without other branches."""
         history = History(self.at(0), self._monitor, self._recent, self._spacing)
-        history._interned, history._index = [*self._interned], {**self._index}
+        history._interned = [*self._interned]
+        history._index = {**self._index}
         history._add_nodes(self.pids)
         trunk = history.branch
-        trunk.codes, trunk.ran = self.codes(0, self.step), self.ran(0, self.step)
+        trunk.codes = self.codes(0, self.step)
+        trunk.ran = self.ran(0, self.step)
         trunk.ends = array("q", self.branch.ends_until(self.step))
         for branch, last in reversed([*self.branch.chain(self.step)]):
             trunk.checkpoints |= _entries_until(last, branch.checkpoints)
@@ -175,7 +177,8 @@ class History:
             trunk.cuts |= _entries_until(last, branch.cuts)
         history._switch_to(trunk)
         history._cache = _entries_until(self.step, self._cache)
-        history.step, history.state = self.step, self.state
+        history.step = self.step
+        history.state = self.state
         return history
 
     def _add_nodes(self, pids: tuple[Pid, ...]) -> None:
@@ -194,7 +197,9 @@ class History:
         return (self.action(i) for i in range(1, self.step + 1))
 
     # Earlier names, reachable from `playground.testing`.
-    deed, deeds, would = action, actions, preview
+    deed = action
+    deeds = actions
+    would = preview
 
     def at(self, step: int) -> State:
         """Return the state after `step` of the current branch, without moving there."""
@@ -224,7 +229,8 @@ class History:
         if end is None or end.broken != start.broken or cut_short:
             yield from self._replay_steps(first - 1, start, last)
             return
-        state, unwatched = start, Monitor((), ())
+        state = start
+        unwatched = Monitor((), ())
         for step in range(first, last + 1):
             result = advance(state, self.action(step), unwatched)
             yield step, result
@@ -297,7 +303,9 @@ class History:
             self._add_nodes(result.state.world.rules.pids)
         who = ALL_NODES if len(pids) > 1 else NO_NODE
         self.branch.ran.append(self._numbers[pids.pop()] if len(pids) == 1 else who)
-        before, after, step = self.state.world, result.state.world, result.state.step
+        before = self.state.world
+        after = result.state.world
+        step = result.state.step
         if after.down != before.down:
             self.branch.downs[step] = after.down
         if bool(after.cuts) != bool(before.cuts):
@@ -334,7 +342,8 @@ class History:
 
     def _set_current(self, step: int, state: State) -> None:
         """Make `step` the current step, and evict the oldest cached state if the cache is full."""
-        self.step, self.state = step, state
+        self.step = step
+        self.state = state
         self._cache[step] = state
         self._cache.pop(step - self._recent, None)
 
@@ -346,7 +355,8 @@ class History:
 
     def _nearest_state(self, step: int) -> tuple[int, State]:
         """Return the latest known step and state up to `step`: a checkpoint or the current one."""
-        branch, limit = self.branch, step
+        branch = self.branch
+        limit = step
         while not (spaced := list(branch.checkpoints)) or spaced[0] > limit:
             assert branch.parent is not None, "the trunk begins with a checkpoint"
             branch, limit = branch.parent, min(limit, branch.fork)

@@ -111,7 +111,8 @@ class LiveSchedule:
             newer = _deliver_recent(state) or self.report(state)
             action = newer or _fire_during_backlog(state) or action
         if isinstance(action, MessageAction):
-            depth, limit = state.flights[action.key].depth, MAX_BUSY_DELAYS * len(state.world.nodes)
+            depth = state.flights[action.key].depth
+            limit = MAX_BUSY_DELAYS * len(state.world.nodes)
             if depth and depth % limit == 0:
                 return self.report(state) or _fire_starved(state, depth - limit) or action
         return action
@@ -209,7 +210,8 @@ def _is_backlog(state: State, key: int) -> bool:
     A long partition leaves hundreds of stale retransmissions, and the cluster should not stall
     until all have arrived.
     """
-    world, model = state.world, state.world.rules.model
+    world = state.world
+    model = state.world.rules.model
     if model.fifo or model.timing != "async" or not world.timers:
         return False
     return state.clock.step - state.flights[key].step > BACKLOG_PER_TIMEOUT * len(world.nodes)

@@ -75,7 +75,8 @@ class LongTask(Generic[T]):
         try:
             self.done = part()
         except StopIteration as end:
-            self.result, self.over = end.value, True
+            self.result = end.value
+            self.over = True
         except Cancelled:
             self.over = True
         except BaseException:
@@ -106,10 +107,13 @@ def run_in_slices(
     pace    a shared pace that the caller adapts
     """
     own = Pace()
-    mark, schedule, done = session.history.mark(), session.schedule(command), 0
+    mark = session.history.mark()
+    schedule = session.schedule(command)
+    done = 0
     try:
         while done < command.steps:
-            begun, steps = perf_counter(), min((pace or own).steps, command.steps - done)
+            begun = perf_counter()
+            steps = min((pace or own).steps, command.steps - done)
             taken = _run_slice(session, schedule, steps, command.steps - done - steps)
             done += taken
             if taken < steps:

@@ -68,13 +68,17 @@ class NominalClock(Record):
 
     def after(self, node_steps: Iterable[NodeStep], depths: Iterable[int]) -> NominalClock:
         """Start, restart and cancel timers as these handlers did."""
-        running, started, hinted, depth = self.running, self.started, self.hinted, None
+        running = self.running
+        started = self.started
+        hinted = self.hinted
+        depth = None
         for node_step in node_steps:
             pid = node_step.pid
             starting = {}
             for timer in node_step.restarted:
                 if (pid, timer) in running:
-                    starting[timer], hinted = running[pid, timer].duration, True
+                    starting[timer] = running[pid, timer].duration
+                    hinted = True
             for effect in node_step.effects:
                 if type(effect) is SetTimer:
                     timer = effect.timer

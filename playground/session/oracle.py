@@ -53,7 +53,8 @@ class DetectorChecker:
 
     def classes(self) -> tuple[str, ...] | None:
         """Return the classes that fit the run so far, or None if that would take too long."""
-        step, state = self._history.step, self._history.state
+        step = self._history.step
+        state = self._history.state
         known, opinions = self._nearest_result(step)
         if step - known > MAX_STEPS:
             return None

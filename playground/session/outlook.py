@@ -38,7 +38,8 @@ T = TypeVar("T")
 
 STUCK: frozenset[Status] = frozenset({"blocked", "livelock"})
 
-MAX_WORK, STEP_WORK = 150_000, 100
+MAX_WORK = 150_000
+STEP_WORK = 100
 """The limit of one lookahead, in messages in flight summed over its steps, and a step's own cost.
 
 Behind a partition, retransmissions can pile up without end, and each step then costs more.

@@ -85,7 +85,8 @@ def make_request(
     ask: Ask, world: World, step: Step, decisions: Iterable[tuple[Pid, Output]]
 ) -> ClientRequest:
     """Return the request for an input that led from `world` to `step`, after these `decisions`."""
-    pid, asked = ask.pid, ask.input
+    pid = ask.pid
+    asked = ask.input
     if step.discarded:
         return ClientRequest(pid, asked, abandoned=True, discarded=True)
     final = [

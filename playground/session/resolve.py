@@ -185,7 +185,8 @@ class Resolver:
 
     def oracle(self, state: State, command: c.OracleCommand) -> list[AskNode]:
         """Return the detector inputs for the named process, or for all running processes."""
-        who, world = self.node(command.who), state.world
+        who = self.node(command.who)
+        world = state.world
         up = [pid for pid in self.pids if pid not in world.down]
         pids = up if command.pid == ANY_NODE else [self.node(command.pid)]
         found = [

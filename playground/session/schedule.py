@@ -23,7 +23,8 @@ def why_not_deliverable(state: State, flight: InFlightMessage) -> Obstacle | Non
     """Return why a message can't be delivered now, or None if it can."""
     if flight.held:
         return HELD
-    world, envelope = state.world, flight.envelope
+    world = state.world
+    envelope = flight.envelope
     bars = world.down or world.cuts or world.choosing or world.rules.model.capacity
     if bars and (why := why_undeliverable(world, envelope)):
         return why
@@ -102,7 +103,8 @@ def enabled_timers(state: State) -> list[tuple[Pid, Timer]]:
 
     That is every set timer; with clocks, only those that are due; in rounds, each once per round.
     """
-    time, timers = state.world.time, state.world.timers
+    time = state.world.time
+    timers = state.world.timers
     if time is not None:
         timers = frozenset(t for t in timers if time.is_due(*t))
     elif state.world.rules.model.timing == "rounds":
@@ -152,7 +154,8 @@ class FaultSource:
         self._bits(64 * lots)
 
     def draw_node_fault(self, state: State) -> SessionAction | None:
-        odds, world = self.odds, state.world
+        odds = self.odds
+        world = state.world
         if not odds.crashes or self.draw() > 0.1:
             return None
         may_recover = bool(world.down) and world.rules.model.recovery
@@ -233,7 +236,8 @@ class RandomSchedule:
         self._open = 0  # the number of entries that are not STUCK_KEY
 
     def next(self, state: State) -> SessionAction | None:
-        source, world = self._source, state.world
+        source = self._source
+        world = state.world
         if world.choosing:
             return pick_option(world, source.draw())
         if source.odds.crashes and (action := source.draw_node_fault(state)):
@@ -255,7 +259,9 @@ class RandomSchedule:
 
     def _draw(self, state: State) -> int | None:
         """Draw the key of a deliverable message, or None if there is none."""
-        keys, flights, draw = self._keys, state.flights, self._source.draw
+        keys = self._keys
+        flights = state.flights
+        draw = self._source.draw
         world = state.world
         free = is_unobstructed(world)
         forever = not self._source.odds.crashes and is_blocking_stable(world)
@@ -288,7 +294,8 @@ class RandomSchedule:
 
         If `forever` is set, undeliverable messages will stay so, and are listed as STUCK_KEY.
         """
-        flights, known = state.flights, self._known
+        flights = state.flights
+        known = self._known
         new = [*range(known, state.keys)] if known else [f.key for f in state.in_flight()]
         self._known = state.keys
         if self._drawn in flights:  # it was drawn but is still in flight

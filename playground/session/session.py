@@ -368,7 +368,8 @@ class Session:
         if match is None:
             names = ", ".join(history.bookmarks) or "none"
             raise BadInput(f"{where} is neither an event nor a bookmark; bookmarks: {names}")
-        number, step = match[1] or match[3], match[2]
+        number = match[1] or match[3]
+        step = match[2]
         if number is not None and not 1 <= int(number) <= len(history.branches):
             raise BadInput(f"there is no branch {where}; the last one is b{len(history.branches)}")
         branch = history.branches[int(number) - 1] if number else history.branch
@@ -421,7 +422,8 @@ class Session:
         if self._finish_program():
             return
         self._correct_oracles()
-        mark, fair = self.history.mark(), FairRun(self.reached, self.seed)
+        mark = self.history.mark()
+        fair = FairRun(self.reached, self.seed)
         self.run(fair, FAIR_STEPS)
         if fair.storm:
             self.history.roll_back(mark)

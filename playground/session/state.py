@@ -154,7 +154,8 @@ class State(Record):
 
     def flight(self, name: str) -> InFlightMessage | None:
         """Return the message in flight with this id, or None."""
-        number, primes = int(name.strip("m'")), name.count("'")
+        number = int(name.strip("m'"))
+        primes = name.count("'")
         likely = self.flights.get(number - 1)  # its key, unless duplicates came before it
         for flight in chain([likely] if likely else (), self.flights.values()):
             if flight.number == number and flight.primes == primes:

@@ -219,7 +219,8 @@ def _record_step(
     state: State, requested: object, action: Action, flight: InFlightMessage | None, step: Step
 ) -> State:
     """Update message ids, origins, requests and costs after a step."""
-    flights, base = state.flights, ZERO_DEPTH
+    flights = state.flights
+    base = ZERO_DEPTH
     if flight is not None and not isinstance(action, Duplicate):
         flights, base = flights.delete(flight.key), Depth(flight.depth, flight.writes)
     after = replace(state, world=step.world, step=state.step + 1, flights=flights)
@@ -278,13 +279,22 @@ def _record_effects(state: State, base: Depth, step: Step, swallowed: list[Envel
     `swallowed` holds the messages that were lost when they were sent.
     """
     envelopes = iter(step.sent)
-    flights, keys, numbers, depths = state.flights, state.keys, state.numbers, state.depths
-    sent, writes, told, requests = state.sent, state.writes, state.told, state.requests
-    decisions, latest, rules = state.decisions, state.latest, state.world.rules
+    flights = state.flights
+    keys = state.keys
+    numbers = state.numbers
+    depths = state.depths
+    sent = state.sent
+    writes = state.writes
+    told = state.told
+    requests = state.requests
+    decisions = state.decisions
+    latest = state.latest
+    rules = state.world.rules
     for node_step in step.node_steps:
         pid = node_step.pid
         own = depths.get(pid, ZERO_DEPTH)
-        delays, written = max(own.delays, base.delays), max(own.writes, base.writes)
+        delays = max(own.delays, base.delays)
+        written = max(own.writes, base.writes)
         for effect in node_step.effects:
             if isinstance(effect, Send):
                 if effect.to == pid:
@@ -342,7 +352,8 @@ def _put_in_flight(
     place: int | None = None,
 ) -> State:
     """Put a message in flight under a new id."""
-    key, number = state.keys, state.numbers + 1
+    key = state.keys
+    number = state.numbers + 1
     flight = InFlightMessage(key, number, 0, envelope, state.step, depth.delays, depth.writes)
     flight = replace(flight, made=made, source=source, place=place)
     return replace(state, flights=state.flights.set(key, flight), keys=key + 1, numbers=number)

@@ -129,7 +129,8 @@ def _reached_with_inputs(
         future = yield from look_past_inputs(state, requests or required_inputs(state.world), goals)
         if future is None:
             break
-        state, requests = future.state, []
+        state = future.state
+        requests = []
         reached |= names & set(state.goals)
     return reached
 

@@ -49,7 +49,8 @@ class Unanswered(NamedTuple):
 
 def list_unanswered(state: State, spell: Callable[[Input], str] = spell_event) -> list[Unanswered]:
     """Return the recent requests without an answer, and the inputs still queued behind `then`."""
-    world, found = state.world, []
+    world = state.world
+    found = []
     for request in state.requests:
         pid = request.pid
         why = "a later sequence replaced it"
@@ -103,7 +104,8 @@ def why_idle(state: State, properties: Iterable[Property], key: Key = str) -> st
 
 
 def _obstacles(state: State, properties: Iterable[Property], key: Key) -> Iterator[str]:
-    world, flights = state.world, state.in_flight()
+    world = state.world
+    flights = state.in_flight()
     if LiveSchedule(properties).report(state):
         command = key("run live 100")
         yield f"the nodes are waiting for their failure detector: `{command}` lets it report"
@@ -119,7 +121,8 @@ def _obstacles(state: State, properties: Iterable[Property], key: Key) -> Iterat
 
 def _explain_unobstructed(state: State, key: Key) -> str:
     """Explain why a run is idle although no message to a running node is blocked."""
-    world, ask = state.world, f"`{key('ask')}`"
+    world = state.world
+    ask = f"`{key('ask')}`"
     if due := required_inputs(world):
         kinds = _format_names({type(each.input).__name__ for each in due})
         subject = _format_subject({each.pid for each in due})

@@ -14,7 +14,8 @@ def split_waves(events: Iterable[StepRecord]) -> list[int]:
     before a second action that is local to one node, and after a step that violates a property.
     """
     ends: list[int] = []
-    action, used = "", set[str | None]()
+    action = ""
+    used = set[str | None]()
     for event in events:
         subject = event.id or event.pid  # None for a step of all nodes, such as a tick
         if event.action == action and subject not in used:

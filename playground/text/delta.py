@@ -99,11 +99,14 @@ def _diff_entries(was: Any, now: Any) -> tuple[Any, Any] | None:
             added = Map({k: v for k, v in now.items() if k not in was or was[k] != v})
             removed = Map({k: v for k, v in was.items() if k not in now or now[k] != v})
         case frozenset(), frozenset():
-            added, removed = now - was, was - now
+            added = now - was
+            removed = was - now
         case tuple(), tuple() if now[: len(was)] == was:
-            added, removed = now[len(was) :], ()
+            added = now[len(was) :]
+            removed = ()
         case tuple(), tuple() if was[len(was) - len(now) :] == now:
-            added, removed = (), was[: len(was) - len(now)]
+            added = ()
+            removed = was[: len(was) - len(now)]
         case _:
             return None
     if len(removed) < len(was) and len(added) < len(now):

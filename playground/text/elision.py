@@ -27,7 +27,8 @@ def elide_line(cells: Line, columns: int) -> Line:
         return cells
     if columns < 1:
         return ()
-    whole, end = plain_text(cells), 0
+    whole = plain_text(cells)
+    end = 0
     if width(whole.rstrip()) <= columns:
         return slice_line(cells, 0, len(whole.rstrip()))
     for word in _WORD.finditer(whole):
@@ -89,7 +90,8 @@ def fit_entry(listing: Listing, index: int, columns: int, was: str = "") -> str:
         return items[index] + others
     key = "".join(_KEY.findall(items[index]))
     key = key if width(key) < columns - len("… x") else ""
-    value, old = items[index].removeprefix(key), was.removeprefix(key)
+    value = items[index].removeprefix(key)
+    old = was.removeprefix(key)
     return key + fit_change(value, old, columns - width(key))
 
 

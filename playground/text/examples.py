@@ -26,7 +26,8 @@ def list_choices(kind: Any, pids: Sequence[Pid]) -> tuple[str, ...]:
 
 def example_value(kind: Any, pids: Sequence[Pid]) -> str:
     """Return a sample value of a type, as the default when there is none to copy."""
-    origin, args = get_origin(kind), get_args(kind)
+    origin = get_origin(kind)
+    args = get_args(kind)
     if choices := list_choices(kind, pids):
         return choices[0]
     if origin is Annotated:

@@ -230,7 +230,8 @@ class TypeMismatch(BadInput):
 
 def conform(tree: Tree, kind: Any, known: Classes = Map()) -> Any:
     """Convert a syntax tree to a value of type `kind`. Raises TypeMismatch."""
-    origin, args = get_origin(kind), get_args(kind)
+    origin = get_origin(kind)
+    args = get_args(kind)
     if origin is Annotated:
         return conform(tree, args[0], known)
     if isinstance(kind, NewType):
@@ -450,7 +451,8 @@ _TYPE_NAMES = {
 
 def describe_type(kind: Any) -> str:
     """Describe a type for users, as in "an integer" or "(an integer, a string)"."""
-    origin, args = get_origin(kind), get_args(kind)
+    origin = get_origin(kind)
+    args = get_args(kind)
     if origin is Signed:
         return f"a signed value, as in Signed({describe_type(args[0])}(...), p1)"
     if kind in (NoneType, None):

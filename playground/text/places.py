@@ -27,7 +27,8 @@ def locate(source: str, path: Sequence[str | int]) -> tuple[int, int] | None:
 
     Fall back to the closest enclosing key, or None if there is none.
     """
-    places, wanted = _TomlScanner(source).read_document(), tuple(path)
+    places = _TomlScanner(source).read_document()
+    wanted = tuple(path)
     while wanted and wanted not in places:
         wanted = wanted[:-1]
     if not wanted:

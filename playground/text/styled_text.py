@@ -141,7 +141,8 @@ def clip(string: str, columns: int) -> str:
 
 
 def _fitting_prefix(string: str, columns: int) -> str:
-    used, characters = 0, split_characters(string)
+    used = 0
+    characters = split_characters(string)
     for i, char in enumerate(characters):
         used += _measure(char)
         if used > columns:
@@ -208,7 +209,9 @@ def _line_breaks(whole: str, columns: int, indent: int) -> Iterator[tuple[int, i
                 head = _fitting_prefix(word, available)
                 yield match.end() - len(word), match.end() - len(word) + len(head)
                 word = word[len(head) :]
-            start, used, available = match.end() - len(word), 0, columns - indent
+            start = match.end() - len(word)
+            used = 0
+            available = columns - indent
         end = match.end()
         used += width(word)
     if used:

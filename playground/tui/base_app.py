@@ -32,7 +32,8 @@ GC_THRESHOLD = 20_000
 """The garbage collector's allocation threshold. The default would trigger it several times per key.
 """
 
-WARM_UP_DELAY, PAUSE_SECONDS = 0.5, 0.02
+WARM_UP_DELAY = 0.5
+PAUSE_SECONDS = 0.02
 """The delay in seconds before lazy modules are loaded, and the pause between two of them."""
 
 

@@ -75,7 +75,8 @@ class RecoveringApp(Notices):
         The app runs the key bindings of the top screen. A dialog above a failing screen stays,
         since it may be the way to another state.
         """
-        stack, parents = self.screen_stack, source.ancestors_with_self
+        stack = self.screen_stack
+        parents = source.ancestors_with_self
         for index, screen in enumerate(stack):
             if screen in parents:
                 return stack[index::-1]

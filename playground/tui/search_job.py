@@ -97,7 +97,8 @@ def serve() -> None:
     """Answer requests in the child process until its input closes."""
     with suppress(OSError, AttributeError):
         os.nice(5)  # give the screen priority
-    parent, searcher = connect_to_parent(), Searcher()
+    parent = connect_to_parent()
+    searcher = Searcher()
     while True:
         parent.send(searcher.answer(parent.receive(), make_progress_sender(parent.send)))
 

@@ -25,7 +25,8 @@ def on_termination(leave: Callable[[int], object]) -> None:
     """
     if sys.platform == "win32":
         return
-    loop, context = asyncio.get_running_loop(), copy_context()
+    loop = asyncio.get_running_loop()
+    context = copy_context()
 
     def end(number: int, _frame: object) -> None:
         with suppress(RuntimeError):  # the loop is closed

@@ -89,10 +89,12 @@ class Lanes(Record):
         return line(" " * self.left, (names.rstrip(), "name"))
 
 
-MIN_PITCH, PREFERRED_PITCH = 4, 6
+MIN_PITCH = 4
+PREFERRED_PITCH = 6
 """The minimum distance between lanes, and the distance at which a message id fits."""
 
-NAMED_PITCH, LAST_LANE_COLUMNS = 17, 4
+NAMED_PITCH = 17
+LAST_LANE_COLUMNS = 4
 """The distance at which a name such as AppendEntries fits on an arrow, and the least that the last
 lane needs.
 """
@@ -100,7 +102,8 @@ lane needs.
 VALUED_PITCH = 26
 """The distance at which a value fits beside such a name."""
 
-MIN_NOTE_COLUMNS, PREFERRED_NOTE_COLUMNS = 24, 32
+MIN_NOTE_COLUMNS = 24
+PREFERRED_NOTE_COLUMNS = 32
 """The minimum width of the notes, and a width that is enough for most notes."""
 
 
@@ -141,7 +144,9 @@ class Canvas:
         self, event: StepRecord, tag: str, shaft: str = "─", label: ArrowLabel | None = None
     ) -> None:
         """Draw a step. A message's arrow has the `label`, and the character `shaft`."""
-        src, dst, what = event.src or "", event.dst or "", event.what
+        src = event.src or ""
+        dst = event.dst or ""
+        what = event.what
         match event.done:
             case MessageAction("deliver") if label:
                 head = self._step_symbol(dst, "○" if event.unheard else "●")
@@ -209,11 +214,13 @@ class Canvas:
         self, src: Pid, dst: Pid, label: ArrowLabel, head: str, tag: str, shaft: str = "─"
     ) -> None:
         """Draw an arrow between two lanes. The arrow of a lost message stops short."""
-        a, b = self.lanes.x(src), self.lanes.x(dst)
+        a = self.lanes.x(src)
+        b = self.lanes.x(dst)
         if a == b:
             self._draw_mark(dst, head, label.fit(self.lanes.pitch - 3), tag)
             return
-        right, lane = a < b, self.chars[b]
+        right = a < b
+        lane = self.chars[b]
         lost = head == "×"
         low, high = (a, b) if right else (b, a)
         for x in range(low, high + 1):
@@ -248,7 +255,8 @@ class Canvas:
 
     def _draw_link(self, src: Pid, dst: Pid, char: str) -> None:
         """Draw a directed link as a band with an arrowhead."""
-        a, b = self.lanes.x(src), self.lanes.x(dst)
+        a = self.lanes.x(src)
+        b = self.lanes.x(dst)
         for x in range(min(a, b) + 1, max(a, b)):
             crossing = "╪" if char == "═" else "┼"
             self.put(x, crossing if self.chars[x] in "│┊" else char, "warn")

@@ -137,7 +137,8 @@ class StepLog:
         """Follow a step's message back through its edits and copies to where it came from."""
         found = None
         while moment.payload is not None:
-            done, flight = moment.event.done, moment.flight
+            done = moment.event.done
+            flight = moment.flight
             is_redirected = isinstance(done, ReplayMessage) and done.to is not None
             if isinstance(done, Forge) or is_redirected:
                 return Tampering()
@@ -166,7 +167,8 @@ class StepLog:
         return self._states[owner(step), step]
 
     def _is_late(self, step: int, moment: DiagramStep) -> bool:
-        cause, dst = moment.cause, moment.event.dst
+        cause = moment.cause
+        dst = moment.event.dst
         if cause is None or moment.event.action != "deliver":
             return False
         between = (self[n] for n in range(max(cause, step - LOOKBACK_STEPS) + 1, step))
@@ -192,7 +194,8 @@ class StepLog:
         if len(self._cache) > MAX_CACHED_STEPS:
             self._cache.clear()
             self._rows.clear()
-        first, earliest = step, max(1, step - CHUNK_STEPS)
+        first = step
+        earliest = max(1, step - CHUNK_STEPS)
         while first > earliest and (branch.owner(first - 1), first - 1) not in self._cache:
             first -= 1
         for moment in self._walk(first, max(step, min(branch.tip, step + CHUNK_STEPS))):
@@ -205,7 +208,8 @@ class StepLog:
         for n, result in history.walk(first, last):
             action = history.action(n)
             world = result.state.world
-            event, cause = step_record(before, action, result), self._find_cause(before, action)
+            event = step_record(before, action, result)
+            cause = self._find_cause(before, action)
             flight = before.flights.get(action.key) if isinstance(action, ON_FLIGHT) else None
             yield DiagramStep(
                 event,
@@ -334,7 +338,8 @@ def diagram_line(
     step's part in the explanation of a failure. `labels` are those of the rows in view.
     """
     event = moment.event
-    here, future = event.n == now, event.n > now
+    here = event.n == now
+    future = event.n > now
     sign = "▸" if here else "»" if mark else " "
     number = line(
         (f"{sign}{event.n:>{lanes.digits}}", "now" if here else mark[1] if mark else "dim"),

@@ -46,7 +46,8 @@ class DistinctLabels:
 
 def _describe_differences(new: tuple[Event, Path], first: tuple[Event, Path]) -> Iterator[str]:
     """Yield ever more exact descriptions of what sets an event apart from the first one."""
-    (event, path), (other, other_path) = new, first
+    event, path = new
+    other, other_path = first
     layer = [f"for {dotted(path) or 'the node'}"] if path != other_path else []
     values = {name: getattr(event, name) for name in event.names()}
     differing = [name for name in values if values[name] != getattr(other, name, ...)]

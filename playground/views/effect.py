@@ -148,7 +148,8 @@ def _describe_changes(trial: TriedStep, step: StepRecord, most: int) -> Iterator
 
 def _describe_status(old: str, new: str) -> Line:
     """Say "become candidate · term 2" for a new role, and "move on to term 2" within a role."""
-    was, now = old.split(SEPARATOR), new.split(SEPARATOR)
+    was = old.split(SEPARATOR)
+    now = new.split(SEPARATOR)
     if not new or was == now:
         return ()
     if was[0] != now[0]:

@@ -37,7 +37,8 @@ from playground.views.distinct_labels import DistinctLabels
 from playground.views.narration import MESSAGE_VERBS, describe_action, describe_node_action
 from playground.views.view import group_by, group_by_fact, has_bad_tag
 
-FAULT_MARK, VIOLATION_MARK = "!", "✗"
+FAULT_MARK = "!"
+VIOLATION_MARK = "✗"
 
 MAX_NODE_COLUMNS = 8
 """The widest that the column of nodes gets. A longer name shifts the rest of its own line."""
@@ -139,7 +140,8 @@ class EventTrace:
                 return pid, line("request ", *_join_lines(requests, ", then "))
             case Tick():
                 return "", line((f"round {after.ticks} begins", "strong"))
-        done, tag = step.done, "warn" if is_harmful(step) else ""
+        done = step.done
+        tag = "warn" if is_harmful(step) else ""
         if isinstance(done, CrashInStep | Crash | Recover | Corrupt):
             return done.pid, line((make_visible(describe_node_action(done, step.command)), tag))
         sentence = make_visible(describe_action(step)).removesuffix(".")
@@ -147,7 +149,8 @@ class EventTrace:
 
     def _describe_interference(self, step: StepRecord, before: State, after: State) -> Line:
         """Describe an action on a message other than its delivery."""
-        done, link = step.done, make_visible(f"from {step.src} to {step.dst}")
+        done = step.done
+        link = make_visible(f"from {step.src} to {step.dst}")
         old = before.flights[done.key] if isinstance(done, MessageAction | EditInFlight) else None
         new = step.sent[-1] if step.sent else None
         if old is not None:  # first, so that an edit which its label omits is named
@@ -203,7 +206,8 @@ class EventTrace:
         for (src, whole), flights in groups.items():
             receivers = make_visible(",".join(flight.envelope.dst for flight in flights))
             ids = (_format_ids(flights), "dim")
-            kind, label = type(flights[0].envelope.message).__name__, whole
+            kind = type(flights[0].envelope.message).__name__
+            label = whole
             if plain_text(whole) != kind and any(flight.key in upcoming for flight in flights):
                 label = line((kind, whole[0][1]), ("…", "dim"))
             yield src, line("sends ", ids, f" to {receivers}: ", *label)

@@ -103,7 +103,8 @@ class Hues:
             for match in (self._prose if prose else self._exact).finditer(text):
                 if match.start() > at:
                     yield text[at : match.start()], tag
-                leader, at = match["leader"], match.end()
+                leader = match["leader"]
+                at = match.end()
                 yield match[0], self._leaders[leader] if leader else self._values[match["value"]]
         if text[at:]:
             yield text[at:], tag

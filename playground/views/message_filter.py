@@ -34,7 +34,8 @@ class MessageFilter:
         """Return the keys of the matching messages, in the given order."""
         if len(self._texts) > 2 * len(keys):
             self._texts, self._lacking = {}, {}  # most of them have arrived
-        flights, lacking = state.flights, self._lacking
+        flights = state.flights
+        lacking = self._lacking
         stuck = not is_unobstructed(state.world)
         reasons: dict[Link | int, str] = {}
         found = []
@@ -54,7 +55,8 @@ class MessageFilter:
         """Return the words that are neither in a message's fields nor in its row's fixed part."""
         known = self._texts.get(flight.key)
         if known is None or known[0] is not flight:
-            row, fields = queue_row(state, flight), spell_event(flight.envelope.message)
+            row = queue_row(state, flight)
+            fields = spell_event(flight.envelope.message)
             flags = (flag.text for flag in row.flags)
             parts = (row.id, f"{row.src}>{row.dst}", row.label, row.what, fields, *flags)
             known = self._texts[flight.key] = flight, f" {' '.join(parts)} ".lower()

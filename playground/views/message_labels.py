@@ -295,7 +295,8 @@ class Label:
 
     def fit_content(self, columns: int, grow: bool = True) -> str:
         """Return the content that fits, which with `grow` may be more than the minimum."""
-        cut, value = self._least, self._value
+        cut = self._least
+        value = self._value
         if width(self._join(cut, value)) <= columns:
             return self._join(self._grow(cut, columns) if grow else cut, value)
         if width(tight := self._join(cut, value, tight=True)) <= columns:
@@ -381,7 +382,8 @@ class Label:
 
     def _grow(self, cut: Cut, columns: int) -> Cut:
         """Lengthen each part as far as it fits: an outcome such as "rejected", then the value's."""
-        parts, valued = self._parts, self._value.part if self._value else None
+        parts = self._parts
+        valued = self._value.part if self._value else None
         for index in sorted(range(len(parts)), key=lambda n: (not parts[n].isalpha(), n != valued)):
             for end in _list_ends(parts[index]):
                 longer = *cut[:index], end, *cut[index + 1 :]

@@ -51,7 +51,8 @@ def _draw_branch(history: History, branch: Branch, longest: int, columns: int = 
     def scale(step: int) -> int:
         return round(step * columns / longest)
 
-    begin, end = scale(branch.fork), scale(branch.tip)
+    begin = scale(branch.fork)
+    end = scale(branch.tip)
     rule = " " * begin + ("└" if branch.parent else "") + "─" * (end - begin)
     drawn = list(rule.ljust(columns + 1))
     for there, step in history.bookmarks.values():
@@ -121,7 +122,8 @@ def _compare_verdicts(before: State, after: State, titles: dict[str, str]) -> It
 
 
 def _compare_node(before: State, after: State, pid: str) -> Iterator[Line]:
-    was, now = pid in before.world.down, pid in after.world.down
+    was = pid in before.world.down
+    now = pid in after.world.down
     if was != now:
         yield line("  ", ("✖ down" if now else "▲ recovered", "bad" if now else "good"))
     node = after.world.nodes[pid]
@@ -136,7 +138,8 @@ def _compare_node(before: State, after: State, pid: str) -> Iterator[Line]:
     for timer in timer_views(pid, before, before):
         if timer.command not in {t.command for t in timers}:
             yield line("  ", ("◷ ", "dim"), f"{make_visible(str(timer))} is no longer set")
-    decided, decision = before.latest.get(pid), after.latest.get(pid)
+    decided = before.latest.get(pid)
+    decision = after.latest.get(pid)
     if decision is not None and (decided is None or decided.output != decision.output):
         yield line("  ", (f"★ {event_text(decision.output)} at event {decision.step}", "good"))
     elif decided is not None and decision is None:

@@ -102,8 +102,10 @@ class _Graph:
     """A network with its labels, in which changes are marked."""
 
     def __init__(self, now: Network, then: Network) -> None:
-        self._now, self._then = now, then
-        self.arrows, self._old = merge_arrows(now.arrows), merge_arrows(then.arrows)
+        self._now = now
+        self._then = then
+        self.arrows = merge_arrows(now.arrows)
+        self._old = merge_arrows(then.arrows)
         self.names = [*dict.fromkeys([*now.nodes, *(n for ends in self.arrows for n in ends)])]
         self.pairs = {frozenset(ends) for ends in self.arrows}
 
@@ -112,7 +114,8 @@ class _Graph:
 
     def label(self, name: str) -> Line:
         state = self._now.nodes.get(name, "")
-        text, new = text_of(state), state != self._then.nodes.get(name, "")
+        text = text_of(state)
+        new = state != self._then.nodes.get(name, "")
         return line((name, "name"), (text and f" {text}", tag_of(state, new)))
 
     def link(self, a: str, b: str) -> Connector:
@@ -211,7 +214,8 @@ def _draw_tree(
     canvas: _Canvas, graph: _Graph, children: dict[str, list[str]], name: str, at: Place
 ) -> int:
     """Draw a subtree from left to right, and return the next free row."""
-    (x, y), label = at, graph.label(name)
+    x, y = at
+    label = graph.label(name)
     canvas.draw_node(x, y, label)
     if not children[name]:
         return y + 1 + 2 * canvas.scale.frame
@@ -253,7 +257,8 @@ def _mesh_grid(names: list[str], columns: int) -> Grid:
 
 def _ring_grid(names: list[str], columns: int) -> Grid:
     """Arrange the nodes clockwise around a rectangle."""
-    right, bottom = columns - 1, (len(names) + 1) // 2 - columns + 1
+    right = columns - 1
+    bottom = (len(names) + 1) // 2 - columns + 1
     places = [(x, 0) for x in range(right)] + [(right, y) for y in range(bottom)]
     places += [(x, bottom) for x in range(right, 0, -1)] + [(0, y) for y in range(bottom, 0, -1)]
     if len(names) % 2:
@@ -282,7 +287,8 @@ def _route_links(graph: _Graph, grid: Grid) -> list[Route] | None:
     candidates = [(a, b, 0) for places in (*rows, *columns) for a, b in pairwise(places)]
     ends = ((rows[-1], 1), (rows[0], -1))
     candidates += [(row[0], row[-1], arc) for row, arc in ends if len(row) > 2]
-    left, routes = {*graph.pairs}, []
+    left = {*graph.pairs}
+    routes = []
     for a, b, arc in candidates:
         if (pair := frozenset((at[a], at[b]))) in left:
             left.remove(pair)
@@ -327,13 +333,16 @@ class _GridCanvas(_Canvas):
         self.put(x, start[1] * self._pitch, link.draw_across(self._xs[end[0]] - x - 1), link.tag)
 
     def _draw_down(self, route: Route) -> None:
-        (start, end, link, _), frame = route, self.scale.frame
-        top, bottom = start[1] * self._pitch + frame + 1, end[1] * self._pitch - frame
+        start, end, link, _ = route
+        frame = self.scale.frame
+        top = start[1] * self._pitch + frame + 1
+        bottom = end[1] * self._pitch - frame
         for y, text in enumerate(link.draw_down(bottom - top), top):
             self.put(self._xs[start[0]] + 2 * frame, y, text, link.tag)
 
     def _draw_arc(self, route: Route) -> None:
-        (start, end, link, arc), frame = route, self.scale.frame
+        start, end, link, arc = route
+        frame = self.scale.frame
         left, right = (self._xs[place[0]] + 2 * frame for place in (start, end))
         y = start[1] * self._pitch + arc * (frame + 1)
         head, corners = (link.strokes.north, "└┘") if arc > 0 else (link.strokes.south, "┌┐")

@@ -18,7 +18,8 @@ from playground.text.signatures import format_compact
 from playground.text.styled_text import format_short, make_visible, width
 from playground.values import Record, names_of, naturally, replace
 
-MIN_VALUE_COLUMNS, SHORT_VALUE_COLUMNS = 6, 8
+MIN_VALUE_COLUMNS = 6
+SHORT_VALUE_COLUMNS = 8
 """The width below which a long value says too little, and that of a short value."""
 
 
@@ -65,7 +66,8 @@ def fit_value(row: VariableRow, columns: int) -> str:
     if row.entry is None:
         return fit_listing(row.listing, columns)
     index, was = row.entry
-    usual, entry = fit_listing(row.listing, columns), row.listing.items[index]
+    usual = fit_listing(row.listing, columns)
+    entry = row.listing.items[index]
     needed = len(row.listing.items) - index if row.listing.keep_end else index + 1
     if width(row.listing.shortened(needed)) <= columns and make_visible(entry) in usual:
         return usual
@@ -76,7 +78,8 @@ def headline_rows(pane: Pane, before: Pane) -> list[VariableRow]:
     """Return the rows of a pane, marking changes since `before`."""
     found = []
     for name, value in pane.rows.items():
-        row, old = _headline_row(name, value), before.rows.get(name, value)
+        row = _headline_row(name, value)
+        old = before.rows.get(name, value)
         if old != value:
             previous = _headline_row(name, old)
             listing = row.listing
@@ -95,7 +98,8 @@ def _find_change(was: Listing | None, now: Listing | None) -> tuple[int, str] | 
     """Return the index of an entry that is new, and the text of the entry that it replaces."""
     if now is None:
         return None
-    old, new = Counter(was.items if was else ()), []
+    old = Counter(was.items if was else ())
+    new = []
     for index, item in enumerate(now.items):
         if old[item]:
             old[item] -= 1

@@ -95,7 +95,8 @@ class Overview:
             self._tip = self._known = None
 
     def _summarize(self, first: int, last: int) -> Span:
-        history, pids = self._session.history, self._session.history.pids
+        history = self._session.history
+        pids = self._session.history.pids
         ran = Counter(history.ran(first - 1, last))
         downs = []
         for since, down in history.branch.downs_until(last):
@@ -160,7 +161,8 @@ class Overview:
     def _last_state(self) -> State:
         """Return the last state of the branch, even if its step has been undone."""
         history = self._session.history
-        branch, tip = history.branch, len(self)
+        branch = history.branch
+        tip = len(self)
         if history.step == tip:
             return history.state
         if self._tip is None or self._tip[:2] != (branch, tip):
@@ -230,7 +232,8 @@ def overview_line(lanes: Lanes, span: Span, size: int, now: int, chosen: bool = 
     The bar on each lane shows how many steps the node took. It is full at twice the node's even
     share.
     """
-    here, future = span.first <= now <= span.last, span.first > now
+    here = span.first <= now <= span.last
+    future = span.first > now
     was, cut = span.cut
     count = sum(m.sign == "═" for m in span.marks)
     gutter = ("╬" if count else "║") if was and cut else "╔" if cut else "╚" if was else " "

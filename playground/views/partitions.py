@@ -13,7 +13,8 @@ from playground.protocol import Pid
 from playground.protocol.roles import is_client
 from playground.values import Map, Record
 
-CUT_OFF_LABEL, LINK_CUT_LABEL = "cut off", "link cut"
+CUT_OFF_LABEL = "cut off"
+LINK_CUT_LABEL = "link cut"
 
 
 class Partition(Record):
@@ -108,7 +109,8 @@ def _divide(
 
 
 def _format_links(pids: Sequence[Pid], cuts: set[Link]) -> Iterator[str]:
-    degree, rest = Counter(src for src, _ in cuts), [*pids]
+    degree = Counter(src for src, _ in cuts)
+    rest = [*pids]
     for src in sorted(pids, key=lambda pid: -degree[pid]):  # the fewest entries
         rest.remove(src)
         if both := [dst for dst in rest if {(src, dst), (dst, src)} <= cuts]:

@@ -95,7 +95,8 @@ def _split_table(drawing: Drawing, columns: int) -> list[Drawing]:
         return [drawing]
     table = [drawing.head, *drawing.rows]
     names, *slots = (max(width(text_of(c)) for c in each) + 2 for each in zip(*table, strict=True))
-    starts, used = [1], names - 1
+    starts = [1]
+    used = names - 1
     for x, needed in enumerate(slots, 1):
         if used + needed > columns and x > 1:
             starts.append(x)
@@ -220,7 +221,8 @@ def _row_name(row: Sequence[Any]) -> str:
 def _draw_row(head: Sequence[str], row: Sequence[Any], old: dict[str, Any]) -> list[Cell]:
     cells: list[Cell] = []
     for name, cell in zip(head, row, strict=True):
-        text, new = text_of(cell), name not in old or old[name] != cell
+        text = text_of(cell)
+        new = name not in old or old[name] != cell
         sign = NEW_MARKER if new and text else " "
         cells.append((sign + text if cells else text, tag_of(cell, new)))
     return cells

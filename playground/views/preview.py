@@ -64,7 +64,8 @@ class Preview(Record):
 
 def preview(session: Session, flight: InFlightMessage) -> Preview:
     """Preview the delivery of a message in flight, without changing the session."""
-    state, key = session.state, flight.key
+    state = session.state
+    key = flight.key
     if flight.held:
         state = advance(state, MessageAction("release", key), session.monitor).state
         flight = state.flights[key]

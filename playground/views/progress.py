@@ -49,7 +49,8 @@ def _qualify_goal(state: State, outlook: Outlook, name: str, word: str) -> Cell:
 
 
 def _name_requests(requests: Sequence[ClientRequest]) -> str:
-    first, more = requests[0], f" and {len(requests) - 1} more" if requests[1:] else ""
+    first = requests[0]
+    more = f" and {len(requests) - 1} more" if requests[1:] else ""
     return f"{first.pid}'s {event_text(first.input)}{more}"
 
 
@@ -59,7 +60,8 @@ def list_unanswerable(state: State, outlook: Outlook) -> list[ClientRequest]:
     Unless a goal is stuck, a fault must be in a request's way: it may only wait for its turn.
     """
     waiting = [(each.pid, each.input) for each in outlook.unanswered]
-    stuck, found = not STUCK.isdisjoint(outlook.words.values()), []
+    stuck = not STUCK.isdisjoint(outlook.words.values())
+    found = []
     for each in state.requests:
         if each.pending and (each.pid, each.input) in waiting:
             outcome = request_outcome(each, state)
@@ -70,14 +72,16 @@ def list_unanswerable(state: State, outlook: Outlook) -> list[ClientRequest]:
 
 def list_notes(state: State, outlook: Outlook) -> list[Cell]:
     """Return what the goals do not tell: who waits in vain, and which side is served."""
-    notes, waiting = [], list_unanswerable(state, outlook)
+    notes = []
+    waiting = list_unanswerable(state, outlook)
     if waiting and STUCK.isdisjoint(outlook.words.values()):
         notes.append((f"⊘ {_name_requests(waiting)} cannot be answered", "bad"))
     return [*notes, (service, "warn")] if (service := describe_service(state, waiting)) else notes
 
 
 def _describe_faults(state: State) -> str:
-    world, partition = state.world, partition_of(state.world)
+    world = state.world
+    partition = partition_of(state.world)
     down = [pid for pid in world.rules.pids if pid in world.down]
     apart = list_cut_off(state)
     network = "the network is split" if partition.split else "a link is cut" if world.cuts else ""
@@ -86,7 +90,8 @@ def _describe_faults(state: State) -> str:
 
 
 def list_cut_off(state: State) -> list[Pid]:
-    world, labels = state.world, partition_of(state.world).labels
+    world = state.world
+    labels = partition_of(state.world).labels
     return [p for p in world.rules.pids if labels.get(p) == CUT_OFF_LABEL and p not in world.down]
 
 
@@ -100,7 +105,8 @@ def describe_service(state: State, unanswerable: Sequence[ClientRequest] = ()) -
     This needs no lookahead, so it reads the same while the cluster runs and while it is paused.
     Only a side that can no longer answer the request that it once did is left out.
     """
-    world, partition = state.world, partition_of(state.world)
+    world = state.world
+    partition = partition_of(state.world)
     proofs = {side: found for side in partition.sides if (found := _find_proof(state, side))}
     proofs = {side: p for side, p in proofs.items() if not _is_outdated(p, unanswerable)}
     if not partition.split or not proofs:
@@ -118,7 +124,8 @@ def describe_service(state: State, unanswerable: Sequence[ClientRequest] = ()) -
         serves = f"the majority {one}"
     else:
         serves = f"{node_list(first)} {many if first[1:] else one}"
-    apart, replies = [p for p in list_cut_off(state) if p not in first], proofs[first].replies
+    apart = [p for p in list_cut_off(state) if p not in first]
+    replies = proofs[first].replies
     # Only a node that would give the same reply can be behind.
     roles = {type(world.nodes[pid]) for pid in replies}
     rule = reply_rule(next(iter(replies.values())).output)

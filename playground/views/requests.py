@@ -214,7 +214,8 @@ def _unreachable_receivers(pid: Pid, state: State) -> list[Pid]:
 
 def _stuck_outcome(payload: Any, state: State) -> RequestOutcome | None:
     """Report a command that is stuck on unreachable nodes or in flight, or that has been lost."""
-    world, unreachable = state.world, _unreachable_nodes(state)
+    world = state.world
+    unreachable = _unreachable_nodes(state)
     holders = []
     for pid in world.rules.pids:
         if any(_contains(value, payload) for _, value, _ in variables(world.nodes[pid])):

@@ -54,7 +54,9 @@ class Selection:
         if not self.passable:
             self.index = 0
         self._all = _update_keys(self._all, self.state, state)
-        self.state, self.due, self._by_hand = state, None, False
+        self.state = state
+        self.due = None
+        self._by_hand = False
         self.marks = {key for key in self.marks if key in state.flights}
         if self.timer and (self.timer.pid, self.timer.timer) not in state.world.timers:
             self.node = self.timer = None
@@ -71,7 +73,8 @@ class Selection:
 
     def find_due(self, properties: Iterable[Property], seed: int = 0) -> None:
         """Set `due` to the next step of the live schedule, unless a message can be delivered."""
-        state, self.due = self.state, None
+        state = self.state
+        self.due = None
         if all(why_not_deliverable(state, state.flights[key]) for key in self.passable):
             try:
                 self.due = LiveSchedule(properties, seed).next(state)
@@ -79,8 +82,10 @@ class Selection:
                 self.due = Tick()
 
     def _list_keys(self) -> None:
-        world, flights = self.state.world, self.state.flights
-        self.passable, self.blocked = self._all, list[int]()
+        world = self.state.world
+        flights = self.state.flights
+        self.passable = self._all
+        self.blocked = list[int]()
         if world.down or world.cuts:
             self.passable = []
             for key in self._all:
@@ -193,7 +198,8 @@ class Selection:
 
 def is_blocked(state: State, flight: InFlightMessage) -> bool:
     """Return whether a crash or a partition keeps a message from arriving."""
-    envelope, world = flight.envelope, state.world
+    envelope = flight.envelope
+    world = state.world
     return envelope.dst in world.down or (envelope.src, envelope.dst) in world.cuts
 
 

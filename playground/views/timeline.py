@@ -41,7 +41,8 @@ def timeline_lines(now: Timeline, then: Timeline, columns: int) -> Iterator[Line
     names = max(width(name) for name, _ in now.lanes)
     lanes = [sorted(bars, key=lambda bar: bar.start) for _, bars in now.lanes]
     shown = _select_bars(lanes, columns - names - 1)
-    places, known = _assign_columns(shown), dict(then.lanes)
+    places = _assign_columns(shown)
+    known = dict(then.lanes)
     for (name, _), spans in zip(now.lanes, shown, strict=True):
         old = known.get(name, ())
         for row in _assign_rows(spans):
@@ -103,7 +104,8 @@ def _assign_columns(lanes: Sequence[Sequence[PlacedBar]]) -> dict[Point, int]:
             if span.bar:
                 ending.setdefault(span.end, []).append(span)
     places: dict[Point, int] = {}
-    x, event = -2, None
+    x = -2
+    event = None
     for point in sorted(ending):
         needed = (places[span.start] + width(span.text) + 3 for span in ending[point])
         x = places[point] = max((x + (1 if point[0] == event else 2), *needed))

@@ -20,7 +20,8 @@ from playground.views.guards import Guard, find_guards
 
 T = TypeVar("T")
 
-MAX_CALLS, MAX_DEPTH = 60, 6
+MAX_CALLS = 60
+MAX_DEPTH = 6
 """The most calls to trace in one step, and their maximum nesting depth."""
 
 NESTING_PREFIX = "│ "
@@ -64,7 +65,8 @@ class Call:
 
 def trace_handlers(run: Callable[[], T]) -> tuple[T, list[Call]]:
     """Return the result of `run` and the handlers that it called, in order."""
-    tracer, previous = _Tracer(), sys.gettrace()
+    tracer = _Tracer()
+    previous = sys.gettrace()
     sys.settrace(tracer.enter)
     try:
         return run(), tracer.handlers
@@ -100,7 +102,8 @@ class _Tracer:
         caller = self._stack[-1]
         if not _is_helper(frame, caller):
             return None
-        parent, site = self._calls[caller], (caller.f_lineno, frame.f_code)
+        parent = self._calls[caller]
+        site = (caller.f_lineno, frame.f_code)
         if len(self._calls) >= MAX_CALLS or len(self._stack) > MAX_DEPTH:
             parent.truncated = True
             return None

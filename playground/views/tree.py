@@ -15,7 +15,8 @@ MAX_SHORT_LENGTH = 56
 
 def tree_lines(value: Any, before: Any) -> Iterator[tuple[str, bool]]:
     """Yield a line for each part of a long value, and whether that part is new since `before`."""
-    parts, old = _named_parts(value), _named_parts(before, whole=True)
+    parts = _named_parts(value)
+    old = _named_parts(before, whole=True)
     for number, (name, part) in enumerate(parts, start=1):
         fork, stem = ("└ ", "  ") if number == len(parts) else ("├ ", "│ ")
         new = value is not before and (name, part) not in old

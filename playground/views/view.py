@@ -118,13 +118,16 @@ def node_view(pid: Pid, before: State | None, now: State) -> NodeView:
     """Return the view of a node, marking changes since `before`."""
     before = before or now
     before = before if pid in before.world.nodes else now  # the node has just joined
-    node, old = now.world.nodes[pid], before.world.nodes[pid]
+    node = now.world.nodes[pid]
+    old = before.world.nodes[pid]
     pane = _pane(now.world, pid)
     unchanged = old is node and before.world.time is now.world.time
     old_pane = pane if unchanged else _pane(before.world, pid)
-    decision, last = now.latest.get(pid), now.told.get(pid)
+    decision = now.latest.get(pid)
+    last = now.told.get(pid)
     program = now.world.programs.get(pid)
-    (role, bug), up = _name_role(node), pid not in now.world.down
+    role, bug = _name_role(node)
+    up = pid not in now.world.down
     return NodeView(
         pid,
         role,
@@ -156,7 +159,8 @@ def _pane(world: World, pid: Pid) -> Pane:
 
 def _format_clock(time: Time, pid: Pid) -> str:
     """Return the node's clock reading, with its rate if that is not 1."""
-    reading, rate = f"clock {format_short(time.local(pid))}", time.clocks[pid].rate
+    reading = f"clock {format_short(time.local(pid))}"
+    rate = time.clocks[pid].rate
     return reading if rate == 1 else f"{reading} ×{format_short(rate)}"
 
 
@@ -183,7 +187,8 @@ class NodeViews:
 
 def _name_role(node: Role) -> tuple[str, str]:
     """Return the `role` and the `bug` of a node's view."""
-    kind, bug = type(node), ""
+    kind = type(node)
+    bug = ""
     if changes := list_applied(kind):
         bug = f"change {'+'.join(each.__name__ for each in changes)}"
     elif "__breaks__" in vars(kind):
@@ -432,7 +437,8 @@ def _traitors(world: World) -> frozenset[Pid]:
 
 def status_texts(world: World) -> list[str]:
     """Return status texts for the Byzantine nodes ("byzantine 1/1") and the elapsed time."""
-    model, traitors = world.rules.model, len(_traitors(world).intersection(counted_nodes(world)))
+    model = world.rules.model
+    traitors = len(_traitors(world).intersection(counted_nodes(world)))
     parts = []
     if model.byzantine or traitors:
         bound = _describe_resilience(model, world, traitors)

@@ -38,7 +38,8 @@ def _unify_separators(query: str) -> str:
 def _strip_punctuation(suffix: str) -> str:
     """Remove the end of the sentence, or the closing bracket, that followed the link."""
     for _ in range(MAX_PUNCTUATION):
-        last, text = suffix[-1:], unquote(suffix)
+        last = suffix[-1:]
+        text = unquote(suffix)
         if last in BRACKETS and text.count(last) > text.count(BRACKETS[last]):
             suffix = suffix[:-1]
         else:

@@ -47,7 +47,8 @@ class SharedFiles:
     def copy_to(self, folder: Path) -> None:
         """Write the files that differ. Another window of the visitor may be reading the others."""
         for name in self.files:
-            path, content = folder / name, self.read(name)
+            path = folder / name
+            content = self.read(name)
             if not path.is_file() or path.read_bytes() != content:
                 path.parent.mkdir(parents=True, exist_ok=True)
                 path.write_bytes(content)
@@ -66,7 +67,8 @@ def collect(names: Sequence[str], root: Path | None = None) -> SharedFiles:
     listed = [path for path in given if path not in needed or not _is_helper(path)]
     for path in listed:
         check(str(path))
-    found, waiting = dict.fromkeys(given), list(given)
+    found = dict.fromkeys(given)
+    waiting = list(given)
     while waiting:
         new = [other for other in _find_dependencies(waiting.pop()) if other not in found]
         found |= dict.fromkeys(new)

@@ -30,7 +30,8 @@ from playground.why.stall import explain_stall
 MAX_STEPS = 10_000
 """The length of the longest run that is explained. All of its states are kept in memory."""
 
-MAX_EARLIER_STATES, EARLIER_CYCLE_STEPS = 8, 200
+MAX_EARLIER_STATES = 8
+EARLIER_CYCLE_STEPS = 200
 """How many states are checked for a block that has ended, and how many steps for such a cycle."""
 
 
@@ -78,7 +79,8 @@ def _explain(session: Session, name: str | None) -> Generator[int | None, None, 
     found = Explanation(failed, failures.pop(chosen), last, run, others=tuple(failures))
     found.faults = list_faults(run)
     if broken:
-        found.message, found.blame = broken.why, blame(session.state, failed, broken)
+        found.message = broken.why
+        found.blame = blame(session.state, failed, broken)
         found.facts = (yield from find_facts(run, failed)) if last else []
         found.replies = find_replies(run, found.facts)
     elif found.verdict == "livelock":
@@ -117,8 +119,10 @@ def _explain_earlier(
     goals = goals & {wanted} if wanted else goals
     if not goals or session.state.step > MAX_STEPS:
         return None
-    run, past = (yield from read_run(session, session.state.step)), copy(session)
-    past.history, past.listeners = session.history.alone(), []
+    run = yield from read_run(session, session.state.step)
+    past = copy(session)
+    past.history = session.history.alone()
+    past.listeners = []
     states = {n: result.state for n, result in past.history.walk(1, run.last.step)}
     unreached = {n for n, state in states.items() if goals - {*state.goals}}
     faulty = min((fault.move.step for fault in list_faults(run)), default=run.last.step)

@@ -40,7 +40,8 @@ class Preemption(NamedTuple):
 def find_cycle(moves: list[Move]) -> Slices[list[Move]]:
     """Return the last moves that change a node and lead back to their first state, or []."""
     cycles = CycleDetector()
-    cycle, changed = slice(0), 0
+    cycle = slice(0)
+    changed = 0
     for index, move in enumerate(moves):
         yield 0
         world = move.after.world
@@ -55,7 +56,8 @@ def find_cycle(moves: list[Move]) -> Slices[list[Move]]:
 
 def find_preemptions(replayer: Replayer, cycle: list[Move]) -> Slices[list[Preemption]]:
     """Return the latest preemption of each pair of nodes in the cycle."""
-    moves, found = replayer.run.moves, dict[tuple[Pid, Pid], Preemption]()
+    moves = replayer.run.moves
+    found = dict[tuple[Pid, Pid], Preemption]()
     attempts = {i: m.action.pid for i, m in enumerate(moves) if isinstance(m.action, Fire | Ask)}
     usual = {type(e.message) for move in cycle for e in move.result.step.sent}
     tried = [index for index in attempts if cycle[0].step <= moves[index].step <= cycle[-1].step]
@@ -64,7 +66,8 @@ def find_preemptions(replayer: Replayer, cycle: list[Move]) -> Slices[list[Preem
         gains, steps = yield from _find_gains(replayer, later | {index}, usual)
         anyway = (yield from _find_gains(replayer, later, usual))[0] if gains else {}
         for victim in (pid for pid, gain in gains.items() if anyway.get(pid) not in (gain, GOAL)):
-            pair, turned = (attempts[index], victim), _list_turned(moves[index:], victim, steps)
+            pair = (attempts[index], victim)
+            turned = _list_turned(moves[index:], victim, steps)
             found.setdefault(pair, Preemption(moves[index], *pair, gains[victim], turned))
     return sorted(found.values(), key=lambda each: each.move.step)
 

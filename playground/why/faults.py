@@ -95,7 +95,8 @@ def find_needed(replayer: Replayer, faults: list[Fault]) -> Slices[list[Fault]]:
 
     Raises ReplayRaised.
     """
-    run, errors = replayer.run, dict[frozenset[int], str]()
+    run = replayer.run
+    errors = dict[frozenset[int], str]()
 
     def suffices(indices: list[int]) -> Slices[bool]:
         kept = [faults[index] for index in indices]
@@ -114,7 +115,8 @@ def find_needed(replayer: Replayer, faults: list[Fault]) -> Slices[list[Fault]]:
 
 def _keep_order(replayer: Replayer, faults: list[Fault], kept: list[Fault]) -> Change:
     """From the first fault that is left out, let only the kept ones be late or out of order."""
-    moves, positions = replayer.run.moves, {fault.position for fault in kept}
+    moves = replayer.run.moves
+    positions = {fault.position for fault in kept}
     first = min({fault.position for fault in faults} - positions, default=len(moves))
     others = (index for index in range(first, len(moves)) if index not in positions)
     ordered = (i for i in others if isinstance(moves[i].result.action, Deliver | Tick | Elapse))
@@ -160,7 +162,8 @@ def undo_others(faults: list[Fault], kept: list[Fault]) -> Change:
 
 
 def _classify(run: RecordedRun, index: int, move: Move) -> Iterator[tuple[Kind, Change]]:
-    omit, misstep = Change(frozenset({index})), _name_misstep(move)
+    omit = Change(frozenset({index}))
+    misstep = _name_misstep(move)
     match move.action:
         case MessageAction("drop"):
             yield "drop", Change(omit.omitted, owed=(Owed(index, lambda o: o == move.message),))
@@ -203,7 +206,8 @@ def _name_misstep(step: Move | Taken) -> Kind | None:
 
     Not every breach makes it one: a request may also reach a crash point, or send into a partition.
     """
-    world, outside = step.before.world, step.result.state.outside[len(step.before.outside) :]
+    world = step.before.world
+    outside = step.result.state.outside[len(step.before.outside) :]
     breached = {each.breach.assumption for each in outside}
     match step.action:
         case Ask(_, Accuse(who=who)) if who not in world.down:

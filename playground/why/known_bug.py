@@ -93,10 +93,12 @@ class _Twins:
 
 def find_decisive(session: Session, replayer: Replayer) -> Slices[Decisive | None]:
     """Return where the session's known bug matters, or None if it has none."""
-    bug, run = session.bug, replayer.run
+    bug = session.bug
+    run = replayer.run
     if bug is None:
         return None
-    twins, end = _Twins(bug, session.nodes), len(run.moves)
+    twins = _Twins(bug, session.nodes)
+    end = len(run.moves)
     setup = {name: value for name, value in session.setup.items() if name != "bug"}
     correct_start = Session(session.protocol, setup, session.world.rules.model).state
     steps = {i: Taken(i, move.before, move.action, move.result) for i, move in enumerate(run.moves)}
@@ -110,7 +112,8 @@ def find_decisive(session: Session, replayer: Replayer) -> Slices[Decisive | Non
     if replayer.blocked:
         continuation = (yield from replayer.replay(Change())).steps
         if later := next(filter(twins.compare, continuation), None):
-            steps[end], changes[end] = later, Change(at_end=twins.correct)
+            steps[end] = later
+            changes[end] = Change(at_end=twins.correct)
     options = list(changes)
 
     def suffices(kept: list[int]) -> Slices[bool]:

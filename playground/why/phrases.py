@@ -99,7 +99,9 @@ def describe_facts(facts: Sequence[Fact], values: Mapping[Fact, str]) -> str:
 
 
 def describe_fact(fact: Fact, shown: str = "") -> str:
-    pid, name, value = fact.pid, fact.name, fact.value
+    pid = fact.pid
+    name = fact.name
+    value = fact.value
     if shown:
         return f"{pid}.{name} = {shown}"
     if predicate := _describe_predicate(fact):
@@ -188,8 +190,10 @@ def describe_answers(moves: Sequence[Move]) -> str:
     asked = [envelope for move in moves if (envelope := move.delivered)]
     if not asked:
         return ""
-    pids, sender = {envelope.dst for envelope in asked}, asked[0].src
-    what, s = f"{sender}'s {type(asked[0].message).__name__}", "s" if len(pids) == 1 else ""
+    pids = {envelope.dst for envelope in asked}
+    sender = asked[0].src
+    what = f"{sender}'s {type(asked[0].message).__name__}"
+    s = "s" if len(pids) == 1 else ""
     answers = {e.message for move in moves for e in move.result.step.sent if e.dst == sender}
     if not answers:
         return f"; then {name_nodes(pids)} leave{s} {what} unanswered"
@@ -222,9 +226,11 @@ def find_envelope(fault: Fault) -> Envelope | None:
 
 def describe_faults(faults: Sequence[Fault]) -> str:
     """Describe one fault, or several of one kind on one sender's messages of one type."""
-    kind, move = faults[0].kind, faults[0].move
+    kind = faults[0].kind
+    move = faults[0].move
     if envelopes := [envelope for fault in faults if (envelope := find_envelope(fault))]:
-        message, src = envelopes[0].message, envelopes[0].src
+        message = envelopes[0].message
+        src = envelopes[0].src
         alike = all(envelope.message == message for envelope in envelopes)
         what = format_value(message) if alike else type(message).__name__
         return f"{what} from {src} to {name_nodes(e.dst for e in envelopes)} {MESSAGE_FAULTS[kind]}"
@@ -270,7 +276,8 @@ def compare_results(
 
 def contrast_values(value: Any, correct: Any) -> str:
     """Say how a value differs from the correct one, even if shortening makes them look alike."""
-    shown, other = format_value(value), format_value(correct)
+    shown = format_value(value)
+    other = format_value(correct)
     if shown != other:
         return f"is {shown} instead of {other}"
     delta = format_delta(correct, value, format_labelled)

@@ -144,7 +144,9 @@ class Replayer:
         self, run: RecordedRun, failed: Property, blocked: bool, watched: Sequence[Property] = ()
     ) -> None:
         """`watched` are further properties, whose verdicts the states of a replay record."""
-        self.run, self.property, self.blocked = run, failed, blocked
+        self.run = run
+        self.property = failed
+        self.blocked = blocked
         self.spent = 0
         self.monitor = Monitor([failed, *watched], run.first.world.rules.observed)
         self.known = frozenset(run.origins.values())
@@ -170,7 +172,8 @@ class Replayer:
         last = change.at_end(replay.state) if change.at_end else replay.state
         if self.blocked:
             end = yield from continue_fairly(last, self.property, len(self.run.moves), self.spend)
-            fails, steps = self.property.name not in end.last.goals, replay.steps + end.steps
+            fails = self.property.name not in end.last.goals
+            steps = replay.steps + end.steps
             outcome = Rerun(fails, steps, end.last, last.outside, end.repeats)
         else:
             outcome = Rerun(self._is_violated(last), replay.steps, last, last.outside)
@@ -204,7 +207,9 @@ class _Replay:
     """The progress of one replay. It shares the run's states up to the first change."""
 
     def __init__(self, replayer: Replayer, change: Change) -> None:
-        self._replayer, self._change, run = replayer, change, replayer.run
+        self._replayer = replayer
+        self._change = change
+        run = replayer.run
         self._moves = run.moves
         changed = [*change.omitted, *change.steppers, *change.overdue]
         changed += [owed.since for owed in change.owed]
@@ -217,7 +222,8 @@ class _Replay:
         self.error = ""
         self._done: set[int] = set()  # the moves that have been taken ahead of their turn
         if change.first:
-            state, origins = change.first, dict(list_origins(START, 0, change.first))
+            state = change.first
+            origins = dict(list_origins(START, 0, change.first))
         else:
             state = run.moves[self.begin].before if changed else run.last
             origins = run.origins
@@ -242,7 +248,8 @@ class _Replay:
 
     def follow(self, index: int) -> None:
         """Take a move of the run, if it is still possible, and then deliver what is owed."""
-        move, flip = self._moves[index], self._change.flip
+        move = self._moves[index]
+        flip = self._change.flip
         if flip and flip.before == index:
             self._hasten(flip)
         if self._change.prompt is not None:
@@ -344,7 +351,9 @@ class _Replay:
 
     def _find_timer(self, fire: Fire, move: Move) -> Fire | None:
         """Return the same timer or one of its type. It must be due if the original one was."""
-        pid, timer, world = fire.pid, fire.timer, self.state.world
+        pid = fire.pid
+        timer = fire.timer
+        world = self.state.world
         if (pid, timer) not in world.timers:
             kind = pid, timer.path, type(timer.bare)
             alike = [t for owner, t in world.timers if (owner, t.path, type(t.bare)) == kind]
@@ -398,7 +407,8 @@ class _Replay:
         self, index: int, repeated: int | None, action: SessionAction, stepper: Stepper
     ) -> bool:
         try:
-            before, result = self.state, stepper(self.state, action, self._replayer.monitor)
+            before = self.state
+            result = stepper(self.state, action, self._replayer.monitor)
         except NotEnabled:
             return False
         except CannotStep as error:

@@ -21,7 +21,8 @@ class Replies(NamedTuple):
 
 def find_replies(run: RecordedRun, facts: list[Fact]) -> list[Replies]:
     """Return the messages of each operation whose request is among the facts."""
-    moves, found = run.moves, []
+    moves = run.moves
+    found = []
     causes = trace_causes(moves)
     cited = {(fact.step, fact.pid) for fact in facts}
     outputs = {(fact.step, fact.pid) for fact in facts if isinstance(fact.value, Output)}
@@ -50,7 +51,8 @@ def _list_heard(moves: list[Move], causes: list[int], first: int, pid: Pid) -> l
     """Return the messages that follow from the request of move `first`, and have an effect."""
     heard: list[Envelope] = []
     for cause, each in zip(causes[first:], moves[first:], strict=False):
-        origin, envelope = moves[cause].action, each.delivered
+        origin = moves[cause].action
+        envelope = each.delivered
         involved = {pid, *(e.dst for e in heard if e.src == pid)}
         is_retry = cause > first and isinstance(origin, Fire) and origin.pid in involved
         is_fake = isinstance(origin, Forge | ReplayMessage) and envelope and envelope.dst == pid

@@ -10,7 +10,11 @@ from playground.values import Map
 from playground.why.facts import Fact, Variable
 from playground.why.phrases import name_steps
 
-MAX_FACTS, MAX_FAULTS, MAX_NODES, MAX_CODE_LINES, MAX_DIFFERENCES = 8, 4, 4, 4, 2
+MAX_FACTS = 8
+MAX_FAULTS = 4
+MAX_NODES = 4
+MAX_CODE_LINES = 4
+MAX_DIFFERENCES = 2
 """How many of each are listed before the rest is counted. JSON has all of them."""
 
 MARGIN = 7

@@ -48,7 +48,8 @@ class Rule(NamedTuple):
         one version only lacks lines, a neighbouring line shows where. A line that has only moved
         comes with those that it has passed.
         """
-        wrong, right = self.wrong.lines, self.right.lines if self.right else ()
+        wrong = self.wrong.lines
+        right = self.right.lines if self.right else ()
         bare = [line.strip() for line in wrong], [line.strip() for line in right]
         codes = SequenceMatcher(None, *bare, autojunk=False).get_opcodes()
         spans = [code[1:] for code in codes if code[0] != "equal"]

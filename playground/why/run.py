@@ -147,7 +147,8 @@ def read_run(session: Session, last: int) -> Slices[RecordedRun]:
 
 def add_deliveries(run: RecordedRun, most: int) -> RecordedRun:
     """Return a longer run, in which the messages arrive in a fair order while no timer fires."""
-    longer, schedule = RecordedRun(run.first, [*run.moves], {**run.origins}), FairSchedule()
+    longer = RecordedRun(run.first, [*run.moves], {**run.origins})
+    schedule = FairSchedule()
     for _ in range(most):
         action = schedule.pending(longer.last)
         if not isinstance(action, MessageAction):
@@ -160,7 +161,8 @@ def add_deliveries(run: RecordedRun, most: int) -> RecordedRun:
 
 
 def _append(run: RecordedRun, step: int, action: SessionAction) -> None:
-    state, message = run.last, None
+    state = run.last
+    message = None
     result = advance(state, action, UNWATCHED)
     if isinstance(action, MessageAction | EditInFlight):
         message = run.origins[action.key]

@@ -151,7 +151,8 @@ def _describe_cycle(cycle: list[Move], preemptions: list[Preemption], unit: str)
 
 
 def _describe_faults(found: Explanation, style: Style) -> Iterator[Row]:
-    needed, total = found.needed, len(found.faults)
+    needed = found.needed
+    total = len(found.faults)
     if not total and not found.decisive and not found.stale:
         traitors = name_nodes(found.run.first.world.rules.traitors)
         besides = f" besides the Byzantine {traitors}" if traitors else ""

@@ -27,13 +27,15 @@ from playground.views.diagram import StepLog, diagram_line
 
 COLUMNS, ROWS = 120, 40
 
-STEP_SECONDS, WORD_SECONDS = 0.8, 0.3
+STEP_SECONDS = 0.8
+WORD_SECONDS = 0.3
 """The seconds between two steps, and the seconds to read one word."""
 
 
 def as_cast(playback: Playback, until: Until | None = None) -> str:
     """Play the rest of the script, or up to `until`, and return the recording. Raises BadInput."""
-    now, frames = 0.0, []
+    now = 0.0
+    frames = []
     for wait, row in _timed_rows(playback, until):
         frames.append([round(now, 1), "o", f"{make_visible(plain_text(row)).rstrip()}\r\n"])
         now += wait

@@ -48,7 +48,8 @@ def _event_lines(event: StepRecord, names: Mapping[Pid, str]) -> Iterator[str]:
     first, *_, last = (*names.values(), *names.values())
     all_nodes = ",".join(dict.fromkeys((first, last)))
     note = f" · {event.note}" if event.note else ""
-    src, dst = names.get(event.src or ""), names.get(event.dst or "")
+    src = names.get(event.src or "")
+    dst = names.get(event.dst or "")
     if event.action in ("deliver", "drop") and event.what is not None:
         arrow = "-x" if event.action == "drop" else "--)" if event.unheard else "->>"
         yield f"{src}{arrow}{dst}: {_escape(f'{event.id} {event_text(event.what)}{note}')}"

@@ -30,9 +30,11 @@ def as_shiviz(session: Session) -> str:
 
 def _log_entries(session: Session) -> Iterator[str]:
     pids = session.world.rules.pids
-    log, vectors = StepLog(session), VectorClocks(pids)
+    log = StepLog(session)
+    vectors = VectorClocks(pids)
     for n in range(1, session.state.step + 1):
-        event, cause = log[n].event, log[n].cause
+        event = log[n].event
+        cause = log[n].cause
         vectors.add(event, cause)
         for pid in involved_nodes(event, pids):
             clock = {make_visible(p): n for p, n in zip(pids, vectors.of(n, pid), strict=True) if n}

@@ -57,7 +57,8 @@ def as_itf(session: Session, title: str) -> str:
         rows.append(f'{fields}, "in_flight": [{flying}]}}')
     about = json.dumps({"format": "ITF", "description": title, "source": session.protocol.name})
     last = _state_fields("", session.state, session.world.rules.pids)
-    names, states = json.dumps([*last, "in_flight"]), ",\n  ".join(rows)
+    names = json.dumps([*last, "in_flight"])
+    states = ",\n  ".join(rows)
     return f'{{\n "#meta": {about},\n "vars": {names},\n "states": [\n  {states}\n ]\n}}\n'
 
 
@@ -77,7 +78,8 @@ def _format_states(
     session: Session, write: Callable[[TlaRecord], str]
 ) -> Iterator[tuple[TlaRecord, str]]:
     """Yield each state with its messages in flight as text. Each message is formatted once."""
-    written, size = cache(lambda flight: write(_message_fields(flight))), 0
+    written = cache(lambda flight: write(_message_fields(flight)))
+    size = 0
     for action, state in _walk_states(session):
         flying = ", ".join(map(written, state.in_flight()))
         size += len(flying)

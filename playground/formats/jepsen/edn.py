@@ -134,7 +134,8 @@ class _Frame:
 
 class _Reader:
     def __init__(self, source: SourceText) -> None:
-        self.source, self.error_at = source, source.error_at
+        self.source = source
+        self.error_at = source.error_at
         self.frames = [_Frame("", 0, [])]
         self.words: dict[str, Hashable] = {}
 
@@ -154,7 +155,8 @@ class _Reader:
         if token is None:
             raise self._token_error(at)
         kind = str(token.lastgroup)
-        at, found = token.start(kind), token[kind]
+        at = token.start(kind)
+        found = token[kind]
         if kind == "word":
             if found not in self.words:
                 self.words[found] = self._parse_word(found, at)
@@ -215,7 +217,8 @@ class _Reader:
             seen.add(form.value)
 
     def _apply_tag(self, frame: _Frame, form: Element) -> Hashable:
-        name, value = frame.sign[1:], form.value
+        name = frame.sign[1:]
+        value = form.value
         if not name.startswith(":"):
             return TaggedValue(name, value)
         if not isinstance(value, Map):

@@ -204,7 +204,8 @@ class _PairingPass:
         if entry.f != op.f:
             raise self._mismatch_error(entry, entry.f, op.f)
         if entry.key not in (None, op.key):
-            answered, called = format_value(entry.key), format_value(op.key)
+            answered = format_value(entry.key)
+            called = format_value(op.key)
             raise self._mismatch_error(entry, f"key {answered}", f"key {called}")
         return op
 
@@ -217,7 +218,8 @@ class _PairingPass:
         if value is not None and op.value is None:
             self.recorder.amend(op.process, value)
         elif value not in (None, op.value):
-            answered, called = format_value(value), format_value(op.value)
+            answered = format_value(value)
+            called = format_value(op.value)
             raise self._mismatch_error(entry, f"{op.f} {answered}", f"{op.f} {called}")
 
     def _mismatch_error(self, entry: Entry, answered: str, called: str) -> BadHistory:

@@ -70,7 +70,9 @@ def read_log(source: SourceText, skipped: list[int]) -> Iterator[Entry]:
 
 
 def _parse_entry(source: SourceText, found: re.Match[str], at: int) -> Entry:
-    process, kind, f = found[1], found[2].lower(), found[3]
+    process = found[1]
+    kind = found[2].lower()
+    f = found[3]
     value, end = _parse_value(source, kind, at + found.end(), at + len(found.string))
     stamp = _TIMESTAMP.search(found.string, 0, found.start())
     return Entry(

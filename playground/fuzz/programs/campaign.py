@@ -67,7 +67,8 @@ def _is_doubtful(subject: Subject) -> bool:
 
 def _move_to_real_time(subject: Subject) -> Subject:
     """Return the same program in a new session in real time. Raises BadInput."""
-    session, world = subject.session, subject.start.world
+    session = subject.session
+    world = subject.start.world
     if world.told(history) or not _is_unused(world):
         raise BadInput(
             f"{subject.program} failed, perhaps because virtual time does not cover "
@@ -95,7 +96,9 @@ def _is_unused(world: World) -> bool:
 
 class _ProgramCampaign:
     def __init__(self, subject: Subject, budget: Budget, progress: Progress) -> None:
-        self._subject, self._budget, self._progress = subject, budget, progress
+        self._subject = subject
+        self._budget = budget
+        self._progress = progress
         self._nodes = [node.pid for node in subject.start.world.all(Node)]
         self._model = subject.start.world.rules.model
         self._result = FuzzResult(
@@ -112,7 +115,8 @@ class _ProgramCampaign:
         )
 
     def run(self, load: Load | None) -> FuzzResult:
-        subject, complaints = self._subject, []
+        subject = self._subject
+        complaints = []
         if subject.real_time:
             self._sample_in_real_time(load or Load())
         else:
@@ -170,7 +174,8 @@ class _ProgramCampaign:
         return complain_of_availability(outcome)
 
     def _sample_timed(self, schedules: Iterable[Schedule], budget: Budget) -> TimedSampler:
-        sampler, earlier = TimedSampler(self._subject, schedules, budget), self._result.stopped
+        sampler = TimedSampler(self._subject, schedules, budget)
+        earlier = self._result.stopped
         campaign = Campaign(sampler, replace(budget, seconds=inf, steps=inf), self._progress)
         self._conclude(campaign)
         if not self._result.violation:
@@ -185,7 +190,8 @@ class _ProgramCampaign:
         is_excusable = failure and failure.name in (*FINAL_PROPERTIES, "well_behaved")
         if is_excusable and _is_doubtful(self._subject):
             raise _DoubtfulFailure
-        found, result = campaign.conclude(), self._result
+        found = campaign.conclude()
+        result = self._result
         self._result = replace(
             result,
             violation=found,

@@ -25,10 +25,13 @@ class CheckCounts:
     """
 
     def __init__(self, workload: Workload, properties: Sequence[Property]) -> None:
-        self._workload, self._names = workload, [each.name for each in properties]
-        self.decided, self.abandoned = Counter[str](), Counter[str]()
+        self._workload = workload
+        self._names = [each.name for each in properties]
+        self.decided = Counter[str]()
+        self.abandoned = Counter[str]()
         self.reason = ""
-        self._requested, self._answered = Counter[str](), Counter[str]()
+        self._requested = Counter[str]()
+        self._answered = Counter[str]()
         self._succeeded = Counter[str]()
 
     def count_history(self, ops: History, gave_up: str = "") -> None:

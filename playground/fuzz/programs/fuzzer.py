@@ -37,8 +37,10 @@ class ProgramFailure(Record):
 
 def describe_failure(run: SteppedRun, violated: Violated, length: int | None) -> ProgramFailure:
     """`length` is the number of steps before `finish`, if that has begun."""
-    broken, actions = violated.property, tuple(run.actions)
-    why, settling = broken.why(broken(run.world)), () if length is None else actions[length:]
+    broken = violated.property
+    actions = tuple(run.actions)
+    why = broken.why(broken(run.world))
+    settling = () if length is None else actions[length:]
     return ProgramFailure(broken, why, actions[:length], length is not None, run.world, settling)
 
 
@@ -46,7 +48,8 @@ class ProgramFuzzer:
     """Makes one run after another. `poll` is called often, and may raise to end the work."""
 
     def __init__(self, subject: Subject) -> None:
-        self._subject, self._start = subject, subject.start.world
+        self._subject = subject
+        self._start = subject.start.world
         self.poll: Callable[[], None] = lambda: None
         self.runs = self.settled = self._steps = self._settling_steps = 0
         self.is_in_first_check = self._settles_quickly = False
@@ -79,7 +82,8 @@ class ProgramFuzzer:
                 subject.checks.count_ending(run.operations)
             return describe_failure(run, violated, length)
         finally:
-            self._steps, self._run = self.steps, None
+            self._steps = self.steps
+            self._run = None
             if run.actions:
                 subject.checks.count_history(run.operations)
         subject.program.stop()
@@ -89,7 +93,8 @@ class ProgramFuzzer:
 
     def _settle(self, run: SteppedRun, is_essential: bool) -> None:
         """A check that is not essential gets few steps, unless the one before gave up."""
-        subject, gave_up = self._subject, ""
+        subject = self._subject
+        gave_up = ""
         is_brief = self._settles_quickly and not is_essential
         self.is_in_first_check = not self._settling_steps and not self.settled
         try:

@@ -14,7 +14,8 @@ from playground.maelstrom.timed.trial import Trial, TrialResult
 from playground.maelstrom.workloads.base import Workload
 from playground.protocol import Property
 
-RUNS_PER_JOB, PROCESSES_PER_JOB = 4, 30
+RUNS_PER_JOB = 4
+PROCESSES_PER_JOB = 30
 
 POLL_SECONDS = 0.02
 
@@ -29,7 +30,9 @@ class TrialPool:
     def __init__(
         self, start: World, workload: Workload, properties: Sequence[Property], jobs: int
     ) -> None:
-        self._start, self._workload, self._properties = start, workload, properties
+        self._start = start
+        self._workload = workload
+        self._properties = properties
         nodes = start.all(Node)
         open_files = resource.getrlimit(resource.RLIMIT_NOFILE)[0]
         processes = min(jobs * PROCESSES_PER_JOB, open_files // 6 if open_files > 0 else 1_000)
@@ -52,7 +55,9 @@ class TrialPool:
         """Yield the outcomes as they come. A run is cancelled once it is not wanted, and all are
         when `poll` raises or the generator is closed. Raises CannotRun.
         """
-        pending, closed, running = iter(schedules), Event(), self._running
+        pending = iter(schedules)
+        closed = Event()
+        running = self._running
         with ThreadPoolExecutor(self.width) as threads:
             try:
                 while True:
@@ -73,7 +78,8 @@ class TrialPool:
                             yield done.result()
             finally:
                 closed.set()
-                self._earlier_steps, self._running = self.steps, {}
+                self._earlier_steps = self.steps
+                self._running = {}
 
     def _prepare(
         self, schedule: Schedule, closed: Event, is_wanted: Callable[[Trial], bool]

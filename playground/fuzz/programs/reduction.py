@@ -57,8 +57,11 @@ class ProgramReduction:
     def __init__(
         self, subject: Subject, failure: ProgramFailure, clock: Callable[[], float]
     ) -> None:
-        self._subject, self._failure, self._clock = subject, failure, clock
-        self._doubt, self._has_stale_answers = "", False
+        self._subject = subject
+        self._failure = failure
+        self._clock = clock
+        self._doubt = ""
+        self._has_stale_answers = False
 
     def repeat(self, actions: Actions, poll: Poll, has_stale_answers: bool) -> None:
         """Try to cause the failure of a timed run in steps. Its services may have given more stale
@@ -71,7 +74,8 @@ class ProgramReduction:
 
     def _repeat(self, actions: Actions, poll: Poll, lag: int) -> None:
         """Replay the actions. A node's timers fire when its next message is due."""
-        subject, length = self._subject, None
+        subject = self._subject
+        length = None
         run = SteppedRun(subject.start.world, [self._failure.property], poll)
         try:
             for action in actions:
@@ -113,7 +117,8 @@ class ProgramReduction:
             raise Stopped from error
 
     def confirm(self, minimal: bool) -> Finding:
-        failure, subject = self._failure, self._subject
+        failure = self._failure
+        subject = self._subject
         self._verify()
         session = copy_session(subject.start)
         replay_actions(session, failure.actions)

@@ -17,7 +17,8 @@ class ProgramSampler:
     """One endless batch of runs. Each starts afresh, because branching restarts processes."""
 
     def __init__(self, subject: Subject, clock: Callable[[], float]) -> None:
-        self._subject, self._clock = subject, clock
+        self._subject = subject
+        self._clock = clock
         self._failure: ProgramFailure | None = None
 
     def count_steps(self, number: int) -> float:

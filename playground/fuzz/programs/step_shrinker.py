@@ -58,7 +58,8 @@ def shrink_steps(
 def _replay(
     run: SteppedRun, workload: Workload, actions: Sequence[Action], finishes: bool
 ) -> ProgramFailure | None:
-    down, length = run.world.down, None
+    down = run.world.down
+    length = None
     try:
         for action in actions:
             if not (isinstance(action, Fire) and _overtakes_service(run, action)):
@@ -83,7 +84,9 @@ def _action_groups(actions: Actions) -> Iterator[Callable[[Action], bool]]:
 
     def labels(action: Action) -> list[object]:
         if isinstance(action, Deliver | Drop | Duplicate):
-            src, dst, kind = action.envelope.src, action.envelope.dst, type(action.envelope.message)
+            src = action.envelope.src
+            dst = action.envelope.dst
+            kind = type(action.envelope.message)
             return [type(action), dst, (src, dst), (src, dst, kind), (dst, kind)]
         if isinstance(action, Ask):
             return [(action.pid, type(action.input))]

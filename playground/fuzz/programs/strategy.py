@@ -38,13 +38,17 @@ class ProgramStrategy:
         self, run: SteppedRun, workload: Workload, random: Random, asks: Sequence[Ask] | None
     ) -> None:
         """`asks` replace the workload's random requests."""
-        self._run, self._workload, self._random = run, workload, random
+        self._run = run
+        self._workload = workload
+        self._random = random
         self._asks = None if asks is None else list(asks)
         self._model = run.world.rules.model
         self._nodes = [node.pid for node in run.world.all(Node)]
         self._clients = {client.node: client.pid for client in reversed(run.world.all(Client))}
-        partitions, loss = random.choice([0, 0.9, 0.9, 0.9]), random.choice([0, 0, 0, 0.1, 0.3])
-        duplication, links = random.choice([0.1, 0.3]), self._model.links
+        partitions = random.choice([0, 0.9, 0.9, 0.9])
+        loss = random.choice([0, 0, 0, 0.1, 0.3])
+        duplication = random.choice([0.1, 0.3])
+        links = self._model.links
         self._partitions = partitions if "lossy" in links else 0
         self._loss = loss if "lossy" in links else 0
         self._duplication = duplication if "duplicating" in links else 0
@@ -79,7 +83,8 @@ class ProgramStrategy:
             run.apply(Deliver(ready[0]))
 
     def _play_phase(self, focus: Pid, previous: Pid) -> None:
-        random, others = self._random, [pid for pid in self._nodes if pid != focus]
+        random = self._random
+        others = [pid for pid in self._nodes if pid != focus]
         self._isolated = set()
         if others and random.random() < self._partitions:
             random.shuffle(others)
@@ -161,7 +166,8 @@ class ProgramStrategy:
 
     def _deliver_burst(self, steps: int = BURST_STEPS) -> None:
         """Deliver what is not delayed, mostly oldest first."""
-        run, random = self._run, self._random
+        run = self._run
+        random = self._random
         for _ in range(steps):
             self._resolve_choices()
             for envelope in [e for e in run.in_flight if e not in self._sorted]:
@@ -180,7 +186,8 @@ class ProgramStrategy:
         self._resolve_choices()
 
     def _draw_fate(self, envelope: Envelope) -> None:
-        run, lot = self._run, self._random.random
+        run = self._run
+        lot = self._random.random
         ends = {envelope.src, envelope.dst}
         if ends.issubset(self._nodes):
             if len(ends & self._isolated) == 1 or lot() < self._loss:

@@ -18,9 +18,13 @@ class Subject:
         if session.state.broken:
             name = session.state.broken[0].property
             raise BadInput(f"{name} is already violated; go back to an earlier event")
-        self.session, self.start, self.scope, self.seed = session, start, scope, scope.seed
+        self.session = session
+        self.start = start
+        self.scope = scope
+        self.seed = scope.seed
         module = session.protocol.module
-        self.program, self.workload = module.program, module.requests
+        self.program = module.program
+        self.workload = module.requests
         named = tuple(map(session.protocol.property, scope.properties))
         self.properties = named or session.properties
         self.asks = None if scope.vary else scope.asks

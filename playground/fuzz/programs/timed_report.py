@@ -31,7 +31,8 @@ class TimedReport:
 
     def describe(self) -> list[str]:
         """Return a heading, and then one line for each figure."""
-        load, measures = self.load, self.measures
+        load = self.load
+        measures = self.measures
         latency = f", latency {load.latency:g} ms" if load.latency else ""
         clients = format_count(load.concurrency, "client")
         lines = [
@@ -58,8 +59,10 @@ def complain_of_availability(outcome: TrialResult) -> list[str]:
     """Return a sentence if fewer requests have succeeded than the load demands."""
     if outcome.is_available:
         return []
-    failed, wanted = outcome.unsuccessful, outcome.schedule.load.availability
-    first, at = failed[0], outcome.times[failed[0].invoked]
+    failed = outcome.unsuccessful
+    wanted = outcome.schedule.load.availability
+    first = failed[0]
+    at = outcome.times[failed[0].invoked]
     earlier = (event.what for event in reversed(outcome.schedule.events) if event.at <= at)
     partition = next((what for what in earlier if isinstance(what, Partition)), Partition())
     demanded = "total availability" if wanted == 1 else f"an availability of {wanted:g}"

@@ -21,7 +21,9 @@ from playground.model_checker.errors import Stopped
 from playground.model_checker.walks.campaign import Budget, Poll, Reason
 from playground.model_checker.walks.tally import Effort, Failure, Tally
 
-SHRINK_SECONDS, REPLAY_SECONDS, HURRIED_REPLAY_SECONDS = 60, 45, 3
+SHRINK_SECONDS = 60
+REPLAY_SECONDS = 45
+HURRIED_REPLAY_SECONDS = 3
 
 
 class TimedSampler:
@@ -32,7 +34,9 @@ class TimedSampler:
     """
 
     def __init__(self, subject: Subject, schedules: Iterable[Schedule], budget: Budget) -> None:
-        self._subject, self._schedules, self._budget = subject, schedules, budget
+        self._subject = subject
+        self._schedules = schedules
+        self._budget = budget
         world = subject.start.world
         self.pool = TrialPool(world, subject.workload, subject.properties, budget.jobs)
         self.stopped: Reason | None = None
@@ -42,8 +46,11 @@ class TimedSampler:
         return inf
 
     def run_batch(self, number: int, tally: Tally, poll: Poll) -> None:
-        budget, pool, checks = self._budget, self.pool, self._subject.checks
-        deadline, effort = budget.clock() + budget.seconds, tally.effort
+        budget = self._budget
+        pool = self.pool
+        checks = self._subject.checks
+        deadline = budget.clock() + budget.seconds
+        effort = tally.effort
 
         def count_and_poll() -> None:
             effort.steps = pool.steps
@@ -60,7 +67,9 @@ class TimedSampler:
         schedules = takewhile(lambda _: self.stopped is None, self._schedules)
         with closing(pool.run(schedules, count_and_poll, is_wanted)) as outcomes:
             for outcome in outcomes:
-                self.last, ops, abandoned = outcome, outcome.operations, outcome.abandoned
+                self.last = outcome
+                ops = outcome.operations
+                abandoned = outcome.abandoned
                 tally.effort = effort = effort + Effort(1, 0, outcome.has_settled)
                 effort.steps = pool.steps
                 if outcome.is_delayed:  # the others must not count as requests that never succeed
@@ -83,7 +92,10 @@ class _TimedReduction:
     def __init__(
         self, subject: Subject, pool: TrialPool, outcome: TrialResult, clock: Callable[[], float]
     ) -> None:
-        self._subject, self._pool, self._outcome, self._clock = subject, pool, outcome, clock
+        self._subject = subject
+        self._pool = pool
+        self._outcome = outcome
+        self._clock = clock
         self._stepped = self._prepare_steps()
 
     def _prepare_steps(self) -> ProgramReduction:
@@ -93,7 +105,8 @@ class _TimedReduction:
         return ProgramReduction(self._subject, found, self._clock)
 
     def shrink(self, poll: Poll) -> Iterator[int]:
-        limited, is_minimal = limit_time(poll, self._clock, SHRINK_SECONDS), True
+        limited = limit_time(poll, self._clock, SHRINK_SECONDS)
+        is_minimal = True
         try:
             for simpler in shrink_schedule(self._outcome, self._pool, limited):
                 self._outcome = simpler
@@ -110,7 +123,8 @@ class _TimedReduction:
 
     def _repeat(self, poll: Poll, seconds: float) -> None:
         self._stepped = self._prepare_steps()
-        outcome, limited = self._outcome, limit_time(poll, self._clock, seconds)
+        outcome = self._outcome
+        limited = limit_time(poll, self._clock, seconds)
         self._stepped.repeat(outcome.actions, limited, outcome.stale_answers > 0)
 
     def confirm(self, minimal: bool) -> Finding:

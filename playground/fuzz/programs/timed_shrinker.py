@@ -14,7 +14,8 @@ from playground.maelstrom.process import SECOND
 from playground.maelstrom.timed.schedule import Partition, Schedule, TimedInput
 from playground.maelstrom.timed.trial import TrialResult
 
-SHORT_GAP, SHORT_TAIL = SECOND // 50, SECOND // 10
+SHORT_GAP = SECOND // 50
+SHORT_TAIL = SECOND // 10
 """The time between two events of a hurried schedule, and after its last one."""
 
 MAX_LONE_REQUESTS = 8
@@ -29,7 +30,8 @@ def shrink_schedule(
     come first, and as many as the pool allows run at once.
     """
     assert failed.violation is not None
-    broken, tried = failed.violation.property, set[tuple[tuple[TimedInput, ...], int]]()
+    broken = failed.violation.property
+    tried = set[tuple[tuple[TimedInput, ...], int]]()
 
     def is_new(schedule: Schedule) -> bool:
         key = schedule.events, schedule.end
@@ -53,7 +55,8 @@ def _measure(schedule: Schedule) -> tuple[int, int]:
 
 def _list_candidates(failed: TrialResult) -> Iterator[Schedule]:
     assert failed.violation is not None
-    schedule, at = replace(failed.schedule, is_full=False), failed.violation.at
+    schedule = replace(failed.schedule, is_full=False)
+    at = failed.violation.at
     if at is not None:
         events = tuple(event for event in schedule.events if event.at <= at)
         schedule = replace(schedule, events=events, end=min(schedule.end, at + SHORT_TAIL))
@@ -79,7 +82,9 @@ def _list_candidates(failed: TrialResult) -> Iterator[Schedule]:
 
 def _hurry(schedule: Schedule) -> Schedule:
     """Remove the long pauses."""
-    events, at, previous = [], 0, 0
+    events = []
+    at = 0
+    previous = 0
     for event in schedule.events:
         at, previous = at + min(event.at - previous, SHORT_GAP), event.at
         events.append(TimedInput(at, event.what))

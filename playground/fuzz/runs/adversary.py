@@ -93,7 +93,9 @@ class Adversary:
     """
 
     def __init__(self, run: Run, limits: Limits, random: Random) -> None:
-        self.run, self.limits, self.random = run, limits, random
+        self.run = run
+        self.limits = limits
+        self.random = random
         self.rates = Rates()
         self.fresh = list(run.network)
         self.unasked = list(limits.plan.inputs.workload)
@@ -109,14 +111,18 @@ class Adversary:
     def fork(self) -> Adversary:
         other = object.__new__(Adversary)
         other.__dict__.update(self.__dict__)
-        other.run, other.fresh, other.unasked = self.run.fork(), self.fresh[:], self.unasked[:]
+        other.run = self.run.fork()
+        other.fresh = self.fresh[:]
+        other.unasked = self.unasked[:]
         return other
 
     def move_to(self, runner: Runner, checker: Checker) -> None:
         """Continue with another runner, which numbers the states of nodes differently."""
-        run, number = self.run, runner.behaviour.body_id
+        run = self.run
+        number = runner.behaviour.body_id
         run.bodies = [number(i, run.body(pid)) for i, pid in enumerate(run.pids)]
-        run.runner, run.checker = runner, checker
+        run.runner = runner
+        run.checker = checker
 
     def attempt(self, action: Action) -> bool:
         allowed = self.limits.allows(self.run, action)
@@ -212,7 +218,8 @@ class Adversary:
                 return
 
     def send_forgery(self, side: Sequence[Pid]) -> None:
-        run, random = self.run, self.random
+        run = self.run
+        random = self.random
         if not run.corrupt:
             return
         prepared = self.limits.plan.forgeries(run.corrupt)
@@ -229,7 +236,8 @@ class Adversary:
 
     def _forge(self, forgery: Envelope) -> None:
         """Forge and deliver a message, unless its receiver would ignore it."""
-        run, forge = self.run, Forge(forgery)
+        run = self.run
+        forge = Forge(forgery)
         deaf = forgery.dst in run.down | run.corrupt or run.agenda(forgery.dst).options
         if deaf or self._nesting > MAX_PROBES or not self.limits.allows(run, forge):
             return
@@ -283,7 +291,8 @@ class Adversary:
 
     def _pass_time(self, side: Sequence[Pid]) -> None:
         """Advance time. Without a delay bound, nodes outside `side` pause and fire timers late."""
-        run, delay = self.run, self.run.model.delay
+        run = self.run
+        delay = self.run.model.delay
         assert run.now is not None
         if delay is not None:
             side = run.pids
@@ -334,7 +343,8 @@ class Adversary:
 
     def report_oracle(self, side: Sequence[Pid], kinds: Sequence[type[Input]] = ()) -> None:
         """Report a leader, a suspicion or a new view to one node or to all of a side."""
-        run, random = self.run, self.random
+        run = self.run
+        random = self.random
         kinds = kinds or list(self.limits.takers)  # the first is the most disruptive
         kind = kinds[0] if random.random() < 0.8 else random.choice(kinds)
         takers = self.limits.takers[kind]

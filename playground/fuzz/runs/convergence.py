@@ -163,7 +163,8 @@ def _stop_faults(adversary: Adversary) -> None:
 
 def _owed_goals(run: Run, limits: Limits) -> list[Check]:
     """Return the goals that neither the run's faults nor its inputs excuse."""
-    excuses, plan = _excuses(run), limits.plan
+    excuses = _excuses(run)
+    plan = limits.plan
     goals = [goal for goal in run.checker.goals if not goal.property.excuses & excuses]
     if plan.inputs.is_exceeded_by(run.log):
         return [goal for goal in goals if goal.property.name not in plan.workload_goals]
@@ -211,7 +212,9 @@ def _expects_progress(adversary: Adversary) -> bool:
     """Return whether progress is required. It is not if all clients are down, or if more nodes have
     crashed than may be down at once: the core cannot tell whether one is still recovering.
     """
-    limits, run, inputs = adversary.limits, adversary.run, adversary.limits.plan.inputs
+    limits = adversary.limits
+    run = adversary.run
+    inputs = adversary.limits.plan.inputs
     crashed = {action.pid for action in run.log if isinstance(action, Crash)}
     suspected = _find_suspected(run)  # they may be excluded
     if not limits.tolerates(crashed | limits.plan.start.down | suspected | run.corrupt):
@@ -227,7 +230,8 @@ def _new_requests(adversary: Adversary, stuck: bool, last: bool) -> list[AskTemp
     The last attempt adds inputs without arguments, which often stand for a user's timeout.
     After a fault it also asks the clients' peers, which may have to catch up by asking.
     """
-    run, inputs = adversary.run, adversary.limits.plan.inputs
+    run = adversary.run
+    inputs = adversary.limits.plan.inputs
     requests = [r for r in inputs.repeats if r.pid not in run.down]
     clients = {ask.pid for ask in inputs.workload}
     if clients and clients.isdisjoint(run.down) and not (last and _excuses(run)):
@@ -254,7 +258,9 @@ def _reports(run: Run, limits: Limits) -> Iterator[Ask]:
 def settle(adversary: Adversary, goals: list[Check]) -> list[Property]:
     """Run with messages faster than timers, and return the goals that never held."""
     run = adversary.run
-    missed, end, quiet = goals, len(run.log) + STEPS + len(run.network), 0
+    missed = goals
+    end = len(run.log) + STEPS + len(run.network)
+    quiet = 0
     while missed and len(run.log) < end and quiet < IDLE_TIMEOUTS:
         before = run.bodies[:]
         _drain(adversary, min(end, len(run.log) + STEPS // 4))

@@ -22,7 +22,8 @@ MAX_HOPS = 10
 
 def run_epoch(strategy: Strategy, note: Callable[[Adversary], None] | None = None) -> None:
     """Perhaps restart a node; then connect a quorum, change the leader, and submit requests."""
-    adversary, random = strategy.adversary, strategy.random
+    adversary = strategy.adversary
+    random = strategy.random
     adversary.rates = adversary.rates._replace(duplicate=0, crash_point=0, stagger=1)
     strategy.note, previous = note, _recent_nodes(strategy.run)
     side = strategy.side = _pick_quorum(strategy)
@@ -45,8 +46,11 @@ def run_epoch(strategy: Strategy, note: Callable[[Adversary], None] | None = Non
 
 def _disturb(strategy: Strategy) -> None:
     """Let old messages arrive, or let a node act that may not know that it was deposed."""
-    adversary, random, pids = strategy.adversary, strategy.random, strategy.run.pids
-    side, draw = strategy.side, random.random()
+    adversary = strategy.adversary
+    random = strategy.random
+    pids = strategy.run.pids
+    side = strategy.side
+    draw = random.random()
     if draw < 0.4:
         strategy.side = pids
         for _ in range(random.randint(1, 4)):
@@ -64,11 +68,14 @@ def _disturb(strategy: Strategy) -> None:
 
 def _restart(strategy: Strategy, recent: Sequence[Pid]) -> None:
     """Crash a node, often the same as last time. It may get old replies when it recovers."""
-    adversary, run, random = strategy.adversary, strategy.run, strategy.random
+    adversary = strategy.adversary
+    run = strategy.run
+    random = strategy.random
     last = adversary.recovery
     adversary.crash([last[0]] if last and random.random() < 0.7 else recent)
     usual = strategy.side, strategy.stale
-    strategy.side, strategy.stale = run.pids, random.choice((0.5, 1, 1) if last else (0, 0.5, 1))
+    strategy.side = run.pids
+    strategy.stale = random.choice((0.5, 1, 1) if last else (0, 0.5, 1))
     if random.random() < (0.9 if adversary.recovery else 0.7):
         _exchange(strategy, interrupt=0.2)
     strategy.side, strategy.stale = usual
@@ -76,7 +83,9 @@ def _restart(strategy: Strategy, recent: Sequence[Pid]) -> None:
 
 def _pick_quorum(strategy: Strategy, kept: Sequence[Pid] = ()) -> list[Pid]:
     """Leave out as many honest servers as a quorum can spare."""
-    run, random, limits = strategy.run, strategy.random, strategy.adversary.limits
+    run = strategy.run
+    random = strategy.random
+    limits = strategy.adversary.limits
     honest = sorted((limits.counted & {*limits.crashable} or limits.counted) - run.corrupt)
     honest = [pid for pid in honest if pid not in kept]
     minority = (len(limits.counted) - 1) // 2
@@ -99,11 +108,15 @@ def _recent_nodes(run: Run) -> list[Pid]:
 
 def _elect(strategy: Strategy, returning: list[Pid]) -> None:
     """Prefer a candidate that was isolated until now, as its state is out of date."""
-    adversary, run, random, side = strategy.adversary, strategy.run, strategy.random, strategy.side
+    adversary = strategy.adversary
+    run = strategy.run
+    random = strategy.random
+    side = strategy.side
     limits = adversary.limits
     candidates = returning if returning and random.random() < 0.6 else side
     if limits.byzantine:  # no replica starts a view change alone, or without a pending request
-        candidates, clients = side, [pid for pid in side if pid not in limits.counted]
+        candidates = side
+        clients = [pid for pid in side if pid not in limits.counted]
         if random.random() < 0.5:
             adversary.ask(clients)
             adversary.fresh.clear()
@@ -122,7 +135,8 @@ def _elect(strategy: Strategy, returning: list[Pid]) -> None:
     candidates = sorted({envelope.src for envelope in adversary.fresh})
     interrupt = strategy.hold if random.random() < 0.7 else 0
     for _ in range(4):
-        mark, sent = len(run.changes), bool(adversary.fresh)
+        mark = len(run.changes)
+        sent = bool(adversary.fresh)
         finished = _exchange(strategy, interrupt)
         changed = {run.pids[change[0]] for change in run.changes[mark:]}
         if not (finished and candidates and changed.issubset(candidates)):
@@ -135,7 +149,10 @@ def _elect(strategy: Strategy, returning: list[Pid]) -> None:
 
 def _report_partition(strategy: Strategy, candidates: Sequence[Pid]) -> None:
     """Let the oracles name a new leader, or suspect the isolated nodes and trust the others."""
-    adversary, run, random, side = strategy.adversary, strategy.run, strategy.random, strategy.side
+    adversary = strategy.adversary
+    run = strategy.run
+    random = strategy.random
+    side = strategy.side
     takers = adversary.limits.takers
     informed = [pid for pid in takers.get(Appoint, ()) if pid in side]
     if informed and random.random() < 0.8:
@@ -156,7 +173,9 @@ def _report_partition(strategy: Strategy, candidates: Sequence[Pid]) -> None:
 def _serve(strategy: Strategy) -> bool:
     """Submit a request, and fire timers until it has an observable effect, unless it is
     interrupted. Return False if it was."""
-    adversary, run, side = strategy.adversary, strategy.run, strategy.side
+    adversary = strategy.adversary
+    run = strategy.run
+    side = strategy.side
     requests = adversary.policy.select_kind(adversary.requests, lambda r: r.templates[0].kind)
     adversary.ask(side, 2 * len(side), requests or None)
     if adversary.operation and strategy.random.random() < 0.5:  # the quorums may have shrunk
@@ -182,7 +201,8 @@ def _serve(strategy: Strategy) -> bool:
 
 def _exchange(strategy: Strategy, interrupt: float, hops: Sequence[int] = ()) -> bool:
     """Deliver within the quorum, hop by hop.  Return False if it was interrupted."""
-    adversary, random = strategy.adversary, strategy.random
+    adversary = strategy.adversary
+    random = strategy.random
     hops = hops or (
         (0, 1, 2, 2, 3, 3, 5) if adversary.limits.byzantine else (0, 0, 0, 1, 2, 2, 3, 4)
     )

@@ -14,8 +14,11 @@ from playground.protocol.detector import Accuse
 
 def run_failures(strategy: Strategy) -> None:
     """Deliver hop by hop to all nodes. Either some senders fail, or one message is overtaken."""
-    adversary, run, random = strategy.adversary, strategy.run, strategy.random
-    adversary.rates, rounds = Rates(), run.model.timing == "rounds"
+    adversary = strategy.adversary
+    run = strategy.run
+    random = strategy.random
+    adversary.rates = Rates()
+    rounds = run.model.timing == "rounds"
     risk = random.choice((0.15, 0.3, 0.5)) if rounds or random.random() < 0.55 else 0
     most = len(run.down) + random.choice((2, 3, 4) if rounds else (1, 1, 1, 3))
     late = None if risk else random.randrange(4)

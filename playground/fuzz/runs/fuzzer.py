@@ -31,7 +31,8 @@ from playground.model_checker.walks.safety import Checker, Violated
 from playground.model_checker.walks.tally import Failure, Suspect, Tally
 from playground.model_checker.walks.transitions import Transitions
 
-FIRST_BATCH, LATER_BATCHES = (3_000, 0.4), (200_000, 0.1)
+FIRST_BATCH = (3_000, 0.4)
+LATER_BATCHES = (200_000, 0.1)
 """The steps in a batch, and the share of them that goes to runs with a liveness check. Later
 batches are long because each has to fill an archive of its own."""
 
@@ -48,7 +49,9 @@ PORTFOLIO: tuple[tuple[Callable[[Strategy], None], int], ...] = (
 )
 """The kinds of phase, each with the number of phases in a short run."""
 
-DEEP_SHARE, STAGE_SHARE, MAX_STAGES = 0.05, 0.02, 25
+DEEP_SHARE = 0.05
+STAGE_SHARE = 0.02
+MAX_STAGES = 25
 """The share of deep runs in later batches, in addition to the others: a base, and an increment for
 each stage of a conflict that runs have reached."""
 
@@ -102,7 +105,8 @@ class Fuzzer:
         self._size = 0
         self._hangs = HangFilter(plan)
         self._is_reliable = "lossy" not in self.limits.model.links
-        pids, needs_workload = plan.start.rules.pids, self.limits.model.timing == "rounds"
+        pids = plan.start.rules.pids
+        needs_workload = self.limits.model.timing == "rounds"
         self._operations = [] if needs_workload else plan.inputs.list_operations(pids)
         self._empty_caches(0, lambda: None)
         goals = {goal.property.name for goal in self._checker.goals}
@@ -117,7 +121,8 @@ class Fuzzer:
     def run_batch(self, seed: int, number: int, tally: Tally, poll: Callable[[], None]) -> None:
         """Run a batch up to its first safety violation.  `poll` may raise an exception to stop it;
         `tally` is up to date whenever it is called."""
-        effort, random = tally.effort, Random(f"{seed} {number}")
+        effort = tally.effort
+        random = Random(f"{seed} {number}")
 
         def report() -> None:
             effort.steps = self.runner.steps
@@ -125,11 +130,13 @@ class Fuzzer:
 
         self._hangs = HangFilter(self.plan)
         self._empty_caches(0, report)
-        guide, emptied = Guide(self.plan, self.runner, random), 0
+        guide = Guide(self.plan, self.runner, random)
+        emptied = 0
         self._size, liveness = LATER_BATCHES if number else FIRST_BATCH
         fresh = FRESH_SHARES[bool(number)]
         if not self._has_safety:  # other runs could only raise exceptions, and fill the archive
-            fresh, liveness = 0.03, 0.9
+            fresh = 0.03
+            liveness = 0.9
         shares: dict[RunKind, float] = {"fresh": fresh, "liveness": liveness}
         shares |= {"resumed": 1 - fresh - liveness, "deep": 1, "operated": OPERATED_SHARE}
         used = True, self._checker.goals, True, number, number and self._operations
@@ -165,7 +172,8 @@ class Fuzzer:
         adversary = saved or Adversary(Run(self.runner, self._checker), self.limits, random)
         try:
             if not saved and kind == "operated":
-                adversary.operation, adversary.unasked = random.choice(self._operations), []
+                adversary.operation = random.choice(self._operations)
+                adversary.unasked = []
             if not saved:
                 self._begin(adversary, kind == "liveness")
             guide.follow(adversary, deep)
@@ -201,7 +209,9 @@ class Fuzzer:
 
     def _begin(self, adversary: Adversary, liveness: bool) -> None:
         """Choose the traitors, clock rates and inputs of a new run."""
-        run, random, inputs = adversary.run, adversary.random, self.plan.inputs
+        run = adversary.run
+        random = adversary.random
+        inputs = self.plan.inputs
         run.check()
         if not liveness and can_have_twins(self.limits) and random.random() < TWINS_SHARE:
             corrupt_as_twins(adversary)
@@ -225,7 +235,8 @@ class Fuzzer:
 
     def _continue(self, adversary: Adversary, guide: Guide, liveness: bool) -> None:
         """Add a few phases to a run from the archive."""
-        random, inputs = adversary.random, self.plan.inputs
+        random = adversary.random
+        inputs = self.plan.inputs
         adversary.policy = adversary.policy.mutate()
         adversary.quota = random.choice((0, 3, MAX_INPUTS, MAX_INPUTS))
         adversary.requests = inputs.repeats if liveness else (*inputs.repeats, *inputs.others)
@@ -236,7 +247,8 @@ class Fuzzer:
 
     def _deepen(self, adversary: Adversary, guide: Guide) -> None:
         """Add a few epochs to a run, mostly with the kinds of request that it already has."""
-        random, inputs = adversary.random, self.plan.inputs
+        random = adversary.random
+        inputs = self.plan.inputs
         adversary.policy, adversary.quota = adversary.policy.mutate(), MAX_INPUTS
         used = {type(action.input) for action in adversary.run.log if isinstance(action, Ask)}
         if inputs.others and random.random() < (0.1 if used else 0.5):
@@ -256,7 +268,8 @@ class Fuzzer:
     def _explore(
         self, adversary: Adversary, guide: Guide, phase: Callable[[Strategy], None], count: int
     ) -> None:
-        run, strategy = adversary.run, Strategy(adversary)
+        run = adversary.run
+        strategy = Strategy(adversary)
         # Checks cost more than steps, and most violations persist.  Some runs check every state.
         run.stride = adversary.random.choice((1, 4, 16, 16, 64, 64, 64, 64))
         for _ in range(count):

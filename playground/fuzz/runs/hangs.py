@@ -24,7 +24,8 @@ from playground.model_checker.liveness.dead_ends import (
 from playground.protocol import Property
 from playground.protocol.detector import Oracle
 
-FREE_TRIALS, STEPS_PER_TRIAL = 4, 1_000
+FREE_TRIALS = 4
+STEPS_PER_TRIAL = 1_000
 """How many hangs of one sort are judged at once, and the steps of a batch that earn another."""
 
 STEPS_PER_FAILED_PROOF = 50_000

@@ -38,7 +38,8 @@ def find_honest_run(
         return None
     properties = tuple(p for p in plan.properties if p.name == name)
     fuzzer = Fuzzer(replace(plan, traitors={}, properties=properties), lambda _: None)
-    left, batch = BUDGET_PER_STEP * len(shrunk), 0
+    left = BUDGET_PER_STEP * len(shrunk)
+    batch = 0
 
     def poll_within_budget() -> None:
         poll()

@@ -82,7 +82,8 @@ class Limits:
         self._tolerated = fixed or [CrashGroup(self.counted, self.model.crashes)]
         self.crashable = [pid for pid in self.processes if has_room(self._groups, set(), pid)]
         self.may_stay_down = self._find_dispensable()
-        model, rules = self.model, start.rules
+        model = self.model
+        rules = start.rules
         noticed = (
             model.fifo
             or model.capacity
@@ -104,7 +105,8 @@ class Limits:
         """Return the nodes that may stay down: those whose role tolerates a minority of failures. A
         lone coordinator or proposer may block all others until it recovers.
         """
-        nodes, found = self.plan.start.nodes, set[Pid]()
+        nodes = self.plan.start.nodes
+        found = set[Pid]()
         for members, most in self._tolerated:
             peers = Counter(type(nodes[pid]) for pid in members)
             found |= {p for p in members if 2 * (most + self.byzantine) < peers[type(nodes[p])]}

@@ -42,7 +42,8 @@ class Policy:
 
     def mutate(self) -> Policy:
         """Return a policy with all, most or none of these settings."""
-        random, other = self._random, Policy(self._random)
+        random = self._random
+        other = Policy(self._random)
         kept = random.choice((0, 0.7, 1))
         other._settings = {k: v for k, v in self._settings.items() if random.random() < kept}
         return other

@@ -32,7 +32,9 @@ class Shrinker:
     ) -> None:
         self.accept = accept
         self.accept_hang = accept_hang
-        self._runner, self.limits, self.failure = fuzzer.runner, fuzzer.limits, failure
+        self._runner = fuzzer.runner
+        self.limits = fuzzer.limits
+        self.failure = failure
         liveness = failure.kind in ("liveness", "hang")
         properties = [
             p
@@ -65,7 +67,8 @@ class _Attempt:
 
     def __init__(self, shrinker: Shrinker, run: Run) -> None:
         self.model = run.model
-        self._shrinker, self._run = shrinker, run
+        self._shrinker = shrinker
+        self._run = run
 
     def take(self, action: Action) -> bool:
         try:
@@ -121,7 +124,8 @@ class _Attempt:
     def _is_in_turn(self, action: Action) -> bool:
         """Keep the order of inputs that the strategies keep: a client waits for its answer, and in
         rounds the workload comes first."""
-        run, workload = self._run, self._shrinker.limits.plan.inputs.workload
+        run = self._run
+        workload = self._shrinker.limits.plan.inputs.workload
         if isinstance(action, Tick) and action not in run.log:
             original = self._shrinker.failure.actions
             early = original[: original.index(action)]

@@ -38,7 +38,9 @@ class Strategy:
     """
 
     def __init__(self, adversary: Adversary) -> None:
-        self.adversary, self.run, self.random = adversary, adversary.run, adversary.random
+        self.adversary = adversary
+        self.run = adversary.run
+        self.random = adversary.random
         choice = self.random.choice
         adversary.rates = Rates.draw(self.random)
         self.side: Sequence[Pid] = self.run.pids
@@ -61,19 +63,23 @@ class Strategy:
             adversary.report_oracle: choice((0.3, 1, 3)) if adversary.limits.takers else 0,
             adversary.drift: choice((0, 0.5)) if self.run.model.drift else 0,
         }
-        self._moves, self._weights = list(weights), list(weights.values())
+        self._moves = list(weights)
+        self._weights = list(weights.values())
 
     def race(self) -> None:
         """Start a few things at once, deliver in any order, and crash a node that has just acted.
         Such runs are short and repeat the same states, so most of their steps are cached."""
-        adversary, random, run = self.adversary, self.random, self.run
+        adversary = self.adversary
+        random = self.random
+        run = self.run
         side = self.side = run.pids
         starts: list[Move] = [partial(adversary.ask, candidates=1)] * random.choice((1, 3, 9))
         starts += [adversary.suspect] * random.choice(
             (0, 1, 6) if run.model.timing == "async" else (2, 9)
         )
         starts += [adversary.report_oracle] * (3 if adversary.limits.takers else 0)
-        left, crashes = random.choice((2, 3, 4, 6, 8)), random.choice((0, 1, 1, 2))
+        left = random.choice((2, 3, 4, 6, 8))
+        crashes = random.choice((0, 1, 1, 2))
         left *= 1 if run.model.timing == "async" else 2
         slow: dict[tuple[Pid, Pid], float] = defaultdict(lambda: random.choice((1, 1, 0.05)))
         for _ in range(random.choice((5, 8, 12)) * len(side)):
@@ -94,7 +100,8 @@ class Strategy:
 
     def scatter(self) -> None:
         """Interleave single deliveries and faults, without any partition."""
-        adversary, random = self.adversary, self.random
+        adversary = self.adversary
+        random = self.random
         self.side = self.run.pids
         for _ in range(5):
             self.send_forgeries()
@@ -107,7 +114,9 @@ class Strategy:
 
     def partition(self) -> None:
         """Isolate some nodes, make one move, deliver for a while, and delay the rest."""
-        adversary, random, nodes = self.adversary, self.random, len(self.run.pids)
+        adversary = self.adversary
+        random = self.random
+        nodes = len(self.run.pids)
         self._repartition()
         move = self._pick_move()
         for _ in range(self._pick_repeat_count(move)):

@@ -41,7 +41,8 @@ def derive_forgery(run: Run, receivers: Sequence[Pid], random: Random) -> Envelo
     recent = seen[-RECENT_MESSAGES:] + run.network[-RECENT_MESSAGES:]
     if not recent:
         return None
-    original, traitor = random.choice(recent), random.choice(sorted(run.corrupt))
+    original = random.choice(recent)
+    traitor = random.choice(sorted(run.corrupt))
     message = original.message
     alike = [
         e for e in seen + recent if type(e.message) is type(message) and e.path == original.path

@@ -33,9 +33,12 @@ def corrupt_as_twins(adversary: Adversary) -> None:
 
 def swap_twins(adversary: Adversary) -> None:
     """Let the other twins act, and receive what the traitors have received so far."""
-    run, random, behaviour = adversary.run, adversary.random, adversary.run.runner.behaviour
+    run = adversary.run
+    random = adversary.random
+    behaviour = adversary.run.runner.behaviour
     for pid, waking in adversary.twins.items():
-        sleeping, i = run.body(pid), run.runner.index[pid]
+        sleeping = run.body(pid)
+        i = run.runner.index[pid]
         if sleeping.down or sleeping.crash_point is not None:
             continue
         if random.random() < RESET_PROBABILITY:
@@ -50,7 +53,8 @@ def swap_twins(adversary: Adversary) -> None:
 def translate_twins(adversary: Adversary, actions: Iterable[Action]) -> Iterator[Action]:
     """Yield a run's actions in the model's terms: the traitors take no steps, and each of their
     messages is forged just before it is delivered."""
-    run, traitors = adversary.run, adversary.twins.keys()
+    run = adversary.run
+    traitors = adversary.twins.keys()
     for action in actions:
         e = getattr(action, "envelope", None)
         nodes = (e.src, e.dst) if e else (getattr(action, "pid", None),)

@@ -37,9 +37,12 @@ def run_wave(strategy: Strategy) -> None:
 
 class _Wave:
     def __init__(self, strategy: Strategy) -> None:
-        self.strategy, self.adversary = strategy, strategy.adversary
+        self.strategy = strategy
+        self.adversary = strategy.adversary
         adversary = self.adversary
-        self.run, self.random, self.policy = adversary.run, adversary.random, adversary.policy
+        self.run = adversary.run
+        self.random = adversary.random
+        self.policy = adversary.policy
         adversary.rates = adversary.rates._replace(duplicate=0, crash_point=0)
         self.quirk = self.policy.get("quirk", QUIRKS)
         self.pending, adversary.fresh = adversary.fresh, []
@@ -51,7 +54,8 @@ class _Wave:
         strategy.side = adversary.side
 
     def _pick_side(self) -> Sequence[Pid]:
-        limits, pids = self.adversary.limits, self.run.pids
+        limits = self.adversary.limits
+        pids = self.run.pids
         servers = len(limits.counted)
         spare = limits.byzantine or (servers - 1) // 2
         count = self.policy.get("isolated", (0, 1, spare, spare, servers // 2))
@@ -62,7 +66,8 @@ class _Wave:
         return [pid for pid in pids if pid not in isolated] or pids
 
     def start(self) -> None:
-        adversary, run = self.adversary, self.run
+        adversary = self.adversary
+        run = self.run
         starts: dict[Move, float] = {
             self._deliver_delayed: 4 if self.pending else 2,
             self._fire_timer: 3,
@@ -84,7 +89,9 @@ class _Wave:
 
     def spread(self) -> None:
         """Deliver hop by hop. The last hop of an interrupted wave may reach a single node."""
-        adversary, random, side = self.adversary, self.random, self.adversary.side
+        adversary = self.adversary
+        random = self.random
+        side = self.adversary.side
         interrupted = random.random() < self.policy.get("interrupt", (0.2, 0.5, 0.9))
         hops = random.choice((0, 1, 1, 2, 2, 3, 4)) if interrupted else MAX_HOPS
         for left in reversed(range(hops)):
@@ -113,7 +120,9 @@ class _Wave:
 
     def _deliver_delayed(self, side: Sequence[Pid]) -> None:
         """Deliver a delayed message: alone, or with others of its kind, receiver or contents."""
-        adversary, run, random = self.adversary, self.run, self.random
+        adversary = self.adversary
+        run = self.run
+        random = self.random
         if adversary.limits.replays and random.random() < 0.15:
             adversary.deliver_stale(side)
             return

@@ -43,7 +43,8 @@ def with_workload_goals(plan: Plan) -> Plan:
 def _misses_goal(runner: Runner, plan: Plan, name: str, first: AskTemplate | None) -> bool:
     """Return whether a fault-free run that starts with this request misses or loses the goal."""
     checker = Checker(runner.behaviour, [p for p in plan.properties if p.name == name])
-    run, limits = Run(runner, checker), Limits(plan)
+    run = Run(runner, checker)
+    limits = Limits(plan)
     try:
         if first is not None:
             adversary = Adversary(run, limits, Random(0))

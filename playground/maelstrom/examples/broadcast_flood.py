@@ -6,7 +6,8 @@ import threading
 from maelstrom import Node, RpcError
 
 node = Node()
-seen, neighbours = set(), []
+seen = set()
+neighbours = []
 lock = threading.Lock()
 
 

@@ -4,7 +4,8 @@
 from maelstrom import Node
 
 node = Node()
-seen, neighbours = set(), []
+seen = set()
+neighbours = []
 
 
 @node.on

@@ -27,7 +27,8 @@ async def main():
     tasks = []
     async for line in stdin:
         request = json.loads(line)
-        body, reply = request["body"], {}
+        body = request["body"]
+        reply = {}
         match body["type"]:
             case "init":
                 tasks.append(asyncio.create_task(replicate(body["node_id"], body["node_ids"])))

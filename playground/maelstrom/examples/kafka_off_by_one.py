@@ -7,7 +7,8 @@ from collections import defaultdict
 from maelstrom import Node
 
 node = Node()
-logs, committed = defaultdict(list), {}
+logs = defaultdict(list)
+committed = {}
 lock = threading.Lock()
 
 

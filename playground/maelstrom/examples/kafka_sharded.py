@@ -8,7 +8,8 @@ from collections import defaultdict
 from maelstrom import Node
 
 node = Node()
-logs, committed = defaultdict(list), {}
+logs = defaultdict(list)
+committed = {}
 lock = threading.Lock()
 
 
@@ -21,7 +22,8 @@ def ask_owner(key, **request):
 @node.on
 def execute(body):
     with lock:
-        key, log = body["key"], logs[body["key"]]
+        key = body["key"]
+        log = logs[body["key"]]
         if "append" in body:
             log.append([len(log), body["append"]])
             return {"result": len(log) - 1}

@@ -13,7 +13,8 @@ lock = threading.Lock()
 @node.on
 def txn(body):
     with lock:
-        draft, done = dict(database), []
+        draft = dict(database)
+        done = []
         for f, key, value in body["txn"]:
             if f == "w":
                 draft[key] = value

@@ -20,7 +20,8 @@ EPOCH = int(os.environ.pop("PLAYGROUND_EPOCH")) * 10**6
 UPTIME = int(os.environ.pop("PLAYGROUND_UPTIME")) * 10**6
 STAGGER = int(os.environ.pop("PLAYGROUND_STAGGER"))
 
-POLLS_AFTER_INPUT, POLLS_AFTER_TIME = 20, 4
+POLLS_AFTER_INPUT = 20
+POLLS_AFTER_TIME = 4
 """A busy loop that has polled this often is put to sleep."""
 
 UNSEEN_EVENTS = {"os.fork", "os.posix_spawn", "subprocess.Popen", "socket.bind", "socket.connect"}
@@ -28,7 +29,9 @@ UNSEEN_FUNCTIONS = {"alarm", "setitimer", "timerfd_create", "times", "start_new_
 UNSEEN_FUNCTIONS |= {"poll", "epoll", "kqueue"}
 """After these audit events and calls, a program may wait for something in real time."""
 
-real_select, real_read, real_start = select.select, os.read, _thread.start_new_thread
+real_select = select.select
+real_read = os.read
+real_start = _thread.start_new_thread
 
 
 class Builtin:
@@ -131,7 +134,8 @@ class Stdout(io.FileIO):
 
 
 class Stdin(io.RawIOBase):
-    name, mode = "<stdin>", "rb"
+    name = "<stdin>"
+    mode = "rb"
 
     def readable(self):
         return True
@@ -203,7 +207,8 @@ def patch_io():
         return virtual_select(readers, writers, errors, timeout, "asyncio" not in sys.modules)
 
     stdin = io.TextIOWrapper(io.BufferedReader(Stdin()), "utf-8", sys.stdin.errors)
-    stdin.mode, stdout.mode = "r", "w"
+    stdin.mode = "r"
+    stdout.mode = "w"
     sys.stdin = sys.__stdin__ = stdin
     sys.stdout = sys.__stdout__ = stdout
     replace(os, "read", virtual_read)
@@ -242,7 +247,9 @@ def patch_calendar():
     import datetime
     import gc
 
-    read_time, strftime, asctime = time.time, time.strftime, time.asctime
+    read_time = time.time
+    strftime = time.strftime
+    asctime = time.asctime
 
     def default_to_now(real):
         return lambda at=None, /: real(read_time() if at is None else at)
@@ -265,7 +272,8 @@ def patch_calendar():
 
 
 def patch_process_id():
-    real_getpid, real_pid = os.getpid, os.getpid()
+    real_getpid = os.getpid
+    real_pid = os.getpid()
 
     def translate(real):
         """Keep a call with the program's own id from reaching an unrelated process."""
@@ -278,7 +286,8 @@ def patch_process_id():
 def patch_randomness():
     import random
 
-    source, seed_with = random.Random(SEED + 1), random.Random.seed
+    source = random.Random(SEED + 1)
+    seed_with = random.Random.seed
 
     def seed(self, a=None, version=2):
         seed_with(self, source.getrandbits(64) if a is None else a, version)
@@ -318,7 +327,8 @@ class Lock:
     def __exit__(self, *_):
         self.release()
 
-    __enter__, _at_fork_reinit = acquire, __init__
+    __enter__ = acquire
+    _at_fork_reinit = __init__
 
 
 running = []
@@ -340,7 +350,8 @@ def patch_threads():
         registered.acquire()
 
     def run(thread, registered, gate):
-        thread._ident, thread._native_id = _thread.get_ident(), _thread.get_native_id()
+        thread._ident = _thread.get_ident()
+        thread._native_id = _thread.get_native_id()
         threading._active[thread._ident] = thread
         registered.release()
         gate.acquire()
@@ -362,8 +373,10 @@ def patch_threads():
 
     running.append(threading.main_thread())
     threading.Lock = threading._allocate_lock = Lock
-    threading.RLock, threading._time = threading._PyRLock, time.monotonic
-    threading.Thread.start, threading.Thread.join = start, join
+    threading.RLock = threading._PyRLock
+    threading._time = time.monotonic
+    threading.Thread.start = start
+    threading.Thread.join = join
     threading.Thread.is_alive = lambda thread: thread in running
     sys.modules["_queue"] = None  # its SimpleQueue blocks on a real lock
 

@@ -25,9 +25,17 @@ ARGUMENTS = [b"node", *map(os.fsencode, sys.argv[2:])]
 # The number of the control socket varies, and nothing that a program sees may.
 ENVIRONMENT = [b"=".join(each) for each in os.environb.items() if each[0] != b"PLAYGROUND_FD"]
 
-EAGAIN, EBADF, ENOENT, ENOSYS = 6, 8, 44, 52
-CHARACTER_DEVICE, NONBLOCK, CREATE, CLOCK_EVENT, REALTIME = 2, 4, 1, 0, 0
-ROOT, LOG_FILE = 3, 4
+EAGAIN = 6
+EBADF = 8
+ENOENT = 44
+ENOSYS = 52
+CHARACTER_DEVICE = 2
+NONBLOCK = 4
+CREATE = 1
+CLOCK_EVENT = 0
+REALTIME = 0
+ROOT = 3
+LOG_FILE = 4
 """File descriptors.  There is no disk: whatever a program writes to a new file goes to its log."""
 
 UNSUPPORTED = re.compile(
@@ -38,7 +46,8 @@ UNSUPPORTED = re.compile(
 
 class Wasi:
     def __init__(self, store):
-        self.store, self.memory = store, None
+        self.store = store
+        self.memory = None
         self.now = self.last_reading = self.input_length = self.taken = 0
         self.log = b""  # the end of what it wrote to stderr in this step
         self.random = random.Random(SEED)
@@ -150,7 +159,8 @@ class Wasi:
         ]
         deadline = min(deadlines, default=-1)
         while True:
-            is_due, has_input = 0 <= deadline <= self.now, self.taken < self.input_length
+            is_due = 0 <= deadline <= self.now
+            has_input = self.taken < self.input_length
             ready = [
                 struct.pack("<QHB21x", userdata, 0, kind)
                 for userdata, kind, _, _ in wanted
@@ -176,7 +186,8 @@ class Wasi:
 
 def main(path):
     engine = wasmtime.Engine()
-    module, store = wasmtime.Module.deserialize_file(engine, path), wasmtime.Store(engine)
+    module = wasmtime.Module.deserialize_file(engine, path)
+    store = wasmtime.Store(engine)
     wasi = Wasi(store)
     imports = [wasi.function(imported) for imported in module.imports]
     exports = wasmtime.Instance(store, module, imports).exports(store)

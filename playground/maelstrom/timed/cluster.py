@@ -44,7 +44,8 @@ from playground.protocol.events import Choose, Emit, Send
 MIN_VIRTUAL_LATENCY = 200
 """Microseconds that any message takes, or nodes that answer each other would stop the clock."""
 
-MAX_IN_FLIGHT, MAX_MESSAGES = 200_000, 5_000_000
+MAX_IN_FLIGHT = 200_000
+MAX_MESSAGES = 5_000_000
 
 MAX_RECORDED_ACTIONS = 5_000
 """A longer run is of no use as a script."""
@@ -76,14 +77,17 @@ class TimedCluster:
         }
         self.clients = {client.pid: client.node for client in start.all(Client)}
         self.hosts: Hosts = RealTimeHosts() if first.real_time else VirtualHosts()
-        self._schedule, self._poll, self._random = schedule, poll, Random(schedule.seed)
+        self._schedule = schedule
+        self._poll = poll
+        self._random = Random(schedule.seed)
         least = 0 if first.real_time else MIN_VIRTUAL_LATENCY
         self._latency = max(int(schedule.load.latency * 1_000), least)
         self._in_flight: list[tuple[int, int, Envelope]] = []  # a heap by the time of arrival
         self._awaited: dict[Pid, str] = {}  # the set-up message that a node has yet to answer
         self._backlog: list[Envelope] = []  # requests for such nodes
         self._logs: dict[Pid, str] = {}
-        self._lives, self._received = Counter[Pid](), Counter[Pid]()
+        self._lives = Counter[Pid]()
+        self._received = Counter[Pid]()
         self._sent = 0
         self._staleness: Staleness = "any"
         self.partition = Partition()
@@ -147,7 +151,8 @@ class TimedCluster:
         self.pass_time(0 if self._schedule.is_full else SECOND)
 
     def pass_time(self, span: int, until: Callable[[], bool] = lambda: False) -> None:
-        end, in_flight = self.now + span, self._in_flight
+        end = self.now + span
+        in_flight = self._in_flight
         while not until():
             self._poll()
             limit = min(in_flight[0][0], end) if in_flight else end
@@ -166,7 +171,9 @@ class TimedCluster:
         self._take(pid, self.hosts.react(pid, self._nodes[pid].make_setup_line(kind)))
 
     def _deliver(self, envelope: Envelope) -> None:
-        src, dst, message = envelope.src, envelope.dst, envelope.message
+        src = envelope.src
+        dst = envelope.dst
+        message = envelope.message
         assert isinstance(message, JsonMessage)
         if self._is_cut(envelope):
             self._record(Drop(envelope))
@@ -241,12 +248,14 @@ class TimedCluster:
         if self._staleness == "none":
             return options[0]
         oldest = self._staleness == "most" and isinstance(service, SeqKv)
-        answer, self._staleness = options[-1] if oldest else self._random.choice(options), "any"
+        answer = options[-1] if oldest else self._random.choice(options)
+        self._staleness = "any"
         self.stale_answers += answer != Answer(0)
         return answer
 
     def _send(self, envelope: Envelope) -> None:
-        delay, schedule = 0, self._schedule
+        delay = 0
+        schedule = self._schedule
         if envelope.src not in self.clients and envelope.dst not in self.clients:
             self.messages += 1
             delay = self._latency + (schedule.jitter and self._random.randrange(schedule.jitter))

@@ -62,7 +62,8 @@ class VirtualHosts(Hosts):
 
     def start(self, node: Node, life: int) -> None:
         super().start(node, life)
-        self._started[node.pid], self._deadlines[node.pid] = self.now, None
+        self._started[node.pid] = self.now
+        self._deadlines[node.pid] = None
 
     def advance(self, limit: int) -> Iterator[tuple[Pid, Reaction]]:
         while self._alarms and self._alarms[0][0] <= limit:
@@ -74,7 +75,8 @@ class VirtualHosts(Hosts):
         self.now = max(self.now, limit)
 
     def react(self, pid: Pid, stimulus: Stimulus) -> Reaction:
-        process, started = self._processes[pid], self._started[pid]
+        process = self._processes[pid]
+        started = self._started[pid]
         assert isinstance(process, VirtualProcess)
         reaction = process.react_at(self.now - started, stimulus)
         due = None if reaction.deadline is None else started + reaction.deadline

@@ -80,7 +80,8 @@ class Schedule:
 
 def draw_full_schedule(load: Load, nodes: Sequence[Pid], model: Model, seed: str) -> Schedule:
     """Return the test that Maelstrom would run."""
-    random, end = Random(seed), int(load.time_limit * SECOND)
+    random = Random(seed)
+    end = int(load.time_limit * SECOND)
     requests = [TimedInput(at, None) for at in _stagger(random, load.rate / SECOND, end)]
     # The first partition outlasts a client's timeout, so that one run shows what waits for its end.
     first_heal = TIMEOUT + random.randint(SECOND, TIMEOUT)
@@ -107,7 +108,8 @@ def draw_short_schedule(
     changes += sorted(random.randrange(changes[0], end) for _ in range(random.choice([0, 0, 1, 2])))
     faults = _draw_faults(random, nodes, model, changes if random.random() < 0.8 else [], end)
     events = tuple(merge(faults, map(TimedInput, times, inputs), key=lambda event: event.at))
-    jitter, share = random.choice([0, 2_000, 20_000]), random.choice([0.1, 0.3])
+    jitter = random.choice([0, 2_000, 20_000])
+    share = random.choice([0.1, 0.3])
     return Schedule(events, end, seed, load, jitter, share if "duplicating" in model.links else 0.0)
 
 
@@ -138,7 +140,8 @@ def _draw_partition(random: Random, nodes: Sequence[Pid]) -> Partition:
     """Return one of Jepsen's shapes: one node, under a third, or a minority apart; or a ring in
     which every node reaches another majority.
     """
-    order, count = random.sample(nodes, len(nodes)), len(nodes)
+    order = random.sample(nodes, len(nodes))
+    count = len(nodes)
     apart = random.choice([1, max((count - 1) // 3, 1), count // 2, *([0] if count > 3 else [])])
     if apart:
         groups = [order[:apart], order[apart:]]

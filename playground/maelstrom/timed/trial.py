@@ -88,8 +88,11 @@ class Trial:
         schedule: Schedule,
         poll: Callable[[], None],
     ) -> None:
-        self._start, self._workload, self._properties = start, workload, properties
-        self._schedule, self._random = schedule, Random(f"requests {schedule.seed}")
+        self._start = start
+        self._workload = workload
+        self._properties = properties
+        self._schedule = schedule
+        self._random = Random(f"requests {schedule.seed}")
         self._generator = workload.generator(self._random)
         self._cluster = TimedCluster(start, schedule, poll)
         self._asked: dict[Pid, int] = {}  # the position of each client's last request
@@ -109,19 +112,26 @@ class Trial:
 
     def run(self) -> TrialResult:
         """Raises CannotRun."""
-        cluster, misbehaved, abandoned, measures = self._cluster, None, "", None
-        hosts, is_slow = cluster.hosts, False
+        cluster = self._cluster
+        misbehaved = None
+        abandoned = ""
+        measures = None
+        hosts = cluster.hosts
+        is_slow = False
         try:
             with closing(hosts):
                 cluster.boot()
-                self.has_booted, self._began = True, cluster.now
+                self.has_booted = True
+                self._began = cluster.now
                 self._play()
                 measures = self._settle()
         except NodeMisbehaved as error:
             misbehaved = error.fact
         except Abandoned as error:
-            abandoned, is_slow = str(error), isinstance(error, SlowMachine)
-        violation, undecided = None, ""
+            abandoned = str(error)
+            is_slow = isinstance(error, SlowMachine)
+        violation = None
+        undecided = ""
         try:
             violation = self._find_violation(misbehaved)
         except Undecided as error:
@@ -153,7 +163,8 @@ class Trial:
         return outcome
 
     def _play(self) -> None:
-        cluster, schedule = self._cluster, self._schedule
+        cluster = self._cluster
+        schedule = self._schedule
         for at, what in schedule.events:
             self._run_until(at)
             match what := self._draw_request() if what is None else what:
@@ -174,7 +185,9 @@ class Trial:
 
     def _run_until(self, at: int) -> None:
         """Meanwhile, a client whose operation has a second request sends that at once."""
-        cluster, continues, end = self._cluster, self._workload.continues, self._began + at
+        cluster = self._cluster
+        continues = self._workload.continues
+        end = self._began + at
         if not (continues and self._schedule.is_full):
             cluster.pass_time(end - cluster.now)
             return
@@ -203,7 +216,8 @@ class Trial:
         return waits and cluster.now - cluster.times[self._asked[client]] < TIMEOUT
 
     def _draw_request(self) -> Ask | None:
-        cluster, clients = self._cluster, list(self._cluster.clients)
+        cluster = self._cluster
+        clients = list(self._cluster.clients)
         if not self._schedule.is_full:  # its clients are impatient, so that requests overlap more
             free = [pid for pid in clients if not self._is_busy(pid) or self._random.random() < 0.3]
             ops = cluster.operations
@@ -218,7 +232,8 @@ class Trial:
     def _find_last_operation(self, client: Pid) -> Operation | None:
         if client not in self._asked:
             return None
-        told, asked = self._cluster.told, self._asked[client]
+        told = self._cluster.told
+        asked = self._asked[client]
         later = map(told.__getitem__, range(asked + 1, len(told)))
         answers = (each for each in later if each[0] == client and isinstance(each[1], Ok | Failed))
         answer = None if self._cluster.is_waiting(client) else next(answers, None)
@@ -226,7 +241,8 @@ class Trial:
 
     def _settle(self) -> Measures | None:
         """Stop the faults and ask every node. Measure what Maelstrom's test would include."""
-        cluster, workload = self._cluster, self._workload
+        cluster = self._cluster
+        workload = self._workload
         self._ended = len(cluster.actions), len(cluster.told)
         cluster.partition = Partition()
         if not self._schedule.is_full:
@@ -235,7 +251,8 @@ class Trial:
         has_final_reads = any(each.name == "converged" for each in workload.properties)
         if has_final_reads:
             settle(cluster, workload, [RECOVERY_TIME])
-        lag, continuations = cluster.hosts.lag, self._continuations
+        lag = cluster.hosts.lag
+        continuations = self._continuations
         measures = measure(cluster.operations, cluster.times, continuations, cluster.messages, lag)
         if not has_final_reads:
             settle(cluster, workload, PAUSES)
@@ -243,7 +260,8 @@ class Trial:
 
     def _find_violation(self, misbehaved: tuple[Pid, Any] | None) -> TimedViolation | None:
         """Check the whole history once, and bisect it only if that fails."""
-        cluster, length = self._cluster, len(self._cluster.told)
+        cluster = self._cluster
+        length = len(self._cluster.told)
         world = self._observe(length, misbehaved)
         # What a node did wrong also explains the answers that are missing.
         ordered = sorted(self._properties, key=lambda each: misbehaviour not in each.sees)
@@ -253,7 +271,8 @@ class Trial:
         at = cluster.now
         if history in broken.sees and broken.name not in FINAL_PROPERTIES:
             length = bisect_left(range(length), True, key=lambda n: not broken(self._observe(n)))
-            world, at = self._observe(length), cluster.times[length - 1]
+            world = self._observe(length)
+            at = cluster.times[length - 1]
         is_late = self._ended is not None and (length > self._ended[1] or at == cluster.now)
         why = broken.why(broken(world))
         return TimedViolation(broken, why, None if is_late else max(at - self._began, 0))

@@ -28,7 +28,8 @@ from playground.protocol import Clash, Map, Pid, Verdict
 KEYS = ("0", "1")
 """Maelstrom's keys are numbers in strings, and some programs rely on that."""
 
-MAX_FINAL_POLLS, MAX_IDLE_POLLS = 50, 3
+MAX_FINAL_POLLS = 50
+MAX_IDLE_POLLS = 3
 """Final polls of a log, in all and in a row without progress.  Maelstrom has time for about 50."""
 
 LOGS_PER_FINAL_POLL = 4
@@ -157,7 +158,9 @@ def no_lost_write(ops: History) -> Verdict:
     """A poll skips no message between its requested offset and the last one that it returns."""
     known = _index_logs(ops)
     for op, key, log in _polled_logs(ops):
-        start, end, returned = op.request.offsets.get(key, 0), log[-1][0] if log else 0, dict(log)
+        start = op.request.offsets.get(key, 0)
+        end = log[-1][0] if log else 0
+        returned = dict(log)
         for offset, msg in _entries_between(known[key], start, end) if log else ():
             if offset not in returned:
                 return Clash(
@@ -245,7 +248,8 @@ def scan(operations: Callable[[], History]) -> Iterator[Request]:
 
 
 def _poll_to_ends(ends: dict[str, int], operations: Callable[[], History]) -> Iterator[Request]:
-    offsets, idle = dict.fromkeys(ends, 0), 0
+    offsets = dict.fromkeys(ends, 0)
+    idle = 0
     for _ in range(MAX_FINAL_POLLS):
         yield Poll(Map(offsets))
         polled = _highest_offsets(operations()[-1])
@@ -268,7 +272,8 @@ class _Generator:
     """
 
     def __init__(self, random: Random) -> None:
-        self._random, self._keys = random, KeyPool(random)
+        self._random = random
+        self._keys = KeyPool(random)
         self._positions: dict[Pid, dict[str, int]] = defaultdict(dict)
         self._unpolled: dict[str, int] = {}  # the highest offset of each log that polls lag behind
 
@@ -286,7 +291,8 @@ class _Generator:
 
     def _record(self, op: Operation) -> dict[str, int]:
         """Update the client's state, and return the offsets that it should commit."""
-        request, positions = op.request, self._positions[op.client]
+        request = op.request
+        positions = self._positions[op.client]
         if op.outcome != "ok":
             if op.outcome == "info" and not isinstance(request, ListCommittedOffsets):
                 positions.clear()  # Jepsen replaces the client
@@ -309,7 +315,8 @@ def is_followed_by_commit(op: Operation) -> bool:
 
 
 def generate(random: Random, number: int, ops: History) -> Request:
-    key, lot = KEYS[random.random() < 0.2], random.random()
+    key = KEYS[random.random() < 0.2]
+    lot = random.random()
     polled = [offset for _, other, log in _polled_logs(ops) if other == key for offset, _ in log]
     if lot < 0.55:
         return Send(key, number)

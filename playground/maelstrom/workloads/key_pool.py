@@ -5,7 +5,8 @@ from __future__ import annotations
 from itertools import accumulate, count
 from random import Random
 
-ACTIVE_KEYS, MAX_WRITES_PER_KEY = 10, 16
+ACTIVE_KEYS = 10
+MAX_WRITES_PER_KEY = 16
 
 _CUMULATIVE_WEIGHTS = tuple(accumulate(2**slot for slot in range(ACTIVE_KEYS)))
 
@@ -15,7 +16,8 @@ class KeyPool:
 
     def __init__(self, random: Random) -> None:
         self._random = random
-        self._keys, self._writes = list(range(ACTIVE_KEYS)), [0] * ACTIVE_KEYS
+        self._keys = list(range(ACTIVE_KEYS))
+        self._writes = [0] * ACTIVE_KEYS
         self._fresh_keys = count(ACTIVE_KEYS)
 
     def draw_key(self) -> int:
@@ -24,7 +26,8 @@ class KeyPool:
     def draw_write(self) -> tuple[int, int]:
         """Return a key, and a value that has not been written to it."""
         while self._writes[slot := self._draw_slot()] == MAX_WRITES_PER_KEY:
-            self._keys[slot], self._writes[slot] = next(self._fresh_keys), 0
+            self._keys[slot] = next(self._fresh_keys)
+            self._writes[slot] = 0
         self._writes[slot] += 1
         return self._keys[slot], self._writes[slot]
 

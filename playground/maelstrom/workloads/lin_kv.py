@@ -24,11 +24,13 @@ from playground.protocol.consistency.objects import CasRegister
 from playground.protocol.history_picture import over_time
 from playground.protocol.pictures import Timeline, picture
 
-MISSING_KEY_ERROR, MISMATCH_ERROR = "key-does-not-exist", "precondition-failed"
+MISSING_KEY_ERROR = "key-does-not-exist"
+MISMATCH_ERROR = "precondition-failed"
 
 MAX_CHECK_SECONDS = 60
 
-CLIENTS_PER_KEY, MAX_PROCESSES_PER_KEY = 10, 20
+CLIENTS_PER_KEY = 10
+MAX_PROCESSES_PER_KEY = 20
 """As in Jepsen, a client counts as a new process after an update of unknown outcome."""
 
 
@@ -130,7 +132,8 @@ class _Generator:
         if group not in self._keys or self._processes[self._keys[group]] > MAX_PROCESSES_PER_KEY:
             self._keys[group] = len(self._processes)
             self._processes.append(CLIENTS_PER_KEY)
-        key, draw = self._keys[group], self._random.randrange
+        key = self._keys[group]
+        draw = self._random.randrange
         if draw(2):
             return Read(key)
         return Cas(key, draw(5), draw(5)) if draw(3) else Write(key, draw(5))

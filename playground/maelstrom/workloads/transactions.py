@@ -33,7 +33,9 @@ from playground.protocol.consistency.orders import one_copy_serializable
 
 Consistency = Literal["read-uncommitted", "read-committed", "serializable", "strict-serializable"]
 
-MAX_SEARCHED_TXNS, MAX_ORDERS, MAX_SEARCH_SECONDS = 60, 20_000, 10
+MAX_SEARCHED_TXNS = 60
+MAX_ORDERS = 20_000
+MAX_SEARCH_SECONDS = 10
 """Beyond these limits on the search for an order, the dependency graph decides, as in Elle."""
 
 MAX_SHOWN_TXNS = 4
@@ -163,7 +165,8 @@ def _search_for_order(ops: History, real_time: bool) -> Verdict | None:
     """Return the exact verdict, or None if that is too expensive."""
     if len(ops) > MAX_SEARCHED_TXNS:
         return None
-    txns, store = _register_history(ops), MultiRegister()
+    txns = _register_history(ops)
+    store = MultiRegister()
     try:
         found = (
             linearizable(txns, store, MAX_SEARCH_SECONDS)

@@ -34,7 +34,8 @@ NO_WORKER_TIMEOUT = 30
 GRACE_SECONDS = 3.0
 """The longest wait for stragglers, at the beginning and at the end."""
 
-POLL_SECONDS, IDLE_SECONDS = 0.2, 0.02
+POLL_SECONDS = 0.2
+IDLE_SECONDS = 0.02
 """The time between two polls of a busy worker, and between two looks at what has arrived."""
 
 MAX_LOSSES = 4
@@ -75,7 +76,8 @@ class Cluster:
         self.workers: list[str] = []
         self.failure = ""
         self.stopped: Bound | None = None
-        self._scheduler, self._numbers = scheduler, count()
+        self._scheduler = scheduler
+        self._numbers = count()
         self._waiting: asyncio.PriorityQueue[Task] = asyncio.PriorityQueue()
         self._listed: list[str] = []
         self._ready: set[str] = set()
@@ -189,7 +191,8 @@ class Cluster:
 
     async def _watch(self, drivers: dict[str, asyncio.Task[None]]) -> None:
         """Keep a driver running for each worker, also for new ones, until the cluster fails."""
-        address, seconds_alone = self._scheduler.address, 0
+        address = self._scheduler.address
+        seconds_alone = 0
         while not self.failure:
             self._listed = await self._ask(address, self._scheduler.list_workers())
             usable = [worker for worker in self._listed if worker not in self._refused]
@@ -205,7 +208,8 @@ class Cluster:
 
     async def _drive(self, worker: str) -> None:
         """Start a child on a worker, and give it tasks until it is lost or refused."""
-        name, task = os.urandom(8).hex(), Task(-1, pickle.dumps(greet))
+        name = os.urandom(8).hex()
+        task = Task(-1, pickle.dumps(greet))
 
         async def call(function: Callable[..., Any], *given: Any) -> Any:
             return await self._ask(worker, self._scheduler.call(worker, function, name, *given))
@@ -249,7 +253,8 @@ class Cluster:
 
     async def _run_task(self, worker: str, call: Callable[..., Any], task: Task) -> None:
         messages: list[object] = [task.work]
-        task.is_running, limit = True, inf
+        task.is_running = True
+        limit = inf
         while task.answer is None:
             if task.limit < limit:
                 messages.append(limit := task.limit)

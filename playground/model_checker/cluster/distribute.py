@@ -165,7 +165,8 @@ class DistributedSearch:
         )
 
     def _merge_results(self, stopped: Bound | None) -> Result:
-        start, shares = self._job.start, self._tasks
+        start = self._job.start
+        shares = self._tasks
         behaviour = Behaviour(start)
         for found in self._found.values():
             found.add_coverage(behaviour)

@@ -19,7 +19,8 @@ _idle_seconds: dict[str, int] = {}
 
 
 async def start(name: str) -> None:
-    _children[name], _idle_seconds[name] = Child(f"{__package__}.runner"), 0
+    _children[name] = Child(f"{__package__}.runner")
+    _idle_seconds[name] = 0
     _watch(name)
 
 
@@ -37,7 +38,8 @@ async def poll(name: str, messages: Sequence[object], seconds: float) -> list[An
     """
     replies: list[Any] = []
     try:
-        child, ends = _children[name], monotonic() + seconds
+        child = _children[name]
+        ends = monotonic() + seconds
         _idle_seconds[name] = 0
         if psutil.Process(child.process.pid).status() == psutil.STATUS_STOPPED:
             return None

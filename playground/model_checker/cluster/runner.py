@@ -27,7 +27,8 @@ REPORT_SECONDS = 0.1
 
 
 def serve() -> None:
-    parent, limit = connect_to_parent(), inf
+    parent = connect_to_parent()
+    limit = inf
     sys.stdout = sys.stderr  # what a protocol prints must not mix with the report
     warnings.simplefilter("ignore", UserWarning)  # the client has loaded the same, and has warned
     # Other modules that are loaded by now belong to the installation, not to a task.

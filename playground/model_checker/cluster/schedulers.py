@@ -78,7 +78,8 @@ class DaskScheduler(Scheduler):
     @contextmanager
     def silence(self) -> Iterator[None]:
         """Silence Dask's logs about lost workers and other versions; the result reports them."""
-        known, noisy = logging.root.manager.loggerDict, ("asyncio", "distributed", "tornado")
+        known = logging.root.manager.loggerDict
+        noisy = ("asyncio", "distributed", "tornado")
         levels = {n: logging.getLogger(n).level for n in (*known, *noisy) if n.startswith(noisy)}
         for name in levels:
             logging.getLogger(name).setLevel(logging.CRITICAL + 1)

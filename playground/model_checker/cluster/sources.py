@@ -36,7 +36,8 @@ def hash_new_modules() -> Sources:
     """
     new = {}
     for name, names in _list_modules():
-        spec, file = names.get("__spec__"), names["__file__"]
+        spec = names.get("__spec__")
+        file = names["__file__"]
         if name not in _hashed or _hashed[name][0] is not spec or _hashed[name][1][0] != file:
             source = getattr(names.get("__loader__"), "source", None)  # a protocol file keeps it
             new[name] = file, _hash(file, source)

@@ -67,12 +67,14 @@ def execute(sent: bytes, share: Share, bounds: Bounds, tell: Tell) -> bytes:
 
 
 def _search(job: Job, share: Share, bounds: Bounds, tell: Tell) -> Result:
-    reported, limit = -inf, inf
+    reported = -inf
+    limit = inf
 
     def hear(progress: Progress) -> None:
         nonlocal reported, limit
         if monotonic() - reported >= REPORT_SECONDS:
-            reported, limit = monotonic(), tell(pickle.dumps(progress))
+            reported = monotonic()
+            limit = tell(pickle.dumps(progress))
         if progress.depth >= limit:
             raise Stopped
 
@@ -89,7 +91,8 @@ def _search(job: Job, share: Share, bounds: Bounds, tell: Tell) -> Result:
 
 
 def _collect_findings(job: Job, result: Result) -> Findings:
-    behaviour, violation = result.behaviour, result.violation
+    behaviour = result.behaviour
+    violation = result.violation
     assert behaviour is not None
     broken = None
     if violation is not None:

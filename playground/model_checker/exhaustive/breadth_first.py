@@ -89,7 +89,8 @@ class Search:
         violation = None
         if self.broken is not None:
             with pause_alarms():
-                outcome, violation = "violation", self._build_violation(self.broken)
+                outcome = "violation"
+                violation = self._build_violation(self.broken)
         goals = [p.name for p in self.properties if p.kind == "eventually"]
         return Result(
             outcome=outcome,
@@ -157,7 +158,8 @@ class Search:
 
     def _expand_chunk(self, part: list[int], new: list[int]) -> None:
         """Append the unvisited successors of these worlds to `new`, and check them."""
-        space, known = self.space, len(new)
+        space = self.space
+        known = len(new)
         try:
             self.transitions += self.advance(part, space.table(), self.seen, new)
         except Raised as raised:
@@ -225,7 +227,8 @@ class Search:
         self.tell(Progress(states, self.transitions, self.depth, self.frontier, now))
 
     def _check_resources(self) -> None:
-        bounds, now = self.bounds, time.monotonic() - self.clock
+        bounds = self.bounds
+        now = time.monotonic() - self.clock
         self._next_poll = self.clock + now + POLL_SECONDS
         if bounds.seconds is not None and now >= bounds.seconds and self.frontier:
             self.stopped = "seconds"

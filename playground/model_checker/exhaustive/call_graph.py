@@ -39,7 +39,8 @@ def find_callees(
     """
     attributes = list(list_attributes(role))
     visible = dict(reversed(attributes))
-    names, inherited = {method, *_IMPLICIT_METHODS}, set[str]()
+    names = {method, *_IMPLICIT_METHODS}
+    inherited = set[str]()
     found: list[FunctionType] = []
     while named := [
         (n, v) for n, v in attributes if n in (names if v is visible[n] else inherited)
@@ -76,7 +77,9 @@ def find_names(functions: Iterable[object], methods: Sequence[FunctionType] = ()
     """Return the global and attribute names in the code of these functions, of the functions that
     they refer to, and of those among `methods` that they name.
     """
-    pending, seen, names = list(functions), set[object](), set[str]()
+    pending = list(functions)
+    seen = set[object]()
+    names = set[str]()
     while pending:
         function = pending.pop()
         if isinstance(function, FunctionType) and function not in seen:

@@ -163,7 +163,8 @@ class LineTracer:
         """
         with ExitStack() as stack:
             if not self._monitored and (tool := _claim_tool_id()) is not None:
-                start, line = _MONITORING.events.PY_START, _MONITORING.events.LINE
+                start = _MONITORING.events.PY_START
+                line = _MONITORING.events.LINE
                 stack.callback(_MONITORING.free_tool_id, tool)
                 for event, note in ((start, self._note_call), (line, self._note_line)):
                     stack.callback(_MONITORING.register_callback, tool, event, None)

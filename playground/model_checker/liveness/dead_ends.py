@@ -46,11 +46,13 @@ from playground.protocol.observations import NodeStep
 from playground.protocol.properties import Excuse
 from playground.protocol.replies import reply_rule
 
-PROOF_STATES, PROOF_MESSAGES = 3_000, 100
+PROOF_STATES = 3_000
+PROOF_MESSAGES = 100
 """The states that a proof may visit, and the number of messages in flight above which it gets
 fewer. The time for a state grows with about the square of that number."""
 
-RETRIES, RETRY_STEPS = 3, 300
+RETRIES = 3
+RETRY_STEPS = 300
 """How often clients repeat their requests after a fault, and the steps that follow each time."""
 
 NODE_FAULTS: frozenset[Excuse] = frozenset({"crash", "traitor"})
@@ -87,7 +89,9 @@ def find_prospect(world: World, goal: Property, recoveries: int = 0) -> Prospect
 
 
 def _search_goal(world: World, goal: Property, recoveries: int, copies: bool) -> Prospect:
-    behaviour, faults, widths = Behaviour(world), Faults(recoveries=recoveries), Widths()
+    behaviour = Behaviour(world)
+    faults = Faults(recoveries=recoveries)
+    widths = Widths()
     crowding = max(len(world.network) / PROOF_MESSAGES, 1) ** 2
     bounds = Bounds(states=ceil(PROOF_STATES / crowding))
     while True:

@@ -59,7 +59,8 @@ class GoalSpace(DetectorSpace):
 
     def _first_moves(self, i: int, bits: int) -> Iterator[Move]:
         yield from super()._first_moves(i, bits)
-        pid, body = self.pids[i], self.body(i, bits)
+        pid = self.pids[i]
+        body = self.body(i, bits)
         if body.down or body.options or body.program or pid in self.start.corrupt:
             return
         if (owed := owed_input(body.role)) is not None:

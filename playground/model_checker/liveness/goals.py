@@ -189,7 +189,10 @@ class _Search(Search):
         clock: float,
     ) -> None:
         super().__init__(space, (goal,), bounds, progress, clock, None)
-        self.goal, self.faults, self.only_owed, self.single = goal, faults, only_owed, single
+        self.goal = goal
+        self.faults = faults
+        self.only_owed = only_owed
+        self.single = single
         self.excused: tuple[Violation, ...] = ()
         self.gaps: dict[str, None] = {}
         self.skipped: set[int] = set()
@@ -216,7 +219,8 @@ class _Search(Search):
         """Return the first dead end that is certain and, if that is asked for, owed."""
         if self.skipped:
             self.gaps["1 copy of a message in flight"] = None
-            nearest, rest = dead[:MAX_SUSPECTS], dead[MAX_SUSPECTS:]
+            nearest = dead[:MAX_SUSPECTS]
+            rest = dead[MAX_SUSPECTS:]
             # An old message can hinder the proof, in which it may arrive any number of times.
             rest.sort(key=lambda world: (world & self.space.traffic).bit_count())
             suspects = nearest + rest[:MAX_SUSPECTS]
@@ -269,14 +273,16 @@ class _Search(Search):
     @pause_alarms()
     def _find_dead_ends(self) -> list[int]:
         """Propagate reachability backwards to a fixed point, and return the other worlds."""
-        viable, space = self.viable, self.space
+        viable = self.viable
+        space = self.space
         unknown = [
             world for world in self.seen if world not in viable and world not in self.skipped
         ]
         spread = True
         while spread:
             table = space.fault_free_table()
-            spread, left = False, []
+            spread = False
+            left = []
             for world in reversed(unknown):
                 like = self.shifts.same.get(world, world)
                 steps = (s for mask, situations in table for s in situations[like & mask])

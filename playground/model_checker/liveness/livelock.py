@@ -83,7 +83,8 @@ def find_livelock(
 
 
 def _walk(start: World, goal: Property, random: Random, steps: int) -> Lasso | None:
-    worlds, actions = [start], list[Action]()
+    worlds = [start]
+    actions = list[Action]()
     cycles = CycleDetector()
     cycles.visit(0, start)
     ages = dict.fromkeys(start.network, 0)

@@ -24,7 +24,8 @@ def find_lost_goal(
 ) -> Result:
     """Search for a shortest run in which one of the goals holds, and then no longer does."""
     behaviour = Behaviour(narrow_observations(start, tuple(goals)), trusting=True)
-    widths, clock = Widths(body=16, ghost=16), monotonic()
+    widths = Widths(body=16, ghost=16)
+    clock = monotonic()
     while True:
         try:
             space = DetectorSpace(behaviour, faults, copies=copies, widths=widths)
@@ -35,7 +36,8 @@ def find_lost_goal(
 
 class _Search(Search):
     def check(self, expanded: list[int], new: list[int]) -> PackedViolation | None:
-        space, holds = self.space, self.checks.holds
+        space = self.space
+        holds = self.checks.holds
         table = space.table()
         for goal in self.properties:
             for world in (world for world in expanded if holds(goal, world)):

@@ -285,7 +285,9 @@ class Behaviour:
         self, body: Body, action: Action, now: Instant | None
     ) -> tuple[Event | None, LayerCall, Instant | None] | None:
         """Return the event of an ordinary action, the call that handles it, and the local time."""
-        node, down, call = body.role, body.down, None
+        node = body.role
+        down = body.down
+        call = None
         if down != (type(action) is Recover) or body.crash_point is not None or not self._is_plain:
             return None
         event: Event | None = None
@@ -316,7 +318,8 @@ class Behaviour:
         self, i: int, body: Body, network: Network | None = None, now: Instant | None = None
     ) -> World:
         """Build a world in which only this node is up, so that no other node handles a tick."""
-        start, pid = self.start, self.pids[i]
+        start = self.start
+        pid = self.pids[i]
         others = frozenset(self.pids) - {pid}
         return World(
             rules=self._rules,
@@ -460,7 +463,8 @@ def _find_unhashable_field(role: Role) -> str:
 
 def _describe_failure(failed: HandlerFailed, role: Role) -> str:
     """Describe a failure, as in "Node.hit raised ValueError: too many, on Hit(1) at p3"."""
-    cause, event = failed.cause, failed.event
+    cause = failed.cause
+    event = failed.event
     parts = [part for _, part in stack(role) if type(event) in part.handlers]
     part = parts[0] if parts else role
     name = part.handlers.get(type(event), "recover") if event is not None else "recover"

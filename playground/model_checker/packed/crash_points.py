@@ -144,7 +144,8 @@ def _may_differ(step: _Step, k: int) -> bool:
 
 def _is_redundant(step: _Step, cut: Reaction, pairs: Sequence[Property]) -> bool:
     """Return whether the crash before or after the step has the same outcome as `cut`."""
-    before, whole = step.crash(step.body), step.whole
+    before = step.crash(step.body)
+    whole = step.whole
     if step.is_tick and before.traced:
         return False  # a history shows the crash among the outputs of the other nodes
     if not cut.sent and _has_outcome_of(cut, before):
@@ -159,7 +160,8 @@ def _is_redundant(step: _Step, cut: Reaction, pairs: Sequence[Property]) -> bool
 
 
 def _records_fact_for(step: _Step, properties: Sequence[Property]) -> bool:
-    facts, place = step.whole.facts, step.behaviour.observation_index
+    facts = step.whole.facts
+    place = step.behaviour.observation_index
     return facts is not None and any(facts[place(o)] for p in properties for o in p.sees)
 
 

@@ -89,7 +89,8 @@ class DetectorSpace(Space):
         """
         if self.body(i, bits).options or not self._has_budget(bits, "reports"):
             return
-        number, cost = self.bodies[i].of(bits), self._budget_delta("reports")
+        number = self.bodies[i].of(bits)
+        cost = self._budget_delta("reports")
         for ask in asks:
             move = self._local_move(i, bits, number, ask, cost)
             if move.delta != cost or move.sent:

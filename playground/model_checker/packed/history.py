@@ -35,9 +35,13 @@ class HistoryNetwork:
         self.history = SequenceField("history", bits, width, nothing, extend)
         self.below = below
         # These do not concern the history.
-        self.inbox, self.sent_by, self.heads = below.inbox, below.sent_by, below.heads
-        self.take, self.put = below.take, below.put
-        self.contents, self.has_equal_messages = below.contents, below.has_equal_messages
+        self.inbox = below.inbox
+        self.sent_by = below.sent_by
+        self.heads = below.heads
+        self.take = below.take
+        self.put = below.put
+        self.contents = below.contents
+        self.has_equal_messages = below.has_equal_messages
 
     @property
     def guard(self) -> int:
@@ -51,7 +55,8 @@ class HistoryNetwork:
         return after if step[1] is None else after + step[1][world & self.history.mask]
 
     def advance(self, worlds: Iterable[int], table: Table, seen: ParentMap, new: list[int]) -> int:
-        count, history = 0, self.history.mask
+        count = 0
+        history = self.history.mask
         apply = add if type(self.below) is PackedBag else self.below.after
         for world in worlds:
             for mask, situations in table:

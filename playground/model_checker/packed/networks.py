@@ -111,7 +111,8 @@ class Interned(Generic[T]):
 
     def __init__(self, name: str, width: int, *first: T) -> None:
         self.values = list(first)
-        self._name, self._width = name, width
+        self._name = name
+        self._width = width
         self._numbers = {value: number for number, value in enumerate(first)}
 
     def number(self, value: T) -> int:
@@ -184,7 +185,8 @@ class PackedBag:
 
     def heads(self, i: int, world: int) -> Iterator[Envelope]:
         """Return the messages that may arrive at node `i` next."""
-        found, rest = [], world & self.inbox[i]
+        found = []
+        rest = world & self.inbox[i]
         while rest:  # few of the known messages are in flight
             slot = self._by_bit[rest.bit_length() - 1]
             found.append(slot.envelope)

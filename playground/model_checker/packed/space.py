@@ -265,7 +265,9 @@ class Space(Layout):
         """Yield the moves of node `i` that are tried before its deliveries: a crash or recovery,
         nondeterministic choices, and its next client input.
         """
-        pid, number, body = self.pids[i], self.bodies[i].of(bits), self.body(i, bits)
+        pid = self.pids[i]
+        number = self.bodies[i].of(bits)
+        body = self.body(i, bits)
         yield from self.crash_moves(i, bits)  # first, to prefer simple counterexamples
         for option in body.options:
             yield from self._event_moves(i, bits, number, Fire(pid, option), 0)
@@ -273,7 +275,9 @@ class Space(Layout):
             yield from self._event_moves(i, bits, number, Ask(pid, body.program.inputs[0]), 0)
 
     def _timeout_moves(self, i: int, bits: int) -> Iterator[Move]:
-        pid, number, body = self.pids[i], self.bodies[i].of(bits), self.body(i, bits)
+        pid = self.pids[i]
+        number = self.bodies[i].of(bits)
+        body = self.body(i, bits)
         if self._has_budget(bits, "timers") and not body.options:
             for timer in self._due_timers(body, bits):
                 yield from self._event_moves(
@@ -282,7 +286,8 @@ class Space(Layout):
 
     def _last_moves(self, i: int, bits: int) -> Iterator[Move]:
         """Yield the moves of node `i` that are tried last: forgeries, inputs and clock drift."""
-        number, body = self.bodies[i].of(bits), self.body(i, bits)
+        number = self.bodies[i].of(bits)
+        body = self.body(i, bits)
         yield from self._forgery_moves(i, bits)
         yield from self._extra_moves(i, bits, number, body)
         yield from self._drift_moves(i, bits, number, body)
@@ -395,7 +400,9 @@ class Space(Layout):
 
     def crash_moves(self, i: int, bits: int) -> Iterator[Move]:
         """Yield the node's crash between steps, or its recovery."""
-        pid, number, body = self.pids[i], self.bodies[i].of(bits), self.body(i, bits)
+        pid = self.pids[i]
+        number = self.bodies[i].of(bits)
+        body = self.body(i, bits)
         if body.down:
             if self._has_budget(bits, "recoveries"):
                 yield self._local_move(

@@ -31,7 +31,8 @@ class TimeSteps:
 
     def is_cut_off(self, world: int) -> bool:
         """Return whether the time limit cuts off a step from this world."""
-        now, until = self._now(world), self._layout.faults.until
+        now = self._now(world)
+        until = self._layout.faults.until
         return until is not None and any(now + by > until for by in self._all_spans(world, now))
 
     def _now(self, world: int) -> Instant:
@@ -56,7 +57,8 @@ class TimeSteps:
 
     def _timer_deadlines(self, world: int, now: Instant) -> list[Instant]:
         """Return the real times at which timers are due."""
-        layout, found = self._layout, []
+        layout = self._layout
+        found = []
         for i, bodies in enumerate(layout.behaviour.bodies):
             number = layout.bodies[i].of(world)
             whens = self._whens.get((i, number))
@@ -72,7 +74,8 @@ class TimeSteps:
         return found
 
     def _message_deadlines(self, world: int, delay: Instant) -> list[Instant]:
-        flying, down = self._layout.network.contents(world), self._crashed_nodes(world)
+        flying = self._layout.network.contents(world)
+        down = self._crashed_nodes(world)
         return [e.at + delay for e in flying if e.at is not None and e.dst not in down]
 
     def _crashed_nodes(self, world: int) -> set[Pid]:

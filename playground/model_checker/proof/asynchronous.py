@@ -63,7 +63,8 @@ class AsyncRegions(Regions):
                 self._follow_exits(key, region)
 
     def _close_region(self, sent: int, sets: Sequence[States]) -> list[Closure]:
-        shares, near = self.budgets.shares(tuple(map(self._least, sets))), self.messages.near
+        shares = self.budgets.shares(tuple(map(self._least, sets)))
+        near = self.messages.near
         return [
             self._closure(node, states, sent & near[node.pid], share)
             for node, states, share in zip(self.nodes, sets, shares, strict=True)
@@ -112,10 +113,13 @@ class AsyncRegions(Regions):
         """Return the states that a node can reach from `first` by steps that send only `messages`
         and add nothing to a history. All other steps become the exits of this closure.
         """
-        inbox, absent = messages & self.messages.to[node.pid], ~messages
-        within, left = self.budgets.within, self.budgets.mask
+        inbox = messages & self.messages.to[node.pid]
+        absent = ~messages
+        within = self.budgets.within
+        left = self.budgets.mask
         todo = sorted(state for state in first if within(state & left, share))
-        seen, exits = set(todo), defaultdict[tuple[int, Traces], set[int]](set)
+        seen = set(todo)
+        exits = defaultdict[tuple[int, Traces], set[int]](set)
         for state in todo:
             if self._is_redundant(state, seen):
                 continue
@@ -157,7 +161,8 @@ class AsyncRegions(Regions):
 
     def _advance_time(self, key: Key, sets: Sequence[States]) -> None:
         """Advance time to the earliest timer in any state of any node."""
-        space, until = self.space, self.space.faults.until
+        space = self.space
+        until = self.space.faults.until
         whens = [when for when in map(self._due, self.nodes, sets) if when is not None]
         if whens and (until is None or min(whens) <= until):
             sent, shared, _ = key
@@ -170,7 +175,8 @@ class AsyncRegions(Regions):
     def _next_deadline(self, node: Automaton, states: States) -> Instant | None:
         whens = []
         for state in states:
-            body, now = self.space.body(node.i, state), self.space.time(state)
+            body = self.space.body(node.i, state)
+            now = self.space.time(state)
             assert body.clock is not None and now is not None
             due = (body.clock.when(local) for _, local in body.due)
             whens += [when for when in due if when is not None and when > now]

@@ -106,12 +106,14 @@ class Automaton:
                     yield state, edge.after
 
     def signatures(self, states: Iterable[int]) -> frozenset[Signed]:
-        field, facts = self._space.ghosts[self.i], self._space.ghost[self.i].values
+        field = self._space.ghosts[self.i]
+        facts = self._space.ghost[self.i].values
         numbers = {field.of(state) for state in states} if self._space.signed else ()
         return frozenset[Signed]().union(*(facts[number][-1] for number in numbers))
 
     def _compute_edges(self, state: int, inbox: int) -> None:
-        space, messages = self._space, self._messages
+        space = self._space
+        messages = self._messages
         calls = space.behaviour.calls
         if state not in self._edges:
             self._edges[state] = [*self._as_edges(state, 0, space.local_moves(self.i, state))]
@@ -152,7 +154,8 @@ class Automaton:
         """
         wholes = dict[Action, Move]()
         for move in moves:
-            after, sent = state + move.delta, move.sent
+            after = state + move.delta
+            sent = move.sent
             if not any(isinstance(action, Crash) for action in move.actions[:-1]):
                 wholes[move.actions[-1]] = move
             elif (whole := wholes.get(move.actions[-1])) and self._crashes_to(state, whole, after):

@@ -127,7 +127,8 @@ class RegionChecker:
         return self._interned.setdefault(looks, looks)
 
     def _representative(self, i: int, state: int) -> int:
-        space, reads = self._space, self._reads
+        space = self._space
+        reads = self._reads
         facts = space.ghost[i].values[space.ghosts[i].of(state)]
         seen = i, reads.project(space.body(i, state)), reads.facts(facts)
         own = state & (space.bodies[i].mask | space.ghosts[i].mask)
@@ -161,7 +162,9 @@ class RegionChecker:
         """Return whether the world `before`, or the step to `after`, violates the property or
         reaches the goal. Raises ReadSetGrew or UnsupportedModel.
         """
-        p, space, fields = self.property, self._space, self._reads.fields
+        p = self.property
+        space = self._space
+        fields = self._reads.fields
         worlds = (before, after) if p.kind == "between" else (before,)
         verdict, read = self._reads.evaluate(p, space, *worlds)
         if p.kind == "between" and read & space.now.mask:

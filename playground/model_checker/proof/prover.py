@@ -67,7 +67,8 @@ class Prover:
         allowed = min(allowed, self._most_work or allowed)
         if self.obstacle or allowed < 1.25 * effort.done:
             return
-        effort.allowed, effort.must_stop = allowed, must_stop
+        effort.allowed = allowed
+        effort.must_stop = must_stop
         try:
             self._regions = self._regions or self._begin(searched)
             self._regions.explore()
@@ -82,7 +83,8 @@ class Prover:
             self.give_up("duplicate messages nest the state of a node too deeply")
 
     def give_up(self, obstacle: str) -> None:
-        self.obstacle, self._regions = obstacle, None
+        self.obstacle = obstacle
+        self._regions = None
 
     def complete_result(self, result: Result) -> Result:
         """Return the search's result, completed by the proof if there is one."""
@@ -121,7 +123,8 @@ def _require_supported(space: Space) -> None:
 
     Proofs assume that a sent message may arrive at any time and any number of times.
     """
-    faults, start = space.faults, space.start
+    faults = space.faults
+    start = space.start
     failures = total_crashes(faults.crashes) or faults.drops or start.down or start.crash_points
     ordered = not all(isinstance(action, Ask) for action in faults.extra)
     obstacles = {

@@ -89,7 +89,8 @@ class RoundRegions(Regions):
         self, node: Automaton, first: States, inbox: int, share: SpentBudgets
     ) -> set[tuple[int, int]]:
         """Return each state of a node in the round, with the messages still undelivered."""
-        within, left = self.budgets.within, self.budgets.mask
+        within = self.budgets.within
+        left = self.budgets.mask
         due = inbox & ~self.messages.forged
         todo = [(state, due) for state in sorted(first) if within(state & left, share)]
         seen = set(todo)

@@ -96,14 +96,17 @@ class Checks:
         """
         if len(worlds) < MIN_BATCH_SIZE or self._images(worlds[0]):
             return self._check_each(group, worlds)
-        read, done, new = group.read, group.done, dict[int, int]()
+        read = group.read
+        done = group.done
+        new = dict[int, int]()
         for at, world in enumerate(worlds):
             if (key := world & read) not in done:
                 new.setdefault(key, at)
         if not new:
             return None
         places = list(new.values())
-        distinct, columns = list(new), dict[int, list[int]]()
+        distinct = list(new)
+        columns = dict[int, list[int]]()
         members = [(p, self._verdicts[id(p)]) for p in group.members]
         todo = [
             (at, k) for k, (_, v) in enumerate(members) for at in v.find_unknown(distinct, columns)
@@ -119,7 +122,8 @@ class Checks:
         return None
 
     def _check_each(self, group: _Group, worlds: Sequence[int]) -> PackedViolation | None:
-        done, read = group.done, group.read
+        done = group.done
+        read = group.read
         for world in worlds:
             if world & read not in done:
                 images = self._images(world)
@@ -147,7 +151,8 @@ class Checks:
 
     def watched_steps(self) -> tuple[int, Table]:
         """Return the bits that step properties read, and a table of the steps that change them."""
-        space, read = self.space, self._between.read
+        space = self.space
+        read = self._between.read
         table = []
         for i, changes in enumerate(self._changes):
             if read & (space.bodies[i].mask | space.ghosts[i].mask):

@@ -116,7 +116,8 @@ class VerdictCache:
         return [first[key] for key in filterfalse(self._known.__contains__, first)]
 
     def _reset_cache(self) -> None:
-        space, rest = self._space, self.read
+        space = self._space
+        rest = self.read
         self._known = dict[tuple[int, ...], Verdict]()
         self._looks = Numbering()
         self._parts = list[tuple[int, Memo]]()
@@ -128,7 +129,8 @@ class VerdictCache:
             self._parts.append((rest, Memo(int)))
 
     def _project(self, i: int, bits: int) -> int:
-        space, reads = self._space, self._reads
+        space = self._space
+        reads = self._reads
         facts = space.ghost[i].values[space.ghosts[i].of(bits)]
         return self._looks.number((reads.project(space.body(i, bits)), reads.facts(facts)))
 

@@ -118,7 +118,8 @@ class View(SystemView):
             self.read |= space.history
             return space.history_of(self._world)[k]
         self.read |= space.all_ghosts
-        parts, rest = [], self._world & space.all_ghosts
+        parts = []
+        rest = self._world & space.all_ghosts
         while rest:  # in a large cluster, most nodes have no facts
             i = bisect_left(space.ghosts, rest.bit_length(), key=lambda field: field.at) - 1
             parts.append(space.ghost[i].values[rest >> space.ghosts[i].at][k])

@@ -130,7 +130,8 @@ class Symmetry:
 
     def _refresh(self) -> None:
         """Recompute each node's bit masks after new messages have appeared."""
-        space, network = self.space, self._network
+        space = self.space
+        network = self._network
         self._fresh = network.kinds
         own = [b.mask | g.mask for b, g in zip(space.bodies, space.ghosts, strict=True)]
         self._own = [mask | inbox for mask, inbox in zip(own, network.inbox, strict=True)]
@@ -145,12 +146,14 @@ class Symmetry:
 
     def advance(self, worlds: Iterable[int], table: Table, seen: ParentMap, new: list[int]) -> int:
         """Expand these worlds like `PackedBag.advance`, and canonicalise their successors."""
-        network, canonical = self.space.network, self.canonical
+        network = self.space.network
+        canonical = self.canonical
         known: set[int] = set()  # successors before canonicalisation
         count = 0
         for world in worlds:
             if self._samples > MAX_SAMPLES and len(self._group) > MAX_SMALL_GROUP:
-                self.trials, self._others = 0, []
+                self.trials = 0
+                self._others = []
             for mask, situations in table:
                 if self.trials and world & mask not in situations and self._is_novel(world):
                     self.trials -= 1
@@ -173,7 +176,8 @@ class Symmetry:
         """Return whether this world offers a combination of node state and move that is new, and
         record its combinations.
         """
-        space, before = self.space, len(self._tried)
+        space = self.space
+        before = len(self._tried)
         for i, body in enumerate(space.bodies):
             bits = world & space.mask(i)
             if (i, bits) not in self._situations:
@@ -241,7 +245,8 @@ class Symmetry:
 
     def _signature(self, pid: Pid, bits: int) -> str:
         """Return a node's signature: its state, facts and messages without the members' names."""
-        space, i = self.space, self.space.pids.index(pid)
+        space = self.space
+        i = self.space.pids.index(pid)
         names = dict.fromkeys(self._group, "\x00other") | {pid: "\x00this"}
         body = space.body(i, bits)
         seen = space.ghost[i].values[space.ghosts[i].of(bits)]

@@ -34,7 +34,8 @@ def detect_group(space: Space, unlike: Collection[tuple[Pid, Pid]]) -> tuple[Pid
     `unlike` lists pairs that are known to differ. A group has at most MAX_SMALL_GROUP nodes, so
     that all its permutations can be tried.
     """
-    groups, special = list[list[Pid]](), clients(space) | space.start.corrupt
+    groups = list[list[Pid]]()
+    special = clients(space) | space.start.corrupt
     for pid in (pid for pid in space.pids if pid not in special):
         for group in groups:
             if all((other, pid) not in unlike and _are_alike(space, other, pid) for other in group):
@@ -50,7 +51,9 @@ def detect_group(space: Space, unlike: Collection[tuple[Pid, Pid]]) -> tuple[Pid
 
 def _are_alike(space: Space, a: Pid, b: Pid) -> bool:
     """Return whether two nodes have the same role and are subject to the same faults."""
-    start, faults, names = space.start, space.faults, {a: b, b: a}
+    start = space.start
+    faults = space.faults
+    names = {a: b, b: a}
     if type(start.nodes[a]) is not type(start.nodes[b]):
         return False
     crashes = budget_of(start, faults.crashes)
@@ -90,7 +93,8 @@ class DetectedSymmetry(Symmetry):
     def _commutes(
         self, names: Names, i: int, body: int, action: Action, now: Instant | None
     ) -> bool:
-        behaviour, pids = self.space.behaviour, self.space.pids
+        behaviour = self.space.behaviour
+        pids = self.space.pids
         j = pids.index(names.get(pids[i], pids[i]))
 
         def image(number: int) -> int:

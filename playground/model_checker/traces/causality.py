@@ -42,7 +42,8 @@ def find_causes(start: World, actions: Sequence[Action]) -> list[set[int]]:
     barrier: int | None = None
     world = start
     for n, action in enumerate(actions):
-        nodes, consumed = _affected_nodes(action, world), _consumed_envelope(action)
+        nodes = _affected_nodes(action, world)
+        consumed = _consumed_envelope(action)
         if nodes is None:
             needs.append(set(range(n)))
             barrier = n

@@ -12,17 +12,21 @@ class Chunks:
     """
 
     def __init__(self, items: Sequence[int], size: int, few: int = 0) -> None:
-        self.items, self._size, self._few = items, max(size, 1), few
+        self.items = items
+        self._size = max(size, 1)
+        self._few = few
         self._has_shrunk = False
 
     def keep(self, items: Sequence[int]) -> None:
         """Continue with these items, because the last chunk could be removed."""
-        self.items, self._has_shrunk = items, True
+        self.items = items
+        self._has_shrunk = True
 
     def __iter__(self) -> Iterator[set[int]]:
         size = self._size
         while True:
-            end, self._has_shrunk = len(self.items), False
+            end = len(self.items)
+            self._has_shrunk = False
             while end > 0:
                 begin = max(end - size, 0)
                 yield set(self.items[begin:end])

@@ -46,7 +46,8 @@ def shrink_run(begin: Callable[[], Attempt], run: Actions) -> Iterator[Actions]:
 
 class _Shrinking:
     def __init__(self, begin: Callable[[], Attempt], run: Actions) -> None:
-        self._begin, self._best = begin, run
+        self._begin = begin
+        self._best = run
         self._forged_for = {a.envelope.src for a in run if isinstance(a, Forge)}
         self._tried: set[tuple[int, Tolerance]] = set()
 
@@ -172,11 +173,14 @@ class _CoreAttempt:
 
     def __init__(self, start: World, rules: _Rules) -> None:
         self.model = start.rules.model
-        self._world, self._rules, self._timeouts = start, rules, rules.timeouts
+        self._world = start
+        self._rules = rules
+        self._timeouts = rules.timeouts
         self._log: list[Action] = []
 
     def take(self, action: Action) -> bool:
-        world, rules = self._world, self._rules
+        world = self._world
+        rules = self._rules
         if isinstance(action, Deliver) and why_undeliverable(world, action.envelope) is not None:
             return False
         if _is_timeout(action) and not self._timeouts:
@@ -221,7 +225,8 @@ def _is_timeout(action: Action) -> bool:
 
 
 def list_violated_assumptions(start: World, actions: Iterable[Action]) -> set[Assumption]:
-    world, left = start, set[Assumption]()
+    world = start
+    left = set[Assumption]()
     for action in actions:
         after = perform(world, action)
         left |= {breach.assumption for breach in find_breaches(world, action, after)}

@@ -146,7 +146,8 @@ def _elicit(attempt: Attempt, wanted: Envelope) -> Attempt:
     route = route_of(wanted)
     similar = attempt if route in map(route_of, attempt.in_flight()) else None
     for order in (_oldest_first, _newest_first, _timers_first, _all_nodes):
-        trial, fired = attempt.fork(), set[Action]()
+        trial = attempt.fork()
+        fired = set[Action]()
         for _ in range(MAX_ADDED_STEPS):
             moves = (move for move in order(trial, wanted.src) if move not in fired)
             taken = next(filter(trial.take, moves), None)

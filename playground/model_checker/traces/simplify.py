@@ -93,7 +93,8 @@ def make_crashes_plain(actions: Actions) -> Iterator[Actions]:
     for i, crash in enumerate(actions):
         if not isinstance(crash, Crash) or crash.after is None:
             continue
-        rest, plain = (*actions[:i], *actions[i + 1 :]), Crash(crash.pid)
+        rest = (*actions[:i], *actions[i + 1 :])
+        plain = Crash(crash.pid)
         # An event without a handler is no step, so any of the node's next events may be the one.
         for j in range(i, len(rest)):
             if _may_run(rest[j], crash.pid):

@@ -155,7 +155,9 @@ class Campaign(Generic[R_co]):
     def __init__(
         self, sampler: Sampler[R_co], budget: Budget, progress: Callable[[Status], None]
     ) -> None:
-        self._sampler, self._budget, self._progress = sampler, budget, progress
+        self._sampler = sampler
+        self._budget = budget
+        self._progress = progress
         self._began = budget.clock()
         self._next = Batch(0, budget.steps)
         self._tallies: dict[int, Tally] = {}
@@ -201,7 +203,8 @@ class Campaign(Generic[R_co]):
         if tally.failure is None:
             return None
         reduction = self._sampler.reduce(tally.failure)
-        length, minimal = len(tally.failure.actions), False
+        length = len(tally.failure.actions)
+        minimal = False
 
         def poll() -> None:
             self._progress(Status(tally.effort, self._budget.clock() - self._began, True, length))
@@ -216,7 +219,8 @@ class Campaign(Generic[R_co]):
         return self._decisive == inf and self._next.allowance > 0
 
     def _take_next(self) -> Batch:
-        batch, size = self._next, self._sampler.count_steps(self._next.number)
+        batch = self._next
+        size = self._sampler.count_steps(self._next.number)
         self._next = Batch(batch.number + 1, 0 if size == inf else batch.allowance - size)
         return batch
 
@@ -264,7 +268,8 @@ class Campaign(Generic[R_co]):
                 self._running.add(batch.number)
                 self.workers = workers.size
                 self.busy = max(self.busy, len(self._running) + workers.is_local)
-        others, here = self._others, self._here
+        others = self._others
+        here = self._here
         failed = others.failure is not None or here.failure is not None
         effort = others.effort + here.effort
         self._progress(Status(effort, seconds, failed, None, self._decisive < inf))

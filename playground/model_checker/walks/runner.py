@@ -85,7 +85,8 @@ class Runner:
 
     def make_agenda(self, pid: Pid, number: int) -> Agenda:
         """Compute and cache the agenda of a node's state. Most states share theirs with others."""
-        body, known = self.behaviour.bodies[self.index[pid]][number], self.agendas[pid]
+        body = self.behaviour.bodies[self.index[pid]][number]
+        known = self.agendas[pid]
         if len(known) >= MAX_CACHED:
             known.clear()
             self._shared_agendas.clear()
@@ -135,12 +136,17 @@ class Run:
 
     def __init__(self, runner: Runner, checker: Checker) -> None:
         start = runner.start
-        self.runner, self.checker, self.stride = runner, checker, 1
-        self.model, self.pids = start.rules.model, start.rules.pids
+        self.runner = runner
+        self.checker = checker
+        self.stride = 1
+        self.model = start.rules.model
+        self.pids = start.rules.pids
         self.bodies = [0] * len(self.pids)
         self.network = list(start.network)
-        self.ghosts, self.spoken = start.ghosts, start.spoken
-        self.down, self.corrupt = start.down, start.corrupt
+        self.ghosts = start.ghosts
+        self.spoken = start.spoken
+        self.down = start.down
+        self.corrupt = start.corrupt
         self.now = start.time.now if start.time else None
         self.tampered = start.tampered
         self.strategies: Strategies = ()
@@ -152,7 +158,9 @@ class Run:
     def fork(self) -> Run:
         other = object.__new__(type(self))
         other.__dict__.update(self.__dict__)
-        other.bodies, other.network, other.log = self.bodies[:], self.network[:], self.log[:]
+        other.bodies = self.bodies[:]
+        other.network = self.network[:]
+        other.log = self.log[:]
         other.changes = []
         return other
 
@@ -187,7 +195,8 @@ class Run:
 
     def until_due(self) -> Instant | None:
         """Return the time until the next deadline, as `core.enabled.time_until_due` does."""
-        now, delay = self.now, self.model.delay
+        now = self.now
+        delay = self.model.delay
         assert now is not None
         due = [when for pid in self.pids for when in self.agenda(pid).deadlines.values()]
         if delay is None:
@@ -361,10 +370,12 @@ class Run:
             ]
 
     def _react(self, pid: Pid, action: Action) -> Sequence[Envelope]:
-        done, i = self.reaction(pid, action), self.runner.index[pid]
+        done = self.reaction(pid, action)
+        i = self.runner.index[pid]
         if done.body != self.bodies[i]:
             self.changes.append((i, self.bodies[i], action, done.body))
-            self.bodies[i], self._changed = done.body, True
+            self.bodies[i] = done.body
+            self._changed = True
             body = self.runner.behaviour.bodies[i][done.body]
             if body.down != (pid in self.down):
                 self.down ^= {pid}

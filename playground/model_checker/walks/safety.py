@@ -102,7 +102,8 @@ class Check:
     def watch(self, nodes: Iterable[int]) -> None:
         """Add these nodes' states to the key of the cache."""
         if (watched := self._watched.union(nodes)) != self._watched:
-            self._watched, self._select_watched = watched, itemgetter(*watched)
+            self._watched = watched
+            self._select_watched = itemgetter(*watched)
             self.verdicts.clear()
 
     def is_stutter(self, before: Snapshot, after: Snapshot) -> bool:
@@ -181,7 +182,8 @@ class _View(SystemView):
         self.tampered = state.tampered
 
     def members(self, role: type[R]) -> list[R]:
-        behaviour, numbers = self._check.behaviour, self._state.bodies
+        behaviour = self._check.behaviour
+        numbers = self._state.bodies
         found: list[R] = []
         for i in self._check.read_nodes(role, self._state.strategies):
             node = behaviour.bodies[i][numbers[i]].role
@@ -192,7 +194,8 @@ class _View(SystemView):
         return found
 
     def crashed(self, role: type[Role]) -> set[Pid]:
-        behaviour, numbers = self._check.behaviour, self._state.bodies
+        behaviour = self._check.behaviour
+        numbers = self._state.bodies
         nodes = self._check.read_nodes(role, self._state.strategies)
         return {behaviour.pids[i] for i in nodes if behaviour.bodies[i][numbers[i]].down}
 
@@ -201,7 +204,8 @@ class _View(SystemView):
 
     def local_time(self, pid: Pid) -> Instant:
         self._check.reads_time = True
-        behaviour, now = self._check.behaviour, self._state.now
+        behaviour = self._check.behaviour
+        now = self._state.now
         i = behaviour.pids.index(pid)
         self._check.watch([i])
         return behaviour.bodies[i][self._state.bodies[i]].local_time(now)
@@ -215,6 +219,7 @@ class _View(SystemView):
         return sort_envelopes(self._state.network, self._check.behaviour.start.rules.model.fifo)
 
     def parts(self, role: type[R]) -> list[tuple[R, bool]]:
-        parts, bodies = self._check.behaviour.parts, self._state.bodies
+        parts = self._check.behaviour.parts
+        bodies = self._state.bodies
         nodes = self._check.read_nodes(role, self._state.strategies)
         return [part for i in nodes for part in parts(i, bodies[i], role)]

@@ -79,7 +79,8 @@ class Transitions(Behaviour):
             table.clear()
         self._parts.clear()
         self._ignored.clear()
-        self._cached, self.collisions = 0, Collisions()
+        self._cached = 0
+        self.collisions = Collisions()
 
     def _react_directly(
         self, i: int, number: int, action: Action, now: Instant | None
@@ -121,9 +122,12 @@ class Transitions(Behaviour):
         self, i: int, number: int, action: Action, now: Instant | None, steps: list[NodeStep]
     ) -> Reaction | None:
         """Apply the effects of a node's handlers, as `core.step` does."""
-        body, pid = self.bodies[i][number], self.pids[i]
+        body = self.bodies[i][number]
+        pid = self.pids[i]
         timers: dict[Any, Instant | None] = {action.timer: None} if type(action) is Fire else {}
-        sent, links, count = [], self._links[pid], 0
+        sent = []
+        links = self._links[pid]
+        count = 0
         for step in steps:
             for effect in step.effects:
                 count += 1
@@ -140,7 +144,8 @@ class Transitions(Behaviour):
                     timers[effect.timer] = None
                 elif type(effect) is Choose or (type(effect) is Emit and body.program):
                     return None
-        role, after = steps[-1].after, _with_timers(body, timers, now) if timers else body
+        role = steps[-1].after
+        after = _with_timers(body, timers, now) if timers else body
         if body.down or not all(map(is_, vars(body.role).values(), vars(role).values())):
             after = Body(role, after.timers, False, *after[3:])
         facts, traced = self._observe(steps)
@@ -181,7 +186,8 @@ class Transitions(Behaviour):
 def _with_timers(body: Body, changes: dict[Any, Instant | None], now: Instant | None) -> Body:
     """Set each timer to its delay in `changes`, or cancel it if that is None."""
     started = {timer: after for timer, after in changes.items() if after is not None}
-    timers, due = body.timers.difference(changes).union(started), body.due
+    timers = body.timers.difference(changes).union(started)
+    due = body.due
     if body.clock is not None and now is not None:
         local = body.clock.shows(now)
         kept = [deadline for deadline in due if deadline[0] not in changes]

@@ -27,7 +27,8 @@ from playground.model_checker.walks.runner import Run, node_of
 Move = tuple[Action, str]
 """An action and the budget that pays for it."""
 
-NO_BUDGET, EXTRA_BUDGET = "free", "extra"
+NO_BUDGET = "free"
+EXTRA_BUDGET = "extra"
 
 
 class UniformStrategy:
@@ -38,7 +39,10 @@ class UniformStrategy:
     """
 
     def __init__(self, run: Run, faults: Faults, random: Random, exact: bool, copies: bool) -> None:
-        self._run, self._faults, self._random, self._exact = run, faults, random, exact
+        self._run = run
+        self._faults = faults
+        self._random = random
+        self._exact = exact
         model = run.model
         # Elsewhere a lost message is simply one that never arrives.
         self._network_matters = bool(
@@ -77,7 +81,8 @@ class UniformStrategy:
         return False
 
     def _moves(self) -> list[Move]:
-        run, left = self._run, self._left
+        run = self._run
+        left = self._left
         moves: list[Move] = [(Deliver(e), NO_BUDGET) for e in run.network]
         moves += self._extra
         if left["drops"]:
@@ -94,7 +99,8 @@ class UniformStrategy:
         return moves
 
     def _node_moves(self) -> Iterator[Move]:
-        run, left = self._run, self._left
+        run = self._run
+        left = self._left
         for pid in run.pids:
             if pid in run.down:
                 if left["recoveries"]:
@@ -110,7 +116,8 @@ class UniformStrategy:
                 yield Crash(pid), budget
 
     def _time_moves(self) -> Iterator[Move]:
-        run, until = self._run, self._faults.until
+        run = self._run
+        until = self._faults.until
         if run.now is None:
             return
         due = run.until_due()
@@ -139,7 +146,8 @@ class UniformStrategy:
 
     def _inject(self, action: Forge | Duplicate) -> bool:
         """Make a forgery or a duplicate, and deliver it in the same step."""
-        run, envelope = self._run, action.envelope
+        run = self._run
+        envelope = action.envelope
         if isinstance(action, Forge):
             envelope = run.runner.forgery(envelope, run.corrupt).made
         ready = run.can_reach(envelope) and not run.agenda(envelope.dst).options
@@ -151,7 +159,8 @@ class UniformStrategy:
 
     def _apply(self, action: Action) -> None:
         """Apply an action; its node may crash after some of the effects."""
-        run, random = self._run, self._random
+        run = self._run
+        random = self._random
         if self._faults.crash_points and isinstance(action, Deliver | Fire | Ask | Tick):
             pid = random.choice(run.pids) if isinstance(action, Tick) else node_of(action)
             budget = self._crash_budget.get(pid, "")

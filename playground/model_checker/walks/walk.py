@@ -125,7 +125,8 @@ class _Walker:
 
         self._runner.poll = poll_within_memory
         for each in self.numbers:
-            run, random = Run(self._runner, self._checker), Random(f"{self.seed} {each}")
+            run = Run(self._runner, self._checker)
+            random = Random(f"{self.seed} {each}")
             strategy = UniformStrategy(run, self.faults, random, self.exact, self.copies)
             try:
                 self._take(run, strategy, tally.effort)
@@ -160,7 +161,8 @@ class _Walker:
             self._unreached = [goal for goal in self._unreached if not goal.holds(state)]
 
     def build_result(self, campaign: Campaign[Violation], violation: Violation | None) -> Result:
-        behaviour, steps = self._runner.behaviour, campaign.tally.effort.steps
+        behaviour = self._runner.behaviour
+        steps = campaign.tally.effort.steps
         stopped = "memory" if self._is_full else _BOUNDS[campaign.stopped]
         safety = [p for p in self.properties if p.kind != "eventually"]
         return Result(

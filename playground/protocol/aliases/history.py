@@ -61,7 +61,9 @@ def read_history(role: type) -> tuple[int, dict[str, Name]]:
     """Return the first release that had all included bases of a user's class, and the names that
     they gained after it or declare.
     """
-    names, first, seen = list_declared(role), 0, set[type]()
+    names = list_declared(role)
+    first = 0
+    seen = set[type]()
     for owner in () if is_included(role) else role.__mro__:
         if is_included(owner) and owner not in seen and (own := _find_entry(owner)):
             seen.update(owner.__mro__)

@@ -78,7 +78,8 @@ def _separate_field(role: Any, name: str, owner: Any) -> None:
     annotations = role.__annotations__
     if name in annotations and name not in vars(role):  # else a method would be its default
         setattr(role, name, field(kw_only=any(f.default is not MISSING for f in fields(owner))))
-    inherited, hidden = owner.__dataclass_fields__.get(name), _INHERITED + name
+    inherited = owner.__dataclass_fields__.get(name)
+    hidden = _INHERITED + name
     if inherited and not any(hidden in get_annotations(base) for base in role.__mro__):
         annotations[hidden] = inherited.type
         setattr(role, hidden, moved := copy(inherited))
@@ -107,7 +108,8 @@ def _get_own(base: Any, name: str) -> Any:
 
 def _link_twin(base: type, name: str, names: dict[str, Name], taken: dict[str, type]) -> None:
     """Give a class's rule the other name too, unless the user has taken that."""
-    rule, (owner, twin, _, is_former) = vars(base)[name], names[name]
+    rule = vars(base)[name]
+    owner, twin, _, is_former = names[name]
     if not twin or not hasattr(rule, "__get__") or isinstance(rule, _Alias | _Homonym):
         return
     is_taken = twin in taken and issubclass(base, taken[twin])
@@ -157,7 +159,9 @@ class _Homonym:
     """
 
     def __init__(self, cls: type, name: str, own: Any, owner: Any) -> None:
-        self._cls, self._name, self._owner = cls, name, owner
+        self._cls = cls
+        self._name = name
+        self._owner = owner
         self.member = self.__wrapped__ = own
         self.__upon__ = getattr(own, "__upon__", ())
         is_field = name in owner.__dataclass_fields__

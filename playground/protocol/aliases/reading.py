@@ -39,7 +39,9 @@ class Reading:
     def __init__(
         self, cls: type, role: type, names: Mapping[str, Name], defined: set[str], first: int
     ) -> None:
-        self._cls, self._names, self._members = cls, names, list_defined(cls)
+        self._cls = cls
+        self._names = names
+        self._members = list_defined(cls)
         self._uses = {name: set(list_uses(member)) for name, member in self._members.items()}
         callers = [*self._uses.values(), *map(list_uses, vars(role).values())]
         self._used = {use.removeprefix("super.") for uses in callers for use in uses}
@@ -55,7 +57,8 @@ class Reading:
         self._former = {name for name in known | uncalled if names[name].is_former}
 
     def _find_sign(self, name: str) -> bool | None:
-        member, about = self._members[name], self._names[name]
+        member = self._members[name]
+        about = self._names[name]
         annotation = vars(self._cls).get("__annotations__", {}).get(name, "")
         marked = getattr(_get_function(member), "__override__", False)
         if marked or re.search(r"\boverride\b", str(annotation)):
@@ -75,8 +78,11 @@ class Reading:
         """
         if (sign := self.signs[name]) is not None:
             return sign
-        member, rule, about = self._members[name], self._get_inherited(name), self._names[name]
-        is_called, is_handler = name in self._used, hasattr(member, "__upon__")
+        member = self._members[name]
+        rule = self._get_inherited(name)
+        about = self._names[name]
+        is_called = name in self._used
+        is_handler = hasattr(member, "__upon__")
         is_alike = _list_parameters(member) == _list_parameters(rule)
         is_newer = self._age >= about.since
         is_older = any(self._names[each].since <= about.since for each in self._former - {name})
@@ -120,7 +126,8 @@ class Reading:
         return {heard for rule in rules for heard in getattr(rule, "__upon__", ())}
 
     def _warn(self, name: str, own: bool) -> None:
-        about, code = self._names[name], _get_code(self._members[name])
+        about = self._names[name]
+        code = _get_code(self._members[name])
         theirs = f"{about.owner.__name__}.{about.twin if about.is_former else name}"
         theirs += f", once called {name}" if about.is_former else ", which earlier versions lacked"
         mark = "mark it with @override" if code else "declare it as Annotated[..., override]"

@@ -54,7 +54,9 @@ def causal(
                 False, f"{format_operation(ops[read])}, which was never written", (ops[read],)
             )
     reads = sorted(candidates, key=lambda i: (len(candidates[i]) > 1, ops[i].invoked))
-    result, tried, ways = CheckResult(True), 0, [_CausalOrder.of(ops)]
+    result = CheckResult(True)
+    tried = 0
+    ways = [_CausalOrder.of(ops)]
     while ways:
         order = ways.pop()
         result, tried = _check_causal(order), tried + 1
@@ -124,7 +126,8 @@ def convergent(history: History) -> CheckResult:
     for reads in last.values():
         for one, other in combinations(reads.values(), 2):
             if one.result != other.result:
-                first, second = format_operation(one), format_operation(other)
+                first = format_operation(one)
+                second = format_operation(other)
                 clash = f"{first}, but {second}, after all writes had ended"
                 return CheckResult(False, clash, (one, other))
     if any(len(reads) > 1 for reads in last.values()):
@@ -170,7 +173,8 @@ class _CausalOrder:
         sources = self.sources | {read: write}
         if write is None or self.has_in_past(read, write):
             return replace(self, sources=sources)
-        new, bit = self.known[write] | 1 << write, 1 << read
+        new = self.known[write] | 1 << write
+        bit = 1 << read
         known = [k | new if i == read or k & bit else k for i, k in enumerate(self.known)]
         return replace(self, sources=sources, known=tuple(known))
 
@@ -183,7 +187,8 @@ class _CausalOrder:
 
     def find_missed_write(self, read: int) -> int | None:
         """Return a write in the read's causal past that supersedes the one it read, or None."""
-        write, known = self.sources[read], self.known
+        write = self.sources[read]
+        known = self.known
         for newer in self.writes[self.ops[read].key]:
             if known[read] >> newer & 1 and self.is_older(write, newer):
                 return newer
@@ -220,7 +225,8 @@ def _check_causal(order: _CausalOrder) -> CheckResult:
             )
     for read in order.sources:
         if (newer := order.find_missed_write(read)) is not None:
-            stale, missed = format_operation(ops[read]), format_operation(ops[newer])
+            stale = format_operation(ops[read])
+            missed = format_operation(ops[newer])
             clash = f"{stale}, but later in its causal past {missed}"
             return CheckResult(False, clash, (ops[newer], ops[read]))
     return CheckResult(True)
@@ -248,7 +254,8 @@ def _check_session(history: History, initial: Hashable, demand: Requirement) -> 
                 continue
             for write in demand(order, mine[:n], read):
                 if ops[write].key == ops[read].key and order.is_older(sure[read], write):
-                    stale, missed = format_operation(ops[read]), format_operation(ops[write])
+                    stale = format_operation(ops[read])
+                    missed = format_operation(ops[write])
                     clash = f"{stale}, which is stale because {missed}"
                     return CheckResult(False, clash, (ops[write], ops[read]))
     return CheckResult(True)

@@ -184,7 +184,8 @@ def _predecessors(dequeues: list[Operation]) -> dict[Hashable, Operation]:
     """
     ended = sorted(dequeues, key=lambda op: op.responded or 0)
     found: dict[Hashable, Operation] = {}
-    latest, i = None, 0
+    latest = None
+    i = 0
     for op in sorted(dequeues, key=lambda op: op.invoked):
         while ended[i].before(op):
             latest = ended[i] if latest is None or latest.invoked < ended[i].invoked else latest

@@ -279,7 +279,8 @@ class Frontier:
     def _linearize_reads(self, node: Configuration) -> Configuration:
         """Linearize every matching read, and advance past responses that are already linearized."""
         stage, state, done, spent, path, before = node
-        take, stages = self.steps.take, self.stages
+        take = self.steps.take
+        stages = self.stages
         while stage < len(stages):
             bit, _, pures, hidden, _ = stages[stage]
             if state == self.steps.unshown:
@@ -303,10 +304,12 @@ class Frontier:
     def _successors(self, node: Configuration) -> Iterator[Configuration]:
         """Yield the configurations with one more operation linearized, most promising first."""
         stage, state, done, spent, path, origin = node
-        take, now = self.steps.take, self.stages[stage].op.responded or 0
+        take = self.steps.take
+        now = self.stages[stage].op.responded or 0
         hidden = [one for one in self.stages[stage].hidden if not done & one.bit]
         nowhere = take(state, hidden[0].kind).after if hidden else -1
-        kinds, calls = set(), set()
+        kinds = set()
+        calls = set()
         for one in self.stages[stage].changers:
             if done & one.bit or one.kind in kinds:
                 continue
@@ -371,7 +374,8 @@ class Frontier:
 
     def _make_pending(self, op: Operation, bit: int) -> PendingOperation:
         call = op.call
-        pure, hidden = self.steps.obj.pure(call, op.result), self.steps.outlook.hidden(call)
+        pure = self.steps.obj.pure(call, op.result)
+        hidden = self.steps.outlook.hidden(call)
         return PendingOperation(bit, *self.steps.kind(call, op.result), op, pure, hidden)
 
     def _group_indeterminate(self, operations: list[Operation]) -> tuple[IndeterminateGroup, ...]:

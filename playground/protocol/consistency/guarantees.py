@@ -15,7 +15,8 @@ from playground.protocol.consistency.objects import Keyed, Sequential
 
 Checker = Callable[[History, Sequential[Any], float], CheckResult]
 
-SMALL_HISTORY, LARGE_HISTORY = 2_000, 1_000_000
+SMALL_HISTORY = 2_000
+LARGE_HISTORY = 1_000_000
 
 
 @dataclass(frozen=True)
@@ -85,7 +86,8 @@ def check_guarantee(
 
     Linearizability is tried first: it implies the weaker guarantees and is usually much faster.
     """
-    guarantee, began = GUARANTEES[name], monotonic()
+    guarantee = GUARANTEES[name]
+    began = monotonic()
     if name == "linearizable":
         return linearizable(history, obj, seconds)
     if guarantee.weaker and linearizable(history, obj, seconds / 2):

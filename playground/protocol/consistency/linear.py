@@ -71,7 +71,8 @@ def linearizable(
     deadline = None if seconds is None else monotonic() + seconds
     order: list[Operation] = []
     worst: _Prefix | None = None
-    tried, late = 0, False
+    tried = 0
+    late = False
     try:
         for one, part in _split_history(history, obj):
             if worst is not None:
@@ -171,7 +172,8 @@ def _find_shortest_prefix(
     try:
         found = _search_unpruned(history, obj, deadline) or found
         middle = bisect_left(ends, found.reached)
-        low, high = middle if found.certain else 0, len(ends) - 1
+        low = middle if found.certain else 0
+        high = len(ends) - 1
         step = 1
         while low <= high:
             cut = until(history, ends[middle])
@@ -180,7 +182,8 @@ def _find_shortest_prefix(
                 middle = min(low + step - 1, high) if step else (low + high) // 2
                 step *= 2
             else:
-                best, high = _Prefix(obj, cut, ends[middle]), middle - 1
+                best = _Prefix(obj, cut, ends[middle])
+                high = middle - 1
                 middle = high if step == 1 else (low + high) // 2
                 step = 0
     except (OutOfTime, TooLarge):
@@ -220,11 +223,13 @@ def _try_candidate_reads(prefix: _Prefix, deadline: float | None) -> Ordering | 
     """Find the values that a read in place of the violation could return; None if that takes too
     long. Each check keeps all pruning, so concurrent writes that nobody reads cost little.
     """
-    obj, clash = prefix.obj, prefix.clash
+    obj = prefix.obj
+    clash = prefix.clash
     reads = obj.list_candidate_reads(prefix.operations, clash) if clash.outcome == "ok" else None
     if not reads or len(reads) * len(prefix.operations) > MAX_RECHECKED_OPERATIONS:
         return None
-    others, states = [op for op in prefix.operations if op is not clash], []
+    others = [op for op in prefix.operations if op is not clash]
+    states = []
     for read in reads:
         frontier = Frontier([*others, read], obj, deadline)
         try:
@@ -242,7 +247,10 @@ def _find_possible_states(prefix: _Prefix, deadline: float | None) -> Ordering |
     The result is exact for a short history. The fallbacks are the states that other responses
     observe, and then the over-approximation that reuses operations of unknown outcome.
     """
-    obj, ops, clash, plain = prefix.obj, prefix.operations, prefix.clash, Lookahead()
+    obj = prefix.obj
+    ops = prefix.operations
+    clash = prefix.clash
+    plain = Lookahead()
     others = obj.outlook([op for op in ops if op is not clash])
     for outlook, reuse, effort in (plain, False, 1), (others, False, 5), (plain, True, 1):
         frontier = Frontier(ops, obj, deadline, outlook, reuse)
@@ -257,7 +265,8 @@ def _find_possible_states(prefix: _Prefix, deadline: float | None) -> Ordering |
 
 
 def _describe_violation(prefix: _Prefix, found: Ordering | None) -> str:
-    obj, clash = prefix.obj, prefix.clash
+    obj = prefix.obj
+    clash = prefix.clash
     if clash.outcome == "fail":
         return (
             f"{format_operation(clash)} and failed, but other results require that it took effect"

@@ -167,7 +167,8 @@ def _make_prefix_rule(
         return grown[here]
 
     def rules_out(state: Any, call: Invocation, after: Any) -> int:
-        piece, there = str(call.value), str(after)
+        piece = str(call.value)
+        there = str(after)
         needing = parts[piece] if written[piece] == 1 and call.f != "get" else []
         lost = (a.called for a in (*needing, *growing(str(state))) if not a.text.startswith(there))
         return max(lost, default=NO_POSITION)
@@ -199,7 +200,8 @@ class _Decomposer:
             self.last.append(last)
         if self.ways[-1] != 1:
             return self.ways[-1], (), frozenset()
-        ends, found = [len(text)], []
+        ends = [len(text)]
+        found = []
         while ends[-1]:
             start = ends[-1] - self.last[ends[-1]]
             found.append(text[start : ends[-1]])

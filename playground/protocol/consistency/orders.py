@@ -70,7 +70,8 @@ def sequential(
     history: History, obj: Sequential[Any], seconds: float | None = None, most: int | None = None
 ) -> CheckResult:
     """Check whether an order that respects program order explains all results."""
-    what, chains = "order that respects program order explains", by_process(history)
+    what = "order that respects program order explains"
+    chains = by_process(history)
     return _check(what, list(chains.values()), obj, CheckLimit(seconds, most))
 
 
@@ -78,7 +79,8 @@ def fifo(
     history: History, obj: Sequential[Any], seconds: float | None = None, most: int | None = None
 ) -> CheckResult:
     """Check whether each process sees every other process's writes in program order."""
-    lines, budget = by_process(history), CheckLimit(seconds, most)
+    lines = by_process(history)
+    budget = CheckLimit(seconds, most)
     for process, own in lines.items():
         others = (map(_without_result, line) for other, line in lines.items() if other != process)
         try:

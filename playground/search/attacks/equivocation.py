@@ -21,7 +21,8 @@ from playground.text.styled_text import format_short
 MAX_TRIALS = 160
 """The number of messages to try on all receivers together."""
 
-MAX_ACCEPTED, MAX_IGNORED = 3, 2
+MAX_ACCEPTED = 3
+MAX_IGNORED = 2
 """The number of messages to offer that have an effect or, if none has, that have none."""
 
 

@@ -55,7 +55,8 @@ class Forger:
     def __init__(
         self, session: Session, flight: InFlightMessage | None = None, state: State | None = None
     ) -> None:
-        self.session, self.flight = session, flight
+        self.session = session
+        self.flight = flight
         self.state = state or session.state
         self.world = self.state.world
         self.rows = Rows(session.protocol.classes)
@@ -102,15 +103,19 @@ class Forger:
         name = name or next((n for n, seen in self.samples.items() if seen), min(self.samples))
         if name not in self.samples:
             raise BadInput(describe_unknown("message", name, self.samples))
-        seen, pids = self.samples[name], self.world.rules.pids
+        seen = self.samples[name]
+        pids = self.world.rules.pids
         kind: Any = type(seen[0].message) if seen else self.session.protocol.events[name]
         able = self.receivers_of(kind) or list(pids)
         if seen:
-            draft, src, dst = Draft.of(seen[0]), seen[0].src, seen[0].dst
+            draft = Draft.of(seen[0])
+            src = seen[0].src
+            dst = seen[0].dst
         else:
             examples = (example_value(part, pids) for part in fields_of(kind).values())
             draft = Draft(kind, read(f"({text(name)}, -, (), {', '.join(examples)})"))
-            src, dst = next((p for p in pids if {*able} - {p}), pids[0]), able[-1]
+            src = next((p for p in pids if {*able} - {p}), pids[0])
+            dst = able[-1]
         if src not in self.world.corrupt:
             src = next((p for p in pids if p in self.world.corrupt and {*able} - {p}), src)
         dsts = [next((p for p in (dst, *able) if p != src), dst)]
@@ -243,7 +248,8 @@ class Forger:
         tree = draft.get(place)
         if isinstance(tree, BracketedItems) and tree.kind in ("Signed", "Tagged"):
             with suppress(BadInput):
-                proof, world = self.rows.convert(tree, Any), self.world
+                proof = self.rows.convert(tree, Any)
+                world = self.world
                 if needed(proof, world.rules.model.auth, world.corrupt) - world.spoken:
                     same = [s for s in world.spoken if (type(s), s.body) == (Signed, proof.body)]
                     return draft.put(place, to_tree(naturally(same)[0])) if same else draft
@@ -270,7 +276,8 @@ class Forger:
 
     def spell(self, draft: Draft) -> str:
         """Return a draft's `forge` or `edit` command, after any `tick`. Raises BadInput."""
-        message, old = self.build(draft), self.flight and self.flight.envelope.message
+        message = self.build(draft)
+        old = self.flight and self.flight.envelope.message
         changed = [n for n in message.names() if not old or getattr(old, n) != getattr(message, n)]
         fields = "".join(f" {name}={text(getattr(message, name))}" for name in changed)
         if self.flight and not changed:
@@ -293,7 +300,8 @@ class Forger:
         """Return the state after a draft's command, and the keys of the messages that it puts in
         flight. Raises BadInput if the attacker can't create them.
         """
-        state, resolver = self.state, self.session.resolver
+        state = self.state
+        resolver = self.session.resolver
         command = parse(self.spell(draft).splitlines()[-1])  # so the trial is what will happen
         assert isinstance(command, ForgeCommand | EditCommand)
         actions: Sequence[Forge | EditInFlight] = (

@@ -34,13 +34,16 @@ from playground.views.effect import TriedStep, describe_trial, try_delivery
 from playground.views.trace import last_condition, trace_handlers
 from playground.views.view import event_text, is_refusal
 
-MAX_TRIALS, MIN_TRIALS = 240, 30
+MAX_TRIALS = 240
+MIN_TRIALS = 30
 """The number of forgeries to try in a small run, and in the largest."""
 
 MAX_LINKS = 6
 """The number of links on which to try each kind of message."""
 
-MAX_ATTACKS, MAX_PER_KIND, MAX_IMPOSSIBLE = 12, 2, 3
+MAX_ATTACKS = 12
+MAX_PER_KIND = 2
+MAX_IMPOSSIBLE = 3
 """The number of attacks to offer: in all, per kind other than the selected one, and as grey."""
 
 WRAPPING_SLACK = 16
@@ -77,7 +80,8 @@ def try_attack(forger: Forger, name: str, draft: Draft) -> Attack:
         return Attack(name, draft, None, add_full_stop(error.sentence))
     if not keys:
         return Attack(name, draft, None, "The network would lose it.")
-    trial, e = try_delivery(forger.session, state, keys[0]), state.flights[keys[0]].envelope
+    trial = try_delivery(forger.session, state, keys[0])
+    e = state.flights[keys[0]].envelope
     if trial.step and trial.step.rejected and not e.genuine:
         why = f"{e.dst} would reject it: you lack {e.src}'s key."
         return Attack(name, draft, trial, why, lacks_key=True)
@@ -128,7 +132,9 @@ def search_attacks(forger: Forger, like: Envelope | None) -> Slices[list[Attack]
     """
     if is_program(forger.session.protocol.name):
         return []
-    state, own, named = forger.state, list[Attack](), set[str]()
+    state = forger.state
+    own = list[Attack]()
+    named = set[str]()
     roles = sum(1 for node in state.world.nodes.values() for _ in stack(node))
     size = (roles / 16) ** 2 + (len(state.flights) + state.step) / 400  # the cost of a trial
     trials = max(int(MAX_TRIALS / max(size, 1)), MIN_TRIALS)
@@ -204,7 +210,8 @@ def _is_duplicate(trial: TriedStep) -> bool:
 def _rank(forger: Forger, attack: Attack, selected: set[Draft], named: set[str]) -> tuple[int, ...]:
     """Return a key that is the greater, the more telling an effective attack is."""
     assert attack.trial and attack.trial.step
-    step, rows = attack.trial.step, forger.rows.of_fields(attack.draft)
+    step = attack.trial.step
+    rows = forger.rows.of_fields(attack.draft)
     return (
         bool(step.broken),
         step.src in forger.world.corrupt,

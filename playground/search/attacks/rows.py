@@ -22,7 +22,9 @@ from playground.values import Record, replace, text
 Place = tuple[int, ...]
 """The indexes that lead from the root of a tree to one of its parts."""
 
-KIND, SENDER, RECEIVERS = (0,), (1,), (2,)
+KIND = (0,)
+SENDER = (1,)
+RECEIVERS = (2,)
 FIRST_FIELD = 3
 
 
@@ -65,7 +67,8 @@ def items_of(tree: Tree | None) -> tuple[Tree, ...]:
 
 
 def _splice(tree: Tree, place: Place, new: Sequence[Tree]) -> Tree:
-    items, at = items_of(tree), place[0]
+    items = items_of(tree)
+    at = place[0]
     inner = new if len(place) == 1 else [_splice(items[at], place[1:], new)]
     return replace(tree, items=(*items[:at], *inner, *items[at + 1 :]))
 
@@ -117,7 +120,8 @@ class Rows:
         """Return the rows of the message's fields, each followed by the rows of its parts."""
         rows: list[Row] = []
         for at, (name, tree) in enumerate(draft.fields.items(), FIRST_FIELD):
-            label, kind = self._names.of_field(draft.kind, name), fields_of(draft.kind)[name]
+            label = self._names.of_field(draft.kind, name)
+            kind = fields_of(draft.kind)[name]
             row = Row((at,), label, kind, tree)
             rows += [row, *self._split(row, draft.kind)]
         return rows
@@ -135,14 +139,16 @@ class Rows:
         if not isinstance(row.tree, BracketedItems):
             return
         owner = self._classes.get(row.tree.kind, owner)
-        kind, items = self._narrow(row.kind, row.tree), row.tree.items
+        kind = self._narrow(row.kind, row.tree)
+        items = row.tree.items
         parts = self._fixed_parts(kind, row.tree, owner)
         is_list = parts is None
         if parts is None:
             noun, member = self._list_member(kind, row, owner)
             parts = [(f"{noun} {n}", member) for n in range(1, len(items) + 1)] + [(noun, member)]
         for at, (name, part) in enumerate(parts if is_list or len(parts) == len(items) else ()):
-            place, tree = (*row.place, at), items[at] if at < len(items) else None
+            place = (*row.place, at)
+            tree = items[at] if at < len(items) else None
             item = place if is_list and tree else row.item
             inner = Row(place, name, part, tree, row.depth + 1, item, row.name)
             if issubclass(owner, Signed) and at == 0 and _is_record(tree) and part is not Any:
@@ -193,7 +199,8 @@ class Rows:
 
     def _list_member(self, kind: Any, row: Row, owner: type[Any]) -> tuple[str, Any]:
         """Return the name and the type of a list's items."""
-        args, noun = get_args(kind), to_singular(row.name)
+        args = get_args(kind)
+        noun = to_singular(row.name)
         pairs = any(isinstance(i, BracketedItems) and i.bracket == ":" for i in items_of(row.tree))
         if pairs or Map in (kind, get_origin(kind)):
             return "entry", Pair(*args or (Any, Any))

@@ -111,8 +111,10 @@ def _alternatives(forger: Forger, row: Row) -> list[Tree]:
 
 def _add_item(forger: Forger, draft: Draft, row: Row) -> Iterator[Variant]:
     """Yield the message with one more item in a list, holding an invented value if it can."""
-    grown, title = forger.grow(draft, row), f"Add {add_article(row.name)}"
-    invented, depth = to_tree(INVENTED_VALUES[0]), len(row.place)
+    grown = forger.grow(draft, row)
+    title = f"Add {add_article(row.name)}"
+    invented = to_tree(INVENTED_VALUES[0])
+    depth = len(row.place)
     parts = [part for part in forger.rows.of_fields(grown) if part.place[:depth] == row.place]
     for part in (p for p in parts if p.tree and not items_of(p.tree) and p.name != "key"):
         if invented in forger.suggest(part):

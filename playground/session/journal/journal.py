@@ -228,7 +228,9 @@ def _replay_lines(
     path: Path, session: Session, playback: Playback | None, lines: Sequence[str]
 ) -> Slices[ResumedSession]:
     replayed: list[str] = []
-    problem, done, at = None, 0, 0
+    problem = None
+    done = 0
+    at = 0
     session.listeners.append(replayed.append)
     try:
         yield 0
@@ -287,7 +289,8 @@ class JournalFollower:
 
     def __init__(self, path: Path) -> None:
         """Start before the first command.  Raises BadInput."""
-        self._path, self._offset = path, 0
+        self._path = path
+        self._offset = 0
         header = self._read(None)[0]
         self._offset = len(header.encode()) + 1
         try:

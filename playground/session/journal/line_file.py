@@ -9,7 +9,8 @@ from pathlib import Path
 
 from playground.session.journal.locks import try_lock
 
-LOCK_ATTEMPTS, LOCK_PAUSE_SECONDS = 200, 0.005
+LOCK_ATTEMPTS = 200
+LOCK_PAUSE_SECONDS = 0.005
 """How long to wait for another window. One that was suspended must not stop this one."""
 
 

@@ -56,12 +56,14 @@ class MappedPosition(NamedTuple):
 
 
 def moves_of(session: Session, playback: Playback | None) -> list[PastMove]:
-    entries, line = session.transcript, session.history.branch
+    entries = session.transcript
+    line = session.history.branch
     positions = [Position(line.owner(0), 0), *(entry.end for entry in entries)]
     moves: list[PastMove] = []
     done = 0
     for end, lines in _scripted_moves(session, playback):
-        commands, count = [parse(each) for each in lines], len(lines)
+        commands = [parse(each) for each in lines]
+        count = len(lines)
         starts = [
             i
             for i in range(done, len(positions) - count)
@@ -82,7 +84,8 @@ def _scripted_moves(session: Session, playback: Playback | None) -> list[tuple[i
     if playback is None:
         lines = workload(session)
         return [(len(lines), lines)]
-    history, here = session.history, session.history.step
+    history = session.history
+    here = session.history.step
     history.go(history.branch.tip)
     steps = [(taken.stop - 1, step.do) for taken, step in playback.executed]
     history.go(here)
@@ -146,7 +149,8 @@ class ReloadedSession:
         command_ends = cache(lambda branch: {0, *branch.ends_until(branch.tip)})
         done = began = 0
         for move in moves:
-            first, known = self.session.state.step, self._map_position(move.end)
+            first = self.session.state.step
+            known = self._map_position(move.end)
             if known and not move.scripted and _is_navigation(move):
                 self._go_to(known)
                 began = self.session.state.step
@@ -253,7 +257,8 @@ def _find_counterpart(
     command: c.Command, name: str, old: Envelope, candidates: Iterable[InFlightMessage]
 ) -> str:
     """Return the id of the candidate most similar to the old message. Raises BadInput."""
-    kind, content = type(old.message).__name__, text(old.message)
+    kind = type(old.message).__name__
+    content = text(old.message)
     sent = (f for f in candidates if f.envelope.src == old.src)
     alike = [f for f in sent if type(f.envelope.message).__name__ == kind]
     if not alike:

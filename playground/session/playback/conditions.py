@@ -116,7 +116,8 @@ def _read(session: Session, wanted: str) -> Condition:
         plain = f"{match[1]} {SIGN_WORDS[match[2]]} {match[3]}"
         return compare(session, wanted, *match.groups())._replace(plain=plain)
     if match := re.fullmatch(r"(no\s+)?(\S+)\s+in\s+flight", wanted):
-        flying, gone = f"some {match[2]} is in flight", f"no {match[2]} is in flight"
+        flying = f"some {match[2]} is in flight"
+        gone = f"no {match[2]} is in flight"
         found = _in_flight_condition(session, wanted, match[2], none=bool(match[1]))
         return _add_wording(found, gone, flying) if match[1] else _add_wording(found, flying, gone)
     if match := re.fullmatch(rf"({NAME_PATTERN})\s+(up|down|decided)", wanted):
@@ -133,7 +134,8 @@ def _add_wording(condition: Condition, plain: str, otherwise: str) -> Condition:
 
 def example_conditions(session: Session) -> str:
     """Return example conditions for this session: "p1.phase == idle, Prepare in flight, ..."."""
-    nodes, events = session.world.nodes, session.protocol.events
+    nodes = session.world.nodes
+    events = session.protocol.events
     fields = (
         f"{name_text(p)}.{n} == {format_short(v)}" for p in nodes for n, v, _ in variables(nodes[p])
     )
@@ -217,7 +219,8 @@ def _describe_value(what: str, field: FieldCondition, state: State) -> str:
 def _two_fields_condition(
     session: Session, words: str, first: str, sign: str, second: str
 ) -> Condition:
-    left, right = locate_operand(session, first), locate_operand(session, second)
+    left = locate_operand(session, first)
+    right = locate_operand(session, second)
     now = left.current_value(session.state), right.current_value(session.state)
     if sign in ORDERS and not _are_numbers(*now):
         raise BadInput(f"{sign} compares only numbers; use == or != for {first} and {second}")

@@ -213,7 +213,8 @@ def _parse_field(session: Session, what: str, expected: Any) -> FieldCondition:
 
 def _compare_field(session: Session, step: int, what: str, expected: Any) -> Expectation:
     comparison = _parse_field(session, what, expected)
-    wanted, got = comparison.wanted, comparison.current_value(session.state)
+    wanted = comparison.wanted
+    got = comparison.current_value(session.state)
     show = str if comparison.name == "output" else text
     return Expectation(step, what, show(wanted), show(got), comparison.holds(session.state))
 
@@ -235,7 +236,8 @@ def _compare_counts(
 
 def _compare_outside(session: Session, step: int, expected: list[str]) -> Expectation:
     """Compare the violated assumptions. Each must be listed, by its name or by its description."""
-    wanted, got = _join_entries(expected), _join_entries(session.outside())
+    wanted = _join_entries(expected)
+    got = _join_entries(session.outside())
     ok = lists_exactly(expected, [o.breach for o in session.state.outside])
     if ok or not lists_former_breaches(expected, session):
         return Expectation(step, "outside", wanted, got, ok)

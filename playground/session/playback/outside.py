@@ -67,7 +67,8 @@ def lists_former_breaches(entries: Sequence[str], session: Session) -> bool:
     correct once it had recovered from a crash that counted as Byzantine, and let no clock jump
     or drift within a bound on its error.
     """
-    history, rules = session.history, session.world.rules
+    history = session.history
+    rules = session.world.rules
     model = dataclasses.replace(rules.model, partitionable=False, clock_error=None)
     models = dict.fromkeys([model, dataclasses.replace(model, among=None)])
     early = [replace(rules, model=m, traitors=frozenset(), grouped=False) for m in models]
@@ -81,12 +82,14 @@ def _replay_as_formerly(
 ) -> list[Breach]:
     world = replace(history.at(0).world, rules=rules)
     found: list[Breach] = []
-    before, count = world, 0
+    before = world
+    count = 0
     for number, result in history.walk(1, history.step):
         if isinstance(crash := history.action(number), CrashInStep):  # it repeats the last step
             world = step(before, Crash(crash.pid, crash.after))
             del found[count:]
-        before, count = world, len(found)
+        before = world
+        count = len(found)
         if result.action is not None:
             done = apply(world, result.action)
             found += find_breaches(world, result.action, done)

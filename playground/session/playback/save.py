@@ -128,7 +128,8 @@ def _merge_steps(
         first, last = taken.start - 1, taken.stop - 1
         steps += _user_steps(lines, here, first, ends)
         kept = ScenarioStep(say=step.say, ask=step.ask, notes=step.notes, summary=step.summary)
-        kept.figure, kept.fields = step.figure, step.fields
+        kept.figure = step.figure
+        kept.fields = step.fields
         kept.do = list(lines[first:last])
         kept.continues = step.continues and first == here and bool(steps)
         steps.append(kept)
@@ -208,7 +209,9 @@ def _spell_action(session: Session, before: State, action: SessionAction) -> str
     if not isinstance(action, MessageAction) or len(before.flights) > MAX_DESCRIBED_MESSAGES:
         return spell(before, action)
     flight = before.flights[action.key]
-    src, dst, message = flight.envelope.src, flight.envelope.dst, flight.envelope.message
+    src = flight.envelope.src
+    dst = flight.envelope.dst
+    message = flight.envelope.message
     selector = Selector(kind=type(message).__name__, src=src, dsts=(dst,))
     with suppress(BadInput):
         if session.resolver.flights(before, selector)[0].key == action.key:

@@ -28,7 +28,8 @@ def look_ahead(session: Session, wanted: str) -> Generator[int, None, c.RunComma
     if condition.holds(session.state):
         raise BadInput(f"this is already true: {condition.words}")
     # A FairRun stops when the run repeats itself, but a counter in a field may still reach a value.
-    state, run = session.state, FairSchedule() if "." in wanted else FairRun()
+    state = session.state
+    run = FairSchedule() if "." in wanted else FairRun()
     for steps in range(1, MAX_STEPS + 1):
         action = run.next(state)
         if action is None:

@@ -20,7 +20,8 @@ def describe_differences(row: ComparisonRow) -> list[Line]:
         ]
     nothing = f"nothing is {'violated' if any(lane.broken for lane in lanes) else 'blocked'}"
     if len({*facts}) == 1:
-        facts, nothing = [output_facts(lane) for lane in lanes], "no output yet"
+        facts = [output_facts(lane) for lane in lanes]
+        nothing = "no output yet"
     return [
         _format_line(name, cells, nothing) for name, cells in zip(row.views, facts, strict=True)
     ]

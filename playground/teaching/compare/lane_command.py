@@ -106,7 +106,8 @@ class _TurnRunner:
     def _execute_row(self, row: Mapping[str, Command | None]) -> Slices[None]:
         """Execute one command in each lane."""
         runs: dict[str, Slices[None]] = {}
-        pace, steps = Pace(), 0
+        pace = Pace()
+        steps = 0
         for name, command in row.items():
             if isinstance(command, RunCommand) and command.long:
                 runs[name] = run_in_slices(self._sessions[name], command, pace=pace)

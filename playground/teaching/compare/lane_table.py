@@ -24,7 +24,8 @@ Column = list[Line]
 
 GAP = 2
 
-NAME_COLUMNS, VERDICT_COLUMNS = 30, 22
+NAME_COLUMNS = 30
+VERDICT_COLUMNS = 22
 """The widths to which names and verdicts are shortened before early phases are left out."""
 
 MIN_VERDICT_COLUMNS = 14

@@ -227,7 +227,8 @@ class SideBySide:
         """Build a turn's row, checking the expectations if it completed a step of the script."""
         if not turn.complete:
             return ComparisonRow(number, turn.heading, views, [])
-        step, whole = self.comparison.step[number], self.numbering.number(number + 1)
+        step = self.comparison.step[number]
+        whole = self.numbering.number(number + 1)
         compared = [
             (name, e)
             for name, session in self.sessions.items()

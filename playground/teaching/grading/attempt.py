@@ -35,7 +35,9 @@ class Attempt:
 
     def __init__(self, file: ScenarioFile, session: Session, others: Iterable[Path] = ()) -> None:
         """A saved run's challenge is installed, lies beside it, or is one of the `others`."""
-        self._file, self._session, self._others = file, session, tuple(others)
+        self._file = file
+        self._session = session
+        self._others = tuple(others)
         self._solved = False
         self._graded: set[tuple[Branch, int]] = set()
 
@@ -44,7 +46,8 @@ class Attempt:
         """The challenge, or None if a saved run names one that is not at hand."""
         if self._file.scenario.challenge is not None:
             return Task(self._file)
-        installed, name = scenarios.installed_files().get(self._file.solves), self._file.solves
+        installed = scenarios.installed_files().get(self._file.solves)
+        name = self._file.solves
         nearby = self._file.path.parent / Path(name).name, *self._others
         for path in [installed] if installed else (p for p in nearby if p.name == Path(name).name):
             with suppress(BadInput):
@@ -55,7 +58,8 @@ class Attempt:
 
     def _runs_same_code(self, challenge: ScenarioFile) -> bool:
         """Check that opening a challenge runs no Python file that this session does not run."""
-        name, session = challenge.scenario.protocol, self._session
+        name = challenge.scenario.protocol
+        session = self._session
         own = str((challenge.path.parent / name).resolve()) == session.protocol.place
         setup = flatten_setup(session.protocol, challenge.scenario.setup)
         return (own or protocol_index.is_known(name)) and setup == session.setup
@@ -117,7 +121,8 @@ class Attempt:
 
     def find_objection(self, typed: str) -> str:
         """Return the rule that these commands would break next, or "". They are tried on a copy."""
-        task, session = self._task, self._session
+        task = self._task
+        session = self._session
         if task is None or not typed or is_program(session.protocol.name):  # too slow to try
             return ""
         if not 0 <= session.state.step - task.start.step <= MAX_WATCHED_STEPS:

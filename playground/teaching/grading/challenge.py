@@ -207,7 +207,8 @@ class Task:
 
         Raises BadInput if they take more than `max_steps` steps after the challenge's own.
         """
-        session, last = _open_session(self.file, script=False), self.start.step + max_steps
+        session = _open_session(self.file, script=False)
+        last = self.start.step + max_steps
         try:
             for line in lines:
                 if self._reaches_goal(session, line, last) or session.state.step > last:
@@ -220,7 +221,8 @@ class Task:
 
     def _reaches_goal(self, session: Session, line: str, last: int) -> bool:
         """Execute a line. If it reaches the goal, leave the session at the step that did."""
-        command, checked = parse(line), session.state.step
+        command = parse(line)
+        checked = session.state.step
         parts: Iterable[object]
         if isinstance(command, RunCommand):
             steps = min(command.steps, last + 1 - checked)
@@ -238,7 +240,8 @@ class Task:
 
     def grade_session(self, session: Session) -> Grade:
         """Grade the run that led to a session's current state."""
-        first, par = self.start.step, self.challenge.par
+        first = self.start.step
+        par = self.challenge.par
         if session.state.step < first or session.history.at(first).world != self.start.world:
             return Grade(0, par, "it does not start from the challenge's initial state")
         reached = self._find_goal_step(session)

@@ -53,7 +53,8 @@ def count_late_crashes(session: Session, first: int, last: int) -> int:
 
     Such a crash equals an ordinary crash after the step, so it counts as a separate move.
     """
-    history, count = session.history, 0
+    history = session.history
+    count = 0
     for step, result in history.walk(first + 1, last):
         again = isinstance(history.action(step), CrashInStep)
         before = history.at(step - 2 if again else step - 1).world

@@ -156,7 +156,8 @@ def prove(challenge: ChallengeRef) -> JobResult:
         with _permissions(challenge):
             return _supply_par(task)
     with _permissions(challenge):
-        grade, par = task.prove(), task.challenge.par
+        grade = task.prove()
+        par = task.challenge.par
     if grade is None:
         return JobResult(None, par, "the search finds no solution")
     differs = "" if grade.moves == par else f"a shortest solution takes {grade.moves} moves"
@@ -177,7 +178,8 @@ def check_answer(task: Task) -> JobResult:
     """Decide whether a challenge's goal is possible, and compare that with its author's answer."""
     from playground.session.given import NO_OLD_MESSAGES
 
-    stated, par = task.challenge.stated_answer, task.challenge.par
+    stated = task.challenge.stated_answer
+    par = task.challenge.par
     try:
         grade = task.prove()
     except BadInput as error:

@@ -25,7 +25,8 @@ class InputRule:
         assert isinstance(command, AskCommand)
         if command.then:
             raise BadInput("an entry of inputs allows one input; write an entry for each")
-        self._session, self._command = session, command
+        self._session = session
+        self._command = command
         self._kinds = session.resolver.event_patterns(Input, command.input, command.fields)
         named = command.pid == ANY_NODE or session.resolver.node(command.pid)
         self._pids = [

@@ -110,7 +110,8 @@ def _describe_plan(place: CoursePlace) -> str:
     """Describe the current part and its planned start and end, or name its slide."""
     if place.file.is_index:
         return f"slide: {make_visible(place.part.slide)}"
-    parts, end = len(place.file.course.part), place.began + place.part.minutes
+    parts = len(place.file.course.part)
+    end = place.began + place.part.minutes
     return f"part {place.number + 1} of {parts}, {place.began}′ to {end}′"
 
 

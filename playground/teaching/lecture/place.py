@@ -98,7 +98,8 @@ def position_file() -> Path:
 
 def publish(here: LecturePlace) -> None:
     """Publish the position of this process's lecture, ignoring disk errors."""
-    path, now = position_file(), time.time()
+    path = position_file()
+    now = time.time()
     before, began = _read_position() or (None, now)
     if before is None or (before.course or before.script) != (here.course or here.script):
         began = now

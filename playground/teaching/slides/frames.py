@@ -97,7 +97,8 @@ def check_figures(script: Playback | SideBySide) -> None:
 
     A card may have a row only for a while, so a name that is unknown now makes a copy play.
     """
-    steps, recorders = list_steps(script), follow(script)
+    steps = list_steps(script)
+    recorders = follow(script)
     chosen = {name for step in steps for name in step.fields or ()}
     known = {name: None for each in recorders if chosen for name in each.collect_fields()}
     if chosen - known.keys():
@@ -119,8 +120,10 @@ def check_figures(script: Playback | SideBySide) -> None:
 
 def record_scenario(playback: Playback, until: Until | None) -> Iterator[Frame]:
     """Play a scenario up to step `until`. A challenge stops at its task. Raises BadInput."""
-    script, [recorder] = playback.scenario, follow(playback)
-    steps, hues = script.step, recorder.hues
+    script = playback.scenario
+    [recorder] = follow(playback)
+    steps = script.step
+    hues = recorder.hues
     shown = choose_steps(steps, playback.numbering, until)
     task = Task(playback.file) if script.challenge else None
     task_step = _find_task(steps, shown, playback.numbering.last)

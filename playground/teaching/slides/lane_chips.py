@@ -20,7 +20,8 @@ from playground.views.node_rows import VariableRow
 from playground.views.partitions import list_servers, node_list
 from playground.views.view import NodeView, group_by, node_view
 
-MAX_COIN_LETTERS, MAX_COINS = 3, 7
+MAX_COIN_LETTERS = 3
+MAX_COINS = 7
 """The longest value, and the most servers of a lane, for which each server gets a circle."""
 
 _SELF_EXPLANATORY = re.compile(r"(?!true|false).*[^\W\d]{3}")

@@ -34,17 +34,22 @@ SIZES = (44, 40, 36, 34, 32, MIN_SIZE)
 
 NAME_SIZE = 36
 
-MIN_NAME_WIDTH, MAX_NAME_WIDTH = 300, 500
+MIN_NAME_WIDTH = 300
+MAX_NAME_WIDTH = 500
 
 NUMBER_WIDTH = 40
 """Narration may refer to a lane by the number before its name."""
 
 MAX_ROW_HEIGHT = 300
 
-LABEL_HEIGHT, FLAG_HEIGHT = 44, 38
+LABEL_HEIGHT = 44
+FLAG_HEIGHT = 38
 """The room for the name of a side above its box, and for a flag below its nodes."""
 
-ROW_GAP, WALL_WIDTH, PADDING, CHIP_GAP = 10, 44, 18, 8
+ROW_GAP = 10
+WALL_WIDTH = 44
+PADDING = 18
+CHIP_GAP = 8
 
 
 class _Area(NamedTuple):

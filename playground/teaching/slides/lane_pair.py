@@ -20,7 +20,9 @@ MAX_ARROWS = 24
 GUTTER = 28
 """The space on each side of the line between the diagrams."""
 
-HEADING_SIZE, HEADING_HEIGHT, CAPTION_HEIGHT = 34, 52, 56
+HEADING_SIZE = 34
+HEADING_HEIGHT = 52
+CAPTION_HEIGHT = 56
 
 HALVES = ((MARGIN, WIDTH // 2 - GUTTER), (WIDTH // 2 + GUTTER, WIDTH - MARGIN))
 

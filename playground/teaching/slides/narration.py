@@ -175,7 +175,8 @@ def _join(sentences: Sequence[Line]) -> Line:
 
 def _drop_asides(sentence: Line) -> Line:
     """Remove each parenthesis that holds an instruction."""
-    mask, text = mask_code(sentence), plain_text(sentence)
+    mask = mask_code(sentence)
+    text = plain_text(sentence)
     for aside in reversed([*_ASIDE.finditer(mask)]):
         start, end = aside.span()
         if find_instruction(mask[start:end], text[start:end]) is not None:
@@ -211,7 +212,8 @@ def _keep_outcome(sentence: Line, position: int) -> Line:
     if joint is None:
         return ()
     outcome = slice_line(sentence, joint.end(), len(mask))
-    mask, text = mask_code(outcome), plain_text(outcome)
+    mask = mask_code(outcome)
+    text = plain_text(outcome)
     if _EMPTY_SEQUEL.match(text) or find_instruction(mask, text) is not None:
         return ()
     if not _WORD.match(mask):  # code and the names of nodes keep their case

@@ -45,7 +45,8 @@ BOLD_WIDTHS = {
 }  # fmt: skip
 """The characters of each advance width, in thousandths of the font size."""
 
-LINE_SPACING, PARAGRAPH_SPACING = 1.3, 0.35
+LINE_SPACING = 1.3
+PARAGRAPH_SPACING = 0.35
 
 LIST_INDENT = 1.4
 """The indent of each level of a list, in units of the font size. It is that of "1." and its gap."""
@@ -175,9 +176,11 @@ def _find_breaks(cells: Line, size: int, room: int, indent: int) -> Iterator[tup
     """Yield the start and the end of each row, as indexes of the text."""
     whole = plain_text(cells)
     advances = [size * advance for advance in _list_advances(cells)]
-    start, used = 0, 0.0
+    start = 0
+    used = 0.0
     for word in _WORD.finditer(whole):
-        at, needed = word.start(), sum(advances[word.start() : word.end()])
+        at = word.start()
+        needed = sum(advances[word.start() : word.end()])
         if at > start and used + needed > room and needed <= room - indent:
             yield start, at
             start = at = word.end() - len(word[0].lstrip())
@@ -185,7 +188,8 @@ def _find_breaks(cells: Line, size: int, room: int, indent: int) -> Iterator[tup
         for index in range(at, word.end()):  # only a word longer than a line breaks here
             if used + advances[index] > room + 0.01:
                 yield start, index
-                start, used = index, indent
+                start = index
+                used = indent
             used += advances[index]
     yield start, len(whole.rstrip())
 

@@ -9,7 +9,9 @@ from playground.teaching.slides.geometry import Outline
 from playground.text.blocks import Image
 from playground.text.styled_text import Line
 
-WIDTH, HEIGHT, MARGIN = 1920, 1080, 56
+WIDTH = 1920
+HEIGHT = 1080
+MARGIN = 56
 
 TEXT_WIDTH = WIDTH - 2 * MARGIN
 

@@ -61,7 +61,8 @@ class Track:
 
     def extend(self, session: Session, last: int) -> None:
         """Add the steps of the session's current branch up to `last`."""
-        first, history = self.start.step + len(self.moves) + 1, session.history
+        first = self.start.step + len(self.moves) + 1
+        history = session.history
         walk = history.walk(first, last) if first <= last else ()
         self.moves += [(history.action(n), result) for n, result in walk]
 
@@ -121,7 +122,8 @@ class Snapshot(NamedTuple):
 
     @property
     def only_event(self) -> StepRecord | None:
-        beats, last = self.track.beats, self.state.step
+        beats = self.track.beats
+        last = self.state.step
         first = beats[self.beat - 1].last if self.beat else self.track.start.step
         return self.track.make_record(last) if last == first + 1 else None
 
@@ -138,12 +140,14 @@ class Recorder:
         title: str = "",
     ) -> None:
         hues.complete(session.protocol)
-        self.session, self._name = session, name
+        self.session = session
+        self._name = name
         self._title = title
         self._verdicts: list[PropertyRow] = []
         expected = {name for table in tables for name in self._list_checked(table)}
         self._track = Track(session.history.at(0), hues, expected)
-        self._before, self._branch = self._track.start, session.history.branch
+        self._before = self._track.start
+        self._branch = session.history.branch
         self._fields: Sequence[str] | None = None
         self.hues = hues
 
@@ -153,8 +157,10 @@ class Recorder:
 
     def collect_fields(self) -> Iterator[str]:
         """Take a snapshot. Yield the nodes' fields, and the rows of their cards since the last."""
-        earlier, count = self._track, len(self._track.moves)
-        track, state = self.take(ScenarioStep(), {}).track, self.session.state
+        earlier = self._track
+        count = len(self._track.moves)
+        track = self.take(ScenarioStep(), {}).track
+        state = self.session.state
         first = count if track is earlier else 0
         views = [node_view(pid, None, state) for pid in state.world.rules.pids]
         yield from (row.name for view in views for row in view.fields)
@@ -164,8 +170,10 @@ class Recorder:
         yield from (row.name for view in views for row in view.rows)
 
     def take(self, step: ScriptStep, expected: Mapping[str, Any], last: bool = False) -> Snapshot:
-        session, before = self.session, self._before
-        state, first = session.state, self._rewind() + 1
+        session = self.session
+        before = self._before
+        state = session.state
+        first = self._rewind() + 1
         track = self._track
         track.extend(session, state.step)
         words = list_words(f"{step.say} {step.ask.question if step.ask else ''}")
@@ -178,7 +186,8 @@ class Recorder:
             run = run._replace(beat=run.beat + 1, before=paused.state, paused=paused)
             track.beats.append(beat._replace(last=answered - 1))
         track.beats.append(beat)
-        self._before, self._branch = state, session.history.branch
+        self._before = state
+        self._branch = session.history.branch
         earlier = self._verdicts
         suspected = last or not words.isdisjoint((*STUCK, "block", "deadlock"))
         self._verdicts = [*self._judge(expected, before.step, suspected)]
@@ -194,7 +203,8 @@ class Recorder:
 
     def _rewind(self) -> int:
         """Return the last step that has stayed. If the script went back, begin a new track."""
-        history, old = self.session.history, self._track
+        history = self.session.history
+        old = self._track
         shared = min(self._before.step, history.step)
         while shared and history.branch.owner(shared) is not self._branch.owner(shared):
             shared -= 1
@@ -211,7 +221,8 @@ class Recorder:
         A question that names only other nodes refers to an output, and does not ask for it.
         """
         records = map(self._track.make_record, range(first, self.session.state.step + 1))
-        answer, asked = list_words(question.answer.lower()), list_words(question.question)
+        answer = list_words(question.answer.lower())
+        asked = list_words(question.question)
         named = asked & self.session.world.nodes.keys()
         outputs = [(r.n, pid, event_text(output)) for r in records for pid, output in r.told]
         spelling = [

@@ -35,7 +35,8 @@ def draw_table(
 
     The cells in `changed`, given by row and column, get a frame.
     """
-    padding, lefts = measure_padding(size), [*accumulate(widths, initial=x)]
+    padding = measure_padding(size)
+    lefts = [*accumulate(widths, initial=x)]
     for number, row in enumerate(rows):
         height = measure_row(row, size)
         for column, (left, lines) in enumerate(zip(lefts, row, strict=False)):

@@ -19,7 +19,8 @@ from playground.text.blocks import Alignment, Table
 from playground.text.columns import share_width
 from playground.text.styled_text import Line
 
-CELL_PADDING_X, CELL_PADDING_Y = 20, 10
+CELL_PADDING_X = 20
+CELL_PADDING_Y = 10
 
 MAX_UNBROKEN_WORD = 12
 """In units of the font size. A longer word, such as an address, may break within its cell."""

@@ -35,9 +35,12 @@ from playground.teaching.slides.verdicts import describe_alarms
 from playground.text.styled_text import Line, line
 from playground.views.view import property_rows
 
-TITLE_SIZE, SPACING = 40, 16
+TITLE_SIZE = 40
+SPACING = 16
 
-LIFELINES_HEIGHT, MIN_GAP, MAX_GAP = 640, 130, 220
+LIFELINES_HEIGHT = 640
+MIN_GAP = 130
+MAX_GAP = 220
 """The height from the first lifeline to the last, within the limits of their gaps."""
 
 
@@ -47,7 +50,8 @@ def draw_whole_run(script: Playback | SideBySide) -> str:
     titles = [script.scenario.title] if isinstance(script, Playback) else [*script.titled]
     steps = list_steps(script)[: script.done]
     elements: list[Element] = []
-    y, whole = SPACING, ScenarioStep(" ".join(step.say for step in steps))
+    y = SPACING
+    whole = ScenarioStep(" ".join(step.say for step in steps))
     for title, recorder in zip(titles, follow(script), strict=True):
         recorder.choose_fields([name for step in steps for name in step.fields or ()] or None)
         run = recorder.take(whole, {}, last=True)

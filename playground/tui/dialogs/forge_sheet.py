@@ -116,7 +116,8 @@ class ForgeSheet(Modal[None]):
         self.attacks.is_complete = True
         self.attacks.insert(found, len(found) if self._has_chosen else 0)
         if not found:
-            self._remark, self.attacks.display = otherwise, False
+            self._remark = otherwise
+            self.attacks.display = False
             self.parts.focus()
         self._show_outcome()
 
@@ -157,7 +158,9 @@ class ForgeSheet(Modal[None]):
         if not self.attacks.attacks:
             self.query_one(SplitBar).set_content(line((" Forge", "title")), ())
             return
-        forger, draft, columns = self._forger, self._draft, self.size.width - 2
+        forger = self._forger
+        draft = self._draft
+        columns = self.size.width - 2
         self.parts.heading = "Fields" if self._has_chosen else "Fields of the real message"
         self.parts.mark_stale()
         src, dsts = forger.endpoints(draft)
@@ -181,7 +184,8 @@ class ForgeSheet(Modal[None]):
         self.query_one(Hints).set_content(*self._list_keys())
 
     def _list_keys(self) -> list[Hint]:
-        editing, row = self.parts.has_focus, self.parts.row
+        editing = self.parts.has_focus
+        row = self.parts.row
         keys = [(" enter", "add" if editing and not row.tree else "send", "submit")]
         keys.append(("esc", "cancel", "dismiss"))
         if self.attacks.display:

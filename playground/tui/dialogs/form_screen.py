@@ -123,7 +123,8 @@ class FormScreen(Modal[None]):
         self.query_one(Hints).set_content(*KEYS, *own)
 
     def _build_rows(self) -> list[FieldRow]:
-        fields, used = self.form.fields, self._used
+        fields = self.form.fields
+        used = self._used
         brief = all(len(f.hint) <= MAX_BRIEF_HINT for f in fields if not f.choices)
         return [FieldRow(f, [*used.get(f.key, ()), *f.recent], brief) for f in fields]
 
@@ -167,7 +168,8 @@ class FormScreen(Modal[None]):
         problems = self.form.problems(self.filled)
         for row in self.query(FieldRow):
             row.show_problem(problems.get(row.field.key))
-        spelled, notes = "", [*self._advice]
+        spelled = ""
+        notes = [*self._advice]
         try:
             try:
                 spelled = self.form.spell(self.filled)

@@ -75,7 +75,8 @@ class Jump(Modal[str]):
 
 def jump_targets(screen: Screen[None]) -> list[JumpTarget]:
     """Return the play screen's visible targets: the nodes, the panes and the verdicts."""
-    stage, found = screen.query_one(Stage), []
+    stage = screen.query_one(Stage)
+    found = []
     x, y, _, height = _visible_region(stage)
     for columns, rows, pid in stage.drawing.spots if stage.drawing and height else ():
         if isinstance(pid, str):

@@ -20,7 +20,8 @@ from playground.tui.widgets.lines import Lines
 if TYPE_CHECKING:
     from playground.session.long_run import LongTask
 
-SLICE_SECONDS, PAUSE_SECONDS = 0.06, 0.01
+SLICE_SECONDS = 0.06
+PAUSE_SECONDS = 0.01
 """The length in seconds of one slice of work, and of the pause for keys and drawing after it."""
 
 QUICK_SECONDS = 0.2
@@ -107,7 +108,8 @@ class LongRunScreen(Modal[str]):
         self.set_timer(PAUSE_SECONDS, self._run_slice)
 
     def _show_progress(self) -> None:
-        done, total = self._work.done, self._work.total
+        done = self._work.done
+        total = self._work.total
         new = done - self._first
         left = (perf_counter() - self._begun) * (total - done) / new if new else 0
         text = f"{done:,} of {total:,} events"

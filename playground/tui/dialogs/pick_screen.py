@@ -55,7 +55,9 @@ class PickScreen(Modal[str]):
         `enter` says what choosing does, and the cursor starts `at` the last item with that value.
         """
         super().__init__()
-        self._enter, self._at, self._hints = enter, at, hints
+        self._enter = enter
+        self._at = at
+        self._hints = hints
         self._chosen_by = keys or {}
         self._title = title
         self._items = items
@@ -82,7 +84,8 @@ class PickScreen(Modal[str]):
             self.dismiss(self._chosen_by[event.key])
 
     def _hint_keys(self) -> list[Hint]:
-        moving, close = ("↑ ↓", "move", "below"), ("esc", "close", "dismiss('')")
+        moving = ("↑ ↓", "move", "below")
+        close = ("esc", "close", "dismiss('')")
         choosing = any(item.value for item in self._items)
         chosen = [("enter", self._enter, "choose")] if choosing else []
         copying = [] if "y" in self._chosen_by else [("y", "copy", "copy")]

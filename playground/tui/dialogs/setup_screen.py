@@ -16,5 +16,6 @@ def setup_screen(
     protocol: ProtocolFile, current: Mapping[str, Any], submit: Submit, remark: str
 ) -> FormScreen:
     """Build the form; `remark` says what applying it does.  Raises BadInput."""
-    make, preview = partial(setup_form, protocol, current), partial(setup_preview, protocol)
+    make = partial(setup_form, protocol, current)
+    preview = partial(setup_preview, protocol)
     return FormScreen(make, submit, {}, preview, advice=[line((remark, "now"))])

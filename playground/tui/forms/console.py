@@ -81,7 +81,8 @@ def build_console(session: Session, values: Values, like: Envelope | None = None
     sorts = _message_kinds(forger, traitors, like)
     kind = choice_field("kind", "message", list(sorts), values, steers=True)
     found: dict[Pid, Options] = {}
-    delivered, signed = Texts(), Texts()
+    delivered = Texts()
+    signed = Texts()
     if traitors and (sort := sorts.get(kind.value)):
         found, delivered = _collect_options(forger, traitors, sort, like)
         signed = _reusable_signatures(session, traitors, sort)
@@ -115,7 +116,8 @@ def _collect_options(
     step = forger.session.state.step
     past = [*forger.session.past(range(max(1, step - LOOKBACK_STEPS + 1), step + 1))]
     sent = [flight for event in past for flight in event.sent]
-    found, delivered = dict[Pid, Options](), _delivered_messages(past, traitors, kind)
+    found = dict[Pid, Options]()
+    delivered = _delivered_messages(past, traitors, kind)
     for dst in _list_receivers(forger, traitors, kind):
         own = receiver_options(forger, traitors, dst, kind, like)
         if NOTHING_LABEL in own and own[NOTHING_LABEL] == SendOption() and dst in delivered:
@@ -175,7 +177,8 @@ def _delivered_messages(
     """Return the traitors' messages of this kind that each node has received."""
     arrived = [e for event in past if event.action == "deliver" and (e := event.envelope)]
     arrived = [e for e in arrived if e.src in traitors and type(e.message) is kind]
-    names, found = name_messages([*dict.fromkeys(e.message for e in arrived)]), Texts()
+    names = name_messages([*dict.fromkeys(e.message for e in arrived)])
+    found = Texts()
     for e in arrived:
         found.setdefault(e.dst, []).append(names[e.message])
     return found

@@ -122,7 +122,8 @@ def _suggest_clock(session: Session, _: str) -> Iterator[str]:
 
 def _suggest_oracle(session: Session, start: str) -> Iterator[str]:
     """Yield commands that override a node's failure detector."""
-    verb, world = start.split()[0], session.world
+    verb = start.split()[0]
+    world = session.world
     for pid in world.rules.pids:
         if pid not in world.down and verb in detector_inputs(world.nodes[pid]):
             yield from (f"{verb} {name_text(pid)} {name_text(who)}" for who in world.rules.pids)

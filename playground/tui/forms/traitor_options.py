@@ -23,7 +23,10 @@ from playground.text.notation import to_snake_case
 from playground.text.styled_text import plain_text
 from playground.views.view import event_text
 
-NOTHING_LABEL, NO_MORE_LABEL, LATER_LABEL, NOW_LABEL = "nothing", "nothing more", "later", "now"
+NOTHING_LABEL = "nothing"
+NO_MORE_LABEL = "nothing more"
+LATER_LABEL = "later"
+NOW_LABEL = "now"
 """The options other than sending a different message."""
 
 UNCHANGED_LABEL = "unchanged"
@@ -71,7 +74,8 @@ class SendingState(NamedTuple):
 
 def find_sending_state(session: Session, traitors: Sequence[Pid], strategy: str) -> SendingState:
     """Return the state in which these nodes send, corrupting them first if necessary."""
-    state, turned = session.state, list[str]()
+    state = session.state
+    turned = list[str]()
     for pid in traitors:
         new = strategy in strategies(session, pid) and strategy != current_strategy(session, pid)
         follows = strategy if new else ""
@@ -117,7 +121,8 @@ def _traitor_options(
             return {NO_MORE_LABEL: SendOption(), **altered}
         return {NOTHING_LABEL: SendOption(), **altered, NO_MORE_LABEL: no_more}
     label, verb = (NOW_LABEL, "release") if flight.held else (LATER_LABEL, "hold")
-    drop, time = SendOption((f"drop {flight.name}",)), SendOption((f"{verb} {flight.name}",))
+    drop = SendOption((f"drop {flight.name}",))
+    time = SendOption((f"{verb} {flight.name}",))
     withheld = {NOTHING_LABEL: drop, NO_MORE_LABEL: no_more, label: time}
     return {names[original]: SendOption(), **altered, **withheld}
 
@@ -134,10 +139,12 @@ def _find_replays(
 ) -> Iterator[tuple[str, SendOption]]:
     """Yield replays of signed messages, skipping those already in flight to `dst`."""
     state = forger.state
-    auth, loyal = state.world.rules.model.auth, {*state.world.rules.pids} - state.world.corrupt
+    auth = state.world.rules.model.auth
+    loyal = {*state.world.rules.pids} - state.world.corrupt
     known = {(e.src, e.message) for f in state.in_flight() if (e := f.envelope).dst == dst}
     for flight in reversed(sent):
-        src, m = flight.envelope.src, flight.envelope.message
+        src = flight.envelope.src
+        m = flight.envelope.message
         news = src in loyal - {dst} and (src, m) not in known
         if type(m) is kind and news and seal(m, src, auth):
             known.add((src, m))
@@ -163,7 +170,8 @@ def _most_similar_flight(
     """Return the oldest of the messages that are most similar to `like`."""
 
     def alike(flight: InFlightMessage) -> int:
-        original, meant = flight.envelope.message, like.message if like else None
+        original = flight.envelope.message
+        meant = like.message if like else None
         if type(original) is not type(meant):
             return 0
         return sum(getattr(original, name) == getattr(meant, name) for name in original.names())

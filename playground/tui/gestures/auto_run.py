@@ -79,7 +79,8 @@ class AutoRun(GesturePart):
 
     def _next_command(self, action: SessionAction | None, steps: int) -> c.Command | str | None:
         """Return what the demo adds before `action`, or else a run of at most `steps` steps."""
-        session, demo = self.session, self._demo
+        session = self.session
+        demo = self._demo
         if added := find_cue(session, demo) or find_addition(session, demo, action):
             return added
         gaps = (at - session.state.step for at in demo.cues if at > session.state.step)
@@ -105,7 +106,9 @@ class AutoRun(GesturePart):
     def action_run(self) -> None:
         """Start the run, or pause it."""
         if not self._ticking:
-            self._reached, self._idle, self._ahead = None, None, 0
+            self._reached = None
+            self._idle = None
+            self._ahead = 0
             self._start()
         else:
             self.pause()
@@ -136,7 +139,8 @@ class AutoRun(GesturePart):
         backed_up = count_unsent_writes(app) > MAX_PENDING_WRITES
         if not self.moving or backed_up or isinstance(app.screen, ModalScreen):
             return
-        steps, action = max(1, SPEEDS[self._speed] // MAX_FRAME_RATE), self._next_action()
+        steps = max(1, SPEEDS[self._speed] // MAX_FRAME_RATE)
+        action = self._next_action()
         self._ahead = max(0, self._ahead - steps)
         command = self._next_command(action, steps)
         if self._ahead and (isinstance(action, Fire) or (command and action is None)):

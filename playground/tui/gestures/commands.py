@@ -42,7 +42,8 @@ class Commands(GesturePart):
         If it `continues` the previous command, both are undone and saved as one.
         """
         session = self.session
-        first, new = session.state.step, session.state.keys
+        first = session.state.step
+        new = session.state.keys
         began = self.opened.began if continues else first
         try:
             command = parse(command) if isinstance(command, str) else command
@@ -126,7 +127,8 @@ class Commands(GesturePart):
     def act_on_all(self, lines: Sequence[str]) -> None:
         """Execute several independent commands, which `undo_command` undoes together."""
         before = self.session.state
-        commands, refused = [], []
+        commands = []
+        refused = []
         for each in lines:
             try:
                 commands.append(self.opened.check_allowed(parse(each)))

@@ -41,7 +41,8 @@ class Dialogs(GesturePart):
         look: form_screen.FormPreview | None = None,
     ) -> None:
         """Open a form, with `look` previewing its effect. A live run waits while it is open."""
-        make, narrator = partial(maker, self.session), self.play.narrator
+        make = partial(maker, self.session)
+        narrator = self.play.narrator
         values = (values or {}) | narrator.form_values
         find_objection = self.opened.find_objection
         try:

@@ -31,14 +31,17 @@ class FaultGestures(GesturePart):
 
     def __init__(self, play: PlayView, commands: Commands, auto: AutoRun, dialogs: Dialogs) -> None:
         super().__init__(play)
-        self._commands, self._auto, self._dialogs = commands, auto, dialogs
+        self._commands = commands
+        self._auto = auto
+        self._dialogs = dialogs
 
     @property
     def node(self) -> Pid:
         """The default node: the selected one, the one that `enter` would run, or the last to
         move.
         """
-        selection, session = self.play.selection, self.session
+        selection = self.play.selection
+        session = self.session
         if selection.node is not None:
             return selection.node
         if isinstance(action := selection.action, Ask | Fire):
@@ -76,7 +79,8 @@ class FaultGestures(GesturePart):
 
     def action_crash(self) -> None:
         """Offer to crash a node or, if the user has selected one that is down, to recover it."""
-        world, pid = self.session.world, self._victim
+        world = self.session.world
+        pid = self._victim
         if pid in world.down and self.play.selection.node is None:
             pid = next((each for each in world.rules.pids if each not in world.down), pid)
         self._dialogs.open_form(faults.crash_form, {"pid": pid})
@@ -88,8 +92,10 @@ class FaultGestures(GesturePart):
         """Open the traitor console for the selected node, the current traitors, or else the sender
         of the selected message.
         """
-        pid, flight = self.play.selection.node, self.play.selection.flight
-        session, like = self.session, flight.envelope if flight else None
+        pid = self.play.selection.node
+        flight = self.play.selection.flight
+        session = self.session
+        like = flight.envelope if flight else None
         start = pid or (like.src if like else session.world.rules.pids[0])
         known = session.world.corrupt and pid is None
         self._dialogs.open_form(

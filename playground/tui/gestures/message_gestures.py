@@ -23,7 +23,8 @@ else:
 class MessageGestures(GesturePart):
     def __init__(self, play: PlayView, commands: Commands, dialogs: Dialogs) -> None:
         super().__init__(play)
-        self._commands, self._dialogs = commands, dialogs
+        self._commands = commands
+        self._dialogs = dialogs
 
     def _selected_flight(self) -> InFlightMessage | None:
         """Return the current message, which must be visible when a key acts on it."""
@@ -36,7 +37,8 @@ class MessageGestures(GesturePart):
         """Apply a verb to the marked messages, or else to the current one."""
         selection = self.play.selection
         if selection.marks:
-            marked, selection.marks = selection.marked(), set()
+            marked = selection.marked()
+            selection.marks = set()
             self._commands.act_on_all([f"{verb} {flight.name}" for flight in marked])
         elif flight := self._selected_flight():
             self._commands.act(f"{verb} {flight.name}")
@@ -44,7 +46,9 @@ class MessageGestures(GesturePart):
     def action_deliver(self) -> None:
         """Deliver the selected message or, if none can arrive, take the step that is due."""
         selection = self.play.selection
-        state, action, flight = selection.state, selection.action, selection.flight
+        state = selection.state
+        action = selection.action
+        flight = selection.flight
         if action is None and flight is None and not selection.is_filtered:
             self._commands.explain_idle()
         elif why := explain_refusal(selection):

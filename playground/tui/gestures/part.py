@@ -61,8 +61,10 @@ class GesturePart:
     """A group of actions. Each `action_<id>` method implements one action."""
 
     def __init__(self, play: PlayView) -> None:
-        self.play, self.screen = play, play.screen
-        self.opened, self.session = play.opened, play.opened.session
+        self.play = play
+        self.screen = play.screen
+        self.opened = play.opened
+        self.session = play.opened.session
 
     def report(self, wrong: str | None) -> None:
         if wrong:

@@ -62,7 +62,8 @@ class RestartGestures(GesturePart):
 
     def __init__(self, play: PlayView, commands: Commands, auto: AutoRun) -> None:
         super().__init__(play)
-        self._commands, self._auto = commands, auto
+        self._commands = commands
+        self._auto = auto
 
     def watch_files(self, announce: Callable[[], None]) -> None:
         """Call `announce` once the protocol or the scenario has been edited."""

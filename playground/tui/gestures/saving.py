@@ -28,7 +28,8 @@ MAX_STEM_LENGTH = 60
 class SaveGestures(GesturePart):
     def __init__(self, play: PlayView, commands: Commands, auto: AutoRun) -> None:
         super().__init__(play)
-        self._commands, self._auto = commands, auto
+        self._commands = commands
+        self._auto = auto
         self._saved: dict[Path, str] = {}  # what this session wrote to each file
 
     def open_form(self, submit: Submit) -> None:

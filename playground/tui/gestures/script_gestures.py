@@ -26,7 +26,8 @@ else:
 class ScriptGestures(GesturePart):
     def __init__(self, play: PlayView, commands: Commands, auto: AutoRun) -> None:
         super().__init__(play)
-        self._commands, self._auto = commands, auto
+        self._commands = commands
+        self._auto = auto
         self._first = 0  # the session step after which the script's last step began
         self.waves = WavePlayer(self.screen, play.narrator, lambda: play.sync(self._first))
 
@@ -41,7 +42,8 @@ class ScriptGestures(GesturePart):
 
     def _continue(self, by_hand: bool) -> None:
         """Move on in the script. During a live run, pause instead, as media players do."""
-        opened, narrator = self.opened, self.play.narrator
+        opened = self.opened
+        narrator = self.play.narrator
         if self._auto.running:
             self._auto.action_run()
         elif narrator.found_more:  # follow the trace that a search found
@@ -112,7 +114,8 @@ class ScriptGestures(GesturePart):
         try:
             played = None if wrong or begun.stopped else self.opened.finish(begun)
         except BadInput as error:
-            wrong, played = error.brief, None
+            wrong = error.brief
+            played = None
         if played is None:
             steps = f"{self.session.state.step - first:,} events"
             stopped = f"stopped after {steps}; this step of the script is incomplete"

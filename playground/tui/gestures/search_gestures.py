@@ -56,7 +56,9 @@ class SearchGestures(GesturePart):
 
     def __init__(self, play: PlayView, commands: Commands, auto: AutoRun, dialogs: Dialogs) -> None:
         super().__init__(play)
-        self._commands, self._auto, self._dialogs = commands, auto, dialogs
+        self._commands = commands
+        self._auto = auto
+        self._dialogs = dialogs
         self._worker = host.current.search_worker()
         self._search: BackgroundSearch | None = None  # running
         self._offer: tuple[BackgroundSearch, SearchReport] | None = None  # not yet shown

@@ -31,7 +31,8 @@ class TimeGestures(GesturePart):
 
     def __init__(self, play: PlayView, commands: Commands, dialogs: Dialogs) -> None:
         super().__init__(play)
-        self._commands, self._dialogs = commands, dialogs
+        self._commands = commands
+        self._dialogs = dialogs
 
     def action_undo(self) -> None:
         self._commands.act("undo")
@@ -56,14 +57,16 @@ class TimeGestures(GesturePart):
         """Open the form that compares two steps. By default it compares the diagram's selected
         step, or the state before the last command, with the current state.
         """
-        selected, step = self.play.selected_step, self.session.state.step
+        selected = self.play.selected_step
+        step = self.session.state.step
         since = self.opened.began if selected in (None, step) else selected
         self._dialogs.open_form(
             faults.changes_form, {"since": str(since)}, self._preview_differences
         )
 
     def _preview_differences(self, form: Form, values: dict[str, str]) -> list[Line]:
-        since, until = values["since"].strip(), values["until"].strip()
+        since = values["since"].strip()
+        until = values["until"].strip()
         found = moments.compare_steps(self.session, since, until)
         if len(found) > MAX_PREVIEW_LINES:
             more = f"… and {len(found) - MAX_PREVIEW_LINES + 1} more lines; enter shows all"

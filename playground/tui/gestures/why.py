@@ -31,7 +31,8 @@ else:
 
 WIDEST_COLUMNS = 116
 
-OTHER_ORDER_KEY, OTHER_ORDER = "o", "other order"
+OTHER_ORDER_KEY = "o"
+OTHER_ORDER = "other order"
 
 
 class _Answer(NamedTuple):
@@ -46,7 +47,8 @@ class _Answer(NamedTuple):
     other: Branch | None = None
 
     def applies_to(self, history: History) -> bool:
-        step, branch = self.found.step, history.branch
+        step = self.found.step
+        branch = history.branch
         return step <= branch.tip and branch.owner(step) is self.owner
 
     def explains(self, violation: Violation) -> bool:
@@ -58,7 +60,8 @@ class Why(GesturePart):
 
     def __init__(self, play: PlayView, commands: Commands, dialogs: Dialogs) -> None:
         super().__init__(play)
-        self._commands, self._dialogs = commands, dialogs
+        self._commands = commands
+        self._dialogs = dialogs
         self._answer: _Answer | None = None
 
     @property
@@ -100,7 +103,8 @@ class Why(GesturePart):
         """Explain the failure of this property or of the first, and return any error message."""
         if not self.opened.solvers_allowed:
             return SOLVERS_OFF
-        session, answer = self.session, self._current
+        session = self.session
+        answer = self._current
         if answer and not name and session.state.step <= answer.found.step:
             self._open(answer.found)
             return None

@@ -114,11 +114,13 @@ def offer_actions(situation: Situation) -> list[UserAction]:
     taught = situation.taught
     labels = {"corrupt": "traitor", "run": "pause" if situation.running else "run"}
     labels |= _label_script_keys(situation.midway, situation.upcoming)
-    possible, offers = _find_possible(situation), []
+    possible = _find_possible(situation)
+    offers = []
     for action in PLAY_ACTIONS:
         if not possible.get(action.id, True) or (taught is not None and action.id not in taught):
             continue
-        label, id = labels.get(action.id, action.label), action.id
+        label = labels.get(action.id, action.label)
+        id = action.id
         if id == "deliver":
             label, id = name_enter(situation.selection, situation.focus)
             if label and id == "deliver" and situation.is_foul:
@@ -153,9 +155,12 @@ def _prioritize(situation: Situation) -> dict[str, int]:
 
 def _find_possible(situation: Situation) -> dict[str, bool]:
     """Return whether each action would do something. Those that are not listed always do."""
-    session, selection, running = situation.session, situation.selection, situation.running
+    session = situation.session
+    selection = situation.selection
+    running = situation.running
     state = selection.state
-    world, timing = state.world, state.world.rules.model.timing
+    world = state.world
+    timing = state.world.rules.model.timing
     up = [world.nodes[pid] for pid in world.rules.pids if pid not in world.down]
     moves = selection.due is not None or any(
         why_not_deliverable(state, state.flights[key]) is None for key in selection.passable
@@ -232,7 +237,8 @@ def spell_enter(selection: Selection) -> str:
 
 def explain_refusal(selection: Selection) -> str:
     """Say why `enter` cannot deliver or fire what is selected, and which key helps; or ""."""
-    world, action = selection.state.world, selection.action
+    world = selection.state.world
+    action = selection.action
     if isinstance(action, Fire) and not is_choice(action):
         name = f"{type(action.timer.bare).__name__} at {action.pid}"
         if world.time is not None and not world.time.is_due(action.pid, action.timer):

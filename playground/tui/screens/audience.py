@@ -77,12 +77,15 @@ class WatchedLecture(AudienceMixin, LectureView):
         self._tail = JournalFollower(Path(here.journal)) if here.journal else None
         if self._tail is not None:
             self._tail.replay(here.size)
-            session, playback, since = self._tail.session, self._tail.playback, here.since
+            session = self._tail.session
+            playback = self._tail.playback
+            since = here.since
         else:
             playback = Playback(scenario.load(Path(here.script)))
             for _ in playback.play(playback.numbering.until(min(here.step, playback.total))):
                 pass
-            session, since = playback.session, playback.began
+            session = playback.session
+            since = playback.began
         opened = OpenSession(session, playback, Journal(Path()))
         super().__init__(opened, ScriptNarrator(opened), since)
         self.here = here
@@ -134,7 +137,8 @@ class WatchedComparison(AudienceMixin, ComparisonView):
 
     def redraw(self) -> None:
         look = self.here.look
-        self.board.alone, self.board.chosen = look.alone, look.selected or 0
+        self.board.alone = look.alone
+        self.board.chosen = look.selected or 0
         super().redraw()
 
 

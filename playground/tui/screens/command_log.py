@@ -17,7 +17,9 @@ class CommandLog:
     """Listens to the session and logs each command with its effects."""
 
     def __init__(self, opened: OpenSession, log: Log, steps: StepLog) -> None:
-        self._opened, self._log, self._steps = opened, log, steps
+        self._opened = opened
+        self._log = log
+        self._steps = steps
         self._logged = 0
 
     def begin(self) -> None:

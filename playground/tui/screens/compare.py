@@ -62,7 +62,8 @@ else:
 SINGLE_LANE_COMMANDS = frozenset({*HISTORY_COMMANDS, "until", "save", "changed", *VERBS})
 """Commands that work only in a single lane."""
 
-BAR_ROWS, PROMPT_ROWS = 2, 3
+BAR_ROWS = 2
+PROMPT_ROWS = 3
 """The rows of the title and the keys, and those of a short question."""
 
 ROOMY_ROWS = 32
@@ -94,7 +95,8 @@ class Compare(QuizScreen, CommandScreen):
         self._pressed = 0  # the number of turns before the last key press
         self.hues = self.narrator.hues
         self.board = Board(side_by_side, self.hues)
-        self._story, self._prompt = NarrationPane("story"), NarrationPane("prompt")
+        self._story = NarrationPane("story")
+        self._prompt = NarrationPane("prompt")
         self._story.can_focus = self._prompt.can_focus = False  # so that keys act on all lanes
         self._reading = False  # whether the narration is maximised
         self.waves = WavePlayer(self, self.narrator, self._show_wave)
@@ -149,9 +151,12 @@ class Compare(QuizScreen, CommandScreen):
         )
         columns, rows = self.app.size
         rows -= BAR_ROWS
-        story_rows, (before, above, below) = self._reserve_story_rows(), self._make_page()
+        story_rows = self._reserve_story_rows()
+        before, above, below = self._make_page()
         if self._reading:
-            above, below, story_rows = self._list_everything(), [], rows - self.typing
+            above = self._list_everything()
+            below = []
+            story_rows = rows - self.typing
         elif self.narrator.sheet and not self._has_room(rows - story_rows, below):
             above, below, story_rows = [*below, (), *above], [], rows - self.typing
         elif self._count_rows([*before, *above]) <= story_rows:
@@ -202,7 +207,9 @@ class Compare(QuizScreen, CommandScreen):
         return min(max(longest, 2), self.app.size.height // 4)
 
     def _make_page(self) -> StoryPage:
-        lanes, narrator, key = self.side_by_side, self.narrator, key_of("next", COMPARE_ACTIONS)
+        lanes = self.side_by_side
+        narrator = self.narrator
+        key = key_of("next", COMPARE_ACTIONS)
         text = narrator.current_text()
         if narrator.sheet:
             return StoryPage([], [narrator.sheet_hint()], text)
@@ -224,7 +231,8 @@ class Compare(QuizScreen, CommandScreen):
 
     def _list_everything(self) -> list[Line]:
         """Return the whole narration, its commands, and how the lanes differ."""
-        lanes, lines = self.side_by_side, [*chain(*self._make_page())]
+        lanes = self.side_by_side
+        lines = [*chain(*self._make_page())]
         if not lanes.rows:
             return [*lines, *format_sources(lanes.comparison.seeds)]
         if not self.narrator.withheld:
@@ -398,7 +406,8 @@ class Compare(QuizScreen, CommandScreen):
         self.inform("copied the narration and the differences")
 
     def action_open(self) -> None:
-        name, lanes = self._chosen, self.side_by_side
+        name = self._chosen
+        lanes = self.side_by_side
         title = f"{lanes.comparison.title}: {name}"
         self.post_message(self.Opened(title, lanes.copy(name), lanes.lines(name)))
 

@@ -71,7 +71,8 @@ class ComparisonView(Presenter):
 
     def _narrate(self, most: int) -> int:
         """Show the narration, in large letters if they fit in `most` rows; return its height."""
-        narration, script = self.query_one(Narration), self.side_by_side.comparison
+        narration = self.query_one(Narration)
+        script = self.side_by_side.comparison
         if self.narrator.withheld:
             narration.show_status(self.narrator.current_text(), self.app.size.width)
             return narration.count()

@@ -29,7 +29,9 @@ class CompareReview(Compare):
             self.query_one(Title).set_content(title, line(f"{self.review.heading} "))
 
     def _make_page(self) -> StoryPage:
-        page, lanes, narrator = super()._make_page(), self.side_by_side, self.narrator
+        page = super()._make_page()
+        lanes = self.side_by_side
+        narrator = self.narrator
         if narrator.open or narrator.wave:
             return page
         has_more = narrator.has_more or not lanes.over

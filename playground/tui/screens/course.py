@@ -39,7 +39,8 @@ else:
 BAR_ROWS = 2
 """The rows of the title and the footer."""
 
-WEEK_COLUMNS, STAGE_COLUMNS = 17, 12
+WEEK_COLUMNS = 17
+STAGE_COLUMNS = 12
 
 SLIDE_SHARE = 0.45
 """The largest share of an index's width that the titles of the slides take."""
@@ -154,7 +155,8 @@ class Contents(ListScreen):
         if file.is_index:
             lines = _format_slides(file.places, self.app.size.width - 3)
         else:
-            done, columns = read_completed(), self.app.size.width - 3
+            done = read_completed()
+            columns = self.app.size.width - 3
             lines = [_format_part(place, done, columns) for place in self._rows]
         self.query_one(PartList).show(lines)
 
@@ -165,7 +167,8 @@ class Contents(ListScreen):
     @on(Lines.Moved, "#parts")
     def _describe_highlighted(self) -> None:
         if self._is_long:
-            place, about = self._highlighted, self.query_one("#about", Prose)
+            place = self._highlighted
+            about = self.query_one("#about", Prose)
             columns = self.app.size.width - FRAME_COLUMNS
             is_index = place.file.is_index
             lines = _describe_lesson(place, columns) if is_index else _describe_week(place)
@@ -187,7 +190,8 @@ def _format_part(place: CoursePlace, done: list[str], columns: int) -> Line:
             (f"{pad('', WEEK_COLUMNS)}{pad('score', STAGE_COLUMNS)}  ", "dim"),
             (str(place.score), "now"),
         )
-    part, when = place.part, f"{place.began:3}′"
+    part = place.part
+    when = f"{place.began:3}′"
     if part.week:
         begins = place.before is None or place.before.part.week != part.week
         week = f"{part.week:2} {place.file.course.week[part.week - 1].title}" if begins else ""
@@ -230,7 +234,8 @@ def _describe_lesson(place: CoursePlace, columns: int) -> list[Line]:
         if place.script is None:
             lines = terminal.format_page(place.part.text, columns)
         else:
-            script, done = load_script(place.script), record_name(place.script) in read_completed()
+            script = load_script(place.script)
+            done = record_name(place.script) in read_completed()
             about = script.lesson if done else "".join(step.say for step in script.step[:1])
             lines = parse_paragraphs(about)
     except BadInput as error:
@@ -259,7 +264,8 @@ class Page(CourseScreen, CommandScreen):
         self.publish_position()
 
     def _show_position(self, overflows: bool) -> None:
-        place, parts = self.place, len(self.place.file.course.part)
+        place = self.place
+        parts = len(self.place.file.course.part)
         plan = "" if place.file.is_index else f" · {place.began}′ · {place.part.minutes} min"
         more = "↓ more · " if overflows else ""
         self.set_title(f"{more}{place.number + 1} of {parts}{plan}")

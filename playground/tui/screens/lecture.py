@@ -28,7 +28,8 @@ class Lecture(LectureView):
 
     def __init__(self, play: Play) -> None:
         super().__init__(play.opened, play.narrator, play.since, play.selection)
-        self.play, self._gestures = play, play.gestures
+        self.play = play
+        self._gestures = play.gestures
         self.stage_panes.allow_travel(play.gestures.why.find_mark)
         self.stage_panes.stage.describe_idle = play.opened.why_idle
         play.selection.select(None)
@@ -107,7 +108,8 @@ class Lecture(LectureView):
     def action_forward(self) -> None:
         """Reveal the answer or take the next step, as on the play screen."""
         self.selecting = False
-        opened, narrator = self.opened, self.narrator
+        opened = self.opened
+        narrator = self.narrator
         free = self.running or not self.has_script or (narrator.passed and self.unnarrated)
         if self.has_class("-blank"):
             self.action_blank()
@@ -121,7 +123,8 @@ class Lecture(LectureView):
         elif not self.open_next_part():
             self._stop_timer()
             self.redraw()
-            back, leave = key_of("back", LECTURE_ACTIONS), key_of("leave", LECTURE_ACTIONS)
+            back = key_of("back", LECTURE_ACTIONS)
+            leave = key_of("leave", LECTURE_ACTIONS)
             self.inform(f"end of the script; {back} goes back, {leave} leaves the lecture")
 
     def action_back(self) -> None:

@@ -39,7 +39,10 @@ class LectureView(Presenter):
     ) -> None:
         """Initially, changes after step `since` are marked."""
         super().__init__(opened.place)
-        self.opened, self.hues, self.narrator, self.since = opened, opened.hues, narrator, since
+        self.opened = opened
+        self.hues = opened.hues
+        self.narrator = narrator
+        self.since = since
         self.verdicts = IdleVerdicts(self, opened, self.show_verdicts)
         self.stage_panes = StagePanes(opened.session, opened.hues, selection)
         self._picture = LargePicture(self.stage_panes.picture)
@@ -93,14 +96,16 @@ class LectureView(Presenter):
         return bool(self.running)
 
     def show_verdicts(self) -> None:
-        rows, notes = self.verdicts.list_rows(), self.verdicts.list_notes()
+        rows = self.verdicts.list_rows()
+        notes = self.verdicts.list_notes()
         outside = self.opened.session.spell_outside(self.stage_panes.selection.state)
         self.query_one(PropertyBar).set_content(rows, outside, True, notes=notes)
         self.redraw()  # a violation takes more rows
 
     def redraw(self) -> None:
         """Show the heading, the narration and the notes, and lay out the panes."""
-        script, state = self.opened.playback, self.opened.session.state
+        script = self.opened.playback
+        state = self.opened.session.state
         noted = script.joining.collect_notes(script.done) if script else ""
         place = self.narrator.add_wave(self.narrator.place) or f"event {state.step}"
         if self.narrator.hints.have_begun:
@@ -109,7 +114,8 @@ class LectureView(Presenter):
         rest -= self.query_one(PropertyBar).count()
         if self.has_class("-small"):
             return
-        stage, (columns, rows) = self.stage_panes.stage, self.app.size
+        stage = self.stage_panes.stage
+        columns, rows = self.app.size
         stage.show_selection(stage.look._replace(selecting=self.shows_selection))
         # The cards stay in place while the narration varies and the caption comes and goes.
         limit = rows * 3 // 4 - (0 if self.shows_selection else CAPTION_ROWS)
@@ -122,7 +128,8 @@ class LectureView(Presenter):
 
     def _narrate(self, rest: int, needed: int) -> int:
         """Show the narration and return its height. Large letters get only spare rows."""
-        narration, size = self.query_one(Narration), self.app.size
+        narration = self.query_one(Narration)
+        size = self.app.size
         if self.unnarrated:
             narration.show_status([self._describe_last_step(), self.narrator.withheld], size.width)
             return narration.count()
@@ -167,7 +174,8 @@ class LectureView(Presenter):
         command = line(
             (f"{make_visible(self.last_command)} · " if self.last_command else "", "now")
         )
-        log, columns = self.stage_panes.diagram.step_log, self.app.size.width - FRAME_COLUMNS
+        log = self.stage_panes.diagram.step_log
+        columns = self.app.size.width - FRAME_COLUMNS
         return command + draw_headline(
             log, state, self.since, max(columns - line_width(command), 0)
         )

@@ -43,7 +43,8 @@ else:
 ALL_FAMILIES = "all"
 NARROW_COLUMNS = 100
 
-PREVIEW_DELAY, FIRST_SCREEN_DELAY = 0.02, 0.1
+PREVIEW_DELAY = 0.02
+FIRST_SCREEN_DELAY = 0.1
 """The delays in seconds before the first preview loads a protocol, and before a highlighted
 scenario is played to preview its first screen.
 """
@@ -249,7 +250,8 @@ class Menu(ActionScreen):
 
     def action_clear(self) -> None:
         """Clear the filter or, if it is already clear, leave the menu."""
-        entry, families = self.query_one(Input), self.query_one(Families)
+        entry = self.query_one(Input)
+        families = self.query_one(Families)
         if not entry.value and not families.cursor:
             self.post_message(self.Left())
         entry.value = ""

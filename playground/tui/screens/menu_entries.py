@@ -34,12 +34,15 @@ else:
     scenario = lazy_import("playground.catalog.scenario")
     narration_text = lazy_import("playground.tui.session.narration_text")
 
-RESUME_ENTRY, MISSED_ENTRY, SCORE_ENTRY = ":resume", ":missed", ":score"
+RESUME_ENTRY = ":resume"
+MISSED_ENTRY = ":missed"
+SCORE_ENTRY = ":score"
 
 EARLIER_FAMILY = "earlier runs"
 """The family of all journals but the newest."""
 
-START_FAMILY, SEMESTER_FAMILY = "start here", "semester"
+START_FAMILY = "start here"
+SEMESTER_FAMILY = "semester"
 
 
 def all_entries() -> list[Entry]:
@@ -47,7 +50,8 @@ def all_entries() -> list[Entry]:
     scenarios, first lessons, the weeks, each family's protocols with their scenarios, and earlier
     runs.
     """
-    journals, done = [*find_all()], read_completed()
+    journals = [*find_all()]
+    done = read_completed()
     packaged = {b.name: b._replace(done=b.name in done) for b in entries.list_installed()}
     weeks = [*_list_weeks(packaged)]
     deeper = {entry.name for entry in weeks if entry.is_deeper}
@@ -70,7 +74,8 @@ def _list_weeks(packaged: dict[str, Entry]) -> Iterator[Entry]:
     for number, week in enumerate(semester.course.week, 1):
         parts = [place.part for place in semester.list_week(number)]
         own = [packaged[part.play]._replace(more=part.stage) for part in parts]
-        done, minutes = sum(entry.done for entry in own), sum(part.minutes for part in parts)
+        done = sum(entry.done for entry in own)
+        minutes = sum(part.minutes for part in parts)
         more = f"{minutes} min" + (f" · {done} of {len(own)} done" if done else "")
         score = [_score_entry(scores[number])] if number in scores else []
         if score:  # the list has no room for all three
@@ -94,7 +99,8 @@ def _missed_entry() -> Iterator[Entry]:
 
 def _next_entry(packaged: dict[str, Entry]) -> Iterator[Entry]:
     if place := find_unfinished():
-        week, entry = place.part.week, packaged[place.part.play]
+        week = place.part.week
+        entry = packaged[place.part.play]
         yield entry._replace(family="", title=f"Continue week {week}: {entry.title}", week=week)
 
 
@@ -104,7 +110,8 @@ def _continue_entry(journal: LastSession) -> Entry:
 
 
 def _earlier_entry(journal: LastSession) -> Entry:
-    name, title = str(journal.path), clip(_title(journal), 45)
+    name = str(journal.path)
+    title = clip(_title(journal), 45)
     entry = _continue_entry(journal)
     return entry._replace(name=name, family=EARLIER_FAMILY, title=title, more=EARLIER_FAMILY)
 
@@ -190,7 +197,8 @@ def _conclude(entry: Entry, lesson: str) -> list[Line]:
 
 
 def _describe_week(week: int) -> list[Line]:
-    file, done = read_semester(), read_completed()
+    file = read_semester()
+    done = read_completed()
     lines = [line((file.name_week(week), "strong")), line(file.describe_week(week)), ()]
     if page := find_score_page(file, week, AnswerRecord()):
         lines.insert(1, line((f"Score: {page.score}", "now")))

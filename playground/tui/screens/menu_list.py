@@ -33,7 +33,8 @@ class EntryList(CursorLines, can_focus=False):
         """
         here = self.entry if words == self._words else None
         refold = words != self._words or found != self._entries
-        self._entries, self._words = found, words
+        self._entries = found
+        self._words = words
         installed = (entry for entry in found if entry.name.startswith(f"{entry.family}/"))
         self._lessons = group_lessons(() if words else installed)
         for entry in () if words else found:
@@ -48,7 +49,8 @@ class EntryList(CursorLines, can_focus=False):
         if here and here in self._lessons.get(_name_group(here), ()):
             self._unfolded.add(_name_group(here))
         folded = {lesson for own in self._lessons.values() for lesson in own}
-        self._rows, family = [], ""
+        self._rows = []
+        family = ""
         for entry in (entry for entry in self._entries if entry not in folded):
             if entry.family != family and not self._words:
                 family = entry.family
@@ -111,7 +113,8 @@ class EntryList(CursorLines, can_focus=False):
         return clip_line(line(mark, *self._describe(row)), self.columns)
 
     def _describe(self, row: Entry) -> Line:
-        title, about = make_visible(row.title), make_visible(row.about)
+        title = make_visible(row.title)
+        about = make_visible(row.about)
         if row.kind == "continue":
             return line((title, "now"), (f"  {about}", "dim"))
         if row.kind == "answers":

@@ -15,7 +15,8 @@ from playground.text.styled_text import Cell, Line, line, make_visible, pad
 from playground.tui.dialogs.long_run_screen import run_briefly
 from playground.views.view import NodeView, event_text, node_view
 
-MAX_NODES, MAX_MESSAGES = 9, 6
+MAX_NODES = 9
+MAX_MESSAGES = 6
 """The most nodes and messages to list; the rest are counted."""
 
 EMPTY_VALUES = ("-", "{}", "()", "0", '""', "false", "idle")

@@ -63,7 +63,9 @@ class Play(QuizScreen, CommandScreen):
 
     def __init__(self, opened: OpenSession) -> None:
         super().__init__()
-        self.opened, self.hues, self.narrator = opened, opened.hues, narrator_for(opened)
+        self.opened = opened
+        self.hues = opened.hues
+        self.narrator = narrator_for(opened)
         self.since = 0
         self.lecture: Lecture | None = None
         """The lecture screen that covers this one, if any. Redraws then go to it."""
@@ -172,7 +174,8 @@ class Play(QuizScreen, CommandScreen):
 
         While the narrator has a wave, show the state after that instead.
         """
-        step, wave = self.opened.session.state.step, self.narrator.wave
+        step = self.opened.session.state.step
+        wave = self.narrator.wave
         self.since = max(step - 1, 0) if since is None else min(since, step)
         if wave is None:
             self._move_selection()
@@ -198,7 +201,8 @@ class Play(QuizScreen, CommandScreen):
 
     def _move_selection(self) -> None:
         """After an action, select what can happen next. A live run leaves a node selected."""
-        session, selection = self.opened.session, self.selection
+        session = self.opened.session
+        selection = self.selection
         if selection.state is not session.state:
             selection.follow(session.state)
             if not self.gestures.auto.running:
@@ -225,7 +229,8 @@ class Play(QuizScreen, CommandScreen):
     def show_status(self) -> None:
         if not self.panes.size or self.gone:
             return
-        session, details = self.opened.session, self.panes.details
+        session = self.opened.session
+        details = self.panes.details
         rows, notes = self._verdicts_shown = self.verdicts.list_rows(), self.verdicts.list_notes()
         outside = session.spell_outside(self.selection.state)
         classifies = self._witness.needed and (details or self.opened.is_about_detectors)
@@ -236,7 +241,8 @@ class Play(QuizScreen, CommandScreen):
         self.panes.verdicts.set_content(rows, outside, details, valence, badges, notes)
         status: list[Cell] = [(self.gestures.searching.status, "now")]
         status += [summarize_verdicts(rows, outside), (self.gestures.auto.running, "now")]
-        place, columns = self.narrator.heading, self.panes.size.width
+        place = self.narrator.heading
+        columns = self.panes.size.width
         ends = title_ends(
             session, self.selection.state, self.opened.title, place, status, columns, details
         )
@@ -261,7 +267,8 @@ class Play(QuizScreen, CommandScreen):
     @on(Lines.Moved, "#queue")
     def redraw(self) -> None:
         """Lay out and draw all panes for the state that the stage has."""
-        panes, stage = self.panes, self.stage_panes.stage
+        panes = self.panes
+        stage = self.stage_panes.stage
         self.show_status()
         self.stage_panes.set_detailed(panes.details and panes.alone != "stage")
         if panes.alone == "stage" and self.selection.is_filtered:  # it draws every message
@@ -277,7 +284,8 @@ class Play(QuizScreen, CommandScreen):
 
     def _show_story(self) -> tuple[int, int]:
         """Show the narration, and return the heights of its two panes."""
-        panes, narrator = self.panes, self.narrator
+        panes = self.panes
+        narrator = self.narrator
         if panes.alone == "story":
             panes.story.set_paragraphs(narrator.lines())
             return 0, 0
@@ -295,7 +303,8 @@ class Play(QuizScreen, CommandScreen):
         state = self.selection.state
         if not state.step:
             return line(make_visible(self.opened.session.protocol.title))
-        log, steps = self.stage_panes.diagram.step_log, state.step - self.since
+        log = self.stage_panes.diagram.step_log
+        steps = state.step - self.since
         reached, command = self.gestures.commands.done
         count = f" ({steps} events)" if steps > 1 and not self.gestures.auto.running else ""
         named = count and reached is state
@@ -322,7 +331,8 @@ class Play(QuizScreen, CommandScreen):
 
     def offer_keys(self, focus: str = "") -> list[UserAction]:
         """Return the actions that make sense now, with the pane `focus` focused."""
-        opened, narrator = self.opened, self.narrator
+        opened = self.opened
+        narrator = self.narrator
         if narrator.wave:
             return offer_during_waves(PLAY_ACTIONS)
         continues = opened.scripted or (opened.place is not None and not narrator.passed)

@@ -33,12 +33,15 @@ class ViewActions:
     """The actions that leave the session unchanged."""
 
     def __init__(self, play: Play) -> None:
-        self.play, self._diagram = play, play.stage_panes.diagram
+        self.play = play
+        self._diagram = play.stage_panes.diagram
 
     def action_copy(self) -> None:
         """Copy the focused pane's content: a node, a step, the log, or the selected messages."""
-        diagram, selection = self._diagram, self.play.selection
-        session, flights = self.play.opened.session, selection.marked()
+        diagram = self._diagram
+        selection = self.play.selection
+        session = self.play.opened.session
+        flights = selection.marked()
         if diagram.has_focus and diagram.step:
             text = diagram.step_log[diagram.step].event.command
         elif selection.node is not None:
@@ -83,7 +86,8 @@ class ViewActions:
             first = flight.envelope.dst if flight else play.opened.session.world.rules.pids[0]
             self.action_node(play.selection.node or first)
         elif name == "cluster":
-            play.panes.details, play.panes.alone = False, ""
+            play.panes.details = False
+            play.panes.alone = ""
             self._go_home()
         else:
             play.selection.select(None)
@@ -102,7 +106,8 @@ class ViewActions:
 
     def action_maximise(self) -> None:
         """Maximise the focused pane, or restore all panes."""
-        panes, name = self.play.panes, self.play.focused.id if self.play.focused else None
+        panes = self.play.panes
+        name = self.play.focused.id if self.play.focused else None
         panes.alone = name if name and name in panes.plan and not panes.alone else ""
         self.play.redraw()
 

@@ -42,11 +42,15 @@ def _limit_prompt(rows: int) -> int:
 class PlayLayout:
     def __init__(self, screen: Screen[None], panes: StagePanes, details: bool) -> None:
         """With `details`, start as the user last chose to; otherwise start with the stage."""
-        self._screen, self._panes = screen, panes
-        self.story, self.prompt = NarrationPane("story"), NarrationPane("prompt")
-        self.queue, self.log = Queue(panes.selection), Log()
+        self._screen = screen
+        self._panes = panes
+        self.story = NarrationPane("story")
+        self.prompt = NarrationPane("prompt")
+        self.queue = Queue(panes.selection)
+        self.log = Log()
         self.effect = Prose(id="effect", indent=2, title="preview")
-        self.verdicts, self._tiles = PropertyBar(), Tiles()
+        self.verdicts = PropertyBar()
+        self._tiles = Tiles()
         self.plan: Plan = {}
         self.size = Size()
         self.details = False

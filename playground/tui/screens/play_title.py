@@ -41,7 +41,9 @@ def title_ends(
 
     If space is short, the model's summary is omitted first and the current faults last.
     """
-    world, step, tip = state.world, state.step, session.history.branch.tip
+    world = state.world
+    step = state.step
+    tip = session.history.branch.tip
     left = line((f" {make_visible(title)}", "strong"))
     position = line((f" · {place}" if place else "", "dim"))
     count = f"event {step} of {tip} " if tip > step else f"event {step} "

@@ -15,14 +15,19 @@ from playground.views.view import describe_origin
 
 class TracePane:
     def __init__(self, opened: OpenSession, layout: PlayLayout, panes: StagePanes) -> None:
-        self._opened, self._pane, self._queue = opened, layout.effect, layout.queue
-        self._diagram, self._stage = panes.diagram, panes.stage
+        self._opened = opened
+        self._pane = layout.effect
+        self._queue = layout.queue
+        self._diagram = panes.diagram
+        self._stage = panes.stage
         self._shown: object = None
 
     def show(self, plan: Plan) -> None:
         """Preview the current message or, while the diagram has focus, describe its step."""
-        selection, diagram = self._queue.selection, self._diagram
-        step, flight = diagram.step if diagram.has_focus else 0, selection.flight
+        selection = self._queue.selection
+        diagram = self._diagram
+        step = diagram.step if diagram.has_focus else 0
+        flight = selection.flight
         columns = plan["effect"].width - FRAME_COLUMNS
         row_columns = plan["queue"].width - FRAME_COLUMNS if "queue" in plan else 0
         action = selection.action

@@ -43,7 +43,8 @@ MAX_NOTES_ROWS = 8
 PACES = (0.5, 0.7, 1.0, 1.4, 2.0)
 """The reading speeds, as multiples of the default."""
 
-SECONDS_PER_WORD, MIN_SECONDS = 0.4, 4.0
+SECONDS_PER_WORD = 0.4
+MIN_SECONDS = 4.0
 """The reading time per word and the minimum time per step, in seconds."""
 
 
@@ -251,7 +252,8 @@ class Presenter(CommandScreen):
         if self.typing or (event.widget is not None and event.widget.id == "keys"):
             return
         narration = self.query_one(Narration)
-        x, y = event.screen_x - narration.region.x, event.screen_y - narration.region.y
+        x = event.screen_x - narration.region.x
+        y = event.screen_y - narration.region.y
         number = (
             narration.choice_at(x, y) if event.widget is narration and self.narrator.open else 0
         )

@@ -68,7 +68,8 @@ class ComparisonNarrator(RulesNarrator):
             return [self._describe_last_turn(), reason]
         if sheet := self.sheet:
             return sheet.draw()
-        comparison, done = self._lanes.comparison, self._lanes.done
+        comparison = self._lanes.comparison
+        done = self._lanes.done
         if self.concluded:
             return conclusion_lines(self._lesson)
         if not done:

@@ -67,7 +67,8 @@ class Divergence:
         return history.branch.owner(history.step), history.step, self._playback.done
 
     def _check(self) -> list[Expectation]:
-        session, done = self._playback.session, self._playback.done
+        session = self._playback.session
+        done = self._playback.done
         table = self._playback.scenario.step[done - 1].expect if done else {}
         results = []
         for what, expected in flatten(session, table):
@@ -82,7 +83,8 @@ class Divergence:
 
         Duplicates of messages in flight are ignored.
         """
-        playback, session = self._playback, self._playback.session
+        playback = self._playback
+        session = self._playback.session
         if session.state.step > MAX_COMPARED_STEPS:
             return False
         try:

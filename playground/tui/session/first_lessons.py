@@ -58,7 +58,8 @@ def find_unfinished(week: int = 0) -> course.CoursePlace | None:
 
     The first lessons lie in late weeks, so finishing them does not skip the weeks before.
     """
-    done, places = read_completed(), read_semester().places
+    done = read_completed()
+    places = read_semester().places
     numbers = {place.part.play: place.number for place in places}
     reached = [numbers[name] for name in done if name in numbers and name not in FIRST_LESSONS]
     start = reached[-1] if reached else 0

@@ -21,7 +21,8 @@ from playground.views.violation import lead_with_violation
 IDLE_SECONDS = 0.15
 """The idle time in seconds before slow verdicts are computed."""
 
-SLICE_SECONDS, PAUSE_SECONDS = 0.005, 0.002
+SLICE_SECONDS = 0.005
+PAUSE_SECONDS = 0.002
 """The length in seconds of one slice of work, and of the pause for keys and drawing after it."""
 
 
@@ -29,7 +30,9 @@ class IdleVerdicts:
     """Holds the verdicts on the state that a screen shows, and calls `show` when it has more."""
 
     def __init__(self, screen: Screen[None], opened: OpenSession, show: Callable[[], None]) -> None:
-        self._screen, self._session, self._show = screen, opened.session, show
+        self._screen = screen
+        self._session = opened.session
+        self._show = show
         self._timer = TimerSlot()
         self._state = opened.session.state
         self._outlook = Outlook({})
@@ -51,11 +54,13 @@ class IdleVerdicts:
         A `moving` run is never idle. It keeps an outlook until a fault, a request or a goal
         changes, and needs none while all nodes are up and connected.
         """
-        session, world = self._session, state.world
+        session = self._session
+        world = state.world
         pending = [(each.pid, each.input) for each in state.requests if each.pending]
         situation = world.down, world.cuts, state.asks, pending, set(state.goals)
         same = situation == self._situation and (moving or state is self._state)
-        self._state, self._situation = state, situation
+        self._state = state
+        self._situation = situation
         faulty = bool(world.down or world.cuts)
         if same and moving and faulty and (self._timer or self._outlook.words):
             return
@@ -81,7 +86,8 @@ class IdleVerdicts:
 
     def _judge(self) -> Computation[Outlook]:
         words = yield from self._session.judging()
-        state, properties = self._session.state, self._session.properties
+        state = self._session.state
+        properties = self._session.properties
         return (yield from foresee(state, properties, list_cut_off(state), words))
 
     def _start(self, delay: float, work: Computation[Outlook], state: State | None) -> None:

@@ -29,7 +29,8 @@ def publish_run(
     script = opened.playback
     place = _add_question(_make_place(opened.place, script.file.path if script else None), narrator)
     if script is not None:
-        done, left = script.done, script.left
+        done = script.done
+        left = script.left
         if left is not None:
             done = sum(taken.stop <= left + 1 for taken, _ in script.executed)
         place = place._replace(step=done, diverged=left is not None)

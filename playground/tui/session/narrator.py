@@ -133,7 +133,8 @@ class ScriptNarrator(RulesNarrator):
     @property
     def found_more(self) -> bool:
         """Whether the search's trace has another step."""
-        trail, done = self.trail, self.walked
+        trail = self.trail
+        done = self.walked
         return trail is not None and done is not None and done < len(trail.answer.sentences)
 
     @property
@@ -297,7 +298,8 @@ class ScriptNarrator(RulesNarrator):
 
     def _build_verdict_page(self, playback: Playback, task: Task) -> StoryPage | None:
         """Return the feedback on a claim. After a wrong one, a move or hint returns to the task."""
-        attempt, is_right = self._opened.attempt, self._opened.is_claim_right
+        attempt = self._opened.attempt
+        is_right = self._opened.is_claim_right
         if attempt is None or is_right is None:
             return None
         if not is_right and (self._has_hint_since_claim or not attempt.has_just_claimed):
@@ -307,7 +309,8 @@ class ScriptNarrator(RulesNarrator):
     @property
     def _grade(self) -> Grade | None:
         """The grade of a challenge whose goal has been reached, or whose rules were broken."""
-        session, task = self._opened.session, self._task
+        session = self._opened.session
+        task = self._task
         if task is None:
             return None
         state = session.state
@@ -317,7 +320,8 @@ class ScriptNarrator(RulesNarrator):
             if graded is None or graded != _identify_first_violation(state):
                 return None
         elif self._graded is not state:
-            self._graded, self._last_grade = state, task.grade_session(session)
+            self._graded = state
+            self._last_grade = task.grade_session(session)
         grade = self._last_grade
         begun = state.step > task.start.step
         return grade if grade and (grade.reached or (begun and grade.breaks_rule)) else None

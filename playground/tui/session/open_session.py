@@ -111,12 +111,14 @@ class OpenSession:
 
     def make_successor(self, replay: ReloadedSession, moves: Sequence[PastMove]) -> OpenSession:
         """Return this session's successor, after `moves` were replayed on edited files."""
-        session, playback = replay.session, replay.playback
+        session = replay.session
+        playback = replay.playback
         log = self.journal
         if not self._is_example:
             log = Journal.begin(session, playback, past=replay.lines)
         opened = OpenSession(session, playback, log, self._title)
-        opened.place, opened._is_example = self.place, self._is_example
+        opened.place = self.place
+        opened._is_example = self._is_example
         opened.review = self.review
         if replay.problems:
             opened._unreplayed = moves, session.history.mark().tips
@@ -264,7 +266,8 @@ class OpenSession:
         """Describe what the nodes are waiting for, and which key lets the run continue."""
         if self.waits_for_script:
             return f"the nodes are waiting for the script: `{key_of('next')}` continues it"
-        state, properties = self.session.state, self.session.properties
+        state = self.session.state
+        properties = self.session.properties
         return why_idle(state, properties, lambda r: key_of(_REMEDY_ACTIONS.get(r, r)))
 
     @cached_property
@@ -393,7 +396,8 @@ class OpenSession:
         """Undo one step of the script with those joined to it, or return to where the run left it;
         without a script, undo one step. Return False at the start of the run.
         """
-        here, script = self.session.state.step, self.playback
+        here = self.session.state.step
+        script = self.playback
         if script is not None and script.done and script.left is None and not script.passed:
             self._return_to(script, script.joining.find_previous(script.done))
             return True

@@ -51,7 +51,8 @@ class Review:
         return f"{key_of('app.following')} {onward}{playing}"
 
     def summarize(self) -> str:
-        total, missed = len(self.questions), len(self._list_still_missed())
+        total = len(self.questions)
+        missed = len(self._list_still_missed())
         settled = f"{total - missed} of {format_count(total, 'missed question')} now right"
         return f"{settled}; {missed} will come back" if missed else settled
 

@@ -59,7 +59,8 @@ def find_score_page(file: CourseFile, week: int, record: AnswerRecord) -> ScoreP
     lessons = _list_lessons(places) if record else []
     if not any(record.has_answers(script) for _, script in lessons):
         return None
-    parts, counted = [], set()
+    parts = []
+    counted = set()
     for place, script in lessons:
         own = [asked for asked in record.grade(script) if _counts(asked, place)]
         new = tuple(asked for asked in own if (asked.script, asked.done) not in counted)

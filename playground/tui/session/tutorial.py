@@ -148,7 +148,8 @@ class TutorialNarrator(ScriptNarrator):
 
     def _instruction(self, exercise: Exercise) -> Line:
         """Name the key for the exercise, or how to continue if it has become impossible."""
-        state, action = self._opened.session.state, exercise.action
+        state = self._opened.session.state
+        action = exercise.action
         flights = state.flights.values()
         usable = (f for f in flights if action != "deliver" or not why_not_deliverable(state, f))
         if action in ("deliver", "drop", "duplicate") and next(usable, None) is None:

@@ -31,7 +31,9 @@ class WavePlayer:
     """Sets the narrator's `wave`, and calls `show` whenever that has changed."""
 
     def __init__(self, screen: Screen[None], narrator: Questions, show: Callable[[], None]) -> None:
-        self._screen, self._narrator, self._show = screen, narrator, show
+        self._screen = screen
+        self._narrator = narrator
+        self._show = show
         self._timer = TimerSlot()
         self._ends: list[list[int]] = []  # for each session: its first step, then its waves' ends
 

@@ -37,7 +37,8 @@ from playground.tui.widgets.prose import Prose
 if TYPE_CHECKING:
     from playground.views.view import PropertyRow
 
-MIN_COLUMNS, MIN_ROWS = 60, 16
+MIN_COLUMNS = 60
+MIN_ROWS = 16
 
 WIDE_COLUMNS = 100
 """The width below which the bars are abbreviated."""
@@ -202,7 +203,8 @@ class KeyBar(Buttons):
         """Offer these actions or, while the user is `typing` a filter, the keys that end that."""
         actions = available_actions(actions)
         if (actions, typing) != (self._actions, self._typing):
-            self._actions, self._typing = actions, typing
+            self._actions = actions
+            self._typing = typing
             self.redraw()
 
     def list_hints(self, columns: int) -> Sequence[Hint]:
@@ -228,7 +230,8 @@ class PropertyBar(Bar):
         super().__init__(id="verdicts")
         self._rows: Sequence[PropertyRow] = ()
         self._outside: Sequence[str] = ()
-        self._valence, self._complete = "", False
+        self._valence = ""
+        self._complete = False
         self._badges: Line = ()
         self._notes: Sequence[Cell] = ()
         self._content: object = None
@@ -245,8 +248,12 @@ class PropertyBar(Bar):
         """Show verdicts, broken assumptions, the valence, a failure detector's classes, and notes
         on who is served.
         """
-        self._rows, self._outside, self._complete = rows, outside, complete
-        self._valence, self._badges, self._notes = valence, badges, notes
+        self._rows = rows
+        self._outside = outside
+        self._complete = complete
+        self._valence = valence
+        self._badges = badges
+        self._notes = notes
         if (content := (rows, outside, complete, valence, badges, notes)) != self._content:
             self._content = content
             self.redraw()
@@ -352,7 +359,8 @@ class PropertyBar(Bar):
         """Return the goals, each with its verdict in `words`, and the valence."""
         right: list[Line] = []
         for row, word in zip(goals, words, strict=True):
-            tag, title = row.verdict[1], make_visible(row.caption)
+            tag = row.verdict[1]
+            title = make_visible(row.caption)
             named = [(f"{title}: ", ""), (word, tag)] if word else [(title, "")]
             right.append(((f"{row.sign} ", tag), *named))
         if self._valence:

@@ -24,10 +24,12 @@ from playground.views.stage.card_row import arrange_cards
 from playground.views.stage.scene import Look
 from playground.views.violation import find_violation
 
-CARD_LANE_ROWS, ROOMY_LANE_ROWS = 7, 16
+CARD_LANE_ROWS = 7
+ROOMY_LANE_ROWS = 16
 """The rows of a lane with cards: the fewest, and enough for wires and a picture."""
 
-LINE_LANE_MARGIN, LINE_LANE_COLUMNS = 3, 56
+LINE_LANE_MARGIN = 3
+LINE_LANE_COLUMNS = 56
 """A lane with a line for each node: its rows for the name and a wall, and its minimum width."""
 
 PICTURE_COLUMNS = 33
@@ -50,7 +52,8 @@ def choose_grid(nodes: Sequence[int], columns: int, rows: int) -> LaneGrid:
     """
     found = {LaneGrid(1, 1): (-1, 0)}
     for across in range(1, len(nodes) + 1):
-        grid, each = LaneGrid(across, -(-len(nodes) // across)), _lane_columns(columns, across)
+        grid = LaneGrid(across, -(-len(nodes) // across))
+        each = _lane_columns(columns, across)
         lined = [count for count in nodes if not _has_cards(count, each)]
         needed = max(CARD_LANE_ROWS, max(lined, default=0) + LINE_LANE_MARGIN)
         if needed * grid.down <= rows and (each >= LINE_LANE_COLUMNS or not lined):
@@ -71,7 +74,8 @@ class LanePane(Tiles):
 
     def __init__(self, index: int, session: Session, hues: Hues) -> None:
         super().__init__()
-        self.id, self.session = f"lane-{index + 1}", session
+        self.id = f"lane-{index + 1}"
+        self.session = session
         self.node_count = len(session.world.rules.pids)
         self.panes = StagePanes(session, hues)
         self.panes.stage.look = Look(selecting=False, numbered=True)
@@ -127,7 +131,8 @@ class Board(Tiles):
 
     def __init__(self, side_by_side: SideBySide, hues: Hues) -> None:
         super().__init__()
-        self.id, self._side_by_side = "board", side_by_side
+        self.id = "board"
+        self._side_by_side = side_by_side
         self._turns = JoinedTurns(side_by_side)
         self.lanes = [
             LanePane(n, run, hues) for n, run in enumerate(side_by_side.sessions.values())
@@ -230,7 +235,8 @@ class Board(Tiles):
         plan = {"table": Region(0, 0, columns, self.table_rows)}
         names = list(comparison.sessions)
         for cell, index in enumerate(shown):
-            name, lane = names[index], self.lanes[index]
+            name = names[index]
+            lane = self.lanes[index]
             row, column = divmod(cell, grid.across)
             y = top + row * pitch
             height = rows - y if row == grid.down - 1 else min(pitch, rows - y)

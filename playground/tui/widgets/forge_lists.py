@@ -25,7 +25,8 @@ class AttackList(CursorLines):
     def __init__(self, forger: Forger, finish: Callable[[], None]) -> None:
         """`finish` completes the search for attacks, which most keys need."""
         super().__init__(id="attacks")
-        self._forger, self._finish = forger, finish
+        self._forger = forger
+        self._finish = finish
         self.attacks: list[Attack] = []
         self.is_complete = False
 
@@ -97,7 +98,8 @@ class DraftRows(CursorLines):
         """The list is empty until `load`. It marks the differences from `original`."""
         super().__init__(id="parts")
         self.heading = "Fields"
-        self._forger, self._original = forger, original
+        self._forger = forger
+        self._original = original
         self.parts: Sequence[Row] = ()
         self.typed: str | None = None
         self.problem = ""
@@ -117,7 +119,8 @@ class DraftRows(CursorLines):
 
     def _show_draft(self, draft: Draft) -> None:
         self.draft, self.parts = draft, self._forger.list_rows(draft)
-        self.typed, self.problem = None, ""
+        self.typed = None
+        self.problem = ""
         self.sync()
 
     def _note(self, row: Row) -> str:
@@ -137,15 +140,18 @@ class DraftRows(CursorLines):
         return justify(title, line((more, "dim")), self.columns)
 
     def line(self, index: int) -> Line:
-        row, here = self.parts[index], self.is_highlighted(index)
+        row = self.parts[index]
+        here = self.is_highlighted(index)
         start = f"{'▸' if here else ' '} {'  ' * row.depth}"
         if row.tree is None:
             return line((f"{start}+ add {add_article(row.name)}", "key"))
-        label, room = pad(start + row.name, self._label_columns), self.columns - self._label_columns
+        label = pad(start + row.name, self._label_columns)
+        room = self.columns - self._label_columns
         if here and self.typed is not None:
             typed = (f"  {self.typed[-max(room - 5, 1) :]}▏", "bad" if self.problem else "now")
             return line(label, typed, (" ✗" if self.problem else "", "bad"))
-        note, value = self._note(row), str(row.tree)
+        note = self._note(row)
+        value = str(row.tree)
         if isinstance(row.tree, BracketedItems):
             more = "…" if here else ""
             value = row.tree.kind or (more if row.tree.items else "empty")
@@ -193,11 +199,13 @@ class DraftRows(CursorLines):
     def _type(self, typed: str) -> None:
         """Apply each version of the text to the draft as it was, and keep the rows in place."""
         self._before = self.draft if self.typed is None else self._before
-        self.typed, self.problem = typed, ""
+        self.typed = typed
+        self.problem = ""
         try:
             self.draft = self._forger.type_in(self._before, self.row, typed)
         except BadInput as error:
-            self.draft, self.problem = self._before, error.sentence if typed else "type a value"
+            self.draft = self._before
+            self.problem = error.sentence if typed else "type a value"
         rows = self._forger.list_rows(self.draft)
         if self.row.place == KIND or [r.place for r in rows] == [r.place for r in self.parts]:
             self.parts = [self.row if at == self.cursor else r for at, r in enumerate(rows)]

@@ -29,7 +29,8 @@ class Font(NamedTuple):
         return self.height // 2
 
 
-LARGE_FONT, MEDIUM_FONT = Font("large", 8, 4), Font("medium", 6, 3)
+LARGE_FONT = Font("large", 8, 4)
+MEDIUM_FONT = Font("medium", 6, 3)
 FONTS = LARGE_FONT, MEDIUM_FONT
 
 LETTER_GAP = 1

@@ -116,7 +116,8 @@ def _cell_colour(cell: Cell, hues: Hues, tinted: bool) -> str:
 def _draw_tile(text: Sequence[Line], tag: str, columns: int, height: int) -> list[Cell]:
     """Return a cell for each row of a tile. The last row separates it from the tile below."""
     inner = max(height - 1, 1)
-    left, above = (columns - _max_width(text)) // 2, (inner - len(text)) // 2
+    left = (columns - _max_width(text)) // 2
+    above = (inner - len(text)) // 2
     rows = [*[()] * above, *text, *[()] * (inner - above - len(text))]
     filled = [(pad(" " * left + plain_text(row), columns), tag) for row in rows]
     return filled + [(" " * columns, "")] * (height - inner)

@@ -135,7 +135,8 @@ class Lines(InstantScrollView):
     def set_title(self, title: str, remark: str = "") -> None:
         """Set the texts in the upper and the lower edge of the frame."""
         if (title, remark) != (self._title, self._remark):
-            self._title, self._remark = title, remark
+            self._title = title
+            self._remark = remark
             self.mark_stale()
 
     @property
@@ -195,7 +196,8 @@ class Lines(InstantScrollView):
         """Refresh the rows that differ, once all pending updates have been applied."""
         if self.hidden:
             return
-        rows, (drawn, old) = self._current_rows(), self._drawn
+        rows = self._current_rows()
+        drawn, old = self._drawn
         self._drawn = self._seen, rows
         if self._seen != drawn:
             self.refresh()
@@ -208,7 +210,8 @@ class Lines(InstantScrollView):
         """Return the rows to show. Unchanged rows keep their identity."""
         if not self._stale and self._room == self.outer_size:
             return self._current
-        self._room, self._stale = self.outer_size, False
+        self._room = self.outer_size
+        self._stale = False
         view = self.scroll_x, self._room, self.has_focus
         if view != self._seen:
             self._seen, self._current = view, list(self._build_rows())
@@ -290,7 +293,8 @@ class Lines(InstantScrollView):
         self._strips.clear()
         self._looks.clear()
         self._plain = None
-        self._seen, self._stale = (), True
+        self._seen = ()
+        self._stale = True
         super().notify_style_update()
 
     def render_line(self, y: int) -> Strip:
@@ -331,8 +335,10 @@ class Lines(InstantScrollView):
         strip = Strip(segments, sum([_text_width(segment.text) for segment in segments]))
         if row.edge:
             return strip
-        background, room = self._tag_style("", row.cursor), self.columns
-        left, free = self.scroll_offset.x, room - strip.cell_length
+        background = self._tag_style("", row.cursor)
+        room = self.columns
+        left = self.scroll_offset.x
+        free = room - strip.cell_length
         if free >= 0 and not left:
             inner = Strip([*segments, Segment(" " * free, background)], room)
         else:

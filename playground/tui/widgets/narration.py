@@ -13,7 +13,8 @@ from playground.tui.widgets.bars import Hint, Title
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.narration_layout import NarrationText, arrange
 
-MIN_LARGE_COLUMNS, MIN_LARGE_ROWS = 100, 30
+MIN_LARGE_COLUMNS = 100
+MIN_LARGE_ROWS = 30
 """The smallest screen that gets large letters; a smaller one already implies a large font."""
 
 
@@ -46,7 +47,8 @@ class Narration(Lines, can_focus=False):
 
     def show_status(self, status: Sequence[Line], columns: int) -> None:
         """Show status lines instead of narration, one row each, to keep the layout stable."""
-        self._content, self._choices = NarrationText(status), ()
+        self._content = NarrationText(status)
+        self._choices = ()
         bold = (line(" ", *((text, tag or "strong") for text, tag in each)) for each in status)
         self.show([elide_line(each, columns) for each in bold])
 

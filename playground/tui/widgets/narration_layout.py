@@ -18,7 +18,8 @@ if TYPE_CHECKING:
 else:
     terminal = lazy_import("playground.text.pages.terminal")
 
-TEXT_COLUMNS, WIDE_TEXT_COLUMNS = 68, 92
+TEXT_COLUMNS = 68
+WIDE_TEXT_COLUMNS = 92
 """A comfortable line width, and a wider one that saves rows for large letters."""
 
 MIN_MARGIN = 2
@@ -32,7 +33,8 @@ LARGE_LEVEL_COLUMNS = 6
 CHOICE_GAP = f"{FIXED_SPACE * 3} "
 """The gap between choices on one line."""
 
-VOTE_BLOCK, MAX_BAR_LENGTH = "▇", 6
+VOTE_BLOCK = "▇"
+MAX_BAR_LENGTH = 6
 """The character of a vote bar, and the bar's maximum length."""
 
 

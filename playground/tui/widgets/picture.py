@@ -46,9 +46,12 @@ class PicturePane(Lines):
         else:
             earlier = [draw_state(picture, before) for picture in pictures]
         current = (draw_state(picture, state) for picture in pictures)
-        self._state, drawings = state, [*zip(current, earlier, strict=True)]
+        self._state = state
+        drawings = [*zip(current, earlier, strict=True)]
         if drawings != self.drawings:
-            self.drawings, self._whole, self._whole_columns = drawings, [], 0
+            self.drawings = drawings
+            self._whole = []
+            self._whole_columns = 0
 
     def measure_size(self, columns: int) -> tuple[int, int]:
         """Return the width and the height of the whole pictures in a pane of at most `columns`."""
@@ -57,7 +60,8 @@ class PicturePane(Lines):
 
     def _stack(self, columns: int) -> list[Line]:
         if self._whole_columns != columns and not self._fits(columns):
-            self._whole, self._whole_columns = stack_pictures(self.drawings, columns), columns
+            self._whole = stack_pictures(self.drawings, columns)
+            self._whole_columns = columns
         return self._whole
 
     def _fits(self, columns: int) -> bool:
@@ -70,7 +74,8 @@ class PicturePane(Lines):
     def fit_to_size(self) -> None:
         if self.hidden or not self.columns:
             return
-        pictures, whole = self.drawings, self._stack(self.columns)
+        pictures = self.drawings
+        whole = self._stack(self.columns)
         parts = split_wide_tables(pictures, self.columns)
         if self.has_focus:
             lines = stack_pictures(parts, self.columns)

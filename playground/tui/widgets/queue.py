@@ -61,7 +61,8 @@ class Queue(CursorLines):
         return self._draw_row(index, self.columns)
 
     def _draw_row(self, index: int, columns: int) -> Line:
-        selection, state = self.selection, self.selection.state
+        selection = self.selection
+        state = self.selection.state
         flight = state.flights[selection.keys[index]]
         alike = selection.kind_counts[selection.kind_of(flight.key)] if selection.folded else 1
         mark = "▸" if self.is_highlighted(index) else " "

@@ -108,7 +108,8 @@ class InstantScrollView(HookedScrollView, can_focus=True):
 
     def reveal(self, index: int) -> None:
         """Scroll a line into view, by half a page if it is below the visible ones."""
-        top, rows = self.scroll_offset.y, self.rows
+        top = self.scroll_offset.y
+        rows = self.rows
         if rows and not top <= index < top + rows:
             self.jump(index - 1 if index < top else index - rows // 2)
 

@@ -82,7 +82,8 @@ class SpaceTime(CursorLines):
         self._until: int | None = None
         self._pointing = False
         self._sliding = False
-        self._fitted, self._lanes = (0, 0, False, 0), Lanes.fit(session.history.pids, 80)
+        self._fitted = (0, 0, False, 0)
+        self._lanes = Lanes.fit(session.history.pids, 80)
         self._cache: dict[int, _DrawnRow] = {}
 
     @property
@@ -96,10 +97,13 @@ class SpaceTime(CursorLines):
 
     @property
     def lanes(self) -> Lanes:
-        columns, last, ids = self.columns, len(self.step_log), self.ids or self.annotated
+        columns = self.columns
+        last = len(self.step_log)
+        ids = self.ids or self.annotated
         pids = self._session.history.pids
         if self._fitted != (key := (columns, len(str(last)), ids, len(pids))):
-            self._fitted, self._lanes = key, Lanes.fit(pids, columns, last, ids)
+            self._fitted = key
+            self._lanes = Lanes.fit(pids, columns, last, ids)
         return self._lanes
 
     @property
@@ -120,7 +124,8 @@ class SpaceTime(CursorLines):
         """Show the current step, or only the steps up to `until`. Call this after the session
         moves.
         """
-        self._pointing, self._until = False, until
+        self._pointing = False
+        self._until = until
         self._place_cursor(self._present)
         self.sync()
         self.reveal(self.cursor)
@@ -149,7 +154,8 @@ class SpaceTime(CursorLines):
             return False
         if index and ZOOM_LEVELS[index - 1] >= len(self.step_log):  # one row holds the whole run
             return False
-        step, self.size_of_row = self.step, ZOOM_LEVELS[index]
+        step = self.step
+        self.size_of_row = ZOOM_LEVELS[index]
         self._place_cursor(step)
         self.sync()
         self.jump(self.cursor - self.rows // 2)
@@ -159,7 +165,8 @@ class SpaceTime(CursorLines):
     def describe(self, columns: int) -> tuple[str, list[Line]]:
         """Return a title and a description of the highlighted row."""
         if self.size_of_row == 1:
-            event, before = self.step_log[self.step].event, self.step_log.state(self.step - 1)
+            event = self.step_log[self.step].event
+            before = self.step_log.state(self.step - 1)
             action = self._session.history.action(self.step)
             return f"event {self.step}", past_lines(event, before, action, columns)
         span = self._span(self.cursor)
@@ -296,7 +303,8 @@ class SpaceTime(CursorLines):
 
     def action_slide(self, by: int) -> None:
         """Go back or forward by as many steps as one row holds."""
-        now, size = self._session.state.step, self.size_of_row
+        now = self._session.state.step
+        size = self.size_of_row
         self.post_message(self.Travel(max(0, min(now + by * size, len(self.step_log)))))
 
     # ---- the lower edge is a bar of the whole run
@@ -319,7 +327,8 @@ class SpaceTime(CursorLines):
     def _add_hint(self, edge: Line) -> Line:
         """Add a hint to the upper edge if some lanes are not visible."""
         *head, (rule, tag) = edge
-        last, hint = self.lanes.pids[-1], " ^→ more lanes "
+        last = self.lanes.pids[-1]
+        hint = " ^→ more lanes "
         end = self.lanes.left + self.lanes.x(last) - 1 + max(width(last), 2)
         if end <= self.columns + self.scroll_offset.x or len(rule) < len(hint) + 4:
             return edge

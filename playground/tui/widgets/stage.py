@@ -33,7 +33,9 @@ from playground.views.view import NodeViews
 
 CAPTION_ROWS = 2
 
-MAX_MOTION_SECONDS, MIN_MOTION_SECONDS, FRAME_SECONDS = 0.45, 0.12, 1 / 30
+MAX_MOTION_SECONDS = 0.45
+MIN_MOTION_SECONDS = 0.12
+FRAME_SECONDS = 1 / 30
 
 PAGE_MESSAGES = 10
 
@@ -63,7 +65,9 @@ class Stage(Lines):
     def __init__(self, session: Session, selection: Selection, hues: Hues, past: Past) -> None:
         super().__init__(id="stage")
         self.past = past
-        self._session, self._hues, self.selection = session, hues, selection
+        self._session = session
+        self._hues = hues
+        self.selection = selection
         self.look = Look()
         self.travels = False
         """Whether a click on the history goes to its step."""
@@ -97,7 +101,8 @@ class Stage(Lines):
     def measure_rows(self, columns: int, limit: int) -> Needs:
         """Return the rows that the stage needs on a screen that can spare at most `limit`."""
         if limit != self._limit:
-            self._limit, self._layout = limit, None
+            self._limit = limit
+            self._layout = None
         return Needs(*(rows + self.caption_rows for rows in self.choose_layout(columns).needs))
 
     @property
@@ -132,7 +137,8 @@ class Stage(Lines):
     def redraw(self, wave: Sequence[StepRecord] = ()) -> None:
         """Draw the stage. The messages of the `wave` that led here from the last drawing move."""
         self.end_motion()
-        old, (columns, rows) = self.drawing, self.outer_size
+        old = self.drawing
+        columns, rows = self.outer_size
         if self.hidden or not columns or not self._limit:
             self.drawing = None
             return
@@ -256,7 +262,8 @@ class Stage(Lines):
         if self.drawing is None or self.drawing.find_steps(y) is None:
             self.action_move(by)
             return
-        oldest, newest = self.drawing.past[0].steps, self.drawing.past[-1].steps
+        oldest = self.drawing.past[0].steps
+        newest = self.drawing.past[-1].steps
         if by > 0 or oldest.start > 1:
             self.past.until = newest.stop if by > 0 else newest.start - 1
             self.redraw()

@@ -10,7 +10,8 @@ from playground.views.stage.layout import Needs
 Plan = dict[str, Region]
 """The region of each visible pane, by its id."""
 
-MIN_PICTURE_ROWS, MIN_DIAGRAM_ROWS = 6, 6
+MIN_PICTURE_ROWS = 6
+MIN_DIAGRAM_ROWS = 6
 """The heights below which an abridged picture and the diagram are left out."""
 
 VERDICT_ROWS = 2
@@ -31,7 +32,8 @@ REQUEST_COLUMNS = 44
 REQUEST_ROWS = range(2, 6)
 """The rows for requests that are not beside the picture: the fewest and the most."""
 
-LANE_COLUMNS, DIAGRAM_MARGINS = 8, 10
+LANE_COLUMNS = 8
+DIAGRAM_MARGINS = 10
 """The columns that the diagram needs for each node, and for its frame and step numbers."""
 
 

@@ -331,7 +331,8 @@ def _measure_cost(protocol: ProtocolFile, setup: Mapping[str, Any]) -> Cost:
 def _variations(protocol: ProtocolFile) -> Iterator[tuple[str, list[Any]]]:
     hints = get_type_hints(protocol.module.setup)
     for name, p in protocol.parameters.items():
-        kind, default = hints[name], p.default
+        kind = hints[name]
+        default = p.default
         if isinstance(default, bool):
             yield name, [not default]
         elif isinstance(default, int) and default > 0:

@@ -81,12 +81,14 @@ def split_sections(doc: str) -> Iterator[tuple[str, list[str]]]:
 
 def _split_labelled(lines: list[str]) -> Iterator[tuple[str, list[str]]]:
     column = _find_text_column(lines)
-    label, texts = "", list[str]()
+    label = ""
+    texts = list[str]()
     for line in lines:
         head = line[:column].strip()
         if head and (texts or label):
             yield label, _fold_lines(texts)
-            label, texts = "", []
+            label = ""
+            texts = []
         if column and head and re.fullmatch(r"[A-Z]\w*", head):
             label, line = head, line[column:]
         texts.append(line.strip())
@@ -223,7 +225,8 @@ def _render_costs(page: ProtocolPage) -> str:
 
 def _render_search(page: ProtocolPage) -> Iterator[str]:
     if page.searched:
-        states, command = page.searched["states"], page.searched["search"]
+        states = page.searched["states"]
+        command = page.searched["search"]
         found = "no violation of a guaranteed property" if page.model.gives_up else "no violation"
         yield f"This search explores {states:,} states and finds {found} within its bounds:"
         yield f"`{command}`"

@@ -126,7 +126,8 @@ def describe_selection(
 
     While a lesson is `asking` a question, the prediction is withheld.
     """
-    state, flight = selection.state, selection.flight
+    state = selection.state
+    flight = selection.flight
     if action := selection.action:
         name, effect = _describe_action(session, state, action, columns)
         count = len(state.flights)

@@ -14,7 +14,8 @@ from playground.views.stage.scene import Deck, Scene
 from playground.views.stage.surface import Spot, StageDrawing
 from playground.views.view import group_by
 
-MIN_CARD_COLUMNS, MAX_CARD_COLUMNS = 15, 56
+MIN_CARD_COLUMNS = 15
+MAX_CARD_COLUMNS = 56
 
 PADDED_COLUMNS = 17
 """The width from which a card has a blank column on either side."""
@@ -52,8 +53,11 @@ class CardRow:
     def __init__(
         self, scene: Scene, decks: Sequence[Deck], places: CardPlaces, drawing: StageDrawing
     ) -> None:
-        self._scene, self.decks, self._places = scene, decks, places
-        self._drawing, self._surface = drawing, drawing.surface
+        self._scene = scene
+        self.decks = decks
+        self._places = places
+        self._drawing = drawing
+        self._surface = drawing.surface
         self.top = 1 + places.rows
         middles = [left + places.columns // 2 for left in places.lefts]
         self.x = {view.pid: x for x, deck in zip(middles, decks, strict=True) for view in deck}
@@ -70,7 +74,8 @@ class CardRow:
         drawing = self._drawing
         timers: list[list[tuple[int, Target]]] = []
         for deck, left in zip(self.decks, self._places.lefts, strict=True):
-            first, x = deck[0], self.x[deck[0].pid]
+            first = deck[0]
+            x = self.x[deck[0].pid]
             self._draw_card(deck, left)
             tag = "refusal" if first.corrupt else "faint"
             self._surface.column(x, range(self.top, rows), "│" if first.up else "┊", tag)
@@ -84,7 +89,9 @@ class CardRow:
         self._label_sides()
 
     def _draw_card(self, deck: Deck, left: int) -> None:
-        scene, view, (_, columns, rows) = self._scene, deck[0], self._places
+        scene = self._scene
+        view = deck[0]
+        _, columns, rows = self._places
         padded = columns >= PADDED_COLUMNS
         margin = int(padded or scene.look.plain)
         inner = columns - margin - padded
@@ -111,7 +118,8 @@ class CardRow:
 
     def _label_sides(self) -> None:
         """Name the walls and the sides above the cards, or list the cuts that have no wall."""
-        scene, surface = self._scene, self._surface
+        scene = self._scene
+        surface = self._surface
         sides = group_by(lambda view: scene.side[view.pid], scene.views)
         for side in sides.values() if self.walls else ():
             left, right = self.x[side[0].pid], self.x[side[-1].pid]

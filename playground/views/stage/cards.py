@@ -52,16 +52,25 @@ def draw_header(scene: Scene, deck: Deck, columns: int) -> Header:
         min(node_list(pids), f"{len(pids)} nodes" if pids[1:] else view.pid, key=len), columns
     )
     parts = (view.status or view.role).split(SEPARATOR)
-    sign, fill, tag = "", "head", "now" if view.status_changed else ""
+    sign = ""
+    fill = "head"
+    tag = "now" if view.status_changed else ""
     if not view.up:
-        sign, parts, fill, tag = "✖ ", ["crashed"], "card", "dim"
+        sign = "✖ "
+        parts = ["crashed"]
+        fill = "card"
+        tag = "dim"
     elif view.corrupt:
         # A traitor's role is its strategy.
         strategy = [] if view.role in map(str.lower, parts) else [view.role]
         parts = ["TRAITOR ★" if view.leads else "TRAITOR", *parts, *strategy]
-        sign, fill, tag = "☠ ", "traitor", ""
+        sign = "☠ "
+        fill = "traitor"
+        tag = ""
     elif view.leads:
-        sign, fill, tag = "★ ", "isolated" if view.cut == CUT_OFF_LABEL else "leader", ""
+        sign = "★ "
+        fill = "isolated" if view.cut == CUT_OFF_LABEL else "leader"
+        tag = ""
     parts = [] if parts == [name] else parts  # as in "bank bank"
     parts += [view.bug] if view.bug and view.up else []
     room = columns - width(name) - 1 - len(sign)

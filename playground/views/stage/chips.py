@@ -50,7 +50,8 @@ class ChipMaker:
         label = self._find_label(flight)
         room = columns - PADDING - line_width(head)
         if tall:
-            name, content = clip(label.name, room), label.fit_content(columns - PADDING)
+            name = clip(label.name, room)
+            content = label.fit_content(columns - PADDING)
         else:
             name, content = label.fit(room)
         head += line((name, "refusal" if is_refusal(message) else "strong"))
@@ -72,7 +73,8 @@ class ChipMaker:
         )
 
     def _frame(self, rows: list[Line], keys: tuple[int, ...], current: bool, fill: str) -> Chip:
-        scene, widest = self._scene, max(map(line_width, rows))
+        scene = self._scene
+        widest = max(map(line_width, rows))
         left, right = ("[]" if not current else "▶◀") if scene.look.plain else "  "
         lines = (line(left, *row, " " * (widest - line_width(row)), right) for row in rows)
         fill = fill if not current else "pick" if scene.traced else "target"
@@ -86,9 +88,11 @@ class ChipMaker:
         sender: bool,
     ) -> Line:
         """Draw the signs before the name, with the senders or the number of messages."""
-        scene, envelope = self._scene, flight.envelope
+        scene = self._scene
+        envelope = flight.envelope
         sources = naturally({each.envelope.src for each in flights})
-        senders, room = node_list(sources), columns // 3
+        senders = node_list(sources)
+        room = columns // 3
         one_each = len(sources) == len(flights)
         named = sender and (not sources[1:] or (one_each and len(senders) <= room))
         signs = line(

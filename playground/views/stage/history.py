@@ -98,11 +98,14 @@ class _RowPainter:
     def _draw_number(self) -> None:
         row = self._row
         if row.violates:
-            sign, tag = "✗", "bad"
+            sign = "✗"
+            tag = "bad"
         else:
-            sign, tag = " ", "now" if row.is_latest else "dim"
+            sign = " "
+            tag = "now" if row.is_latest else "dim"
         if row.mark:
-            sign, tag = "»", row.mark[1]
+            sign = "»"
+            tag = row.mark[1]
         number = str(self._stroke.steps[-1]).rjust(self._lifelines.margin - 2)
         self._strip.write(0, line((sign + number, tag)))
 
@@ -112,14 +115,16 @@ class _RowPainter:
     # ---- the three shapes
 
     def _draw_rule(self) -> None:
-        char, columns = self._pattern.sign, self._x.values()
+        char = self._pattern.sign
+        columns = self._x.values()
         self._strip.draw_line(min(columns), max(columns) + 1, char, self._tag)
         for x in list_walls(self._lifelines, self._stroke):
             self._strip.draw_line(x, x + 1, "╦" if char == "═" else "║", "bad")
 
     def _write_caption(self) -> None:
         """Write what a rule stands for after its end, or else on it."""
-        strip, caption = self._strip, self._stroke.caption
+        strip = self._strip
+        caption = self._stroke.caption
         columns = sorted(self._x.values())
         slots = [strip.find_slot(columns[-1] + 1, RIGHT)]
         slots += [strip.find_slot(x + 2, RIGHT) for x in columns]
@@ -137,7 +142,8 @@ class _RowPainter:
         self._write_text([*slots, strip.measure_slot(columns[0] - 1, LEFT)])
 
     def _draw_arrow(self) -> None:
-        strip, pattern = self._strip, self._pattern
+        strip = self._strip
+        pattern = self._pattern
         senders = self._list_columns(self._stroke.senders)
         receivers = self._list_columns(self._stroke.receivers)
         ends = sorted([*senders, *receivers])
@@ -147,7 +153,8 @@ class _RowPainter:
         for x in receivers:
             strip.write(x, line((pattern.sign, self._tag)))
         # A label between two receivers could be taken for a message from one to the other.
-        preferred, others = list[Slot](), list[Slot]()
+        preferred = list[Slot]()
+        others = list[Slot]()
         for left, right in pairwise(ends):
             is_headed = (left in senders) != (right in senders)
             if is_headed and pattern.sign != "×":
@@ -195,7 +202,8 @@ class _RowPainter:
 
     def _write_remark(self) -> str:
         """Return what is said of a message after its label, such as " (forged, rejected)"."""
-        pattern, remarks = self._pattern, []
+        pattern = self._pattern
+        remarks = []
         if pattern.payload and pattern.tampering:
             remarks.append(_describe_tampering(pattern.payload, pattern.tampering))
         if pattern.shape == "arrow" and pattern.text:

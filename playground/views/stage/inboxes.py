@@ -38,7 +38,10 @@ MARGIN_COLUMNS = 3
 class InboxLayout:
     def __init__(self, scene: Scene, decks: Sequence[Deck], step: int, surface: Surface) -> None:
         """Each card has `step` rows for its inbox."""
-        self._scene, self._decks, self._step, self._surface = scene, decks, step, surface
+        self._scene = scene
+        self._decks = decks
+        self._step = step
+        self._surface = surface
         self._drawing = StageDrawing(surface)
         self._maker = ChipMaker(scene)
         self._edge = surface.columns - 1 if scene.look.detailed else surface.columns * 5 // 9
@@ -48,7 +51,9 @@ class InboxLayout:
 
     def draw(self, rows: int) -> StageDrawing:
         """Draw as many cards as fit into `rows`, scrolled to the selection."""
-        scene, decks, drawing = self._scene, self._decks, self._drawing
+        scene = self._scene
+        decks = self._decks
+        drawing = self._drawing
         home = {view.pid: n for n, deck in enumerate(decks) for view in deck}
         flights = (flight for send in scene.traffic.sends for flight in send)
         inboxes = group_by(lambda flight: home[flight.envelope.dst], flights)
@@ -58,7 +63,8 @@ class InboxLayout:
         first = max(home.get(meant or "", 0) - fit + 1, 0)
         self._arrange_tables(decks[first : first + max(fit, 0)])
         self._widen_cards(inboxes.values())
-        y, last = 1, scene.side[decks[first][0].pid]
+        y = 1
+        last = scene.side[decks[first][0].pid]
         for n, deck in enumerate(decks):
             inbox = sorted(inboxes.get(n, ()), key=lambda flight: is_blocked(scene.state, flight))
             folded = [key for view in deck for key in scene.traffic.folded.get(view.pid, ())]
@@ -124,7 +130,9 @@ class InboxLayout:
 
     def _draw_card(self, deck: Deck, y: int, idle: bool) -> None:
         """Draw the header, the entries that fit, and a mark that counts the others."""
-        scene, view, surface = self._scene, deck[0], self._surface
+        scene = self._scene
+        view = deck[0]
+        surface = self._surface
         header = self._headers[view.pid]
         blank = " " * (self._head - 1 - line_width(header.cells))
         surface.put(1, y, line(" ", *header.cells, blank), header.fill)
@@ -190,7 +198,8 @@ class InboxLayout:
             self._drawing.add_chip(chip._replace(x=left + n % across * each, y=y + n // across))
 
     def _draw_path(self, flight: InFlightMessage) -> None:
-        surface, x = self._surface, self._edge
+        surface = self._surface
+        x = self._edge
         (_, src), (_, dst) = (
             self._drawing.doors[p] for p in (flight.envelope.src, flight.envelope.dst)
         )

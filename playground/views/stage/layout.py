@@ -72,7 +72,8 @@ def count_history_rows(nodes: int, columns: int) -> int:
 class StageLayout:
     def __init__(self, scene: Scene, columns: int, limit: int, card_rows: int) -> None:
         """`limit` is the most rows that the screen can spare; a whole card has `card_rows`."""
-        self._scene, self._columns = scene, columns
+        self._scene = scene
+        self._columns = columns
         self._has_history = scene.look.history and not scene.look.detailed
         if scene.look.detailed:
             rows = min(card_rows, limit - 1)

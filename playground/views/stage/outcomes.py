@@ -61,7 +61,8 @@ def _list_outputs(step: StepRecord, violation: Violation | None) -> list[Clause]
 
 
 def _describe_output(output: Event) -> Line:
-    name, text = type(output).__name__, event_text(output)
+    name = type(output).__name__
+    text = event_text(output)
     if name in OUTPUT_VERBS and text.startswith(name):
         return line(name.lower(), (text.removeprefix(name), "strong"))
     return line("reported ", (text, "strong"))

@@ -30,7 +30,8 @@ def write_beside(strip: Strip, lifelines: Lifelines, outputs: Sequence[Output]) 
     x_of = dict(lifelines.places)
     unplaced = []
     for equal in group_by(lambda output: (output.text, output.tag), outputs).values():
-        text, tag = equal[0].text, equal[0].tag
+        text = equal[0].text
+        tag = equal[0].tag
         cells = line((f" ★ {text} ", tag))
         columns = [x_of[output.pid] for output in equal]
         has_room = any(_find_side(strip, x, line_width(cells)) for x in columns)

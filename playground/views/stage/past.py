@@ -189,7 +189,8 @@ def _blame(stroke: Stroke, blamed: set[Pid]) -> Stroke:
 
 
 def _is_alike(one: Row, other: Row) -> bool:
-    a, b = one.stroke, other.stroke
+    a = one.stroke
+    b = other.stroke
     if a.alone or b.alone or one.mark or other.mark:
         return False
     return one.is_latest == other.is_latest and a.pattern == b.pattern and a.down == b.down
@@ -222,11 +223,13 @@ def _join(row: Stroke, step: Stroke) -> Stroke | None:
 
 
 def _make_stroke(moment: DiagramStep) -> Stroke:
-    event, pattern = moment.event, _choose_pattern(moment)
+    event = moment.event
+    pattern = _choose_pattern(moment)
     senders: tuple[Pid, ...] = (event.pid,) if event.pid else ()
     receivers: tuple[Pid, ...] = ()
     if event.src and event.dst and pattern.payload:
-        senders, receivers = (event.src,), (event.dst,)
+        senders = (event.src,)
+        receivers = (event.dst,)
     outputs = []
     for pid, output in event.told:
         tag = "dim" if pid in moment.traitors else "refusal" if is_refusal(output) else "good"
@@ -286,11 +289,14 @@ def _choose_arrow(moment: DiagramStep) -> Pattern:
     event = moment.event
     is_lost = event.action == "drop"
     if is_lost:
-        head, remark = "×", "lost"
+        head = "×"
+        remark = "lost"
     elif event.unheard:
-        head, remark = "○", event.mishap or ""
+        head = "○"
+        remark = event.mishap or ""
     else:
-        head, remark = "✖" if event.dst in moment.down else "●", ""
+        head = "✖" if event.dst in moment.down else "●"
+        remark = ""
     has_failed = is_lost or event.rejected or event.discarded
     tag = "bad" if has_failed or moment.tampering else "arrow"
     return Pattern("arrow", head, remark, tag, moment.payload, moment.tampering, moment.late)

@@ -21,7 +21,8 @@ def draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
     request = scene.requests.get(view.pid)
     if request is not None and request.pending and view.up:
         sign, _, tag, _ = request_outcome(request, scene.state)  # as in the list of requests
-        asked, fate = event_text(request.input), {"…": "waits", "✗": "is lost"}.get(sign)
+        asked = event_text(request.input)
+        fate = {"…": "waits", "✗": "is lost"}.get(sign)
         if fate:
             whole = f"{sign} {asked} {fate}"
             return line((whole if width(whole) <= columns else _shorten(sign, asked, columns), tag))

@@ -79,7 +79,10 @@ class Scene:
     ) -> None:
         self._past = past
         self._rows: Sequence[Row] = ()
-        self.state, self.selection, self.hues, self.look = selection.state, selection, hues, look
+        self.state = selection.state
+        self.selection = selection
+        self.hues = hues
+        self.look = look
         self.current = selection.flight if look.selecting else None
         """The message that message actions apply to."""
         self.traced = None if selection.node or selection.action else self.current
@@ -176,8 +179,10 @@ class Scene:
 
     @cached_property
     def traffic(self) -> Traffic:
-        flights, selection = self.state.flights, self.selection
-        passable, blocked = selection.passable, selection.blocked
+        flights = self.state.flights
+        selection = self.selection
+        passable = selection.passable
+        blocked = selection.blocked
         at = selection.index if selection.index < len(passable) else 0
         start = max(min(at - MAX_MESSAGES // 2, len(passable) - MAX_MESSAGES), 0)
         near = passable[start : start + MAX_MESSAGES]

@@ -21,7 +21,9 @@ class Surface:
     """Rows of characters with their tags. Later text covers earlier text."""
 
     def __init__(self, columns: int, rows: int, plain: bool = False) -> None:
-        self.columns, self.rows, self.plain = columns, rows, plain
+        self.columns = columns
+        self.rows = rows
+        self.plain = plain
         self._chars = [[" "] * columns for _ in range(rows)]
         self._tags = [[""] * columns for _ in range(rows)]
 
@@ -39,7 +41,8 @@ class Surface:
 
     def _write(self, y: int, start: int, chars: Sequence[str]) -> None:
         """Overwrite columns, and blank the other half of any wide character that this splits."""
-        row, end = self._chars[y], start + len(chars)
+        row = self._chars[y]
+        end = start + len(chars)
         if start and not row[start]:
             row[start - 1] = " "
         if end < self.columns and not row[end]:
@@ -59,13 +62,15 @@ class Surface:
     def column(self, x: int, rows: range, char: str, tag: str) -> None:
         for y in rows:
             if 0 <= y < self.rows and 0 <= x < self.columns:
-                self._chars[y][x], self._tags[y][x] = char, tag
+                self._chars[y][x] = char
+                self._tags[y][x] = tag
 
     def lines(self, chips: Iterable[Chip] = ()) -> list[Line]:
         """Return the rows with `chips` on top, leaving the surface unchanged."""
         copy = Surface(self.columns, 0, self.plain)
         copy.rows = self.rows
-        copy._chars, copy._tags = [*map(list, self._chars)], [*map(list, self._tags)]
+        copy._chars = [*map(list, self._chars)]
+        copy._tags = [*map(list, self._tags)]
         for chip in chips:
             for y, cells in enumerate(chip.lines, chip.y):
                 copy.put(chip.x, y, cells, chip.fill)
@@ -98,7 +103,8 @@ def _split_columns(text: str) -> Sequence[str]:
 
 
 def _join_runs(chars: list[str], tags: list[str]) -> Line:
-    cells, start = [], 0
+    cells = []
+    start = 0
     for tag, run in groupby(tags):
         end = start + len([*run])
         cells.append(("".join(chars[start:end]), tag))

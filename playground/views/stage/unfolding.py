@@ -11,7 +11,8 @@ from playground.text.styled_text import Line, line, make_visible, pad, width, wr
 from playground.values import replace
 from playground.views.node_rows import SHORT_VALUE_COLUMNS, VariableRow
 
-INDENT, GAP = " ", "  "
+INDENT = " "
+GAP = "  "
 
 
 def share_spare_rows(fields: Sequence[Sequence[VariableRow]], columns: int, rows: int) -> list[int]:
@@ -96,7 +97,8 @@ def _align(table: Sequence[Sequence[str]], columns: int) -> list[str]:
     """Align a table's columns. If it is too wide, narrow the gaps and then drop the last ones."""
     widths = [max(map(width, column)) for column in zip(*table, strict=True)]
     gap = GAP if sum(widths) + len(GAP) * (len(widths) - 1) <= columns else " "
-    count, more = len(widths), list[str]()
+    count = len(widths)
+    more = list[str]()
     while count > 1 and sum(widths[:count]) + count - 1 + 2 * len(more) > columns:
         count, more = count - 1, ["…"]
     rows = ([*map(pad, row[:count], widths), *more] for row in table)

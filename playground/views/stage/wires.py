@@ -24,7 +24,8 @@ from playground.views.view import group_by
 
 def count_wire_rows(scene: Scene, decks: Sequence[Deck]) -> tuple[int, int]:
     """Return the rows that show every message in stacks, and those that show them on wires."""
-    sends, (_, folded, omitted) = _list_sends(scene, decks), scene.traffic
+    sends = _list_sends(scene, decks)
+    _, folded, omitted = scene.traffic
     home = {view.pid: n for n, deck in enumerate(decks) for view in deck}
     inboxes = group_by(lambda f: home[f.envelope.dst], (f for send in sends for f in send))
     tallest = max((len(merge_equal(inbox)) for inbox in inboxes.values()), default=0)
@@ -80,8 +81,10 @@ class _Wire(NamedTuple):
 
 class Wires:
     def __init__(self, scene: Scene, cards: CardRow, drawing: StageDrawing) -> None:
-        self._scene, self._cards = scene, cards
-        self._drawing, self._surface = drawing, drawing.surface
+        self._scene = scene
+        self._cards = cards
+        self._drawing = drawing
+        self._surface = drawing.surface
         self._maker = ChipMaker(scene)
         self._sends = _list_sends(scene, cards.decks)
         self._count_rows = 1 if scene.traffic.folded or scene.traffic.omitted else 0
@@ -130,7 +133,8 @@ class Wires:
 
     def _draw_wires(self, rows: range, roomy: bool) -> None:
         """Draw a wire for each send. Spare rows go first to two-line chips, and then to gaps."""
-        wires, heights = self._wires, self._heights
+        wires = self._wires
+        heights = self._heights
         if roomy and 2 * len(wires) <= len(rows):
             is_shortened = self._maker.is_shortened
             if any(is_shortened(flight, wire.columns) for wire in wires for flight in wire.send):
@@ -157,7 +161,8 @@ class Wires:
         return _Wire(send, src, name, inboxes, columns)
 
     def _draw_wire(self, wire: _Wire, y: int, tall: bool) -> None:
-        surface, x_of = self._surface, self._cards.x
+        surface = self._surface
+        x_of = self._cards.x
         send, src, name, inboxes, columns = wire
         ends = sorted({src, *inboxes})
         surface.text(ends[0], y, "─" * (ends[-1] - ends[0]), "wire")
@@ -192,7 +197,8 @@ class Wires:
 
     def _draw_stacks(self, sends: list[Send], rows: range) -> None:
         """Draw each inbox as a stack, scrolled to the selection."""
-        current, room = self._scene.current, len(rows)
+        current = self._scene.current
+        room = len(rows)
         flights = (flight for send in sends for flight in send)
         inboxes = sorted(group_by(lambda f: self._cards.x[f.envelope.dst], flights).items())
         grid: list[list[tuple[int, Target]]] = []

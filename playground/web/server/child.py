@@ -16,7 +16,8 @@ from playground.children import make_command
 TERMINAL_VARIABLES = {"TERM": "xterm-256color", "COLORTERM": "truecolor"}
 
 MAX_LINE_BYTES = 2**26
-START_TIMEOUT, GRACE_SECONDS = 120.0, 3.0
+START_TIMEOUT = 120.0
+GRACE_SECONDS = 3.0
 """Seconds that a child has for its first message, and to exit before it is killed."""
 
 
@@ -27,7 +28,9 @@ class ChildFailed(Exception):
 class AppProcess:
     def __init__(self, process: asyncio.subprocess.Process) -> None:
         assert process.stdin is not None and process.stdout is not None
-        self._process, self._input, self._output = process, process.stdin, process.stdout
+        self._process = process
+        self._input = process.stdin
+        self._output = process.stdout
 
     async def send(self, kind: str, value: Any) -> None:
         with suppress(OSError):  # `messages` reports that it has ended

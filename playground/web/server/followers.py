@@ -8,7 +8,8 @@ from itertools import zip_longest
 from playground.web.server.child import ChildFailed, run_child
 from playground.web.server.viewer import Viewer, run_until_first
 
-WIDE_SIZE, NARROW_SIZE = (120, 34), (80, 24)
+WIDE_SIZE = (120, 34)
+NARROW_SIZE = (80, 24)
 """The sizes in which the lecture is rendered.  The page scales one of them to its window."""
 
 CLEAR_SEQUENCE = b"\x1b[?25l\x1b[?7l\x1b[0m\x1b[2J"

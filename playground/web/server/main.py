@@ -20,7 +20,8 @@ from playground.web.visitor.page import Arrival, Page
 def main() -> None:
     gc.disable()  # until the app has loaded its modules
     # Private copies, so that a protocol that prints or reads can't disturb the exchange.
-    requests, replies = os.fdopen(os.dup(0), "rb"), os.fdopen(os.dup(1), "wb")
+    requests = os.fdopen(os.dup(0), "rb")
+    replies = os.fdopen(os.dup(1), "wb")
     nothing = os.open(os.devnull, os.O_RDWR)
     os.dup2(nothing, 0)
     os.dup2(nothing, 1)

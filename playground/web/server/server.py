@@ -47,8 +47,11 @@ class Server:
         report: Callable[[str], None],
     ) -> None:
         """At most `limit` browsers are served.  `report` tells the owner what goes wrong."""
-        self._address, self._viewers, self._limit = address, viewers, limit
-        self._title, self._report = title, report
+        self._address = address
+        self._viewers = viewers
+        self._limit = limit
+        self._title = title
+        self._report = report
         self._present: set[Viewer] = set()
         self._reported: set[str] = set()
 
@@ -71,7 +74,8 @@ class Server:
         """Serve until the process is interrupted or terminated.  Raises BadInput."""
         runner = web.AppRunner(self.application(), access_log=None, shutdown_timeout=5)
         await runner.setup()
-        stop, (host, port) = asyncio.Event(), (self._address.host, self._address.port)
+        stop = asyncio.Event()
+        host, port = (self._address.host, self._address.port)
         for name in ("SIGINT", "SIGTERM", "SIGHUP"):
             with suppress(NotImplementedError, AttributeError):  # Windows
                 asyncio.get_running_loop().add_signal_handler(getattr(signal, name), stop.set)

@@ -77,7 +77,8 @@ def read_npm_package(pin: runtime.Pin) -> dict[str, bytes]:
 
 def _script_files(pyodide: Mapping[str, bytes]) -> Iterator[tuple[str, bytes]]:
     """Yield the page's files.  Modules end in .js, as some hosts don't know the type of .mjs."""
-    xterm, fit = read_npm_package(runtime.XTERM), read_npm_package(runtime.FIT_ADDON)
+    xterm = read_npm_package(runtime.XTERM)
+    fit = read_npm_package(runtime.FIT_ADDON)
     yield from ((name, (STATIC_FOLDER / name).read_bytes()) for name in SCRIPTS)
     yield "xterm.css", xterm["css/xterm.css"]
     yield "xterm-LICENSE.txt", xterm["LICENSE"]

@@ -30,7 +30,8 @@ def _pin_wheel(name: str, version: str, sha256: str, tag: str = "py3-none-any") 
 
 
 # A new Pyodide needs the matching wheel of msgspec, and its version of Python in `wasm/paths.py`.
-PYTHON, PLATFORM = "3.14", "pyemscripten_2026_0_wasm32"
+PYTHON = "3.14"
+PLATFORM = "pyemscripten_2026_0_wasm32"
 PYODIDE = Pin(
     "pyodide@314.0.8",
     "pyodide-314.0.8.tgz",

@@ -47,7 +47,8 @@ class VisitorApp(Playground):
     CSS_PATH = STYLES
 
     def __init__(self, page: Page, host: VisitorHost, config: Config) -> None:
-        self._page, self._host = page, host
+        self._page = page
+        self._host = host
         self._link = Link()
         try:
             self._link = links.parse(page.arrival.link)
@@ -85,7 +86,8 @@ class VisitorApp(Playground):
 
     def _current_place(self) -> dict[str, str]:
         """Return what a reload opens, and the shorter link that the address bar shows."""
-        opened, journal = self.opened, ""
+        opened = self.opened
+        journal = ""
         if opened is None:
             link = link_to_screens(self.screen_stack)
         elif not opened.journal.writing and self._place:  # an example, on top of the real session
@@ -93,7 +95,8 @@ class VisitorApp(Playground):
         else:
             if self._start[0] is not opened:
                 self._start = opened, link_to_start(opened)
-            link, journal = self._start[1], opened.journal.path.name
+            link = self._start[1]
+            journal = opened.journal.path.name
         address = replace(link, until=None, do=()).suffix()
         if link.open and self._lecture is not None:
             link = replace(link, lecture=1)

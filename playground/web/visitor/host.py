@@ -16,7 +16,8 @@ from playground.tui.host import Host
 from playground.web.visitor.page import Page
 from playground.web.visitor.stored_work import relocate_source
 
-SHARED_FAMILY, OWN_FAMILY = "this class", "yours"
+SHARED_FAMILY = "this class"
+OWN_FAMILY = "yours"
 """The menu families of the lecturer's files and of the visitor's."""
 
 MAX_UPLOAD_BYTES = 1_000_000

@@ -43,7 +43,8 @@ def link_to_screens(stack: Sequence[Screen[Any]]) -> Link:
             part = name_place(screen.place) if isinstance(screen, course.Page) else None
             return Link(_link_name(screen.place.file.path), part)
         if isinstance(screen, compare.Compare):
-            lanes, left = screen.side_by_side, screen.narrator.left
+            lanes = screen.side_by_side
+            left = screen.narrator.left
             done = lanes.done if left is None else left
             onward = NEXT_COMMAND if lanes.numbering.steps == lanes.total else NEXT_PART_COMMAND
             turns = tuple(onward if turn.complete else turn.heading for turn in lanes.turns[done:])
@@ -63,8 +64,10 @@ def link_to_run(opened: OpenSession, host: VisitorHost) -> Link:
     """Return a link that leads anybody to the present state.  Raises BadInput."""
     from playground.session.playback.save import script_lines
 
-    session, playback = opened.session, opened.playback
-    link, first = replace(link_to_start(opened), until=0), 0
+    session = opened.session
+    playback = opened.playback
+    link = replace(link_to_start(opened), until=0)
+    first = 0
     if playback is None or link.open in host.own_files():  # nobody else has that file
         link = replace(_link_to_protocol(session), until=0)
     else:

@@ -50,7 +50,8 @@ MAX_STEPS = 5000
 MAX_SECONDS = 10.0
 """The bounds of a link's replay."""
 
-NEXT_COMMAND, NEXT_PART_COMMAND = "next", "next part"
+NEXT_COMMAND = "next"
+NEXT_PART_COMMAND = "next part"
 """In a link to a comparison, a step of its script."""
 
 
@@ -241,7 +242,8 @@ def _open_scenario(name: str, link: Link) -> OpenSession:
 def _open_protocol(name: str, link: Link) -> OpenSession:
     if link.until:
         raise BadInput(f"{name} has no script, so until names no step")
-    protocol, setup = catalog.load(name), parse_settings([*link.set], "set")
+    protocol = catalog.load(name)
+    setup = parse_settings([*link.set], "set")
     nodes = create_nodes(protocol, setup)
     if link.until is None and not link.model:
         return OpenSession.free_play(protocol, setup)

@@ -36,7 +36,8 @@ def find_moved(name: str, shared: Sequence[str]) -> list[str]:
 
 def relocate(name: str, shared: Sequence[str]) -> str:
     """Return the present path of a file, given its relative or absolute path of an earlier week."""
-    path, here = Path(name), Path.cwd()
+    path = Path(name)
+    here = Path.cwd()
     with suppress(OSError, ValueError):  # too long for a path, or outside the visitor's folder
         inside = path.relative_to(here) if path.is_absolute() else path
         if not path.exists() and (found := find_moved(inside.as_posix(), shared)):
@@ -90,7 +91,8 @@ def adopt_correction(journal: Path, own: Sequence[str]) -> tuple[Path | None, st
     try:
         header, lines = read(journal)
         path = find_script(header)
-        old, now = scenario.parse(header["source"], path).scenario, scenario.load(path)
+        old = scenario.parse(header["source"], path).scenario
+        now = scenario.load(path)
     except (OSError, ValueError, KeyError, TypeError, BadInput):  # free play, or nothing to adopt
         return journal, ""
     if now.scenario == old or any(path == Path.cwd() / name for name in own):

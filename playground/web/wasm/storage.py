@@ -17,7 +17,8 @@ class Storage:
 
         Files that are already there belong to the lecturer, and are never stored.
         """
-        self._home, self._folders = home, folders
+        self._home = home
+        self._folders = folders
         self._shared = {name for name, _ in self._file_stamps()}
         for name, text in stored.items():
             path = home / name
@@ -40,7 +41,8 @@ class Storage:
 
     def _file_stamps(self) -> Iterator[tuple[str, tuple[int, int]]]:
         """Yield the size and time of each file.  This runs at every frame, so it avoids pathlib."""
-        waiting, prefix = [str(folder) for folder in self._folders], len(str(self._home)) + 1
+        waiting = [str(folder) for folder in self._folders]
+        prefix = len(str(self._home)) + 1
         while waiting:
             try:
                 entries = list(os.scandir(waiting.pop()))

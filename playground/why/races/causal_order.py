@@ -17,7 +17,8 @@ class CausalOrder:
     """
 
     def __init__(self, run: RecordedRun, first: int) -> None:
-        self.moves, self.indices = run.moves, range(first, len(run.moves))
+        self.moves = run.moves
+        self.indices = range(first, len(run.moves))
         self.sent: dict[Origin, Envelope] = {}
         self.arrival: dict[Origin, int] = {}
         self.loss: dict[Origin, int] = {}

@@ -123,7 +123,9 @@ class OtherOrder(NamedTuple):
         steps = self._list_shown(end)
         script = Script(steps[0].before.step, tuple(_spell_steps(steps)))
         other = copy(session)
-        other.history, other.listeners, other.transcript = session.history.alone(), [], []
+        other.history = session.history.alone()
+        other.listeners = []
+        other.transcript = []
         other.history.go(script.first)
         try:
             for command in script.commands:
@@ -143,7 +145,9 @@ class _Sides:
     def __init__(
         self, moves: Sequence[Move], shown: list[Taken], steps: list[Taken], rival: int, pid: Pid
     ) -> None:
-        self._moves, self._rival, self._pid = moves, rival, pid
+        self._moves = moves
+        self._rival = rival
+        self._pid = pid
         self.shown = [taken for taken in shown if taken.move >= rival]
         self._repeated = {taken.repeats: taken for taken in self.shown}
         self._in_run = {*_list_effects(moves[rival:], pid)}

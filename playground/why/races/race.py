@@ -59,7 +59,8 @@ def read_race(session: Session, order: CausalOrder, other: OtherOrder, end: int)
     it. The run's own moves are those before `end`.
     """
     flip = other.flip
-    message, rival = flip.messages[0], order.moves[flip.before]
+    message = flip.messages[0]
+    rival = order.moves[flip.before]
     node = find_node(rival) or message.route.dst
     arrival = None if flip.relayed else order.arrival.get(message)
     difference = other.compare(order.moves, end, node, arrival)

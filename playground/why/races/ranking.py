@@ -128,10 +128,12 @@ def _may_affect(order: CausalOrder, message: Origin, rival: int) -> bool:
 
 class _Ranker:
     def __init__(self, order: CausalOrder, rivals: range, clues: Clues) -> None:
-        self._order, moves = order, order.moves
+        self._order = order
+        moves = order.moves
         self._faults = [fault for fault in clues.needed if fault.kind not in DELAYS]
         self._decisive = {index for index in rivals if moves[index].step in clues.decisive}
-        self._has_bug, self._end = bool(clues.decisive), rivals.stop
+        self._has_bug = bool(clues.decisive)
+        self._end = rivals.stop
 
     def adds_to_clues(self, rank: Rank) -> bool:
         """A known bug or a fault explains the run, unless a message was plainly late as well."""
@@ -140,7 +142,8 @@ class _Ranker:
         return rank.at_fault or rank.overtaken or not self._faults
 
     def rank(self, message: Origin, rival: int) -> Rank:
-        order, move = self._order, self._order.moves[rival]
+        order = self._order
+        move = self._order.moves[rival]
         direct = find_node(move) in (message.route.dst, None)
         causes = (order.moves[index] for index in order.past(message.move) if index > rival)
         under_way = not any(map(is_timeout, causes))

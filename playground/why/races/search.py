@@ -28,7 +28,8 @@ MAX_RACE_STEPS = 4_000
 MAX_ADDED_DELIVERIES = 30
 """How far a blocked run is continued, since it may end before the late message is even sent."""
 
-MAX_COMPANIONS, MAX_LATE = 8, 4
+MAX_COMPANIONS = 8
+MAX_LATE = 4
 """How many other messages are tried along with one, and how many in all a race may need."""
 
 ATTACKS = frozenset({"forge", "edit", "replay", "corrupt"})
@@ -68,8 +69,11 @@ def _find_best(search: _RaceSearch, candidates: list[Candidate]) -> Slices[Race 
 
 class _RaceSearch:
     def __init__(self, session: Session, replayer: Replayer) -> None:
-        run, failed, blocked = replayer.run, replayer.property, replayer.blocked
-        self._session, self._blocked = session, blocked
+        run = replayer.run
+        failed = replayer.property
+        blocked = replayer.blocked
+        self._session = session
+        self._blocked = blocked
         self._rivals = range(max(len(run.moves) - MAX_RIVALS, 0), len(run.moves))
         self._broken = {b.property for b in session.state.broken if b.step <= run.last.step}
         self._breached = {each.breach.assumption for each in run.last.outside}
@@ -77,7 +81,8 @@ class _RaceSearch:
         run = add_deliveries(run, MAX_ADDED_DELIVERIES) if blocked else run
         self._order = CausalOrder(run, self._rivals.start)
         self._replayer = Replayer(run, failed, blocked, self._others)
-        self._replayer.spent, self._limit = replayer.spent, replayer.spent + MAX_RACE_STEPS
+        self._replayer.spent = replayer.spent
+        self._limit = replayer.spent + MAX_RACE_STEPS
         self._tried: dict[Flip, OtherOrder | None] = {}
 
     def list_candidates(self, clues: Clues) -> list[Candidate]:
@@ -106,7 +111,8 @@ class _RaceSearch:
 
         They race even if neither is delayed, since the one with the shorter path then wins.
         """
-        late, rival = candidate.message, self._order.moves[candidate.rival].message
+        late = candidate.message
+        rival = self._order.moves[candidate.rival].message
         if rival is None or candidate.relayed or rival.move == late.move:
             return False
         return not {*self._order.trace_back(late)}.isdisjoint(self._order.trace_back(rival))
@@ -127,7 +133,8 @@ class _RaceSearch:
     def _list_companions(self, candidate: Candidate) -> Iterator[list[Origin]]:
         """Yield no message, then the rest of its broadcast, of its kind, and for its receiver."""
         yield []
-        message, rival = candidate.message, candidate.rival
+        message = candidate.message
+        rival = candidate.rival
         sent = (m for m in self._order.sent if m.move <= max(rival - 1, message.move))
         others = [m for m in sent if m != message and could_precede(self._order, m, rival)]
         alike = [other for other in others if other.route.kind == message.route.kind]
@@ -143,7 +150,8 @@ class _RaceSearch:
         return other
 
     def _try(self, candidate: Candidate, messages: tuple[Origin, ...]) -> Slices[OtherOrder | None]:
-        order, rival = self._order, candidate.rival
+        order = self._order
+        rival = candidate.rival
         causes = {index for m in messages for index in order.past(m.move) if index > rival}
         flip = Flip(rival, messages, tuple(sorted(causes)), candidate.relayed)
         if flip not in self._tried:

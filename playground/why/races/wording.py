@@ -42,7 +42,8 @@ def _name_messages(envelopes: Sequence[Envelope]) -> str:
     message = envelopes[0].message
     alike = all(envelope.message == message for envelope in envelopes)
     what = format_value(message) if alike else type(message).__name__
-    senders, receivers = {e.src for e in envelopes}, {e.dst for e in envelopes}
+    senders = {e.src for e in envelopes}
+    receivers = {e.dst for e in envelopes}
     if len(senders) > 1 and len(receivers) > 1:
         links = dict.fromkeys(f"from {e.src} to {e.dst}" for e in envelopes)
         return f"{what} {join_words([*links])}"
@@ -86,7 +87,9 @@ def _describe_arrival(race: Race) -> str:
 
 
 def describe_difference(difference: Difference) -> str:
-    pid, gained, spared = difference.pid, difference.gained, difference.spared
+    pid = difference.pid
+    gained = difference.gained
+    spared = difference.spared
     if difference.fields:
         return f"then {join_words([*map(_contrast, difference.fields[:MAX_DIFFERENCES])])}"
     if difference.order:

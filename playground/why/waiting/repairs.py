@@ -124,7 +124,8 @@ def _list_echoes(repair: Repair, standstill: Standstill) -> Iterator[Envelope]:
     sources: dict[Envelope, Pid] = {}
     for taken in repair.steps:
         if envelope := taken.delivered:
-            source, kind = sources.get(envelope, envelope.src), type(envelope.message)
+            source = sources.get(envelope, envelope.src)
+            kind = type(envelope.message)
             sources |= {e: source for e in taken.result.step.sent if type(e.message) is kind}
             if source == envelope.dst and (source, kind) not in spoken:
                 yield envelope

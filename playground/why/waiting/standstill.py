@@ -62,7 +62,9 @@ class Standstill(NamedTuple):
 
 def observe_standstill(replayer: Replayer, stalled: Rerun) -> Slices[Standstill]:
     """Continue a stalled run until it repeats itself once more. Raises OutOfSteps."""
-    run, goal, world = replayer.run, replayer.property, stalled.last.world
+    run = replayer.run
+    goal = replayer.property
+    world = stalled.last.world
     later: list[Transition] = []
     watching = run_schedule(
         FairRun(), stalled.last, UNWATCHED, MAX_OBSERVED_STEPS, lambda *step: later.append(step[2])

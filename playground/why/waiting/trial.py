@@ -39,8 +39,11 @@ class Trial:
     def __init__(
         self, replayer: Replayer, standstill: Standstill, repair: Repair, pid: Pid
     ) -> None:
-        self._replayer, self._standstill, self._repair = replayer, standstill, repair
-        self._pid, self._clients = pid, standstill.clients
+        self._replayer = replayer
+        self._standstill = standstill
+        self._repair = repair
+        self._pid = pid
+        self._clients = standstill.clients
         self._world = replace(standstill.state.world, cuts=frozenset())
         self._blocks_goal = self._is_in_goals_way()
         self._is_unfinished = self._blocks_goal or self._lacks_result()
@@ -51,7 +54,8 @@ class Trial:
         """Whether the node would only work for a client on the other side of a partition: it has
         never heard of the request, or the goal accepts it as it is.
         """
-        pid, standstill = self._pid, self._standstill
+        pid = self._pid
+        standstill = self._standstill
         if self._blocks_goal or pid in self._clients:
             return False
         world = standstill.state.world
@@ -88,7 +92,8 @@ class Trial:
         """
         heeded: set[Envelope] = set()
         for route in dict.fromkeys(map(route_of, messages)):
-            world, count = self._world, 0
+            world = self._world
+            count = 0
             for envelope in (e for e in messages if route_of(e) == route):
                 yield self._replayer.spend()
                 step = _inject(world, envelope)
@@ -142,7 +147,8 @@ class Trial:
         """Check whether the repaired run answers a request of the node that is pending, or gives
         it a new output.
         """
-        standstill, repair = self._standstill, self._repair
+        standstill = self._standstill
+        repair = self._repair
         pending = [r for r in standstill.state.requests if r.pending and not r.crashed]
         answered = [(r.pid, r.input) for r in repair.last.requests if r.reply is not None]
         if any(r.pid == self._pid and (r.pid, r.input) in answered for r in pending):

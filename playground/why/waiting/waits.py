@@ -105,7 +105,8 @@ def _find_waits_in(
     missing = list_missing(repair, standstill)
     waits = []
     for pid in naturally({envelope.dst for envelope in missing}.intersection(pids)):
-        trial, own = Trial(replayer, standstill, repair, pid), [e for e in missing if e.dst == pid]
+        trial = Trial(replayer, standstill, repair, pid)
+        own = [e for e in missing if e.dst == pid]
         if not trial.is_idle and (messages := (yield from _find_awaited(trial, own))):
             wait = Wait((pid,), tuple(messages), (), repair.faults, trial.has_asked_for(messages))
             waits.append(_restrict(wait, (yield from _find_enough(trial, wait))))
@@ -134,7 +135,8 @@ def _find_awaited(trial: Trial, missing: list[Envelope]) -> Slices[list[Envelope
 
 def _find_enough(trial: Trial, wait: Wait) -> Slices[list[Senders]]:
     """Return the minimal sets of senders that are enough, or [] if there are too many to try."""
-    senders, enough = wait.senders, list[Senders]()
+    senders = wait.senders
+    enough = list[Senders]()
     suffices = trial.finishes if wait.kinds[1:] else trial.goes_on
     subsets = (each for size in range(len(senders)) for each in combinations(senders, size + 1))
     minimal = (each for each in subsets if not any({*known} <= {*each} for known in enough))
@@ -166,8 +168,10 @@ def _restrict(wait: Wait, enough: Sequence[Senders]) -> Wait:
 
 
 def _join(one: Wait, other: Wait) -> Wait:
-    pids, steps = naturally(one.pids + other.pids), sorted({*one.steps, *other.steps})
-    messages, is_answer = one.messages + other.messages, one.is_answer and other.is_answer
+    pids = naturally(one.pids + other.pids)
+    steps = sorted({*one.steps, *other.steps})
+    messages = one.messages + other.messages
+    is_answer = one.is_answer and other.is_answer
     return Wait(tuple(pids), messages, one.enough, tuple(steps), is_answer)
 
 

@@ -111,7 +111,8 @@ def _describe_input(ask: Ask) -> Row:
 
 def describe_senders(wait: Wait) -> str:
     """Say which senders would do. If that is unknown, name none, since "and" could be false."""
-    enough, sizes = wait.enough, {*map(len, wait.enough)}
+    enough = wait.enough
+    sizes = {*map(len, wait.enough)}
     if wait.kinds[1:] and wait.senders[1:]:  # one list could not say who has to send which
         return ""
     if len(enough) > 1 and [comb(len(wait.senders), size) for size in sizes] == [len(enough)]:

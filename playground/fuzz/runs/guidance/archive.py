@@ -64,7 +64,8 @@ class _Entry:
         The factor for the grid's size keeps a fine projection from getting all the turns. That for
         barren continuations retires rare dead ends, such as "every node has decided".
         """
-        saved, grid = self.saved, self.grid
+        saved = self.saved
+        grid = self.grid
         crowding: float = (len(grid.entries) + 30) ** CROWDING / grid.weight
         return (self.visits + saved.picks) * crowding * (1 + saved.barren / 4) * saved.handicap
 
@@ -91,7 +92,8 @@ class Archive:
         """
         if not cells:
             return
-        saved, handicap = None, _compute_handicap(adversary.run)
+        saved = None
+        handicap = _compute_handicap(adversary.run)
         for grid, key in cells:
             if entry := grid.entries.get(key):
                 entry.visits += visit

@@ -26,7 +26,8 @@ Column = tuple[str, Level]
 COLOUR: Column = "(colour)", "colours"
 """The column of the nodes' own colours."""
 
-IMPORTANT_WEIGHT, STEP_WEIGHT = 3, 10
+IMPORTANT_WEIGHT = 3
+STEP_WEIGHT = 10
 """The weights of colours and important fields, and of the kinds of step. The others have 1."""
 
 
@@ -41,7 +42,8 @@ class Cells:
     """Follows one run at a time through the automatic projections."""
 
     def __init__(self, fields: Fields, random: Random) -> None:
-        self.fields, self._random = fields, random
+        self.fields = fields
+        self._random = random
         self._steps = Grid(STEP_WEIGHT)
         self._grids: dict[Column, dict[Grid, _Recipe]] = {COLOUR: {}}
         self._important = [COLOUR]
@@ -50,7 +52,9 @@ class Cells:
         self._columns: dict[Column, Abstraction] = {}
 
     def follow(self, run: Run) -> None:
-        self._table, self._colouring, self._columns = {}, None, {}
+        self._table = {}
+        self._colouring = None
+        self._columns = {}
         self._columns = self._read_columns(run)
 
     def find_entered(self, run: Run) -> list[Cell]:
@@ -66,7 +70,8 @@ class Cells:
         blanks = [(0,) * len(run.pids)] * 3
         context = hash((bool(run.corrupt), *map(bool, run.ghosts)))
         cells: list[Cell] = []
-        now, then = columns.get, before.get
+        now = columns.get
+        then = before.get
         for grid, (used, is_local) in touched.items():
             rows = zip(*map(now, used, blanks))  # noqa: B905 - a keyword doubles the cost
             if is_local:
@@ -86,10 +91,14 @@ class Cells:
 
     def _read_columns(self, run: Run) -> dict[Column, Abstraction]:
         """Return the columns that may have changed since the last call."""
-        fields, before, old = self.fields, self._table, self._colouring
+        fields = self.fields
+        before = self._table
+        old = self._colouring
         variables, seen, colouring = fields.read_state(run)
-        self._table, self._colouring = variables | seen, colouring
-        columns, is_coloured = {COLOUR: colouring.nodes}, any(colouring.observed)
+        self._table = variables | seen
+        self._colouring = colouring
+        columns = {COLOUR: colouring.nodes}
+        is_coloured = any(colouring.observed)
         for name, outlines in self._table.items():
             if moved := before.get(name) != outlines:
                 for level, values in fields.shapes.abstract(outlines).items():
@@ -103,9 +112,12 @@ class Cells:
 
     def _add_grids(self, new: Column) -> None:
         name, level = new
-        whole, local, weight = [[new]], [], 1
+        whole = [[new]]
+        local = []
+        weight = 1
         if name in self.fields.important or level == "colours":
-            draw, weight = partial(self._random.choices, self._important), IMPORTANT_WEIGHT
+            draw = partial(self._random.choices, self._important)
+            weight = IMPORTANT_WEIGHT
             whole.append([*draw(k=self._random.choice((1, 2))), new])
             local = [[*draw(k=1), new], [COLOUR, new]] if level != "names" else []
             self._important.append(new)

@@ -30,7 +30,8 @@ class Colouring:
     __slots__ = ("_known", "nodes", "observed")
 
     def __init__(self, observed: Observed, nodes: Sequence[int]) -> None:
-        self.observed, self.nodes = observed, tuple(nodes)
+        self.observed = observed
+        self.nodes = tuple(nodes)
         self._known: dict[Outline, int] = {}
 
     def abstract(self, value: Outline) -> int:

@@ -50,11 +50,13 @@ class _RunView(SystemView):
     """A run's present state as the `System` that a projection takes."""
 
     def __init__(self, run: Run, projection: Projection) -> None:
-        self._run, self._sees = run, projection.sees
+        self._run = run
+        self._sees = projection.sees
         self.tampered = run.tampered
 
     def members(self, role: type[R]) -> list[R]:
-        parts, bodies = self._run.runner.behaviour.parts, enumerate(self._run.bodies)
+        parts = self._run.runner.behaviour.parts
+        bodies = enumerate(self._run.bodies)
         return [node for i, body in bodies for node, _ in parts(i, body, role)]
 
     def crashed(self, role: type[Role]) -> frozenset[Pid]:

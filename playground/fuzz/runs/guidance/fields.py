@@ -51,7 +51,8 @@ class Fields:
         self.important: set[str] = set()
         self.whole: set[str] = set()
         self._last: tuple[Hashable, State] | None = None
-        self._behaviour, self._read = behaviour, read
+        self._behaviour = behaviour
+        self._read = read
         self._rows: list[dict[int, _Row]] = [{} for _ in behaviour.pids]
         self._names: dict[tuple[str, ...], tuple[str, ...]] = {}
         self._parts: dict[Hashable, dict[str, Outline]] = {}
@@ -109,7 +110,8 @@ class Fields:
 
     def _read_row(self, i: int, number: int) -> _Row:
         body = self._behaviour.bodies[i][number]
-        row, kept = {"(down)": self.shapes.outline(body.down)}, []
+        row = {"(down)": self.shapes.outline(body.down)}
+        kept = []
         for name, value, stable in variables(body.role):
             row |= (parts := self._split(name, value))
             self.whole.add(name)
@@ -132,7 +134,8 @@ class Fields:
     def _read_observation(self, facts: Any, corrupt: frozenset[Pid]) -> _Observation:
         found = self._observations.get((facts, corrupt))
         if found is None:
-            kind, pids = tuple if isinstance(facts, tuple) else frozenset, self._behaviour.pids
+            kind = tuple if isinstance(facts, tuple) else frozenset
+            pids = self._behaviour.pids
             own = (kind(fact for who, fact in facts if who == pid not in corrupt) for pid in pids)
             outlines = tuple(map(self.shapes.outline, own))
             items = frozenset(item for each in outlines for item in each.items)

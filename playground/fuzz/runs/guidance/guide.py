@@ -31,8 +31,10 @@ class Guide:
 
     def __init__(self, plan: Plan, runner: Runner, random: Random) -> None:
         self.read = find_names(p.check for p in plan.properties if p.kind != "eventually")
-        self._plan, self._random = plan, random
-        self._cells, self.conflicts = Cells(self._make_fields(runner), random), Conflicts()
+        self._plan = plan
+        self._random = random
+        self._cells = Cells(self._make_fields(runner), random)
+        self.conflicts = Conflicts()
         self._archives = Archive(), Archive(), Archive(), Archive()
         self._automatic, self._declared, self.stages, self.operated = self._archives
         self._conflicts: dict[type | None, Conflicts] = defaultdict(Conflicts)

@@ -39,7 +39,8 @@ class Outline:
     __slots__ = ("entries", "items", "numbers", "payloads", "pids", "size", "skeleton")
 
     def __init__(self, size: int) -> None:
-        self.size, self.skeleton = size, 0
+        self.size = size
+        self.skeleton = 0
         self.numbers: tuple[int, ...] = ()
         self.payloads: tuple[int, ...] = ()
         self.pids: tuple[int, ...] = ()
@@ -80,17 +81,22 @@ class Shapes:
             return whole
         leaf = Outline(0)
         if type(value) is int:
-            leaf.skeleton, leaf.numbers = 1, (value,)
+            leaf.skeleton = 1
+            leaf.numbers = (value,)
         elif value in self._pids:
-            leaf.skeleton, leaf.pids = 2, (self._pids[value],)
+            leaf.skeleton = 2
+            leaf.pids = (self._pids[value],)
         elif value in self._payloads:
-            leaf.skeleton, leaf.payloads, leaf.items = 3, (self._payloads[value],), (value,)
+            leaf.skeleton = 3
+            leaf.payloads = (self._payloads[value],)
+            leaf.items = (value,)
         elif value is None or isinstance(value, str | bool | Enum):
             leaf.skeleton = hash(repr(value))
         return leaf  # times and other unbounded values are left out
 
     def _join(self, values: Iterable[Any], size: int) -> Outline:
-        parts, whole = [self.outline(value) for value in values], Outline(size)
+        parts = [self.outline(value) for value in values]
+        whole = Outline(size)
         whole.skeleton = hash(tuple([part.skeleton for part in parts]))
         whole.numbers = tuple([each for part in parts for each in part.numbers])
         whole.payloads = tuple([each for part in parts for each in part.payloads])

@@ -50,7 +50,8 @@ class Arrow(NamedTuple):
 
     def find_head(self) -> tuple[complex, complex]:
         """Return the tip and the base of the head. A delivered one stops at the edge of its dot."""
-        start, tip = complex(*self.points[-2]), complex(*self.points[-1])
+        start = complex(*self.points[-2])
+        tip = complex(*self.points[-1])
         unit = (tip - start) / max(abs(tip - start), 1)
         tip -= unit * 8 if self.fate == "delivered" else 0
         return tip, tip if self.fate == "lost" else tip - unit * HEAD_LENGTHS[self.weight]

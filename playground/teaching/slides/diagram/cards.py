@@ -26,13 +26,15 @@ from playground.views.view import NodeView, event_text, node_view
 
 MAX_ROW_WIDTH = 460
 
-MAX_ROWS, USUAL_ROWS = 5, 2
+MAX_ROWS = 5
+USUAL_ROWS = 2
 """The most rows on a card, and the most fields that are there only because they have changed."""
 
 _BLANK = re.compile(r"none|\(0,none\)|\{\}|\(\)|0/\d+")
 """Values that say as little as an empty one, such as the ballot before any other, or no votes."""
 
-VALUE_RANK, STATUS_RANK = 2, 3
+VALUE_RANK = 2
+STATUS_RANK = 3
 """A status matters more than a field with a value, and less than one that the script checks."""
 
 WORD_LIMIT = 11

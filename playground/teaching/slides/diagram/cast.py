@@ -19,9 +19,13 @@ from playground.views.view import NodeView
 CAST_CARD_HEIGHT = 3 * ROW_HEIGHT
 """The room for a node's state, which holds two rows."""
 
-NAME_SIZE, BOX_HEIGHT, MIN_BOX_WIDTH, PADDING = 48, 100, 170, 24
+NAME_SIZE = 48
+BOX_HEIGHT = 100
+MIN_BOX_WIDTH = 170
+PADDING = 24
 
-MAX_PITCH, MAX_ROW_PITCH = 380, 290
+MAX_PITCH = 380
+MAX_ROW_PITCH = 290
 
 ROLE_WIDTH = 330
 

@@ -15,7 +15,8 @@ from playground.teaching.slides.diagram.lifelines import Window
 from playground.teaching.slides.diagram.placement import Point
 from playground.teaching.slides.diagram.record import FAULTS, Event
 
-CLEARANCE, RING_CLEARANCE = 17, 30
+CLEARANCE = 17
+RING_CLEARANCE = 30
 """The least distance from a dot's centre to a passing arrow: its radius, and a visible gap."""
 
 MIN_DISTANCE = 16

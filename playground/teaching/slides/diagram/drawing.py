@@ -59,10 +59,13 @@ MAX_LOSS_LABELS = 3
 MIN_LOSS_DISTANCE = 80
 """Crosses that are closer share their word."""
 
-UNNAMED_COST, UNARRIVED_COST = 14, 8
+UNNAMED_COST = 14
+UNARRIVED_COST = 8
 """The label of equal messages belongs on one that the words name, and that has arrived."""
 
-RING_RADIUS, CRASH_RADIUS, DOT_RADIUS = 20, 14, 7
+RING_RADIUS = 20
+CRASH_RADIUS = 14
+DOT_RADIUS = 7
 
 
 class Scene(NamedTuple):

@@ -14,7 +14,8 @@ from playground.teaching.slides.slide import Element, Shape, Text
 from playground.text.styled_text import Line, line, make_visible
 from playground.views.view import NodeView
 
-NAME_SIZE, MAX_NAME_WIDTH = 34, 230
+NAME_SIZE = 34
+MAX_NAME_WIDTH = 230
 
 CARD_PADDING = 16
 

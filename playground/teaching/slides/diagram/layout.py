@@ -30,11 +30,13 @@ BARE_SHARE = 0.6
 MAX_STRETCH = 3.4
 """Arrows that are stretched further get too flat to follow."""
 
-MAX_SCALE, ARROWS_SHARE = 2.5, 0.88
+MAX_SCALE = 2.5
+ARROWS_SHARE = 0.88
 """How far arrows alone are widened, and up to which share of the width. The rest of the width keeps
 the captions apart."""
 
-MAX_CAPTIONS, MAX_TRIED = 22, 48
+MAX_CAPTIONS = 22
+MAX_TRIED = 48
 """The most captions in a figure, and the most that are tried."""
 
 WORD_LIMITS = {
@@ -51,16 +53,20 @@ WORD_LIMITS = {
 SQUEEZES = {Rank.ESSENTIAL: 1.8, Rank.STORY: 1.15, Rank.KIND: 1.1, Rank.FAN: 1.1}
 """How much wider than its room a figure may get for such a caption. It is then squeezed."""
 
-MAX_FEW_CAPTIONS, FEW_CAPTIONS_SQUEEZE = 12, 1.5
+MAX_FEW_CAPTIONS = 12
+FEW_CAPTIONS_SQUEEZE = 1.5
 """So few captions find room above each other, and so they may squeeze a figure further."""
 
-PAST_WIDTH, CAPTIONED_PAST_WIDTH = 70, 270
+PAST_WIDTH = 70
+CAPTIONED_PAST_WIDTH = 270
 """The least width of the past, without and with captions."""
 
-USUAL_PAST_SHARE, MIN_OWN_WIDTH = 0.36, 560
+USUAL_PAST_SHARE = 0.36
+MIN_OWN_WIDTH = 560
 """The past's share of a figure, unless its own steps need little; and the least that those get."""
 
-MIN_PAST_SCALE, PAST_STRETCH = 0.45, 2
+MIN_PAST_SCALE = 0.45
+PAST_STRETCH = 2
 """A past that would have to be squeezed more is not drawn, and one with room is stretched."""
 
 

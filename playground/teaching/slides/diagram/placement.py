@@ -19,7 +19,8 @@ from playground.text.styled_text import Line, line
 Point = tuple[float, float]
 Segment = tuple[Point, Point]
 
-LIFELINE_COST, DOT_COST = 5, 14
+LIFELINE_COST = 5
+DOT_COST = 14
 """What it costs to cover these. The spots of a label differ by up to about 12."""
 
 HEAD_COST = 45

@@ -175,13 +175,16 @@ def record_run(start: State, moves: Iterable[Move]) -> list[Step]:
 
 class _Recorder:
     def __init__(self, start: State) -> None:
-        self.step, self._before = Step(start), start
+        self.step = Step(start)
+        self._before = start
         self._deaf: set[Pid] = set()
         self._last_up: dict[Pid, State] = {}  # of the nodes that are down
         self._flying = {f.key: self._send(f.envelope) for f in start.in_flight()}
 
     def add(self, action: SessionAction, result: Transition) -> Step:
-        previous, self._before, after = self.step, self.step.state, result.state
+        previous = self.step
+        self._before = self.step.state
+        after = result.state
         record = step_record(self._before, action, result)
         self.step = step = Step(after, record)
         self._note_causes(record, result)
@@ -204,7 +207,9 @@ class _Recorder:
         return step
 
     def _move_messages(self, record: StepRecord, lost: list[Envelope]) -> None:
-        step, flights, done = self.step, self.step.state.flights, record.done
+        step = self.step
+        flights = self.step.state.flights
+        done = record.done
         key = done.key if isinstance(done, MessageAction | EditInFlight) else -1
         own = self._flying.get(key)
         if own and record.action == "deliver":
@@ -256,7 +261,8 @@ class _Recorder:
         event.is_mishap = True
 
     def _end(self, message: Message, fate: Fate) -> None:
-        message.end, message.fate = self.step.n, fate
+        message.end = self.step.n
+        message.fate = fate
         self.step.ended.append(message)
 
     def _note_causes(self, record: StepRecord, result: Transition) -> None:
@@ -274,13 +280,15 @@ class _Recorder:
         again = isinstance(record.done, CrashInStep)
         for done in () if again else result.step.node_steps:  # the next input of a sequence
             if isinstance(done.event, Input) and not (event := self._event(done.pid)).action:
-                event.action, event.cause = "ask", event_text(done.event)
+                event.action = "ask"
+                event.cause = event_text(done.event)
         for pid in crashed:
             event = self._event(pid)
             partly = again or event.action != "crash"
             crash = "crash in mid-step" if partly else "crash"
             own = event.cause if event.action != "crash" else ""
-            event.action, event.cause = "crash", f"{own}, {crash}" if own else crash
+            event.action = "crash"
+            event.cause = f"{own}, {crash}" if own else crash
             self._last_up[pid] = self._before
 
     def _event(self, pid: Pid) -> Event:
@@ -290,7 +298,8 @@ class _Recorder:
             view = node_view(pid, before, step.state)
             event = step.events[pid] = Event(pid, step.n, view, find_mode(view, step.state))
             if view.status_changed and pid in before.world.nodes:
-                old, word = node_view(pid, None, before), view.status.partition(" · ")[0]
+                old = node_view(pid, None, before)
+                word = view.status.partition(" · ")[0]
                 known = old.status.partition(" · ")[0], f"round {step.state.ticks}", view.full_role
                 if view.leads and not old.leads:
                     event.status = view.status

@@ -15,7 +15,8 @@ from playground.teaching.slides.diagram.record import Event, Message, Step
 from playground.teaching.slides.diagram.summary import UNDER_WAY_WORDS, Beat, Focus, list_messages
 from playground.teaching.slides.diagram.wording import Rows, Wording
 
-MAX_DETAILED_BATCHES, MAX_DETAILED_ARROWS = 9, 20
+MAX_DETAILED_BATCHES = 9
+MAX_DETAILED_ARROWS = 20
 """The overview of a larger run is an outline, whose labels have hardly any values."""
 
 MAX_TRACEABLE_ARROWS = 80

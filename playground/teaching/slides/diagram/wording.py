@@ -21,9 +21,12 @@ from playground.views.hues import Hues
 from playground.views.node_rows import VariableRow, fit_value
 from playground.views.view import NodeView, event_text, node_view
 
-SIZE, ROW_HEIGHT = MIN_SIZE, 34
+SIZE = MIN_SIZE
+ROW_HEIGHT = 34
 
-PART_WIDTH, JOINED_WIDTH, NOTE_WIDTH = 320, 200, 460
+PART_WIDTH = 320
+JOINED_WIDTH = 200
+NOTE_WIDTH = 460
 """The widest part of a message, the widest row that holds two parts, and the widest note."""
 
 Rows = tuple[Line, ...]
@@ -132,7 +135,8 @@ class Wording:
         parts = long[:1] or parts
         for part in parts:
             cells = self.hues.paint(line(part))
-            joined, wrapped = line(*rows[-1], " ", *cells), abridge(cells, SIZE, 2, PART_WIDTH)
+            joined = line(*rows[-1], " ", *cells)
+            wrapped = abridge(cells, SIZE, 2, PART_WIDTH)
             if measure(joined, SIZE) < JOINED_WIDTH:
                 rows[-1] = joined
             elif len(parts) == 1 and len(wrapped) > 1:
