@@ -26,6 +26,7 @@ from playground.session.schedule import FairSchedule
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import CrashInStep, MessageAction, is_choice
+from playground.session.verbs import StepVerb
 from playground.text.english import capitalise, format_count, join_words
 from playground.text.errors import BadInput
 from playground.text.styled_text import plain_text
@@ -106,7 +107,7 @@ class Counterexample:
         if not (self.ending and is_program(self.session.protocol.name)):
             return ()
         steps = self.session.past(self.script[-1].steps)
-        notable = [s.n for s in steps if s.action == "ask" or s.told or is_choice(s.done)]
+        notable = [s.n for s in steps if s.action is StepVerb.ASK or s.told or is_choice(s.done)]
         return tuple(notable[-MAX_NARRATED_STEPS:])
 
     @property
@@ -352,15 +353,15 @@ def _summarize(steps: Sequence[StepRecord]) -> str:
 
 
 def _list_events(steps: Sequence[StepRecord]) -> Iterator[str]:
-    arrivals = Counter(step.kind for step in steps if step.action == "deliver")
+    arrivals = Counter(step.kind for step in steps if step.action is StepVerb.DELIVER)
     verbs = Counter(step.action for step in steps)
     if total := arrivals.total():
         kinds = ", ".join(f"{count} {kind}" for kind, count in arrivals.items())
         named = f" ({kinds})" if 1 < len(arrivals) <= MAX_NAMED_KINDS else ""
         noun = f"{next(iter(arrivals))} message" if len(arrivals) == 1 else "message"
         yield f"{format_count(total, noun)} {'arrives' if total == 1 else 'arrive'}{named}"
-    for verb, noun, does in (("fire", "timer", "fire"), ("tick", "round", "begin")):
+    for verb, noun, does in ((StepVerb.FIRE, "timer", "fire"), (StepVerb.TICK, "round", "begin")):
         if count := verbs[verb]:
             yield f"{format_count(count, noun)} {does}{'s' if count == 1 else ''}"
-    if verbs["advance"]:
+    if verbs[StepVerb.ADVANCE]:
         yield "time passes"

@@ -40,8 +40,8 @@ from playground.session.transitions import (
     ReplayMessage,
     SessionAction,
     Transition,
-    is_choice,
 )
+from playground.session.verbs import ORACLE_VERBS, StepVerb, find_verb
 from playground.text import commands as c
 from playground.text.delta import format_changes as changed
 from playground.text.notation import groups_text, link_text, name_text, to_snake_case
@@ -99,10 +99,11 @@ class StepRecord(Record):
     alarms   those that are shown as failures: (name on the screen, why)
     mishap   why its message was not handled, or that it lost messages or crashed a node midway
     detail   the particulars of the mishap, or other information
+    corruption  for a step that corrupts a node, its strategy and receivers as the user names them
     """
 
     n: int
-    action: str
+    action: StepVerb
     command: str
     done: SessionAction
     id: str | None = None
@@ -118,6 +119,7 @@ class StepRecord(Record):
     alarms: tuple[tuple[str, str], ...] = ()
     mishap: Mishap | None = None
     detail: str = ""
+    corruption: c.CorruptCommand | None = None
 
     @property
     def note(self) -> str:
@@ -182,7 +184,7 @@ def step_record(before: State, action: SessionAction, result: Transition) -> Ste
     mishap, detail = _find_mishap(before, action, result)
     return StepRecord(
         n=after.step,
-        action=command.split()[0],
+        action=find_verb(action),
         command=command,
         done=action,
         changes=tuple(_variable_changes(before, after)),
@@ -193,6 +195,7 @@ def step_record(before: State, action: SessionAction, result: Transition) -> Ste
         alarms=tuple((b.caption, b.why) for b in broken if not b.waived),
         mishap=mishap,
         detail=detail,
+        corruption=make_corrupt_command(before, action) if isinstance(action, Corrupt) else None,
         **_action_fields(before, action, result),
     )
 
@@ -220,11 +223,10 @@ def spell(before: State, action: SessionAction) -> str:
             link = link_text(envelope.src, envelope.dst)
             return f"forge {kind} {link}{_spell_fields(envelope.message)}"
         case Fire(pid, timer):
-            fire = "choose" if is_choice(action) else "fire"
             name = dotted((*timer.path, type(timer.bare).__name__))
-            return f"{fire} {name_text(pid)} {name}{_spell_fields(timer.bare)}"
-        case Ask(pid, Oracle(who) as report):
-            return f"{report.label} {name_text(pid)} {name_text(who)}"
+            return f"{find_verb(action)} {name_text(pid)} {name}{_spell_fields(timer.bare)}"
+        case Ask(pid, Oracle(who) as report) if type(report) in ORACLE_VERBS:
+            return f"{find_verb(action)} {name_text(pid)} {name_text(who)}"
         case Ask(pid, first, then):
             inputs = " then ".join(map(spell_event, (first, *then)))
             return f"ask {name_text(pid)} {inputs}"
@@ -232,17 +234,10 @@ def spell(before: State, action: SessionAction) -> str:
             return str(c.CrashCommand(pid, after))
         case Recover(pid, amnesia):
             return str(c.RecoverCommand(pid, amnesia))
-        case Cut(links) if len(links) == 1:
-            return f"cut {link_text(*min(links))}"
         case Cut(links):
-            return f"cut {groups_text(*partition_sides(links))}"
-        case Corrupt(pid, strategy):
-            role = type(before.world.nodes[pid])
-            base = find_unsilenced_base
-            if strategy and strategy._ignores and base(strategy) is base(role):
-                to = naturally(strategy._ignores - role._ignores) or naturally(strategy._ignores)
-                return str(c.CorruptCommand(pid, "silent", to=tuple(to)))
-            return str(c.CorruptCommand(pid, to_snake_case(strategy.__name__) if strategy else ""))
+            return f"cut {spell_links(links)}"
+        case Corrupt():
+            return str(make_corrupt_command(before, action))
         case Tick():
             return "tick"
         case Elapse(by):
@@ -253,6 +248,24 @@ def spell(before: State, action: SessionAction) -> str:
             return f"heal {link_text(*min(links))}" if links else "heal"
         case _:
             assert_never(action)
+
+
+def make_corrupt_command(before: State, action: Corrupt) -> c.CorruptCommand:
+    """Return the command of a corruption, which names its strategy as the user does."""
+    strategy = action.strategy
+    if strategy is None:
+        return c.CorruptCommand(action.pid)
+    role = type(before.world.nodes[action.pid])
+    if strategy._ignores and find_unsilenced_base(strategy) is find_unsilenced_base(role):
+        newly_ignored = strategy._ignores - role._ignores
+        receivers = naturally(newly_ignored or strategy._ignores)
+        return c.CorruptCommand(action.pid, "silent", to=tuple(receivers))
+    return c.CorruptCommand(action.pid, to_snake_case(strategy.__name__))
+
+
+def spell_links(links: frozenset[Link]) -> str:
+    """Format one link as in `p1>p2`, and several as the sides of their partition."""
+    return link_text(*min(links)) if len(links) == 1 else groups_text(*partition_sides(links))
 
 
 def partition_sides(links: frozenset[Link]) -> tuple[tuple[Pid, ...], ...]:

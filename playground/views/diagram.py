@@ -34,6 +34,7 @@ from playground.session.transitions import (
     ReplayMessage,
     SessionAction,
 )
+from playground.session.verbs import INJECTING_VERBS, StepVerb
 from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, clip_line, line, line_width, width
 from playground.views.canvas import MIN_NOTE_COLUMNS, ArrowLabel, Canvas, Lanes
@@ -147,7 +148,7 @@ class StepLog:
             if not moment.cause or (flight and not flight.made):
                 break
             moment = self[moment.cause]
-            if moment.event.action == "deliver":  # it was the reply to another message
+            if moment.event.action is StepVerb.DELIVER:  # it was the reply to another message
                 break
         return found
 
@@ -169,18 +170,18 @@ class StepLog:
     def _is_late(self, step: int, moment: DiagramStep) -> bool:
         cause = moment.cause
         dst = moment.event.dst
-        if cause is None or moment.event.action != "deliver":
+        if cause is None or moment.event.action is not StepVerb.DELIVER:
             return False
         between = (self[n] for n in range(max(cause, step - LOOKBACK_STEPS) + 1, step))
         return any(
-            m.event.action == "tick" or (m.event.dst == dst and self._find_send(m) > cause)
+            m.event.action is StepVerb.TICK or (m.event.dst == dst and self._find_send(m) > cause)
             for m in between
         )
 
     def _find_send(self, moment: DiagramStep) -> int:
         # A crash that cuts the preceding step short is the cause of that step's messages.
         cause = moment.cause or 0
-        return cause - 1 if cause and self[cause].event.action == "crash" else cause
+        return cause - 1 if cause and self[cause].event.action is StepVerb.CRASH else cause
 
     def _drop_stale_caches(self) -> None:
         """Clear the caches if a failed command has rolled the history back."""
@@ -398,18 +399,18 @@ def _write_note(event: StepRecord, lanes: Lanes, columns: int) -> str:
     parts = [event.note] if event.note else []
     if event.what is not None and event.src is not None:
         parts.insert(1 if event.discarded else 0, event_text(event.what))
-    if event.action == "forge":
+    if event.action is StepVerb.FORGE:
         parts[:0] = [] if event.outside else ["forged"]  # else the broken assumption shows it
-    elif event.action in ("ask", "fire", "choose"):
+    elif event.action in (StepVerb.ASK, StepVerb.FIRE, StepVerb.CHOOSE):
         missing = event.what is not None and not lanes.can_fit(event_text(event.what))
         parts = [event.command, *parts] if missing else parts
-    elif event.action not in ("deliver", "drop"):
+    elif event.action not in (StepVerb.DELIVER, StepVerb.DROP):
         parts.insert(0, event.action if event.id and not lanes.ids else event.command)
     for who, output_text in group_by_fact((pid, event_text(output)) for pid, output in event.told):
         own = who == event.pid  # the lane identifies the node
         verb = "output" if "," in who else "outputs"
         parts.append(f"★ {output_text}" if own else f"{who} {verb} {output_text}")
-    if event.sent and event.action not in ("duplicate", "edit", "replay", "forge"):
+    if event.sent and event.action not in INJECTING_VERBS:
         kinds = dict.fromkeys(type(flight.envelope.message).__name__ for flight in event.sent)
         sends = event.sends if lanes.ids else f"sends {', '.join(kinds)}"
         if not parts or width(prefix + " · ".join([*parts, sends])) <= columns:

@@ -30,11 +30,12 @@ from playground.session.transitions import (
     is_choice,
     is_fault,
 )
+from playground.session.verbs import INJECTING_VERBS, inflect
 from playground.text.delta import change_label
 from playground.text.property_names import quote_title
 from playground.text.styled_text import Line, line, make_visible, plain_text, width
 from playground.views.distinct_labels import DistinctLabels
-from playground.views.narration import MESSAGE_VERBS, describe_action, describe_node_action
+from playground.views.narration import describe_action, describe_node_action
 from playground.views.view import group_by, group_by_fact, has_bad_tag
 
 FAULT_MARK = "!"
@@ -143,7 +144,7 @@ class EventTrace:
         done = step.done
         tag = "warn" if is_harmful(step) else ""
         if isinstance(done, CrashInStep | Crash | Recover | Corrupt):
-            return done.pid, line((make_visible(describe_node_action(done, step.command)), tag))
+            return done.pid, line((make_visible(describe_node_action(step)), tag))
         sentence = make_visible(describe_action(step)).removesuffix(".")
         return "", line((sentence[0].lower() + sentence[1:], tag))
 
@@ -155,8 +156,8 @@ class EventTrace:
         new = step.sent[-1] if step.sent else None
         if old is not None:  # first, so that an edit which its label omits is named
             self._label_message(old, before)
-        if old is not None and step.action in MESSAGE_VERBS:
-            words = f"{old.name} {link} {MESSAGE_VERBS[step.action]}"
+        if old is not None and step.action not in INJECTING_VERBS:
+            words = f"{old.name} {link} {inflect(step.action).present}"
         elif old is not None:
             verb = "edited" if isinstance(done, EditInFlight) else "duplicated"
             words = f"{old.name} {link} is {verb}" + (f" as {new.name}" if new else "")
@@ -188,7 +189,7 @@ class EventTrace:
         )
         for who, change in group_by_fact(changes):
             effects[who].append(_style_change(make_visible(change)))
-        if step.action not in ("forge", "edit", "replay", "duplicate"):
+        if step.action not in INJECTING_VERBS:
             for pid, send in self._list_sends(step.sent, after, upcoming):
                 effects[pid].append(send)
         outputs: dict[Pid, list[str]] = defaultdict(list)

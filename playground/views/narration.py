@@ -24,7 +24,7 @@ from playground.core import (
 )
 from playground.core.network import Link
 from playground.protocol import Event as ProtocolEvent
-from playground.protocol.detector import Accuse, Appoint, Clear
+from playground.protocol.detector import Oracle
 from playground.session.events import StepRecord, VariableChange, partition_sides
 from playground.session.state import InFlightMessage
 from playground.session.transitions import (
@@ -32,16 +32,12 @@ from playground.session.transitions import (
     EditInFlight,
     MessageAction,
     ReplayMessage,
-    is_choice,
 )
-from playground.text.commands import CorruptCommand
+from playground.session.verbs import StepVerb, inflect
 from playground.text.english import capitalise, format_count, join_words
-from playground.text.grammar import parse
 from playground.text.signatures import format_abridged
 from playground.values import text
 from playground.views.view import group_by
-
-MESSAGE_VERBS = {"drop": "is lost", "hold": "is held", "release": "is released"}
 
 
 def narrate(step: StepRecord) -> str:
@@ -74,47 +70,36 @@ _INJECTING_ACTIONS = (Forge, EditInFlight, ReplayMessage)
 def _describe_notes(step: StepRecord) -> Iterable[str]:
     if step.note:
         yield "It is ignored." if step.mishap == "ignored" else f"{capitalise(step.note)}."
-    elif step.action == "deliver" and not (step.changes or step.sent or step.told):
+    elif step.action is StepVerb.DELIVER and not (step.changes or step.sent or step.told):
         yield "Nothing changes."
 
 
 def describe_action(step: StepRecord) -> str:
     """Describe the action of a step, without its effects, in one sentence."""
-    what = _describe_event(step.what) if step.what else ""
-    link = f"from {step.src} to {step.dst}"
+    does = inflect(step.action).present
     match step.done:
-        case MessageAction("deliver"):
-            return f"{step.dst} receives {step.id} from {step.src}: {what}."
-        case MessageAction("duplicate"):
-            return f"The message {link} is duplicated as {step.id}: {what}."
-        case MessageAction(verb):
-            return f"Message {step.id} {link} {MESSAGE_VERBS[verb]}: {what}."
-        case EditInFlight():
-            return f"The message {link} is edited and becomes {step.id}: {what}."
-        case Forge():
-            return f"Message {step.id} {link} is forged: {what}."
-        case ReplayMessage():
-            return f"An earlier message is replayed as {step.id} {link}: {what}."
-        case Fire(pid) as fire:
-            return f"{pid} chooses {what}." if is_choice(fire) else f"{pid}'s timer {what} fires."
-        case Ask(pid, Accuse(who)):
-            return f"You make {pid} suspect {who}."
-        case Ask(pid, Clear(who)):
-            return f"You make {pid} trust {who}."
-        case Ask(pid, Appoint(who)):
-            return f"You make {pid} follow {who}."
+        case MessageAction() | EditInFlight() | Forge() | ReplayMessage():
+            return _describe_message_action(step)
+        case Fire(pid, timer) if step.action is StepVerb.CHOOSE:
+            return f"{pid} {does} {_describe_event(timer.bare)}."
+        case Fire(pid, timer):
+            return f"{pid}'s timer {_describe_event(timer.bare)} fires."
+        case Ask(pid, Oracle(who)) if step.action is not StepVerb.ASK:
+            return f"{pid} {does} {who}."
         case Ask(pid, first, then):
             requests = ", then ".join(map(_describe_event, (first, *then)))
-            return f"{pid} receives the request {requests}."
-        case CrashInStep() | Crash() | Recover() | Corrupt() as done:
-            return f"{done.pid} {describe_node_action(done, step.command)}."
+            return f"{pid} {does} {requests}."
+        case CrashInStep(pid) | Crash(pid) | Recover(pid) | Corrupt(pid):
+            return f"{pid} {describe_node_action(step)}."
         case Cut(links):
-            return f"The network is partitioned: {_describe_partition(links)}."
-        case Heal(links):
-            healed = "; ".join(f"{src} reaches {dst}" for src, dst in sorted(links or ()))
-            return f"The network is healed: {healed}." if healed else "The network is healed."
+            return f"The network {does}: {_describe_partition(links)}."
+        case Heal(links) if links:
+            healed = "; ".join(f"{src} reaches {dst}" for src, dst in sorted(links))
+            return f"The network {does}: {healed}."
+        case Heal():
+            return f"The network {does}."
         case Tick():
-            return "The round ends and the next one begins."
+            return f"The round {does} and the next one begins."
         case Elapse(by):
             return f"Time advances by {text(by)}."
         case SetClock(pid):
@@ -122,25 +107,37 @@ def describe_action(step: StepRecord) -> str:
     assert_never(step.done)
 
 
-def describe_node_action(action: CrashInStep | Crash | Recover | Corrupt, command: str) -> str:
-    """Say what happens to a node, without naming it. `command` is the action in the notation."""
-    match action:
+def _describe_message_action(step: StepRecord) -> str:
+    forms = inflect(step.action)
+    what = _describe_event(step.what) if step.what else ""
+    link = f"from {step.src} to {step.dst}"
+    match step.action:
+        case StepVerb.DELIVER:
+            return f"{step.dst} {forms.present} {step.id} from {step.src}: {what}."
+        case StepVerb.DUPLICATE:
+            return f"The message {link} {forms.present} as {step.id}: {what}."
+        case StepVerb.EDIT:
+            return f"The message {link} is {forms.label} and becomes {step.id}: {what}."
+        case StepVerb.REPLAY:
+            return f"An earlier message {forms.present} as {step.id} {link}: {what}."
+    return f"Message {step.id} {link} {forms.present}: {what}."
+
+
+def describe_node_action(step: StepRecord) -> str:
+    """Say what happens to a node that crashes, recovers or is corrupted, without naming it."""
+    does = inflect(step.action).present
+    match step.done:
         case CrashInStep(_, after):
-            return f"crashes after {format_count(after, 'effect')} of that step"
+            return f"{does} after {format_count(after, 'effect')} of that step"
         case Crash(_, int(after)):
             return f"will crash after {format_count(after, 'effect')} of its next step"
-        case Crash():
-            return "crashes"
-        case Recover(_, amnesia):
-            return "recovers with an empty disk" if amnesia else "recovers"
-        case Corrupt():
-            typed = parse(command)
-            assert isinstance(typed, CorruptCommand)
-            follows = f", with the strategy {typed.strategy}" if typed.strategy else ""
-            if typed.to:
-                follows = f" and stops sending to {', '.join(typed.to)}"
-            return f"becomes Byzantine{follows}"
-    assert_never(action)
+        case Recover(_, amnesia) if amnesia:
+            return f"{does} with an empty disk"
+    if step.corruption and step.corruption.to:
+        return f"{does} and stops sending to {', '.join(step.corruption.to)}"
+    if step.corruption and step.corruption.strategy:
+        return f"{does}, with the strategy {step.corruption.strategy}"
+    return does
 
 
 def _describe_clock(clock: SetClock) -> Iterable[str]:

@@ -23,6 +23,7 @@ from playground.session.history import History
 from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, Made, State
+from playground.session.verbs import INJECTING_VERBS
 from playground.session.verdicts import Blame, Status, blame
 from playground.text.delta import change_label
 from playground.text.notation import link_text, to_snake_case
@@ -464,7 +465,7 @@ def summarize_step(event: StepRecord) -> str:
         parts.append(f"{event_text(event.what)} {event.src}>{event.dst}")
     changes = ((c.pid, f"{c.field} {change_label(c.old, c.new)}") for c in event.changes)
     parts += [f"{who}.{change}" for who, change in group_by_fact(changes)]
-    if event.sent and event.action not in ("forge", "replay", "duplicate", "edit"):
+    if event.sent and event.action not in INJECTING_VERBS:
         parts.append(event.sends)
     elif event.sent:
         parts.append(f"{' '.join(f.name for f in event.sent)} is now in flight")

@@ -8,7 +8,9 @@ from typing import Any
 
 from playground.core import (
     Ask,
+    Corrupt,
     Crash,
+    Cut,
     Deliver,
     Edit,
     Elapse,
@@ -25,8 +27,10 @@ from playground.core.assumptions import name_breaches
 from playground.protocol import Event, Input, Message, Output
 from playground.protocol.detector import Accuse, Oracle
 from playground.protocol.events import Crashed, Emit, Send
-from playground.session.events import spell
-from playground.session.transitions import Transition
+from playground.session.events import make_corrupt_command, spell, spell_links
+from playground.session.transitions import CrashInStep, Transition
+from playground.session.verbs import ORACLE_VERBS, find_verb, inflect
+from playground.text.commands import CorruptCommand
 from playground.text.delta import format_delta
 from playground.text.elision import elide
 from playground.text.english import join_words
@@ -39,15 +43,6 @@ from playground.why.run import Move, Taken
 
 VALUE_COLUMNS = 56
 MAX_NAMES = 4
-
-MESSAGE_FAULTS = {
-    "drop": "is lost",
-    "duplicate": "is duplicated",
-    "replay": "is sent again",
-    "forge": "is forged",
-    "edit": "replaces the message that was sent",
-    "reorder": "overtakes an earlier message",
-}
 
 EVENT_VERBS = (
     (Oracle, "gets the report"),
@@ -156,8 +151,8 @@ def describe_move(move: Move) -> str:
     match move.result.action:
         case Deliver(envelope):
             return f"{envelope.dst} receives {format_value(envelope.message)} from {envelope.src}"
-        case Ask(pid, Accuse(who=who)):
-            return f"{pid} suspects {who}"
+        case Ask(pid, Oracle(who) as report) if type(report) in ORACLE_VERBS:
+            return f"{pid} {inflect(ORACLE_VERBS[type(report)]).present} {who}"
         case Ask(pid, asked):
             return f"{pid} {_describe_event(asked)}"
         case Fire(pid, timer):
@@ -233,21 +228,38 @@ def describe_faults(faults: Sequence[Fault]) -> str:
         src = envelopes[0].src
         alike = all(envelope.message == message for envelope in envelopes)
         what = format_value(message) if alike else type(message).__name__
-        return f"{what} from {src} to {name_nodes(e.dst for e in envelopes)} {MESSAGE_FAULTS[kind]}"
+        receivers = name_nodes(envelope.dst for envelope in envelopes)
+        return f"{what} from {src} to {receivers} {describe_message_fault(faults[0])}"
     if kind == "detector":
         match move.action:
             case Ask(pid, Accuse(who=who)) if who not in move.before.world.down:
                 return f"{pid} wrongly suspects {who}"
         return f"{describe_move(move)}, which the model excludes"
-    _, _, arguments = spell(move.before, move.action).partition(" ")
-    pid, _, strategy = arguments.partition(" ")
-    breaches = join_words(name_breaches(move.breaches))
-    return {
-        "crash point": f"{pid} is set to crash the next time that it acts",
-        "corrupt": f"{pid} turns traitor ({strategy})" if strategy else f"{pid} turns traitor",
-        "partition": f"the network is partitioned: {arguments}",
-        "timing": f"the run has {breaches}",
-    }.get(kind) or describe_move(move)
+    if kind == "timing":
+        return f"the run has {join_words(name_breaches(move.breaches))}"
+    does = inflect(find_verb(move.action)).present
+    match move.action:
+        case Crash(pid) | CrashInStep(pid) if kind == "crash point":
+            return f"{pid} is set to crash the next time that it acts"
+        case Corrupt(pid):
+            return (
+                f"{pid} {does}{_describe_strategy(make_corrupt_command(move.before, move.action))}"
+            )
+        case Cut(links):
+            return f"the network {does}: {spell_links(links)}"
+    return describe_move(move)
+
+
+def describe_message_fault(fault: Fault) -> str:
+    if fault.kind == "reorder":
+        return "overtakes an earlier message"
+    return inflect(find_verb(fault.move.action)).present
+
+
+def _describe_strategy(command: CorruptCommand) -> str:
+    if command.to:
+        return f" ({command.strategy} to={','.join(command.to)})"
+    return f" ({command.strategy})" if command.strategy else ""
 
 
 def compare_results(

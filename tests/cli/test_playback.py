@@ -29,7 +29,7 @@ expect = { p1 = "up", in_flight = 6, "a1.promised" = "(1, p1)", a2 = "down" }
 """
 
 LINES = [
-    "p1 receives the request Propose with value A.",
+    "p1 gets the request Propose with value A.",
     "The message from p1 to a1 is duplicated as m1': Prepare with n (1, p1).",
     "Message m1 from p1 to a1 is held: Prepare with n (1, p1).",
     "Message m1' from p1 to a1 is lost: Prepare with n (1, p1).",

@@ -65,8 +65,8 @@ def test_the_actions_of_all_models_are_described(timing: str, line: str, sentenc
 @pytest.mark.parametrize(
     ("line", "sentence"),
     [
-        ("suspect p1 p2", "You make p1 suspect p2."),
-        ("leader p1 p2", "You make p1 follow p2."),
+        ("suspect p1 p2", "p1 is told by the failure detector to suspect p2."),
+        ("leader p1 p2", "p1 is told by the failure detector to follow p2."),
     ],
 )
 def test_detector_overrides_are_described(line: str, sentence: str) -> None:
@@ -87,7 +87,7 @@ def test_nodes_may_have_any_names(tmp_path: Path) -> None:
             'crash "Aix > after=1"',
         )
     ] == [
-        "{Rome} receives the request Start. {Rome} sends m1 to New York: Greeting.",
+        "{Rome} gets the request Start. {Rome} sends m1 to New York: Greeting.",
         "New York receives m1 from {Rome}: Greeting. It is ignored.",
         "The network is partitioned: Aix > after=1 and {Rome} are cut off from New York.",
         "The network is healed: New York reaches {Rome}.",

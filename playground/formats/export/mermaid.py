@@ -16,6 +16,7 @@ from playground.formats.export.identifiers import assign_identifiers
 from playground.protocol import Pid
 from playground.session.events import StepRecord
 from playground.session.session import Session
+from playground.session.verbs import StepVerb
 from playground.text.styled_text import make_visible
 from playground.views.diagram import StepLog
 from playground.views.view import event_text
@@ -50,8 +51,8 @@ def _event_lines(event: StepRecord, names: Mapping[Pid, str]) -> Iterator[str]:
     note = f" · {event.note}" if event.note else ""
     src = names.get(event.src or "")
     dst = names.get(event.dst or "")
-    if event.action in ("deliver", "drop") and event.what is not None:
-        arrow = "-x" if event.action == "drop" else "--)" if event.unheard else "->>"
+    if event.action in (StepVerb.DELIVER, StepVerb.DROP) and event.what is not None:
+        arrow = "-x" if event.action is StepVerb.DROP else "--)" if event.unheard else "->>"
         yield f"{src}{arrow}{dst}: {_escape(f'{event.id} {event_text(event.what)}{note}')}"
     else:
         over = names.get(event.pid or "", src or all_nodes)

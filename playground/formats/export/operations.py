@@ -15,6 +15,7 @@ from playground.protocol import Pid
 from playground.protocol.events import Event, Input
 from playground.protocol.registers import Get, Put, Read, Returned, Value, Write, Written
 from playground.session.session import Session
+from playground.session.verbs import StepVerb
 from playground.text.errors import BadInput
 from playground.values import quoted, text
 
@@ -54,7 +55,7 @@ def _history_entries(session: Session) -> Iterator[str]:
 def _client_events(session: Session) -> Iterator[tuple[Pid, Event]]:
     """Yield the clients' inputs and outputs in order."""
     for event in session.past():
-        if event.action == "ask" and event.pid and isinstance(event.what, Input):
+        if event.action is StepVerb.ASK and event.pid and isinstance(event.what, Input):
             yield event.pid, event.what
         yield from event.told
 

@@ -14,6 +14,7 @@ from playground.protocol import Pid
 from playground.session.causality import VectorClocks, involved_nodes
 from playground.session.events import StepRecord
 from playground.session.session import Session
+from playground.session.verbs import StepVerb
 from playground.text.styled_text import make_visible
 from playground.values import replace
 from playground.views.diagram import StepLog
@@ -44,7 +45,7 @@ def _log_entries(session: Session) -> Iterator[str]:
 
 def _describe(event: StepRecord, pid: Pid) -> str:
     """Describe the delivered message or the command, and its effects at this node."""
-    came = event.what if event.action == "deliver" else None
+    came = event.what if event.action is StepVerb.DELIVER else None
     outputs = [output for source, output in event.told if source == pid]
     own = replace(event, sent=tuple(f for f in event.sent if f.envelope.src == pid))
     parts = [f"{event.id} {format_positional(came)}" if came else event.command]

@@ -14,6 +14,7 @@ from playground.protocol.services import Executed
 from playground.session.outlook import STUCK
 from playground.session.session import Session
 from playground.session.state import State
+from playground.session.verbs import StepVerb
 from playground.session.verdicts import Status
 from playground.teaching.compare.lanes import LaneSummary
 from playground.teaching.compare.partition_status import build_history, read_register_events
@@ -105,7 +106,7 @@ class LaneStanding(NamedTuple):
         now = self.run.state.step
         end = track.get_state(self.whole.find_phase_end(now))
         records = (step.record for step in track.steps[: now - track.start.step + 1])
-        timeouts = {each.pid: each.n for each in records if each and each.action == "fire"}
+        timeouts = {each.pid: each.n for each in records if each and each.action is StepVerb.FIRE}
         unanswered = (each for each in end.requests if each.pending and not each.crashed)
         return any(timeouts.get(request.pid, 0) > request.step for request in unanswered)
 

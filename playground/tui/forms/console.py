@@ -13,6 +13,7 @@ from playground.search.attacks.equivocation import name_messages
 from playground.search.attacks.forger import Forger
 from playground.session.events import StepRecord
 from playground.session.session import Session
+from playground.session.verbs import StepVerb
 from playground.text.notation import types_in
 from playground.text.signatures import format_labelled
 from playground.text.styled_text import Line, line
@@ -175,7 +176,7 @@ def _delivered_messages(
     past: Iterable[StepRecord], traitors: Sequence[Pid], kind: type[Message]
 ) -> Texts:
     """Return the traitors' messages of this kind that each node has received."""
-    arrived = [e for event in past if event.action == "deliver" and (e := event.envelope)]
+    arrived = [e for event in past if event.action is StepVerb.DELIVER and (e := event.envelope)]
     arrived = [e for e in arrived if e.src in traitors and type(e.message) is kind]
     names = name_messages([*dict.fromkeys(e.message for e in arrived)])
     found = Texts()

@@ -3,15 +3,36 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import assert_never
 
-from playground.core import Ask, Crash, Elapse, Fire, Recover, Tick
+from playground.core import (
+    Ask,
+    Corrupt,
+    Crash,
+    Cut,
+    Elapse,
+    Fire,
+    Forge,
+    Heal,
+    Recover,
+    SetClock,
+    Tick,
+)
 from playground.nouns import format_count
-from playground.protocol.detector import Accuse, Appoint, Clear, Oracle
+from playground.protocol.detector import Oracle
 from playground.protocol.labels import SEPARATOR
-from playground.session.events import StepRecord, spell
+from playground.session.events import StepRecord, spell, spell_links
 from playground.session.session import Session
 from playground.session.state import State
-from playground.session.transitions import CrashInStep, SessionAction, is_choice
+from playground.session.transitions import (
+    CrashInStep,
+    EditInFlight,
+    MessageAction,
+    ReplayMessage,
+    SessionAction,
+    is_choice,
+)
+from playground.session.verbs import StepVerb, inflect
 from playground.text.elision import elide_line
 from playground.text.styled_text import Line, format_short, justify, line, line_width, make_visible
 from playground.views.diagram import StepLog
@@ -26,20 +47,6 @@ from playground.views.violation import Violation, find_headline_step, find_viola
 NOTHING_IN_FLIGHT = line(("Nothing is in flight.", "dim"))
 
 WITHHELD_LINE = line(("Its effect is shown once the question is answered.", "dim"))
-
-FAULT_VERBS = {
-    "drop": "was lost",
-    "duplicate": "was duplicated",
-    "forge": "was forged",
-    "edit": "is the edited message",
-    "replay": "was sent again",
-    "hold": "is held",
-    "release": "was released",
-}
-
-NODE_VERBS = {"crash": "crashed", "recover": "recovered", "corrupt": "turned traitor"}
-
-ORACLE_VERBS = {Accuse: "suspect", Clear: "trust", Appoint: "follow"}
 
 
 def draw_headline(log: StepLog, state: State, since: int, columns: int) -> Line:
@@ -61,54 +68,47 @@ def describe_step(
     step: StepRecord, violation: Violation | None = None, brief: bool = False
 ) -> Line:
     """Say in one sentence what a step was and what came of it. Wrong results are named first."""
-    if step.action == "tick":
+    if step.action is StepVerb.TICK:
         outcome = describe_outcome(step, violation, brief) or line("No variable changed")
         cells = line(*outcome, " as a new round began")
     else:
         # An output says more than the content of the event that caused it.
         cells = _describe_cause(step, spelt=not (brief and step.told))
-        is_handled = step.action == "deliver" or isinstance(step.done, Ask | Fire | Recover)
+        is_handled = step.action is StepVerb.DELIVER or isinstance(step.done, Ask | Fire | Recover)
         if is_handled and (outcome := describe_outcome(step, violation, brief)):
             cells += line(" and ", *outcome)
     return line(*cells, (f"; {make_visible(step.note)}" if step.note else "", "warn"), ".")
 
 
 def _describe_cause(step: StepRecord, spelt: bool) -> Line:
+    """Describe the action of a step in the past tense. `spelt` adds the fields of its event."""
+    did = inflect(step.action).past
     what = (event_text(step.what) if step.what and spelt else step.kind or "", "strong")
     node = (step.pid or "", "name")
-    if step.action == "deliver":
-        cells = line((step.dst or "", "name"), " received ", what, f" from {step.src}")
-    elif step.action in FAULT_VERBS and step.what:
-        cells = line(what, f" from {step.src} to {step.dst} {FAULT_VERBS[step.action]}")
-    elif isinstance(step.what, Oracle) and type(step.what) in ORACLE_VERBS:
-        verb = ORACLE_VERBS[type(step.what)]
-        cells = line(node, f" was told by the failure detector to {verb} {step.what.who}")
-    elif step.action == "ask":
-        cells = line(node, " got the request ", what)
-    elif step.action == "fire":
-        cells = line(node, " fired the timer ", what)
-    elif step.action == "choose":
-        cells = line(node, " chose ", what)
-    elif step.action in NODE_VERBS:
-        cells = line(node, f" {_describe_node_fault(step)}")
-    elif step.action in ("cut", "heal"):
-        links = make_visible(step.command.partition(" ")[2])
-        verb = "cut" if step.action == "cut" else "healed"
-        cells = line(f"The network was {verb}", ": " if links else "", (links, "strong"))
-    elif step.action == "advance":
-        cells = line("Time passed")
-    else:
-        cells = line(make_visible(describe_action(step)).removesuffix("."))
-    return cells
-
-
-def _describe_node_fault(step: StepRecord) -> str:
     match step.done:
+        case MessageAction("deliver"):
+            return line((step.dst or "", "name"), f" {did} ", what, f" from {step.src}")
+        case MessageAction() | EditInFlight() | ReplayMessage() | Forge():
+            return line(what, f" from {step.src} to {step.dst} {did}")
+        case Ask(_, Oracle(who)) if step.action is not StepVerb.ASK:
+            return line(node, f" {did} {who}")
+        case Ask() | Fire():
+            return line(node, f" {did} ", what)
         case CrashInStep(_, after):
-            return f"crashed after {format_count(after, 'effect')}"
-        case Crash(_, int()) as planned:
-            return describe_node_action(planned, step.command)
-    return NODE_VERBS[step.action]
+            return line(node, f" {did} after {format_count(after, 'effect')}")
+        case Crash(_, int()):  # a crash point, which is still to come
+            return line(node, f" {describe_node_action(step)}")
+        case Crash() | Recover() | Corrupt():
+            return line(node, f" {did}")
+        case Cut(links) | Heal(links) if links:
+            return line(f"The network {did}", ": ", (make_visible(spell_links(links)), "strong"))
+        case Cut() | Heal():
+            return line(f"The network {did}")
+        case Elapse():
+            return line(f"Time {did}")
+        case Tick() | SetClock():
+            return line(make_visible(describe_action(step)).removesuffix("."))
+    assert_never(step.done)
 
 
 def describe_wave(events: Sequence[StepRecord], columns: int) -> list[Line]:

@@ -37,6 +37,7 @@ from playground.session.transitions import (
     ReplayMessage,
     is_choice,
 )
+from playground.session.verbs import StepVerb, inflect
 from playground.text.styled_text import Cell, make_visible
 from playground.views.diagram import DiagramStep, StepLog, Tampering
 from playground.views.message_labels import Payload
@@ -271,7 +272,7 @@ def _choose_pattern(moment: DiagramStep) -> Pattern:
         case Crash() | CrashInStep():
             return Pattern("mark", "✂", "will crash in its next step", "warn")
         case Corrupt():
-            return Pattern("mark", "☠", "turned traitor", "bad")
+            return Pattern("mark", "☠", inflect(event.action).past, "bad")
         case Recover(_, amnesia):
             text = "recovered without its disk" if amnesia else "recovered"
             return Pattern("mark", "▲", text, "good")
@@ -287,7 +288,7 @@ def _choose_pattern(moment: DiagramStep) -> Pattern:
 
 def _choose_arrow(moment: DiagramStep) -> Pattern:
     event = moment.event
-    is_lost = event.action == "drop"
+    is_lost = event.action is StepVerb.DROP
     if is_lost:
         head = "×"
         remark = "lost"

@@ -9,6 +9,7 @@ from playground.core.assumptions import name_breaches
 from playground.protocol import Event, Pid
 from playground.protocol.detector import Oracle
 from playground.protocol.labels import SEPARATOR
+from playground.session.verbs import StepVerb, inflect
 from playground.views.partitions import partition_of
 from playground.views.view import event_text
 from playground.why import phrases
@@ -16,8 +17,6 @@ from playground.why.faults import Fault
 from playground.why.phrases import name_nodes
 from playground.why.races.ranking import is_timeout
 from playground.why.run import Move
-
-MESSAGE_FAULTS = phrases.MESSAGE_FAULTS | {"edit": "is altered"}
 
 
 def name_kind(event: Event) -> str:
@@ -83,7 +82,9 @@ def _describe_group(faults: Sequence[Fault]) -> str:
     actions = [each.move.action for each in faults]
     pids = {action.pid for action in actions if isinstance(action, Crash | Corrupt)}
     if envelopes := [envelope for each in faults if (envelope := phrases.find_envelope(each))]:
-        return _describe_fate(envelopes, MESSAGE_FAULTS[first.kind])
+        if first.kind == "edit":  # only its kind is named, which the edit has not changed
+            return _describe_fate(envelopes, f"is {inflect(StepVerb.EDIT).label}")
+        return _describe_fate(envelopes, phrases.describe_message_fault(first))
     if first.kind == "crash" and faults[1:]:
         return f"{name_nodes(pids)} {'crash' if len(pids) > 1 else 'crashes repeatedly'}"
     if first.kind == "corrupt":

@@ -23,6 +23,7 @@ from playground.session.transitions import (
     SessionAction,
     Transition,
 )
+from playground.session.verbs import inflect
 from playground.views.partitions import node_list
 from playground.views.view import REFUSAL_WORDS, NodeView, event_text, is_refusal, node_view
 
@@ -272,7 +273,7 @@ class _Recorder:
             event = self._event(record.pid)
             event.action = record.action
             if record.action == "corrupt":
-                event.cause = "turns traitor"
+                event.cause = inflect(record.action).present
             elif record.what is None or isinstance(record.what, Oracle):
                 event.cause = record.command.replace(f" {record.pid}", "", 1)
             else:
