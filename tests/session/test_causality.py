@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 from playground.catalog.catalog import load
 from playground.session.causality import GLOBAL_ACTIONS, VectorClocks, involved_nodes
 from playground.session.session import Session
-from playground.views.diagram import StepLog
+from playground.views.step_log import StepLog
 from tests.helpers import played
 
 

@@ -13,8 +13,8 @@ from playground.session.session import Session
 from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
-from playground.views.diagram import StepLog
 from playground.views.overview import Overview
+from playground.views.step_log import StepLog
 from tests.helpers import find_run_until
 
 

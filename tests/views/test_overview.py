@@ -9,8 +9,8 @@ import pytest
 from playground.session.session import Session
 from playground.text.styled_text import line_width, plain_text
 from playground.views.canvas import Lanes
-from playground.views.diagram import StepLog
 from playground.views.overview import ZOOM_LEVELS, Overview, overview_line, step_at, time_bar
+from playground.views.step_log import StepLog
 from tests.helpers import played
 
 FAULTS = (

@@ -11,9 +11,9 @@ from playground.protocol.display import label_as
 from playground.session.history import MAX_CACHED_STATES
 from playground.session.session import Session
 from playground.text.styled_text import plain_text
-from playground.views.diagram import StepLog
 from playground.views.guards import find_guards
 from playground.views.preview import past_lines, preview, preview_lines
+from playground.views.step_log import StepLog
 
 
 class Brief(Record):

@@ -14,8 +14,9 @@ from playground.text.styled_text import plain_text
 from playground.tui.forms import fault_forms
 from playground.tui.forms.suggest import completions, possible_commands
 from playground.views.canvas import Lanes
-from playground.views.diagram import StepLog, diagram_line
+from playground.views.diagram import diagram_line
 from playground.views.preview import preview, preview_lines
+from playground.views.step_log import StepLog
 from playground.views.view import (
     Flag,
     crash_step,

@@ -23,7 +23,8 @@ from playground.text.styled_text import (
     wrap,
 )
 from playground.views.canvas import Lanes
-from playground.views.diagram import StepLog, diagram_line
+from playground.views.diagram import diagram_line
+from playground.views.step_log import StepLog
 
 COLUMNS, ROWS = 120, 40
 

@@ -18,7 +18,7 @@ from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.session.verbs import StepVerb
 from playground.text.styled_text import make_visible
-from playground.views.diagram import StepLog
+from playground.views.step_log import StepLog
 from playground.views.view import event_text
 
 _KEYWORDS = re.compile(

@@ -17,7 +17,7 @@ from playground.session.session import Session
 from playground.session.verbs import StepVerb
 from playground.text.styled_text import make_visible
 from playground.values import replace
-from playground.views.diagram import StepLog
+from playground.views.step_log import StepLog
 from playground.views.view import format_positional
 
 LOG_HEADER = r"(?<host>.*?) (?<clock>{.*})\n(?<event>.*)" + "\n\n"

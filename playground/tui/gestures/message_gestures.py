@@ -11,8 +11,8 @@ from playground.tui.gestures.dialogs import Dialogs
 from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.keys.offers import explain_obstacle, explain_refusal
 from playground.tui.lazy import lazy_import
-from playground.views.diagram import StepLog
 from playground.views.selection import is_blocked
+from playground.views.step_log import StepLog
 
 if TYPE_CHECKING:
     from playground.tui.forms import message_forms as messages

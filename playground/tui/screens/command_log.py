@@ -6,7 +6,7 @@ from playground.text.styled_text import Line, line, make_visible
 from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.prose import Log
-from playground.views.diagram import StepLog
+from playground.views.step_log import StepLog
 from playground.views.view import summarize_step
 
 MAX_LISTED_STEPS = 8

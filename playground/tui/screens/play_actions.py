@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING
 
 from playground.protocol import Pid
 from playground.tui.lazy import lazy_import
-from playground.views.diagram import MAX_CLOCKED_STEPS
 from playground.views.preview import preview, preview_lines
+from playground.views.step_log import MAX_CLOCKED_STEPS
 from playground.views.view import node_view, spell_envelope
 
 if TYPE_CHECKING:

@@ -15,7 +15,7 @@ from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, clip_line, line, width
 from playground.tui.widgets.lines import CursorLines
 from playground.views.canvas import Lanes
-from playground.views.diagram import DiagramStep, StepLog, diagram_line, list_payloads
+from playground.views.diagram import diagram_line, list_payloads
 from playground.views.message_labels import Labels
 from playground.views.overview import (
     ZOOM_LEVELS,
@@ -28,6 +28,7 @@ from playground.views.overview import (
     time_bar,
 )
 from playground.views.preview import past_lines
+from playground.views.step_log import DiagramStep, StepLog
 
 MAX_CACHED_ROWS = 1_000
 

@@ -28,12 +28,12 @@ from playground.tui.widgets.stage_plan import (
     plan_picture_first,
     plan_without_history,
 )
-from playground.views.diagram import StepLog
 from playground.views.hues import Hues
 from playground.views.requests import request_lines
 from playground.views.selection import Selection
 from playground.views.stage.layout import Needs, count_history_rows
 from playground.views.stage.past import Past
+from playground.views.step_log import StepLog
 
 HISTORY_SCREEN_ROWS = 32
 """The height of the screen from which the stage has a history."""

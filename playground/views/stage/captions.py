@@ -35,11 +35,11 @@ from playground.session.transitions import (
 from playground.session.verbs import StepVerb, inflect
 from playground.text.elision import elide_line
 from playground.text.styled_text import Line, format_short, justify, line, line_width, make_visible
-from playground.views.diagram import StepLog
 from playground.views.effect import describe_effect, describe_trial, try_at_node
 from playground.views.narration import describe_action, describe_node_action
 from playground.views.selection import Selection
 from playground.views.stage.outcomes import describe_outcome
+from playground.views.step_log import StepLog
 from playground.views.timers import timer_view
 from playground.views.view import crash_step, event_text, node_view, queue_row
 from playground.views.violation import Violation, find_headline_step, find_violation

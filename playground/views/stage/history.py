@@ -15,13 +15,13 @@ from playground.protocol import Pid
 from playground.text.elision import elide
 from playground.text.styled_text import Line, line, line_width, width
 from playground.values import naturally
-from playground.views.diagram import Tampering
 from playground.views.message_labels import Label, Labels, Payload
 from playground.views.partitions import node_list
 from playground.views.stage.lifelines import Lifelines, list_walls, start_row
 from playground.views.stage.outputs import merge_outputs, write_beside, write_on_lifelines
 from playground.views.stage.past import Output, Row
 from playground.views.stage.strip import LEFT, RIGHT, Slot, Strip, choose_slot
+from playground.views.step_log import Tampering
 from playground.views.view import is_refusal
 
 

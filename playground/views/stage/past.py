@@ -39,8 +39,8 @@ from playground.session.transitions import (
 )
 from playground.session.verbs import StepVerb, inflect
 from playground.text.styled_text import Cell, make_visible
-from playground.views.diagram import DiagramStep, StepLog, Tampering
 from playground.views.message_labels import Payload
+from playground.views.step_log import DiagramStep, StepLog, Tampering
 from playground.views.view import event_text, is_refusal
 from playground.views.violation import find_violation
 

@@ -12,12 +12,12 @@ from playground.protocol import Pid
 from playground.session.requests import ClientRequest
 from playground.session.state import InFlightMessage
 from playground.text.styled_text import Line, line
-from playground.views.diagram import Tampering
 from playground.views.hues import Hues
 from playground.views.message_labels import Labels, Payload
 from playground.views.partitions import node_list, partition_of
 from playground.views.selection import Selection
 from playground.views.stage.past import Past, Row
+from playground.views.step_log import Tampering
 from playground.views.view import NodeView, group_by
 from playground.views.violation import find_violation
 

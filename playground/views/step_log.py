@@ -1,0 +1,283 @@
+"""The steps of a session with the context that diagrams need, replayed and cached on demand."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from playground.core import Forge, World
+from playground.core.network import Link
+from playground.protocol import Pid
+from playground.session.branch import Branch
+from playground.session.causality import Order, Vector, VectorClocks, causal_orders
+from playground.session.events import StepRecord, step_record
+from playground.session.session import Session
+from playground.session.state import InFlightMessage, State
+from playground.session.transitions import (
+    CrashInStep,
+    EditInFlight,
+    MessageAction,
+    ReplayMessage,
+    SessionAction,
+)
+from playground.session.verbs import StepVerb
+from playground.views.message_labels import Payload
+
+LOOKBACK_STEPS = 40
+"""The number of steps to scan for a message that has overtaken another."""
+
+CHUNK_STEPS = 48
+"""The number of steps to replay on either side of a requested one."""
+
+MAX_CLOCKED_STEPS = 5_000
+"""The last step that gets a vector clock. Clocks are costly: they are computed from step 1."""
+
+MAX_CACHED_STEPS = 20_000
+"""The maximum number of cached steps."""
+
+ON_FLIGHT = MessageAction, EditInFlight
+"""The actions that name a message in flight."""
+
+
+class Tampering(NamedTuple):
+    """A forgery or an edit. `original` is the message that the sender sent, if it sent one."""
+
+    original: Payload | None = None
+
+
+class DiagramStep(NamedTuple):
+    """A step with the context that the diagram needs.
+
+    down       the nodes that were down after the step
+    cause      the step that sent its message, if any; 0 for messages sent at startup
+    cuts       the links that were cut after the step
+    traitors   the nodes that were Byzantine after the step
+    round      the round after the step
+    payload    the step's message, if any
+    flight     the message in flight on which it acted, as that was before
+    late       whether a later message to its receiver overtook this one, or its round had ended
+    tampering  how its message was tampered with, in this step or before
+    """
+
+    event: StepRecord
+    down: frozenset[Pid]
+    cause: int | None = None
+    cuts: frozenset[Link] = frozenset()
+    traitors: frozenset[Pid] = frozenset()
+    round: int = 0
+    payload: Payload | None = None
+    flight: InFlightMessage | None = None
+    late: bool = False
+    tampering: Tampering | None = None
+
+    @property
+    def cut(self) -> bool:
+        return bool(self.cuts)
+
+
+class StepLog:
+    """The steps of a session's current branch, computed on demand.
+
+    A cached step stays valid unless the history is rolled back.
+    """
+
+    def __init__(self, session: Session) -> None:
+        self._session = session
+        self._cache: dict[tuple[Branch, int], DiagramStep] = {}
+        self._rows: dict[int, tuple[DiagramStep, DiagramStep]] = {}  # without and with `late`
+        self._states: dict[tuple[Branch, int], State] = {}  # around the last traced step
+        self._taken_back = session.history.taken_back
+        self._counted: tuple[tuple[Branch, tuple[Pid, ...]], VectorClocks] | None = None
+
+    def __len__(self) -> int:
+        """Return the number of the branch's last step, even if it has been undone."""
+        return self._session.history.branch.tip
+
+    def __getitem__(self, step: int) -> DiagramStep:
+        """Return a step by its number, counted from 1."""
+        self._drop_stale_caches()
+        branch = self._session.history.branch
+        key = branch.owner(step), step
+        if key not in self._cache:
+            self._replay(branch, step)
+        return self._cache[key]
+
+    def row(self, step: int) -> DiagramStep:
+        """Return a step with `late` and `tampering`, which depend on the preceding steps."""
+        moment = self[step]
+        known = self._rows.get(step)
+        if known is None or known[0] is not moment:
+            late = self._is_late(step, moment)
+            row = moment._replace(late=late, tampering=self._trace_tampering(moment))
+            known = self._rows[step] = moment, row
+        return known[1]
+
+    def find_tampering(self, flight: InFlightMessage) -> Tampering | None:
+        """Return how a message in flight, or the one that it is a copy of, was tampered with."""
+        return self.row(flight.step).tampering if flight.made else None
+
+    def _trace_tampering(self, moment: DiagramStep) -> Tampering | None:
+        """Follow a step's message back through its edits and copies to where it came from."""
+        found = None
+        while moment.payload is not None:
+            done = moment.event.done
+            flight = moment.flight
+            is_redirected = isinstance(done, ReplayMessage) and done.to is not None
+            if isinstance(done, Forge) or is_redirected:
+                return Tampering()
+            if isinstance(done, EditInFlight) and flight:
+                found = Tampering(moment.payload._replace(message=flight.envelope.message))
+            if not moment.cause or (flight and not flight.made):
+                break
+            moment = self[moment.cause]
+            if moment.event.action is StepVerb.DELIVER:  # it was the reply to another message
+                break
+        return found
+
+    def state(self, step: int) -> State:
+        """Return the state after a step.
+
+        If that needs a replay, cache the states of the nearby steps too.
+        """
+        self._drop_stale_caches()
+        history = self._session.history
+        if not step or history.at_hand(step) is not None:
+            return history.at(step)
+        owner = history.branch.owner
+        if (owner(step), step) not in self._states:
+            near = history.walk(max(step - CHUNK_STEPS, 1), min(step + CHUNK_STEPS, len(self)))
+            self._states = {(owner(n), n): result.state for n, result in near}
+        return self._states[owner(step), step]
+
+    def _is_late(self, step: int, moment: DiagramStep) -> bool:
+        cause = moment.cause
+        dst = moment.event.dst
+        if cause is None or moment.event.action is not StepVerb.DELIVER:
+            return False
+        between = (self[n] for n in range(max(cause, step - LOOKBACK_STEPS) + 1, step))
+        return any(
+            m.event.action is StepVerb.TICK or (m.event.dst == dst and self._find_send(m) > cause)
+            for m in between
+        )
+
+    def _find_send(self, moment: DiagramStep) -> int:
+        # A crash that cuts the preceding step short is the cause of that step's messages.
+        cause = moment.cause or 0
+        return cause - 1 if cause and self[cause].event.action is StepVerb.CRASH else cause
+
+    def _drop_stale_caches(self) -> None:
+        """Clear the caches if a failed command has rolled the history back."""
+        if self._taken_back != self._session.history.taken_back:
+            self._taken_back = self._session.history.taken_back
+            self._cache.clear()
+            self._states.clear()
+            self._counted = None
+
+    def _replay(self, branch: Branch, step: int) -> None:
+        if len(self._cache) > MAX_CACHED_STEPS:
+            self._cache.clear()
+            self._rows.clear()
+        first = step
+        earliest = max(1, step - CHUNK_STEPS)
+        while first > earliest and (branch.owner(first - 1), first - 1) not in self._cache:
+            first -= 1
+        for moment in self._walk(first, max(step, min(branch.tip, step + CHUNK_STEPS))):
+            n = moment.event.n
+            self._cache[branch.owner(n), n] = moment
+
+    def _walk(self, first: int, last: int) -> Iterator[DiagramStep]:
+        history = self._session.history
+        before = history.at(first - 1)
+        for n, result in history.walk(first, last):
+            action = history.action(n)
+            world = result.state.world
+            event = step_record(before, action, result)
+            cause = self._find_cause(before, action)
+            flight = before.flights.get(action.key) if isinstance(action, ON_FLIGHT) else None
+            yield DiagramStep(
+                event,
+                world.down,
+                cause,
+                world.cuts,
+                world.corrupt | world.rules.traitors,
+                result.state.ticks,
+                _find_payload(event, flight, before.world),
+                flight,
+            )
+            before = result.state
+
+    def _find_cause(self, before: State, action: SessionAction) -> int | None:
+        """Return the step that sent the message on which an action operates."""
+        match action:
+            case MessageAction(_, key) | EditInFlight(key):
+                flight = before.flights.get(key)
+                return self._sending_step(flight) if flight else None
+            case ReplayMessage(number):
+                history = self._session.history
+                return bisect_left(range(before.step), number, key=lambda n: history.at(n).numbers)
+        return None
+
+    def _sending_step(self, flight: InFlightMessage) -> int:
+        """Return the step that sent a message.
+
+        A crash during a step that all nodes take, such as a tick, cuts it short only for the
+        crashed node.
+        """
+        action = self._session.history.action(flight.step) if flight.step else None
+        cut_short = isinstance(action, CrashInStep) and action.pid != flight.envelope.src
+        return flight.step - cut_short
+
+    def orders(self, here: int, steps: range) -> dict[int, Order]:
+        """Return the causal order of each of `steps` relative to step `here`."""
+        first, last = min(here, steps[0]), max(here, steps[-1])
+        events = {n: (self[n].event, self[n].cause) for n in range(first, last + 1)}
+        return causal_orders(events, here, self._session.history.pids)
+
+    def other_end(self, step: int, by: int) -> int | None:
+        """Return the step at the other end of an arrow, or None.
+
+        With `by` = -1, that is the step that sent this step's message. With 1, it is the first step
+        that acts on a message sent by this step.
+        """
+        if by < 0:
+            return self[step].cause or None
+        history = self._session.history
+        before, after = history.at(step - 1), history.at(step)
+        for n, code in enumerate(history.codes(step, len(self)), step + 1):
+            if code >= 0:
+                key = history.key(code)
+            else:
+                match history.decode(code):
+                    case EditInFlight(key):
+                        pass
+                    case ReplayMessage(number) if before.numbers < number <= after.numbers:
+                        return n
+                    case _:
+                        continue
+            if before.keys <= key < after.keys:
+                return n
+        return None
+
+    def clock(self, step: int) -> Vector | None:
+        """Return the vector clock of a step, or None beyond the first MAX_CLOCKED_STEPS steps."""
+        if step > MAX_CLOCKED_STEPS:
+            return None
+        self._drop_stale_caches()
+        key = self._session.history.branch, self._session.history.pids
+        if self._counted is None or self._counted[0] != key:
+            self._counted = key, VectorClocks(self._session.history.pids)
+        vectors = self._counted[1]
+        if len(vectors) < step:
+            for moment in self._walk(len(vectors) + 1, step):
+                vectors.add(moment.event, moment.cause)
+        return vectors[step]
+
+
+def _find_payload(event: StepRecord, acted: InFlightMessage | None, world: World) -> Payload | None:
+    """Return the message that a step delivered, lost or held, or else the one that it made."""
+    if event.envelope is None:
+        return None
+    flight = acted or next(iter(event.sent), None)
+    layer = Payload.of(flight.envelope, world).layer if flight else ""
+    return Payload(event.envelope.message, layer)
