@@ -17,6 +17,11 @@ from typing import Any
 import pytest
 from hypothesis import HealthCheck, settings
 
+from tests.sampling import CORE
+
+# These helpers hold long checks, whose failures should show the values involved.
+pytest.register_assert_rewrite("tests.tui.inspection", "tests.why.wait_claims")
+
 # A busy machine makes examples slow, which says nothing about the code.
 # The examples are the same in every run, so that a failure can be reproduced.
 settings.register_profile(
@@ -54,9 +59,6 @@ LONG_RUNS = (
 )
 """Coverage would make these tests two or three times as slow, and other tests cover their lines."""
 
-
-CORE = ("paxos", "raft", "pbft", "two_phase_commit", "dynamo", "om", "lease_service")
-"""The protocols that every sweep covers in `make test`. The last two have rounds and clocks."""
 
 _CORE_CASE = re.compile(rf"\b({'|'.join(CORE)})\b")
 

@@ -16,7 +16,7 @@ from playground.teaching.grading.worker import UNLIMITED, Worker
 from playground.tui import worker as screen
 from playground.tui.search_job import SearchTask, SessionSnapshot
 from playground.web.server.child import run_child
-from tests.cli.conftest import ROOT, environment
+from tests.cli.running import ROOT, environment
 from tests.helpers import session
 
 NAMES = {*sys.stdlib_module_names, "msgspec", "playground", "psutil", "sitecustomize", "textual"}

@@ -18,7 +18,8 @@ import psutil
 import pytest
 
 from playground.model_checker.cluster import connection
-from tests.cli.conftest import ROOT, environment, process
+from tests.cli.installations import EDITS, edit, install
+from tests.cli.running import ROOT, environment, process
 
 COMMANDS = {"search": ("search",), "walks": ("search", "--walks", "10000000"), "fuzz": ("fuzz",)}
 
@@ -57,38 +58,6 @@ def setup(): return [Node("a", "b"), Node("b", "a")]
 def model(nodes): return Model()
 def workload(nodes): return [("a", Go())]
 '''
-
-PICK = '''
-"""All nodes pick the same number."""
-
-from playground.protocol import Input, Model, Role, always, upon
-from pick_rule import choose
-
-class Go(Input): pass
-
-class Node(Role):
-    number: int
-    picked: int = 0
-
-    @upon(Go)
-    def go(self):
-        self.picked = choose(1, self.number)
-
-@always()
-def agreement(system):
-    return len({node.picked for node in system.all(Node)} - {0}) < 2
-
-def setup(): return [Node("a", 1), Node("b", 2)]
-def model(nodes): return Model()
-def workload(nodes): return [("a", Go()), ("b", Go())]
-'''
-
-RULE = "def choose(common, own):\n    return common\n"
-
-EDITS = {
-    "protocol": ("pick.py", "choose(1, ", "choose(self.number, "),
-    "import": ("pick_rule.py", "return common", "return own"),
-}
 
 
 class Rig:
@@ -216,21 +185,6 @@ def test_a_task_that_keeps_costing_processes_ends_the_search(cli, endless, monke
     ran = cli("search", endless, "--walks", "100", "--cluster", "local")
     assert ran.status == 2 and "ne task has cost 2 workers" in ran.out + ran.err
     assert "never ran" not in ran.out and psutil.Process().children() == before
-
-
-def install(folder: Path) -> str:
-    """Make a package with a protocol, and return the PYTHONPATH that has it."""
-    (info := folder / "mine-1.dist-info").mkdir(parents=True)
-    (info / "METADATA").write_text("Metadata-Version: 2.1\nName: mine\nVersion: 1\n")
-    (info / "entry_points.txt").write_text("[playground.protocols]\nmine/pick = pick\n")
-    (folder / "pick.py").write_text(PICK)
-    (folder / "pick_rule.py").write_text(RULE)
-    return f"{folder}{os.pathsep}{ROOT}"
-
-
-def edit(folder: Path, what: str) -> None:
-    name, old, new = EDITS[what]
-    (folder / name).write_text((folder / name).read_text().replace(old, new))
 
 
 @pytest.fixture

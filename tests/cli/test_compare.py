@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from playground.catalog import comparisons
-from tests.cli.conftest import Cli
+from tests.cli.running import Cli
 
 TOUR = ("compare", "cap_tour")
 

@@ -1,6 +1,5 @@
 """A challenge without `par` behaves like one that states it."""
 
-import re
 from pathlib import Path
 
 import pytest
@@ -11,15 +10,7 @@ from playground.teaching.grading import par
 from playground.teaching.grading.challenge import Task
 from playground.teaching.slides.frames import record_scenario
 from playground.text.errors import BadInput
-from tests.cli.test_grade_class import GOOD, TASK, write
-
-IMPOSSIBLE = "forgeries=0"
-
-
-def remove_par(source):
-    without, count = re.subn(r"(?m)^par *=.*$", "", source)
-    assert count == 1
-    return without
+from tests.cli.challenges import GOOD, IMPOSSIBLE, TASK, remove_par, write
 
 
 def load_task(source):

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 import tomli
 
-from tests.cli.conftest import Cli
+from tests.cli.running import Cli
 
 WRONG = """
 title = "Wrong"

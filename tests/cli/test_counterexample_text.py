@@ -4,7 +4,7 @@ import re
 from pathlib import Path
 
 from playground.catalog import scenario
-from tests.cli.conftest import Cli
+from tests.cli.running import Cli
 
 
 def test_the_rounds_of_a_walk_are_folded_and_keep_their_numbers(cli: Cli, tmp_path: Path) -> None:

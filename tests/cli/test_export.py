@@ -8,7 +8,7 @@ import pytest
 
 from playground.cli.export import ExportSubject, as_itf, as_text, as_tla
 from playground.text.errors import BadInput
-from tests.cli.conftest import Cli
+from tests.cli.running import Cli
 
 
 def test_a_comparison_is_drawn_run_by_run() -> None:

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.cli.conftest import environment
+from tests.cli.running import environment
 
 resource = pytest.importorskip("resource")
 

@@ -15,35 +15,8 @@ from playground.session.session import Session
 from playground.testing import Faults, fuzz, load, search, simulate
 from playground.text.errors import BadInput
 from playground.views.view import describe_assumptions
+from tests.cli.fault_models import CLUSTER, write
 
-CLUSTER = '''"""Cluster: brokers that greet a controller."""
-from playground.protocol import *
-
-class Go(Input): pass
-class Hello(Message): pass
-
-class Controller(Role):
-    @upon(Hello)
-    def hear(self, src): pass
-
-class Broker(Role):
-    boots: int = stable(0)
-
-    def recover(self): self.boots = 1
-
-    @upon(Go)
-    def go(self): self.send(Hello(), to=["zk", "zk"])
-
-def setup(): return [Controller("zk"), Broker("b1"), Broker("b2"), Broker("b3")]
-def model(nodes): return Model(MODEL)
-def workload(nodes): return [("b1", Go()), ("b2", Go())]
-
-@always()
-def available(s): return bool(s.up(Controller)) and len(s.up(Broker)) >= 2
-
-@always()
-def stays_up(s): return sum(b.boots for b in s.all(Broker)) < 2
-'''
 MODELS = [
     "groups={Broker: 1}",
     "groups={Broker: 1, Controller: 0}",
@@ -114,12 +87,6 @@ def workload(nodes): return [("a", Bump())]
 @eventually()
 def converged(s): return len({r.n for r in s.all(Replica)}) == 1
 '''
-
-
-def write(folder, source, model=""):
-    path = folder / "mine.py"
-    path.write_text(source.replace("MODEL", model), "utf-8")
-    return str(path)
 
 
 def write_scenario(folder, lines, end):

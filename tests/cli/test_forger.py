@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.cli.conftest import Cli
+from tests.cli.running import Cli
 
 TWO_HOLDERS = ("--ask", "h1 Acquire", "--ask", "h2 Acquire", "--horizon", "4")
 TWO_WRITERS = ("--ask", "c1 Store value=A", "--ask", "c2 Store value=B", "--horizon", "4")

@@ -10,20 +10,8 @@ from playground.catalog import scenarios
 from playground.catalog.scenario import load, parse
 from playground.teaching.grading.challenge import Grade, Task
 from playground.text.errors import BadInput
-from tests.cli.conftest import Cli
-
-BEGIN = ["ask p1 Enter", "ask p2 Enter"]
-WIN = [
-    "deliver Request p1>p2", "deliver Reply p2>p1", "forge Reply p1>p2 time=1",
-    "deliver Reply p1>p2",
-]  # fmt: skip
-
-
-def solution(*lines: str) -> str:
-    return (
-        'title = "Mine"\nprotocol = "coordination/ricart_agrawala"\n'
-        f'solves = "challenges/one_forged_yes"\n[[step]]\ndo = {[*lines]!r}\n'
-    )
+from tests.cli.challenges import BEGIN, WIN, solution
+from tests.cli.running import Cli
 
 
 @pytest.mark.slow

@@ -23,27 +23,15 @@ from playground.text.errors import BadInput
 from playground.tui.forms.suggest import possible_commands
 from playground.values import text
 from playground.web.shared import collect
-from tests.cli.conftest import Cli
+from tests.cli.challenges import ELECTION, write_challenge
+from tests.cli.running import Cli
 
-ELECTION = ["fire p2 ElectionTimeout", "deliver RequestVote p2>p3", "deliver Vote p3>p2"]
 CLAIM = 'impossible = true\ntitle = "Mine"\nprotocol = "raft"\n'
 
 
 @pytest.fixture(autouse=True)
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
-
-
-def write_challenge(who: str, answer: str, name: str = "task.toml", bounds: str = "") -> str:
-    """Ask whether a server can win. p2 can, and p3 can't."""
-    Path(name).write_text(
-        f'title = "Can {who} lead?"\nprotocol = "raft"\nlesson = "SECRET"\n'
-        '[setup]\np1.log = "1 2 2"\np2.log = "1 2"\np3.log = "1 1 1 1"\n'
-        '[[step]]\nsay = "One server may time out."\nnotes = "SECRET"\n[challenge]\n'
-        f'goal = "way {who}.state == leader {bounds} crashes=0 timers=1 time=any"\n'
-        f"impossible = {answer}\n"
-    )
-    return name
 
 
 def write_run(lines: list[str], head: str = 'title = "Mine"\nprotocol = "raft"\n') -> str:

@@ -15,10 +15,8 @@ from playground.teaching.grading.rows import Row, as_csv
 from playground.teaching.grading.submissions import collect, student_name
 from playground.teaching.grading.worker import JobLimits, Worker
 from playground.text.errors import BadInput
-from tests.cli.test_grade import BEGIN, WIN, solution
+from tests.cli.challenges import BEGIN, GOOD, TASK, WIN, solution, write
 
-TASK = scenarios.find("one_forged_yes").read_text()
-GOOD = solution(*BEGIN, *WIN).replace("challenges/one_forged_yes", "task.toml")
 MARKING = "open('ran', 'w').close()\nfrom protocols.coordination.ricart_agrawala import *\n"
 
 
@@ -26,12 +24,6 @@ MARKING = "open('ran', 'w').close()\nfrom protocols.coordination.ricart_agrawala
 def folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     write({"task.toml": TASK})
-
-
-def write(files):
-    for name, text in files.items():
-        Path(name).parent.mkdir(parents=True, exist_ok=True)
-        Path(name).write_text(text, encoding="utf-8")
 
 
 def rows(cli, *arguments):

@@ -8,7 +8,7 @@ import pytest
 
 from playground.teaching.grading.rows import Row, as_csv
 from playground.teaching.grading.submissions import find_student_id
-from tests.cli.test_grade_class import GOOD, TASK, write
+from tests.cli.challenges import GOOD, TASK, write
 
 RELEASED_COLUMNS = ["file", "student", "challenge", "verdict", "solved", "moves", "par", "why"]
 

@@ -11,8 +11,8 @@ import typer
 from playground.catalog import scenarios
 from playground.cli.app import app
 from playground.cli.table import COMMANDS
-from tests.cli.conftest import process
-from tests.cli.test_grade_class import GOOD
+from tests.cli.challenges import GOOD
+from tests.cli.running import process
 
 PRESS = """
 calls = iter(range(10**9))

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from tests.cli.conftest import Cli
+from tests.cli.running import Cli
 from tests.helpers import ROOT
 
 BUG = "paxos --set proposers=1 --set bug=decide_on_accept"

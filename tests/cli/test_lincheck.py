@@ -8,7 +8,7 @@ import pytest
 
 from playground.cli.lincheck import MODELS
 from playground.formats.jepsen.models import MODELS as READERS
-from tests.cli.conftest import Cli
+from tests.cli.running import Cli
 
 STALE = """\
 0 :invoke :write 1

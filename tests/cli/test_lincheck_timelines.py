@@ -9,7 +9,7 @@ import pytest
 
 from playground.cli import lincheck_timeline
 from playground.formats.timeline import orders
-from tests.cli.conftest import Cli, Ran
+from tests.cli.running import Cli, Ran
 
 Check = Callable[..., Ran]
 

@@ -15,7 +15,8 @@ from playground import testing
 from playground.catalog import catalog
 from playground.catalog.settings import parse_settings
 from playground.text.errors import BadInput
-from tests.cli.conftest import ROOT, Cli
+from tests.cli.running import ROOT, Cli
+from tests.cli.samples import COMPARISON
 
 MASKED = {
     "causal_store no_session_vt": "clients=1",
@@ -154,17 +155,6 @@ def test_opening_varying_and_explaining_name_the_needs(cli: Cli) -> None:
 SCENARIO = """title = "Masked"
 protocol = "replication/raft"
 setup = { bug = "count_old_terms" }
-[[step]]
-do = ["fire p1 ElectionTimeout"]
-"""
-COMPARISON = """title = "Masked"
-[[lane]]
-name = "wrong"
-protocol = "replication/raft"
-setup = { bug = "count_old_terms" }
-[[lane]]
-name = "right"
-protocol = "replication/raft"
 [[step]]
 do = ["fire p1 ElectionTimeout"]
 """

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from playground.catalog import scenarios
-from tests.cli.conftest import Cli
+from tests.cli.running import Cli
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.cli.conftest import Cli, environment
+from tests.cli.running import Cli, environment
 
 
 @pytest.fixture

@@ -18,7 +18,7 @@ from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.text.errors import BadInput
-from tests.cli.conftest import Cli
+from tests.cli.running import Cli
 
 
 @pytest.fixture(autouse=True)

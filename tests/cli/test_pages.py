@@ -17,7 +17,7 @@ import pytest
 from playground.catalog import comparisons, scenarios
 from playground.catalog.catalog import load
 from playground.session.session import Session
-from tests.cli.conftest import Cli, environment
+from tests.cli.running import Cli, environment
 from tests.helpers import ROOT, blocks
 
 PAGES = ["README.md", "CONTRIBUTING.md", "CHANGELOG.md"]

@@ -6,27 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.cli.conftest import Cli
-
-ACTS = """
-title = "Every act"
-protocol = "consensus/paxos"
-lesson = "One *act* after the other."
-
-[[step]]
-say = '''
-First **this**,
-
-then `that`.'''
-do = [
-    "ask p1 Propose value=A", "duplicate m1", "hold m1", "release m1", "drop m1'",
-    "edit m2 n=(9, p2)", "forge Accept p1>a2 n=(9,p1) value=X", "replay m3", "cut {p1} | {a1,a2}",
-    "heal", "cut p1>a2", "heal p1>a2", "crash a3", "recover a3", "crash a2 after=1",
-    "fire p1 Retry", "deliver m3", "deliver m1",
-]
-ask = { question = "Which?", choices = ["one", "two, or three"], answer = "one" }
-expect = { p1 = "up", in_flight = 6, "a1.promised" = "(1, p1)", a2 = "down" }
-"""
+from tests.cli.running import Cli
+from tests.cli.samples import ACTS
 
 LINES = [
     "p1 gets the request Propose with value A.",

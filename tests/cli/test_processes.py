@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.cli.conftest import environment, process
+from tests.cli.running import environment, process
 
 
 def imported(*arguments: str) -> set[str]:

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.cli.conftest import Cli, Ran
+from tests.cli.running import Cli, Ran
 
 Judge = Callable[..., Ran]
 

@@ -13,7 +13,7 @@ from playground.catalog.rules import read_rules
 from playground.session.session import Session
 from playground.text.styled_text import plain_text, style_prose
 from playground.views.rules import collect_sheets
-from tests.cli.conftest import Cli
+from tests.cli.running import Cli
 
 FIRST_RULE = "1. The client sends its Question to the server, and sets a timer."
 

@@ -11,7 +11,7 @@ from runpy import run_path
 import pexpect
 import pytest
 
-from tests.cli.conftest import ROOT, Cli, environment, process
+from tests.cli.running import ROOT, Cli, environment, process
 
 BUG = ("consensus/paxos", "--set", "bug=decide_on_accept", "--timers", "0")
 TWO = ("--ask", "p1 Propose value=A", "--ask", "p2 Propose value=B")

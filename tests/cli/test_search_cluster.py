@@ -10,8 +10,8 @@ from pathlib import Path
 import pexpect
 import pytest
 
-from tests.cli.conftest import ROOT, Cli, environment
-from tests.cli.test_search_faults import RAISING
+from tests.cli.running import ROOT, Cli, environment
+from tests.cli.samples import RAISING
 
 TWO = ("--ask", "p1 Propose value=A", "--ask", "p2 Propose value=B", "--timers", "0")
 LONG = ("consensus/paxos", *TWO, "--time", "150")

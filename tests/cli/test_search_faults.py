@@ -6,7 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.cli.conftest import Cli
+from tests.cli.running import Cli
+from tests.cli.samples import RAISING
 
 GENERALS = ("synchronous/om", "--corrupt", "1", "--forgeries", "2")
 TWO_HOLDERS = ("--ask", "h1 Acquire", "--ask", "h2 Acquire", "--property", "LS.S1")
@@ -86,52 +87,6 @@ def test_clocks_that_drift_break_a_lease_that_reckons_without_them(cli: Cli) -> 
     ran = cli("search", *bug)
     assert ran.status == 1 and ran.json["violation"]["bug"]
     assert any(line.startswith("clock ") for line in ran.json["violation"]["trace"])
-
-
-RAISING = '''
-"""A node that counts to two, and fails."""
-
-from playground.protocol import Input, Message, Model, Role, always, upon
-
-
-class Go(Input):
-    pass
-
-
-class Hit(Message):
-    n: int
-
-
-class Node(Role):
-    count: int = 0
-
-    @upon(Go)
-    def go(self):
-        self.send(Hit(1), to="b")
-
-    @upon(Hit)
-    def hit(self, src, n):
-        self.count += n
-        if self.count == 2:
-            raise ValueError("two is too many")
-
-
-@always()
-def fine(system):
-    return True
-
-
-def setup():
-    return [Node("a"), Node("b"), Node("c")]
-
-
-def model(nodes):
-    return Model()
-
-
-def workload(nodes):
-    return [("a", Go()), ("c", Go())]
-'''
 
 
 @pytest.mark.parametrize("how", [(), ("--walks", "20")])

@@ -13,6 +13,7 @@ from playground.teaching.grading.challenge import Grade, Task
 from playground.teaching.grading.jobs import check_answer
 from playground.text.errors import BadInput
 from playground.tui.session.first_lessons import read_semester
+from tests.cli.challenges import grade
 
 SOLUTIONS = {
     "alone_at_dawn": "deliver M A>B; deliver M B>A; fire A Deadline; fire B Deadline",
@@ -50,12 +51,6 @@ QUESTIONS = {
     for path in scenarios.challenges().values()
     if (challenge := load(path).scenario.challenge).asks_if_possible
 }
-
-
-def grade(name: str, lines: str) -> Grade:
-    file = load(scenarios.find(name))
-    opening = [line for step in file.scenario.step for line in step.do]
-    return Task(file).grade([*opening, *filter(None, lines.split("; "))])
 
 
 def list_exercises(week: int) -> list[Scenario]:

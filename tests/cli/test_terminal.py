@@ -10,7 +10,7 @@ from collections.abc import Sequence
 import pexpect
 import pytest
 
-from tests.cli.conftest import environment
+from tests.cli.running import environment
 
 
 def terminal(*arguments: str, before: Sequence[str] = (), **env: str) -> str:

@@ -11,8 +11,8 @@ import pytest
 
 from playground.catalog import scenarios
 from playground.cli import out
-from tests.cli.conftest import Cli, process
-from tests.cli.test_playback import ACTS
+from tests.cli.running import Cli, process
+from tests.cli.samples import ACTS
 
 TRACE_OF_ACTS = """\
    1 p1 request Propose A

@@ -9,7 +9,7 @@ import pytest
 
 from playground.cli.export import FORMATS
 from playground.cli.table import COMMANDS
-from tests.cli.conftest import Cli
+from tests.cli.running import Cli
 
 SOURCE = """from protocols.consensus.paxos import *
 class BigStep(Proposer):

@@ -11,7 +11,7 @@ import pytest
 from playground.catalog.resolver import is_path
 from playground.cli.export import FORMATS
 from playground.text.styled_text import width
-from tests.cli.conftest import Cli, environment
+from tests.cli.running import Cli, environment
 
 GOING_BACK = """
 title = "Grüße"

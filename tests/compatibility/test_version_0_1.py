@@ -16,21 +16,14 @@ import pytest
 from playground.catalog.scenario import load as load_scenario
 from playground.config import load as load_config
 from playground.session.journal import journal
-from playground.session.playback.playback import Playback
 from playground.session.playback.save import as_scenario
 from playground.teaching.compare.lanes import SideBySide
 from playground.tui.keys.keymap import keymap
 from playground.tui.themes import themes, wanted
-from tests.cli.conftest import ROOT, process
+from tests.cli.running import ROOT, process
+from tests.compatibility.playing import played
 
 HERE = Path(__file__).with_name("version_0_1")
-
-
-def played(path: Path) -> Playback:
-    playback = Playback(load_scenario(path))
-    compared = [e for played in playback.play() for e in played.expectations] + playback.end()
-    assert [e for e in compared if not e.ok] == []
-    return playback
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,7 @@ import pytest
 from playground.cli.run import run
 from playground.search.save_run import is_saved_run
 from playground.session.journal import journal
-from tests.compatibility.test_version_0_1 import played
+from tests.compatibility.playing import played
 
 HERE = Path(__file__).with_name("version_0_1_late")
 

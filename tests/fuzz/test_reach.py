@@ -8,7 +8,7 @@ import pytest
 from playground.fuzz import campaign
 from playground.fuzz.planning import Scope
 from playground.model_checker.exhaustive.coverage import LineTracer
-from tests.fuzz.test_runner import EVERY_PROTOCOL
+from tests.fuzz.sweeps import EVERY_PROTOCOL
 from tests.helpers import session
 
 

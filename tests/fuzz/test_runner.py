@@ -5,7 +5,6 @@ from random import Random
 
 import pytest
 
-from playground.catalog.catalog import names
 from playground.core import perform
 from playground.core.assumptions import find_breaches
 from playground.fuzz.batches import fuzzer_for
@@ -18,19 +17,8 @@ from playground.model_checker.walks.runner import Run
 from playground.model_checker.walks.safety import Check, Checker
 from playground.model_checker.walks.walk import walk
 from playground.search import Bounds, Faults
+from tests.fuzz.sweeps import EVERY_PROTOCOL
 from tests.helpers import session
-
-ALWAYS_TESTED = (
-    "raft", "flood_set", "sm", "lease_service", "primary_backup", "buffers", "ben_or",
-    "shared_registers", "token_mutex", "paxos", "pbft", "two_phase_commit", "dynamo", "om",
-)  # fmt: skip
-"""The core protocols, and one for each kind of model."""
-
-
-EVERY_PROTOCOL = [
-    pytest.param(name, marks=() if name.split("/")[1] in ALWAYS_TESTED else pytest.mark.slow)
-    for name in names()
-]
 
 
 @pytest.mark.parametrize("name", EVERY_PROTOCOL)

@@ -10,7 +10,7 @@ from playground.model_checker.errors import Stopped
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.walks import runner, safety, transitions
 from playground.model_checker.walks.tally import Tally
-from tests.fuzz.test_runner import EVERY_PROTOCOL
+from tests.fuzz.sweeps import EVERY_PROTOCOL
 from tests.helpers import session
 
 

@@ -9,11 +9,10 @@ from playground.protocol import always
 from playground.search import SearchError
 from playground.testing import BadInput, Faults, fuzz, load, replay, search, simulate
 from protocols.consensus import paxos
-from tests.library.conftest import RELAY
+from tests.library.projects import FILE, PROTOCOLS, RELAY
 
 pytestmark = pytest.mark.usefixtures("project")
 
-FILE = "design/relay.py"
 CARELESS = RELAY + "\nclass Lost(Message): pass\ndef lose(n): n.send(Lost())\n"
 
 
@@ -34,15 +33,6 @@ FUNCTIONS = RUNNERS | {
     "load": lambda p: load(p).properties[0].name,
 }
 
-PROTOCOLS = {
-    "text": lambda: FILE,
-    "absolute text": lambda: str(Path(FILE).resolve()),
-    "path": lambda: Path(FILE),
-    "module": lambda: import_module("relay"),
-    "loaded": lambda: load(FILE),
-    "beside a file": lambda: load(Path("relay.py"), Path("design/test_relay.py")),
-    "in a folder": lambda: load("relay.py", Path("design")),
-}
 PROPERTIES = {
     "name": lambda m: ["clean"],
     "id": lambda m: ("RL.S1",),

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.cli.conftest import environment
+from tests.cli.running import environment
 
 VARIANT = '''"""Paxos with an acceptor of this project."""
 from protocols.consensus.paxos import *

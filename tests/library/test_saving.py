@@ -15,8 +15,7 @@ from playground.session.verdicts import run_to_end
 from playground.testing import BadInput, Faults, fuzz, load, search
 from protocols.consensus import paxos
 from tests.cli.conftest import cli as cli
-from tests.library.conftest import RELAY, forget_modules
-from tests.library.test_forms import FILE, PROTOCOLS
+from tests.library.projects import FILE, PROTOCOLS, RELAY, forget_modules
 
 FINDERS = {
     "search": search,

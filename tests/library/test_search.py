@@ -18,7 +18,7 @@ from playground.search import Bounds, Faults, Progress, SearchError, search
 from protocols.consensus import omega_consensus, paxos
 from protocols.detectors import scripted
 from protocols.registers import abd_atomic
-from tests.cli.test_search_faults import RAISING
+from tests.cli.samples import RAISING
 from tests.model_checker import models
 
 ANY = Faults()  # any timer may fire at any time

@@ -13,8 +13,8 @@ from playground.session.journal.journal import Journal, resume
 from playground.session.playback.save import save_in_slices
 from playground.session.session import Session
 from playground.testing import load
-from tests.cli.conftest import Cli
-from tests.maelstrom.conftest import echo_program, violations
+from tests.cli.running import Cli
+from tests.maelstrom.programs import echo_program, violations
 
 ARGUMENTS = ("--mode", "two words", "it's", "", "--", "--allow-programs", "node.toml")
 CHECKS_ARGUMENTS = f"assert tuple(sys.argv[1:]) == {ARGUMENTS}"

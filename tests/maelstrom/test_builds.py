@@ -11,8 +11,8 @@ from playground.cli.node import resolve_program
 from playground.maelstrom.builds import choose_binary
 from playground.testing import load
 from playground.text.errors import BadInput
-from tests.maelstrom.conftest import opened, violations
-from tests.maelstrom.test_runtimes import GO, needs
+from tests.maelstrom.programs import opened, violations
+from tests.maelstrom.runtimes import GO, needs
 
 RUST_NODE = """
 fn main() {

@@ -16,8 +16,8 @@ from playground.children import make_command
 from playground.session.journal.journal import Journal, resume
 from playground.text.errors import BadInput
 from playground.tui.screens.menu_preview import first_screen
-from tests.cli.conftest import Cli, environment
-from tests.maelstrom.conftest import echo_program, opened
+from tests.cli.running import Cli, environment
+from tests.maelstrom.programs import echo_program, opened
 
 STARTED = Path("started")
 STEP = '[[step]]\ndo = ["finish"]\n'

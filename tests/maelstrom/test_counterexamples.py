@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from playground.why import analysis
-from tests.cli.conftest import Cli
-from tests.maelstrom.conftest import EXAMPLES, echo_program, opened, violations
+from tests.cli.running import Cli
+from tests.maelstrom.programs import EXAMPLES, echo_program, opened, violations
 
 STALE_READ = "fuzz", EXAMPLES / "counter_stale_read.py", "-wg-counter", "--nodes=2", "--save=a.toml"
 

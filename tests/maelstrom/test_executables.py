@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import sys
 from pathlib import Path
 
 import psutil
@@ -11,8 +10,15 @@ import pytest
 from playground.search.snapshot import SessionSnapshot as SessionSnapshot
 from playground.testing import fuzz, load
 from playground.tui.search_job import Searcher, SearchTask
-from tests.maelstrom.conftest import EXAMPLES, echo_program, opened, violations, wait_for_end
-from tests.maelstrom.test_verdicts import WRONG_ONCE
+from tests.maelstrom.programs import (
+    EXAMPLES,
+    WRONG_ONCE,
+    echo_program,
+    opened,
+    violations,
+    wait_for_end,
+    wrap,
+)
 
 GOSSIP = """
     if "values" not in globals():
@@ -32,13 +38,6 @@ GOSSIP = """
         answer = {"value": list(values)} if body["type"] == "read" else {}
         send(src, type=body["type"] + "_ok", in_reply_to=body["msg_id"], **answer)
 """
-
-
-def wrap(program):
-    wrapper = Path("run").resolve()
-    wrapper.write_text(f"#!/bin/sh\nexec '{sys.executable}' '{program}'\n")
-    wrapper.chmod(0o755)
-    return wrapper
 
 
 def test_gossip_from_a_timer_is_no_storm():

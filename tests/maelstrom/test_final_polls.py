@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.maelstrom.conftest import echo_program, opened, violations
+from tests.maelstrom.programs import echo_program, opened, violations
 
 LOG = """
 logs = globals().setdefault("logs", {{}})

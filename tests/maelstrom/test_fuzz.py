@@ -11,8 +11,8 @@ import pytest
 from playground.search.find import find_violation
 from playground.testing import fuzz, load
 from playground.text.errors import BadInput
-from tests.cli.conftest import Cli
-from tests.maelstrom.conftest import EXAMPLES, echo_program, opened
+from tests.cli.running import Cli
+from tests.maelstrom.programs import EXAMPLES, echo_program, opened
 
 slow = pytest.mark.slow
 

@@ -20,7 +20,7 @@ from playground.maelstrom.messages import (
 from playground.testing import fuzz, load
 from playground.text.notation import parse_value
 from playground.values import text
-from tests.maelstrom.conftest import echo_program, opened
+from tests.maelstrom.programs import echo_program, opened
 
 scalars = st.none() | st.booleans() | st.integers() | st.floats(-1e30, 1e30) | st.text(max_size=5)
 values = st.recursive(

@@ -12,8 +12,8 @@ import pytest
 
 from playground.maelstrom.process import LIMITS
 from playground.text.errors import BadInput
-from tests.cli.conftest import environment
-from tests.maelstrom.conftest import echo_program, opened, violations, wait_for_end
+from tests.cli.running import environment
+from tests.maelstrom.programs import echo_program, opened, violations, wait_for_end
 
 ASK = "ask c0 echo echo=bad", "deliver *"
 

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import shutil
 import sys
-from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 
@@ -14,19 +12,8 @@ from playground.protocol.display import pane_of
 from playground.session.session import Session
 from playground.testing import fuzz, load
 from playground.text.errors import BadInput
-from tests.maelstrom.conftest import EXAMPLES, echo_program, opened, violations
-
-
-def needs(command: str) -> pytest.MarkDecorator:
-    return pytest.mark.skipif(not shutil.which(command), reason=f"{command} is not installed")
-
-
-NODE, RUBY = [needs("node")], [needs("ruby")]
-GO = [
-    needs("go"),
-    pytest.mark.skipif(not find_spec("wasmtime"), reason="the extra go is not installed"),
-    pytest.mark.slow,
-]
+from tests.maelstrom.programs import EXAMPLES, echo_program, opened, violations
+from tests.maelstrom.runtimes import GO, NODE, RUBY
 
 # Each program answers its first request an hour later, with the time and random values.
 PROBES = {

@@ -14,7 +14,7 @@ from playground.session.playback.portable import spell_setup
 from playground.session.playback.save import as_scenario, write
 from playground.session.session import Session
 from playground.testing import load, replay
-from tests.maelstrom.conftest import echo_program, opened
+from tests.maelstrom.programs import echo_program, opened
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ import pytest
 
 from playground.maelstrom.scripts import Shebang, read_shebang
 from playground.text.errors import BadInput
-from tests.maelstrom.conftest import echo_program, opened, violations
+from tests.maelstrom.programs import echo_program, opened, violations
 
 
 def write_executable(name: str, text: str) -> Path:

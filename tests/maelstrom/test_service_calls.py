@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from playground.testing import fuzz, load
-from tests.maelstrom.conftest import EXAMPLES, opened, violations
+from tests.maelstrom.programs import EXAMPLES, opened, violations
 
 CALLS_DURING_INIT = """
 def init(body):

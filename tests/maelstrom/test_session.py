@@ -12,8 +12,8 @@ from playground.session.playback.save import as_scenario, write
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.views.preview import preview
-from tests.cli.conftest import Cli
-from tests.maelstrom.conftest import EXAMPLES, counts, echo_program, opened, violations
+from tests.cli.running import Cli
+from tests.maelstrom.programs import EXAMPLES, counts, echo_program, opened, violations
 
 BROADCAST = "ask c0 broadcast message=7", "deliver broadcast c0>n0"
 

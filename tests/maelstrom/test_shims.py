@@ -21,8 +21,8 @@ import pytest
 from playground.maelstrom import runtimes
 from playground.maelstrom.identity import SHIMS_VERSION, Origin, make_shim_variables
 from playground.maelstrom.process import VirtualProcess, Wait
-from tests.maelstrom.conftest import echo_program, opened, violations
-from tests.maelstrom.test_runtimes import GO, NODE, RUBY
+from tests.maelstrom.programs import echo_program, opened, violations
+from tests.maelstrom.runtimes import GO, NODE, RUBY
 
 PROBES = Path(__file__).parent / "probes"
 

@@ -11,9 +11,8 @@ from playground.maelstrom.process import SECOND
 from playground.maelstrom.timed import cluster, trial
 from playground.maelstrom.timed.schedule import Load, Schedule
 from playground.text.errors import BadInput
-from tests.cli.conftest import Cli
-from tests.maelstrom.conftest import echo_program, opened
-from tests.maelstrom.test_executables import wrap
+from tests.cli.running import Cli
+from tests.maelstrom.programs import echo_program, opened, wrap
 
 TIMED_RUN = (
     "fuzz",

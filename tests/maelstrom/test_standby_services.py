@@ -8,10 +8,9 @@ from pathlib import Path
 import pytest
 
 from playground.session.playback.save import save_in_slices
-from tests.cli.conftest import Cli
-from tests.maelstrom.conftest import echo_program, opened, violations
+from tests.cli.running import Cli
+from tests.maelstrom.programs import ASKS_FOR_A_TIMESTAMP, echo_program, opened, violations
 
-ASKS_FOR_A_TIMESTAMP = 'if src[0] == "c": send("-".join(["lin", "tso"]), type="ts", msg_id=1)'
 REQUEST = "ask c0 echo echo=1", "deliver echo c0>n0"
 
 

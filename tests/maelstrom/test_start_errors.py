@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from playground.text.errors import BadInput
-from tests.cli.conftest import Cli
-from tests.maelstrom.conftest import opened
-from tests.maelstrom.test_runtimes import GO, NODE, RUBY
+from tests.cli.running import Cli
+from tests.maelstrom.programs import opened
+from tests.maelstrom.runtimes import GO, NODE, RUBY
 
 HELPERS = {
     "helper.py": "\n\nif x = y: pass\n",

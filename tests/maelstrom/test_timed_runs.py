@@ -16,7 +16,7 @@ from playground.maelstrom.timed.measures import list_stable_latencies
 from playground.maelstrom.timed.schedule import Load, Partition, draw_full_schedule
 from playground.maelstrom.workloads.sets import Add, Read
 from playground.protocol import Model
-from tests.maelstrom.conftest import EXAMPLES, echo_program
+from tests.maelstrom.programs import EXAMPLES, echo_program
 
 PAGE = Path(__file__).parents[2] / "docs" / "programs.md"
 

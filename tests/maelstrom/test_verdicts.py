@@ -15,7 +15,7 @@ from playground.maelstrom.run import SteppedRun
 from playground.maelstrom.settling import Abandoned
 from playground.maelstrom.timed.schedule import Load
 from playground.testing import fuzz, load
-from tests.maelstrom.conftest import EXAMPLES, echo_program, opened
+from tests.maelstrom.programs import EXAMPLES, WRONG_ONCE, echo_program, opened
 
 NEVER_FORWARDS = """
     if "values" not in globals():
@@ -79,13 +79,6 @@ def test_finish_takes_the_same_steps_in_a_run_and_in_its_replay():
     run.in_flight.reverse()  # a run has them in the order of sending
     finish(run, session.protocol.module.requests)
     assert run.actions == session.protocol.finish(session.world)
-
-
-WRONG_ONCE = """
-    if not os.path.exists("once"):
-        open("once", "w").close()
-        body["echo"] = "wrong"
-"""
 
 
 def test_a_violation_that_new_processes_do_not_repeat_is_reported_and_saved(cli):

@@ -10,9 +10,9 @@ import pytest
 from playground.maelstrom.process import LIMITS
 from playground.protocol.display import pane_of
 from playground.testing import fuzz, load
-from tests.cli.conftest import Cli
-from tests.maelstrom.conftest import echo_program, opened, violations
-from tests.maelstrom.test_runtimes import NODE, RUBY
+from tests.cli.running import Cli
+from tests.maelstrom.programs import echo_program, opened, violations
+from tests.maelstrom.runtimes import NODE, RUBY
 
 # Each program waits before it answers an echo.
 TEMPLATES = {

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 import pytest
 
 from playground.model_checker.liveness import livelock
-from tests.conftest import CORE
+from tests.sampling import CORE
 
 WALKS_PER_SECOND = 4
 

@@ -28,8 +28,8 @@ from playground.search.options import SearchOptions
 from protocols.leases import lease_service
 from protocols.registers import abd_atomic
 from protocols.synchronous import flood_set
-from tests.cli.conftest import environment
-from tests.cli.test_cluster_faults import edit, install
+from tests.cli.installations import edit, install
+from tests.cli.running import environment
 from tests.helpers import session
 from tests.model_checker.models import Proposer, agreement, paxos
 

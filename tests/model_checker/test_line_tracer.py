@@ -12,7 +12,7 @@ from playground.model_checker.result import Bounds
 from playground.protocol import Role
 from playground.protocol.containment import bounded
 from playground.search import Faults, search
-from tests.fuzz.test_runner import EVERY_PROTOCOL
+from tests.fuzz.sweeps import EVERY_PROTOCOL
 from tests.helpers import session
 
 WORDS = {"small", "medium", "large"}

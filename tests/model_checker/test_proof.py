@@ -24,7 +24,7 @@ from protocols.consensus import paxos
 from tests.helpers import session
 from tests.model_checker.models import log
 from tests.model_checker.sweeps import is_core, slow_unless
-from tests.search.test_bugs import ROWS, SMALLEST, name_of
+from tests.search.known_bugs import ROWS, SMALLEST, name_of
 
 CRASH = Faults(crashes=1, recoveries=1, timers=1, crash_points=99)
 

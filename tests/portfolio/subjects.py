@@ -1,6 +1,6 @@
 """Small protocols whose bugs lie just beyond the bounds of a plain search."""
 
-from tests.cli.test_fault_models import write
+from tests.cli.fault_models import write
 
 COUNTER = '''"""Counter: a node counts what happens to it."""
 from playground.protocol import *

@@ -20,7 +20,7 @@ from playground.session.session import Session
 from playground.testing import load
 from playground.tui.forms.search_form import RISING, search_form
 from playground.tui.session.open_session import OpenSession
-from tests.cli.test_fault_models import CLUSTER, write
+from tests.cli.fault_models import CLUSTER, write
 from tests.portfolio.subjects import OWN_VALUE, counter
 
 

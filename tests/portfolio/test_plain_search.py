@@ -17,7 +17,7 @@ from playground.search.report import walk
 from playground.search.request import read, run_request
 from playground.session.session import Session
 from playground.testing import load
-from tests.cli.test_fault_models import write
+from tests.cli.fault_models import write
 from tests.portfolio.subjects import COUNTER, OWN_VALUE, counter
 
 

@@ -3,14 +3,12 @@ promises under every fault that its model allows."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from fractions import Fraction
 from random import Random
 
 import pytest
 
-from playground.catalog.catalog import load, names
-from playground.protocol import Decision, Model
+from playground.protocol import Decision
 from playground.protocol.events import Send, Write
 from playground.protocol.logs import Committed
 from playground.session import simulate
@@ -21,9 +19,7 @@ from playground.session.transitions import MessageAction
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from tests.helpers import allowed_faults, with_workload
-
-PROTOCOLS = {name: load(name) for name in names()}
-MODELS = {name: protocol.model(protocol.setup()) for name, protocol in PROTOCOLS.items()}
+from tests.protocols.sweeps import MODELS, PROTOCOLS, protocols_where
 
 STEPS = 150
 
@@ -32,10 +28,6 @@ each_protocol = pytest.mark.parametrize("name", PROTOCOLS)
 each_seed = pytest.mark.parametrize(
     "seeds", [range(1), pytest.param(range(1, 12), marks=pytest.mark.slow)], ids=["one", "many"]
 )
-
-
-def protocols_where(condition: Callable[[Model], object]) -> list[str]:
-    return [name for name, model in MODELS.items() if condition(model)]
 
 
 def goal_verdicts(session: Session) -> set[str]:

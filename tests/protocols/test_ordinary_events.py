@@ -18,7 +18,7 @@ from playground.session.verdicts import bugs
 from protocols.groups.group_membership import Member
 from protocols.replication import raft
 from tests.helpers import played, session
-from tests.protocols.test_conformance import PROTOCOLS, protocols_where
+from tests.protocols.sweeps import PROTOCOLS, protocols_where
 
 MAX_STEPS = 600
 

@@ -27,7 +27,7 @@ from playground.values import replace
 from protocols.byzantine.pbft import Executed
 from protocols.timing._clock_reading import Synchronized
 from tests.helpers import played
-from tests.protocols.test_wrong_results import list_noticing
+from tests.protocols.wrong_results import list_noticing
 
 RUNS = tomllib.loads(Path(__file__).with_name("failing_runs.toml").read_text("utf-8"))["run"]
 

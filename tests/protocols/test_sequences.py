@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-from itertools import product
-from random import Random
-
 import pytest
 
 from playground.core import Ask
 from playground.core.client_programs import is_answered, start_client
-from playground.fuzz.workload import vary_workload
 from playground.protocol import Input, Pid
 from playground.protocol.detector import Oracle
 from playground.session.live import LiveSchedule, SteadyStateDetector
@@ -17,33 +13,10 @@ from playground.session.session import Session
 from playground.session.simulate import Plan, simulate
 from playground.session.waiting import list_unanswered
 from tests.helpers import played
-from tests.protocols.test_conformance import PROTOCOLS
+from tests.protocols.sequences import list_pairs, start
+from tests.protocols.sweeps import PROTOCOLS
 
 MAX_STEPS = 400
-
-SETUPS = {"available/bayou": {"clients": 1}}
-"""Set-ups with the roles that take requests and are absent by default."""
-
-
-def start(name: str) -> Session:
-    return Session(PROTOCOLS[name], SETUPS.get(name, {}))
-
-
-def list_pairs(run: Session) -> list[tuple[Pid, Input, Input]]:
-    """Return every pair of kinds of input, at the first node of each role that accepts any."""
-    workload = [start_client(*ask) for ask in run.protocol.workload(run.nodes)]
-    inputs = vary_workload(run, workload, workload)
-    templates: dict[Pid, dict] = {}
-    for request in (*inputs.repeats, *inputs.others):
-        for template in request.templates:
-            templates.setdefault(request.pid, {}).setdefault(template.kind, template)
-    first = {type(run.world.nodes[pid]): pid for pid in reversed(templates)}
-    random = Random(0)
-    return [
-        (pid, a.draw(random, 0), b.draw(random, 1))
-        for pid in first.values()
-        for a, b in product(templates[pid].values(), repeat=2)
-    ]
 
 
 def run_pair(name: str, pid: Pid, first: Input, second: Input) -> Session:

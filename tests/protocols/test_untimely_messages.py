@@ -19,7 +19,7 @@ from playground.session.transitions import MessageAction
 from playground.session.verdicts import bugs
 from playground.values import replace
 from tests.helpers import with_workload
-from tests.protocols.test_conformance import protocols_where
+from tests.protocols.sweeps import protocols_where
 
 MAX_DELIVERIES = 300
 SAMPLES = 4

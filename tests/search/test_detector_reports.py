@@ -10,7 +10,7 @@ from playground.protocol.detector import Accuse
 from playground.search import Faults, SearchError, search
 from playground.testing import load
 from tests.cli.conftest import cli as cli
-from tests.cli.test_fault_models import write
+from tests.cli.fault_models import write
 
 FAILOVER = '''"""Failover: a monitor promotes the spare once the primary has crashed."""
 from playground.protocol import *

@@ -14,8 +14,8 @@ from playground.search.inputs import parse_inputs
 from playground.search.option_table import OPTIONS
 from playground.search.options import SearchOptions
 from playground.search.request import SearchRequest, default_limits, read
-from tests.cli.conftest import Cli
 from tests.cli.conftest import cli as cli
+from tests.cli.running import Cli
 from tests.helpers import played, session
 
 ALIASES = [(option.name, option.alias) for option in OPTIONS.values() if option.alias]

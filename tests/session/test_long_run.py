@@ -16,6 +16,7 @@ from playground.text.grammar import parse
 from playground.views.overview import Overview
 from playground.views.step_log import StepLog
 from tests.helpers import find_run_until
+from tests.session.samples import FAILING
 
 
 def running(session: Session, command: c.RunCommand) -> LongTask[None]:
@@ -61,27 +62,6 @@ def test_where_nothing_more_happens_it_is_over() -> None:
     run = running(session, c.RunCommand("fifo", 9_000))
     run.finish()
     assert run.over and not run.stopped and 2 < session.state.step < 22
-
-
-FAILING = """
-from playground.protocol import Ask, Input, Message, Model, Nodes, Role, upon
-
-class Start(Input): pass
-class Ball(Message): number: int
-
-class Player(Role):
-    @upon(Start)
-    def start_it(self) -> None:
-        self.send(Ball(200), to="b")
-
-    @upon(Ball)
-    def hit(self, src: str, number: int) -> None:
-        self.send(Ball(number - number // number), to=src)
-
-def setup() -> Nodes: return [Player("a"), Player("b")]
-def model(nodes: Nodes) -> Model: return Model()
-def workload(nodes: Nodes) -> list[Ask]: return []
-"""
 
 
 def test_a_step_that_can_not_be_taken_takes_all_of_it_back(tmp_path: Path) -> None:

@@ -19,7 +19,8 @@ from playground.session.simulate import Plan, simulate
 from playground.session.simulate_setups import variations
 from playground.session.statistics import MAX_BINS, histogram
 from playground.text.errors import BadInput
-from tests.cli.conftest import Cli, cli  # noqa: F401
+from tests.cli.conftest import cli as cli
+from tests.cli.running import Cli
 
 PAXOS = load("consensus/paxos")
 DUEL = ("p1 Propose value=A", "p2 Propose value=B")
@@ -80,7 +81,7 @@ def test_what_varies_is_listed_or_all_that_there_is() -> None:
         variations(Plan(PAXOS, {"acceptors": 3}), "acceptors=3,5")
 
 
-def test_setups_stand_beside_each_other(cli: Cli) -> None:  # noqa: F811
+def test_setups_stand_beside_each_other(cli: Cli) -> None:
     vary = ("simulate", "paxos", "--vary", "acceptors=3,5", "--histogram", "messages")
     told = cli(*vary).out
     assert re.search(r"\(decided\) +reached +reached", told)

@@ -10,6 +10,7 @@ import pytest
 from playground.tui.dialogs import long_run_screen
 from playground.tui.gestures import valence as deciding
 from tests.tui.clock import simulate_time, simulate_work
+from tests.tui.reports import take_reports
 from tests.tui.shortcuts import paint_on_demand, share_start_up
 
 
@@ -59,12 +60,3 @@ def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
     yield tmp_path
     if reports := take_reports(tmp_path):
         pytest.fail("\n".join(["the screen had an internal error:", *reports]), pytrace=False)
-
-
-def take_reports(home: Path) -> list[str]:
-    """Return the texts of the crash reports, and delete them."""
-    paths = sorted(home.rglob("crash-*.txt"))
-    texts = [path.read_text(encoding="utf-8") for path in paths]
-    for path in paths:
-        path.unlink()
-    return texts

@@ -10,7 +10,7 @@ import pytest
 
 from playground.catalog.protocol_index import names
 from playground.tui.keys.actions import LECTURE_ACTIONS, PLAY_ACTIONS
-from tests.conftest import CORE
+from tests.sampling import CORE
 from tests.tui.driver import DUEL, Driver, on_screen, playing
 
 like_a_terminal = pytest.mark.usefixtures("valence", "every_frame")

@@ -9,9 +9,9 @@ from playground.teaching.grading.challenge import Task
 from playground.text.property_names import CODE_PATTERN
 from playground.tui.forms.console import build_console
 from playground.tui.session.open_session import OpenSession
-from tests.cli.test_semester_challenges import grade
+from tests.cli.challenges import grade
 from tests.tui.driver import on_screen, playing
-from tests.tui.test_claims import read_text
+from tests.tui.inspection import read_text
 
 RELAYING = "corrupt l2; tick; deliver *; tick"
 

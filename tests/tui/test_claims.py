@@ -13,9 +13,10 @@ from playground.tui.screens.menu_entries import _describe_scenario
 from playground.tui.session.first_lessons import read_completed
 from playground.tui.session.open_session import OpenSession
 from playground.web.shared import collect
-from tests.cli.test_grade_claims import ELECTION, write_challenge
+from tests.cli.challenges import ELECTION, write_challenge
 from tests.tui.driver import on_screen, playing
-from tests.tui.test_solvers import save
+from tests.tui.inspection import read_text
+from tests.tui.saving import save
 
 
 @on_screen
@@ -58,10 +59,6 @@ def test_a_claim_survives_resuming_and_saving_until_a_run_refutes_it():
 def test_nothing_else_takes_a_claim(name):
     with pytest.raises(BadInput, match="asks whether"):
         OpenSession.open(name).claim_impossible()
-
-
-def read_text(d):
-    return " ".join(d.text().replace("▎", "").replace("│", "").split())
 
 
 @on_screen

@@ -17,9 +17,9 @@ from playground.tui.app import Playground, open_comparison
 from playground.tui.keys.actions import COMPARE_ACTIONS
 from playground.tui.screens.compare import Compare
 from playground.tui.widgets.prose import Prose
-from playground.views.partitions import partition_of
-from tests.cli.test_masked_bugs import COMPARISON
+from tests.cli.samples import COMPARISON
 from tests.tui.driver import Driver, on_screen, starting
+from tests.tui.inspection import check_board, verdicts
 
 
 def beside(name: str = "cap_tour") -> Playground:
@@ -39,30 +39,6 @@ async def go_on(d: Driver, count: int) -> None:
         await d.press("space")
         if d.app.screen.narrator.open:
             await d.press("space")
-
-
-def verdicts(d: Driver) -> list[str]:
-    """Return the table's heading and rows, without their padding."""
-    return [" ".join(row.split()) for row in d.pane("table").splitlines()]
-
-
-def check_board(d: Driver, lanes: SideBySide) -> None:
-    """Check that every lane has a verdict, and that a stage shows all nodes and any partition."""
-    rows, shown = verdicts(d)[1:], 0
-    for number, (row, session) in enumerate(zip(rows, lanes.sessions.values(), strict=True), 1):
-        assert row.lstrip("▶ ").startswith(f"{number} ") and {*row} & {*"✓✗⊘↻!"}, d.text()
-        assert ("violated" in row) == bool(session.state.list_alarms()), d.text()
-        if stage := d.pane(f"lane-{number}"):
-            shown += 1
-            stage = re.sub(r"\d ║", "", stage)  # the diagram's margin marks any cut link
-            walled = "║" in stage or "══ partition" in stage
-            assert walled == partition_of(session.world).split, d.text()
-            assert "more nodes" not in stage, d.text()
-    step = lanes.comparison.step[lanes.done - 1]
-    featured = step.list_subjects(list(lanes.sessions)) if lanes.done else []
-    assert shown in (1, len(featured) or 1, len(rows)), d.text()
-    for main in featured[:1]:
-        assert d.pane(f"lane-{list(lanes.sessions).index(main) + 1}"), d.text()
 
 
 @pytest.mark.parametrize("size", [(80, 24), (120, 40)])

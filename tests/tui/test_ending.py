@@ -8,21 +8,14 @@ import sys
 from pathlib import Path
 from time import monotonic, sleep
 
-import pexpect
 import pytest
 
 from playground.session.journal import journal
 from playground.session.journal.last_session import find_latest
-from tests.tui.conftest import take_reports
 from tests.tui.driver import PATIENCE
+from tests.tui.reports import take_reports
+from tests.tui.terminals import ended, start
 
-RUN = """
-import sys
-from playground.tui.launch import run
-{before}
-sys.exit(run({name!r}, {resume}, until={until}))
-"""
-SIZE = {"COLUMNS", "LINES"}  # those of pytest-xdist would count more than the terminal
 ON, OFF = "\x1b[?1049h", "\x1b[?1049l"  # the alternate screen
 MOUSE_OFF = "\x1b[?1000l"
 BROKEN = """
@@ -70,36 +63,6 @@ def tick(self, tick=AutoRun._tick, ticks=count()):
 AutoRun._tick = tick
 """
 """Creates a file when a live run has had 60 occasions to draw a frame."""
-
-
-def start(
-    name: str | None = "consensus/px_duel",
-    before: str = "",
-    resume: bool = False,
-    until: int | None = None,
-) -> pexpect.spawn[str]:
-    """Start the app on its own pseudo-terminal."""
-    until = 0 if name == "consensus/px_duel" else until  # from its beginning
-    script = RUN.format(name=name, before=before, resume=resume, until=until)
-    root = str(Path(__file__).parents[2])
-    known = {name: value for name, value in os.environ.items() if name not in SIZE}
-    env = known | {"PYTHONPATH": root, "TERM": "xterm-256color"}
-    child = pexpect.spawn(
-        sys.executable,
-        ["-c", script],
-        env=env,
-        dimensions=(40, 120),
-        encoding="utf-8",
-        timeout=PATIENCE,
-    )
-    return child
-
-
-def ended(child: pexpect.spawn[str]) -> tuple[str, int | None]:
-    """Return the app's remaining output and its exit status."""
-    child.expect(pexpect.EOF)
-    child.close()
-    return child.before or "", child.exitstatus
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP])

@@ -10,7 +10,7 @@ from playground.session.journal.journal import begin_resume
 from playground.tui.forms.setup_form import read_setup, setup_form
 from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import Driver, on_screen, playing
-from tests.tui.test_solvers import save
+from tests.tui.saving import save
 
 FIGURE_7 = {
     "p1": "1 1 1 4 4 5 5 6 6 6",

@@ -7,7 +7,7 @@ import pytest
 from playground.catalog import comparisons, scenarios
 from playground.tui.app import Playground, open_comparison
 from tests.tui.driver import on_screen, playing, starting
-from tests.tui.test_compare import check_board
+from tests.tui.inspection import check_board
 
 SIZES = [(100, 30), (120, 40)]
 

@@ -14,7 +14,7 @@ from playground.text.styled_text import plain_text
 from playground.text.terms import TERMS
 from playground.tui.screens.menu_entries import START_FAMILY, all_entries, preview
 from playground.tui.screens.menu_preview import MAX_MESSAGES, MAX_NODES, first_screen
-from tests.conftest import CORE
+from tests.sampling import CORE
 
 
 @pytest.fixture(scope="module")

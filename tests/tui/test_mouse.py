@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from textual.widget import Widget
 from textual.widgets._toast import Toast
 
 from playground.tui.dialogs.form_screen import TextEntry
@@ -11,17 +10,8 @@ from playground.tui.screens.lecture import Lecture
 from playground.tui.widgets.bars import Buttons
 from playground.tui.widgets.narration import Heading, Narration
 from playground.tui.widgets.queue import Queue
-from tests.tui.driver import Driver, on_screen, playing
-
-
-async def click_word(d: Driver, word: str, inside: Widget) -> None:
-    """Click the first occurrence of a word within a widget."""
-    region = inside.region
-    for y, row in enumerate(d.text().splitlines()[region.y : region.bottom], start=region.y):
-        if (x := row.find(word, region.x, region.right)) >= 0:
-            await d.click_at(x, y)
-            return
-    raise AssertionError(f"{word!r} is not on the screen:\n{d.text()}")
+from tests.tui.driver import on_screen, playing
+from tests.tui.inspection import click_word
 
 
 @on_screen

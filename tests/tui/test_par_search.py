@@ -3,8 +3,7 @@
 from playground.text.styled_text import plain_text
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
-from tests.cli.test_computed_par import IMPOSSIBLE, remove_par
-from tests.cli.test_grade_class import TASK
+from tests.cli.challenges import IMPOSSIBLE, TASK, remove_par
 from tests.tui.driver import on_screen, playing
 
 

@@ -11,8 +11,7 @@ import pytest
 
 from playground import consent
 from playground.maelstrom import reactions
-from tests.maelstrom.conftest import EXAMPLES, counts, echo_program
-from tests.maelstrom.test_standby_services import ASKS_FOR_A_TIMESTAMP
+from tests.maelstrom.programs import ASKS_FOR_A_TIMESTAMP, EXAMPLES, counts, echo_program
 from tests.tui.driver import on_screen, playing
 
 pytestmark = pytest.mark.skipif(os.name != "posix", reason="programs need Linux or macOS")

@@ -35,8 +35,8 @@ from playground.tui.widgets.stage import Stage
 from playground.tui.widgets.stage_panes import StagePanes
 from playground.tui.widgets.tiles import Tiles, _FixedLayout
 from tests.tui.clock import clock
-from tests.tui.conftest import take_reports
 from tests.tui.driver import Driver, on_screen, playing, starting
+from tests.tui.reports import take_reports
 
 pytestmark = pytest.mark.usefixtures("every_frame")
 

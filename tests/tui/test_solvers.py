@@ -9,6 +9,7 @@ from playground.search.request import VERBS
 from playground.session.journal.journal import begin_resume
 from playground.tui.session.open_session import SOLVERS_OFF, OpenSession
 from tests.tui.driver import on_screen, playing
+from tests.tui.saving import save
 
 CHALLENGE = "one_forged_yes"
 SOLUTION = ("finish", "forge REPLY p1>p2 time=1", "step")
@@ -19,12 +20,6 @@ def open_after(name: str, *lines: str) -> OpenSession:
     for line in lines:
         opened.session.say(line)
     return opened
-
-
-def save(opened: OpenSession, name: str) -> str:
-    task = opened.begin_save(name)
-    task.run_for(float("inf"))
-    return str(task.result)
 
 
 @pytest.mark.parametrize("name", scenarios.challenges())

@@ -8,7 +8,7 @@ from playground.text.terms import link_terms, linked_terms
 from playground.tui.app import Playground
 from playground.tui.screens.audience import Audience
 from tests.tui.driver import on_screen, playing, starting
-from tests.tui.test_mouse import click_word
+from tests.tui.inspection import click_word
 
 
 def test_a_term_is_underlined_once_and_everyday_words_never() -> None:

@@ -12,7 +12,7 @@ from playground.session.journal import journal
 from playground.session.journal.last_session import find_latest
 from playground.tui.app import Playground
 from tests.tui.driver import Driver, on_screen, playing, starting
-from tests.tui.test_ending import ended, start
+from tests.tui.terminals import ended, start
 
 
 async def at_once(d: Driver, keys: str) -> None:

@@ -13,7 +13,7 @@ from playground.web.shared import SharedFiles, collect
 from playground.web.site import runtime
 from playground.web.site.build import _write, build
 from playground.web.wasm.storage import Storage
-from tests.web.conftest import write_class
+from tests.web.material import write_class
 
 
 def test_a_course_brings_the_files_that_it_needs_and_no_others(home: Path) -> None:

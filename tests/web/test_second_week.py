@@ -17,7 +17,7 @@ from playground.web.shared import collect
 from playground.web.visitor.host import VisitorHost
 from playground.web.visitor.opening import FirstScreen, open_link
 from playground.web.visitor.page import Arrival, Page
-from tests.web.conftest import write_class
+from tests.web.material import write_class
 
 TASK = "week1/labs/task.toml"
 LINK = "?open=labs/task.toml&until=1"

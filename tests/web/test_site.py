@@ -16,7 +16,7 @@ from playground.tui.session.first_lessons import read_semester
 from playground.tui.session.review import Review
 from playground.web.site import runtime
 from tests.web.browser import Tab, hosting
-from tests.web.conftest import write_class
+from tests.web.material import write_class
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
 

@@ -32,7 +32,7 @@ from playground.web.visitor.opening import FirstScreen, open_link
 from playground.web.visitor.page import Arrival, Page
 from tests.parted import COMPARISON, write
 from tests.tui.driver import Driver, on_screen, starting
-from tests.web.conftest import write_class
+from tests.web.material import write_class
 
 
 class Browser:

@@ -14,7 +14,7 @@ from playground.why.replay import Change, Replayer
 from playground.why.rules import Rule, Version, find_rule
 from protocols.replication import raft
 from tests.helpers import played
-from tests.why.test_explain import facts, lesson, text
+from tests.why.explanations import facts, lesson, text
 
 DIVIDER = """
 from playground.protocol import *

@@ -7,9 +7,8 @@ import re
 
 import pytest
 
-from playground.catalog import scenario, scenarios
+from playground.catalog import scenarios
 from playground.catalog.catalog import load
-from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.verdicts import FAILURES, run_to_end
 from playground.text.errors import BadInput
@@ -17,31 +16,13 @@ from playground.why import analysis, explain, replay
 from playground.why.subsets import find_remedies, shrink
 from tests.helpers import played
 from tests.why.claims import list_false_claims
+from tests.why.explanations import facts, lesson, needed, text
 
 NO_SENTENCE = re.compile(
     r"excludes .*( takes | is late| fired early|clock of )|excludes (drop|duplicate|false|[A-Z])"
     r"|excludes .*(forged|edited) \w+\b(?! messages)|^ +\d+  (clock|advance|heal)\b"
     r"|\b1 (steps|faults|messages)|\b(from|for|and|or) *$| from (and|or) "
 )
-
-
-def lesson(name):
-    playback = Playback(scenario.load(scenarios.find(name)))
-    for _ in playback.play():
-        pass
-    return playback.session
-
-
-def text(name):
-    return "\n".join(explain(lesson(name)).lines)
-
-
-def facts(found):
-    return [(f.step, f.pid, f.name, f.value) for f in found.facts]
-
-
-def needed(found):
-    return [(fault.move.step, fault.kind) for fault in found.needed]
 
 
 @pytest.mark.sampled

@@ -14,9 +14,9 @@ from playground.why.races.other_order import Difference, Effect
 from playground.why.races.wording import describe_difference
 from protocols.consensus.paxos import Decide
 from tests.helpers import played
+from tests.why.explanations import lesson
 from tests.why.race_claims import assert_race_is_true
 from tests.why.random_runs import list_failing_runs
-from tests.why.test_explain import lesson
 
 BOOKING = """
 from playground.protocol import *

@@ -10,8 +10,8 @@ from playground.catalog.catalog import load, names
 from playground.session.verdicts import FAILURES
 from playground.why import explain
 from tests.why.claims import list_false_claims
+from tests.why.explanations import lesson
 from tests.why.random_runs import list_runs, make_duel
-from tests.why.test_explain import lesson
 
 # With a client down, the verdicts of the lock service alone take minutes.
 PROTOCOLS = [name for name in names() if name != "coordination/lock_service"]

@@ -7,8 +7,8 @@ from playground.session.session import Session
 from playground.why import explain
 from tests.helpers import played
 from tests.why.claims import list_false_claims
+from tests.why.explanations import lesson, needed
 from tests.why.random_runs import make_run
-from tests.why.test_explain import lesson, needed
 
 
 def explain_truthfully(session):

@@ -12,8 +12,8 @@ from playground.session.verdicts import run_to_end
 from playground.text.styled_text import plain_text
 from playground.why import explain, explain_unanswered, replay
 from tests.helpers import played
-from tests.why.test_explain import lesson, text
-from tests.why.test_wait_claims import assert_claims_are_true, reaches
+from tests.why.explanations import lesson, text
+from tests.why.wait_claims import assert_claims_are_true, reaches
 
 PROPOSE = "ask p1 Propose value=A"
 FIVE = {"acceptors": 5}

@@ -13,7 +13,7 @@ from playground.session.journal import journal
 from playground.session.journal.journal import Journal
 from playground.session.journal.last_session import find_latest, is_alive
 from playground.text.errors import BadInput
-from tests.catalog.test_scenario import DUEL
+from tests.catalog.samples import DUEL
 from tests.helpers import ROOT, playback, session
 
 LINES = ["ask p1 Propose value=A", "deliver Prepare p1>a1", "hold m2", "undo 2", "drop m3"]

@@ -12,7 +12,7 @@ from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.partition_status import partition_status, phases
 from playground.text.errors import BadInput
 from tests import lessons
-from tests.session.test_long_run import FAILING
+from tests.session.samples import FAILING
 from tests.teaching.slides.checks import write_file
 
 SCRIPT = """\

@@ -18,7 +18,7 @@ from tests.teaching.slides.checks import (
     make_slides,
     read_figure,
 )
-from tests.teaching.slides.test_diagram import PROPOSE, frame, list_diagrams, record, show, tell
+from tests.teaching.slides.diagrams import PROPOSE, frame, list_diagrams, record, show, tell
 
 PUTS = ["ask w1 Write value=A", "finish", "ask r1 Read", "finish"]
 

@@ -15,7 +15,7 @@ from playground.teaching.slides.page import Page, Paragraph
 from playground.text.styled_text import line
 from tests.teaching.slides.checks import make_deck, write_file
 from tests.teaching.slides.pandoc import needs, run_pandoc
-from tests.teaching.slides.test_markdown import make_hostile_pages, make_text_page
+from tests.teaching.slides.sample_pages import make_hostile_pages, make_text_page
 
 pytestmark = [pytest.mark.slow, needs("pandoc")]
 
