@@ -30,6 +30,7 @@ from typing import Any, NamedTuple, TypeVar
 from playground.protocol.accidents import sources
 from playground.protocol.accidents.loops import Loop, find_loop, measure_distance
 from playground.protocol.containment import EndlessLoop, is_protocol_module
+from playground.values import pause_gc
 
 T = TypeVar("T")
 
@@ -38,7 +39,7 @@ LIMIT_VARIABLE = "PLAYGROUND_LOOP_SECONDS"
 LOOP_SECONDS = 2.0
 """The processor time after which a loop is stopped, unless LIMIT_VARIABLE gives another."""
 
-PATIENCE = 5
+UNSUSPECTED_FACTOR = 5
 """The factor by which a loop that is not suspect may exceed that limit."""
 
 REPEAT_SECONDS = 0.02
@@ -153,18 +154,20 @@ class _Watch:
         self.is_suspect = False
         self.place = _locate(stack[-1].frame)
         is_asleep = "sleep(" in linecache.getline(self.place.file, self.place.line)
+        seconds = waited if is_asleep else min(used, waited)  # a sleep uses no processor time
         for running in reversed(stack):
             code = running.frame.f_code
             tree = sources.parse_file(code.co_filename)
             loop = find_loop(tree, code.co_firstlineno, running.frame.f_lineno or 0)
             if loop is None:
                 continue
-            account = self._charge(running, loop, waited if is_asleep else min(used, waited))
+            account = self._charge(running, loop, seconds)
             if error := _judge(running, loop, account):
                 return self._stop(running, error, account)
         return False
 
     def _charge(self, running: _Running, loop: Loop, seconds: float) -> _Account:
+        """Add the time to a loop's account. A loop that has begun anew or advanced starts at 0."""
         frame = running.frame
         names = ChainMap(dict(frame.f_locals), frame.f_globals)
         identity = (loop.lines.start, *(id(names.get(name)) for name in loop.counters))
@@ -180,6 +183,10 @@ class _Watch:
         return account
 
     def _stop(self, running: _Running, error: Exception, account: _Account) -> bool:
+        """Raise the error in the loop's thread. Return False if the function has ended meanwhile.
+
+        Another thread can only be sent a class, so a new class carries the particulars.
+        """
         interrupt: type[BaseException]
         if running.caller:
             kind = _FirmInterrupt if account.was_interrupted else _Interrupt
@@ -211,7 +218,7 @@ def _judge(running: _Running, loop: Loop, account: _Account) -> Exception | None
     """Return the error with which to stop a loop, if it has reached a limit."""
     code = running.frame.f_code
     key = (code, loop.lines.start)
-    limit = _read_limit() * (1 if loop.is_suspect else PATIENCE)
+    limit = _read_limit() * (1 if loop.is_suspect else UNSUSPECTED_FACTOR)
     share = running.caller.f_locals["share"] if running.caller else 1
     if share > 1:
         return None
@@ -301,10 +308,14 @@ class _Watchdog:
     def _run(self) -> None:
         while True:
             sleep(CLOSE_LOOK_SECONDS if self._is_busy() else LOOK_SECONDS)
-            with suppress(Exception):  # the values that it reads change meanwhile
+            # Python 3.11 may collect garbage in the middle of reading a frame. If a finalizer then
+            # lets the frame's thread run on, the frame is gone, and the interpreter crashes.
+            # Exceptions are expected, because the values that it reads change meanwhile.
+            with pause_gc(), suppress(Exception):
                 self._look()
-            for listener in () if self._is_busy() else [*self.listeners]:
-                listener()
+            if not self._is_busy():
+                for listener in [*self.listeners]:
+                    listener()
 
     def _is_busy(self) -> bool:
         is_suspect = any(watch.is_suspect for watch in self._watches.values())

@@ -99,7 +99,7 @@ def test_a_picture_that_loops_is_replaced_by_a_note(tmp_path):
     ],
 )
 def test_a_slow_handler_that_is_sure_to_end_is_not_stopped(cli, tmp_path, monkeypatch, code):
-    monkeypatch.setattr(watchdog, "PATIENCE", 1000)
+    monkeypatch.setattr(watchdog, "UNSUSPECTED_FACTOR", 1000)
     write_relay(tmp_path, handler=code)
     assert cli("play", tmp_path / "run.toml").status == 0
 
