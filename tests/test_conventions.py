@@ -10,9 +10,13 @@ import sys
 import zipfile
 from collections import defaultdict
 from collections.abc import Iterator
+from graphlib import TopologicalSorter
 from pathlib import Path
 
+import grimp
 import pytest
+
+from playground.session.verbs import StepVerb
 
 ROOT = Path(__file__).parent.parent
 SHIPPED = ("playground", "protocols", "scenarios")
@@ -133,6 +137,80 @@ def test_nothing_is_multiplied_by_a_boolean() -> None:
         for node in ast.walk(parse(file))
         if isinstance(node, ast.BinOp) and isinstance(node.op, ast.Mult)
         if is_boolean(node.left) or is_boolean(node.right)
+    ]
+    assert found == []
+
+
+MAX_BRANCH_POINTS = 20
+
+DENSE_FUNCTIONS = set()
+"""The flat matches and measured hot loops that exceed that limit. This list may only shrink."""
+
+BRANCHES = (ast.If, ast.IfExp, ast.For, ast.AsyncFor, ast.While, ast.match_case, ast.ExceptHandler)
+
+
+@pytest.fixture(scope="module")
+def source_nodes() -> list[tuple[str, ast.AST]]:
+    """Every statement and expression of `playground`, with its file."""
+    return [(where(file), node) for file in sources("playground") for node in ast.walk(parse(file))]
+
+
+def count_branch_points(node: ast.AST) -> int:
+    """Ruff's C901 counts only statements, and most of a dense function hides in expressions."""
+    match node:
+        case ast.BoolOp(_, values):
+            return len(values) - 1
+        case ast.comprehension(ifs=conditions):
+            return 1 + len(conditions)
+    return 1 if isinstance(node, BRANCHES) else 0
+
+
+def test_only_the_listed_functions_are_dense(source_nodes) -> None:
+    dense = {
+        f"{file} {node.name}"
+        for file, node in source_nodes
+        if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef)
+        if sum(map(count_branch_points, ast.walk(node))) > MAX_BRANCH_POINTS
+    }
+    assert dense == DENSE_FUNCTIONS
+
+
+def test_no_statement_assigns_more_than_a_pair_side_by_side(source_nodes) -> None:
+    """Only a reader can tell whether two values are a natural pair, but three never are."""
+    found = []
+    for file, node in source_nodes:
+        match node:
+            case ast.Assign([ast.Tuple(targets)], ast.Tuple(values)) if len(values) > 2:
+                found += [f"{file}:{node.lineno}"] if len(targets) == len(values) else []
+    assert found == []
+
+
+def test_a_step_s_verb_is_not_compared_with_text(source_nodes) -> None:
+    """Mypy accepts any string there, even a misspelt one."""
+    found = []
+    for file, node in source_nodes:
+        match node:
+            case ast.Compare(ast.Attribute(attr="action"), _, [other]):
+                constants = (each for each in ast.walk(other) if isinstance(each, ast.Constant))
+                if any(each.value in list(StepVerb) for each in constants):
+                    found.append(f"{file}:{node.lineno}")
+    assert found == []
+
+
+def test_modules_import_each_other_in_a_cycle_only_to_name_types() -> None:
+    graph = grimp.build_graph("playground", exclude_type_checking_imports=True, cache_dir=None)
+    imported = {name: graph.find_modules_directly_imported_by(name) for name in graph.modules}
+    assert len([*TopologicalSorter(imported).static_order()]) == len(graph.modules)
+
+
+def test_no_file_imports_from_a_test() -> None:
+    """What tests share belongs in a helper module."""
+    found = [
+        (where(file), name)
+        for file in sources("tests", "benchmarks", "docs")
+        if re.search(r"(?m)^ *(from|import) .*\btest_", file.read_text(encoding="utf-8"))
+        for name in imports(file, parse(file))
+        if name.startswith("tests.") and ".test_" in name
     ]
     assert found == []
 
