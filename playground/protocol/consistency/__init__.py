@@ -2,7 +2,7 @@
 
     history     operations as intervals, and how to record them
     objects     sequential specifications
-    linear      linearizability
+    linear      linearizability; `frontier` is its search, and `lookahead` prunes that
     registers   safe, regular and atomic registers
     orders      sequential consistency, FIFO consistency, one-copy serializability
     causality   causal consistency, session guarantees, convergence

@@ -7,6 +7,11 @@ which is weaker than causal memory, where all reads of a process share one.
 A read is matched to a write by its value. If several writes have that value, the read cannot
 violate a session guarantee, and the causal consistency check tries each of them.
 
+Once reads are matched, no order needs to be searched for. A history violates causal consistency if
+the causal order has a cycle, or if a read has a write in its past that causally follows the one it
+returned: p1 writes 1 and then 2, and p2 reads 2 and then 1. A session guarantee is the same test,
+on only some of the writes in the read's past. Operations are named by their index in `ops`.
+
 Source  Ahamad et al., Causal memory (1995), with the bad patterns of Bouajjani et al., On verifying
         causal consistency (2017), section 4, for CC; Terry et al., Session guarantees (1994).
 """
@@ -53,13 +58,20 @@ def causal(
             return CheckResult(
                 False, f"{format_operation(ops[read])}, which was never written", (ops[read],)
             )
-    reads = sorted(candidates, key=lambda i: (len(candidates[i]) > 1, ops[i].invoked))
+
+    def rank(read: int) -> tuple[bool, int]:
+        """Put the reads that leave no choice first, since their edges prune the others' choices."""
+        is_ambiguous = len(candidates[read]) > 1
+        return is_ambiguous, ops[read].invoked
+
+    reads = sorted(candidates, key=rank)
     result = CheckResult(True)
     tried = 0
-    ways = [_CausalOrder.of(ops)]
-    while ways:
-        order = ways.pop()
-        result, tried = _check_causal(order), tried + 1
+    stack = [_CausalOrder.of(ops)]
+    while stack:
+        order = stack.pop()
+        result = _check_causal(order)
+        tried += 1
         if result and len(order.sources) == len(reads):
             return result
         if tried > most:
@@ -69,7 +81,7 @@ def causal(
             return CheckResult(None, f"no answer within {seconds:g} seconds", exhausted=True)
         if result:
             read = reads[len(order.sources)]
-            ways += [
+            stack += [
                 order.add_reads_from(read, write)
                 for write in _sort_by_likelihood(order, read, candidates[read])
             ]
@@ -83,9 +95,14 @@ def _sort_by_likelihood(
 
     The most likely is the latest write that was invoked before the read returned.
     """
-    end = order.ops[read].responded or 0
-    called = {w: -1 if w is None else order.ops[w].invoked for w in writes}
-    return sorted(writes, key=lambda w: (called[w] < end, called[w]))
+    responded = order.ops[read].responded or 0
+
+    def rank(write: int | None) -> tuple[bool, int]:
+        invoked = -1 if write is None else order.ops[write].invoked  # the initial value is oldest
+        is_in_time = invoked < responded
+        return is_in_time, invoked
+
+    return sorted(writes, key=rank)
 
 
 def read_your_writes(history: History, initial: Hashable = None) -> CheckResult:
@@ -114,25 +131,31 @@ def convergent(history: History) -> CheckResult:
     Each process's last read counts if it begins after all writes have ended. With fewer than two
     such reads the verdict is unknown.
     """
-    last: dict[Hashable, dict[Hashable, Operation]] = {}
-    ended: dict[Hashable, float] = {}
-    for op in history:
-        if not is_read(op) and op.outcome != "fail":
-            end = inf if op.responded is None else op.responded
-            ended[op.key] = max(end, ended.get(op.key, end))
-    for op in sorted(history, key=lambda op: op.invoked):
-        if is_read(op) and op.result is not UNKNOWN and op.invoked > ended.get(op.key, -1):
-            last.setdefault(op.key, {})[op.process] = op
-    for reads in last.values():
+    final_reads = _find_final_reads(history)
+    for reads in final_reads.values():
         for one, other in combinations(reads.values(), 2):
             if one.result != other.result:
                 first = format_operation(one)
                 second = format_operation(other)
                 clash = f"{first}, but {second}, after all writes had ended"
                 return CheckResult(False, clash, (one, other))
-    if any(len(reads) > 1 for reads in last.values()):
+    if any(len(reads) > 1 for reads in final_reads.values()):
         return CheckResult(True)
     return CheckResult(None, "no two processes have read the same key since the last write")
+
+
+def _find_final_reads(history: History) -> dict[Hashable, dict[Hashable, Operation]]:
+    """Return, by key and process, the last read that began after all writes to the key ended."""
+    writes_end: dict[Hashable, float] = {}
+    for op in history:
+        if not is_read(op) and op.outcome != "fail":
+            end = inf if op.responded is None else op.responded
+            writes_end[op.key] = max(end, writes_end.get(op.key, end))
+    final_reads: dict[Hashable, dict[Hashable, Operation]] = {}
+    for op in sorted(history, key=lambda op: op.invoked):
+        if is_read(op) and op.result is not UNKNOWN and op.invoked > writes_end.get(op.key, -1):
+            final_reads.setdefault(op.key, {})[op.process] = op
+    return final_reads
 
 
 # ---- causal order
@@ -143,43 +166,47 @@ class _CausalOrder:
     """The causal order under a partial reads-from relation.
 
     sources  for each read matched so far, the index of its write (None: the initial value)
-    known    for each operation, a bit set of its causal predecessors
+    pasts    for each operation, a bit set of all its causal predecessors, direct or not
     """
 
     ops: tuple[Operation, ...]
     sources: Map[int, int | None]
-    known: tuple[int, ...]
+    pasts: tuple[int, ...]
     writes: Map[Hashable, tuple[int, ...]]  # by key
 
     @classmethod
     def of(cls, ops: tuple[Operation, ...]) -> _CausalOrder:
         """Return program order alone, before any read is matched to a write."""
-        known = [0] * len(ops)
-        numbers = {id(op): i for i, op in enumerate(ops)}
-        for line in by_process(ops).values():
-            sure = 0
-            for op in line:
-                known[numbers[id(op)]] = sure
+        pasts = [0] * len(ops)
+        indices = {id(op): i for i, op in enumerate(ops)}
+        for session in by_process(ops).values():
+            completed = 0  # an operation of unknown outcome may take effect after its successors
+            for op in session:
+                pasts[indices[id(op)]] = completed
                 if op.outcome == "ok":
-                    sure |= 1 << numbers[id(op)]
+                    completed |= 1 << indices[id(op)]
         writes: dict[Hashable, tuple[int, ...]] = {op.key: () for op in ops}
         for i, op in enumerate(ops):
             if not is_read(op):
                 writes[op.key] += (i,)
-        return cls(ops, Map(), tuple(known), Map(writes))
+        return cls(ops, Map(), tuple(pasts), Map(writes))
 
     def add_reads_from(self, read: int, write: int | None) -> _CausalOrder:
         """Return the order with a reads-from edge from `write` to `read`, transitively closed."""
         sources = self.sources | {read: write}
         if write is None or self.has_in_past(read, write):
             return replace(self, sources=sources)
-        new = self.known[write] | 1 << write
-        bit = 1 << read
-        known = [k | new if i == read or k & bit else k for i, k in enumerate(self.known)]
-        return replace(self, sources=sources, known=tuple(known))
+        # The read, and all that has the read in its past, gains the write and the write's past.
+        gained = self.pasts[write] | 1 << write
+        read_bit = 1 << read
+        pasts = [
+            past | gained if i == read or past & read_bit else past
+            for i, past in enumerate(self.pasts)
+        ]
+        return replace(self, sources=sources, pasts=tuple(pasts))
 
     def has_in_past(self, one: int, other: int) -> bool:
-        return bool(self.known[one] >> other & 1)
+        return bool(self.pasts[one] >> other & 1)
 
     def is_older(self, one: int | None, other: int) -> bool:
         """Return whether write `one` (None: the initial value) causally precedes `other`."""
@@ -188,14 +215,15 @@ class _CausalOrder:
     def find_missed_write(self, read: int) -> int | None:
         """Return a write in the read's causal past that supersedes the one it read, or None."""
         write = self.sources[read]
-        known = self.known
+        past = self.pasts[read]
         for newer in self.writes[self.ops[read].key]:
-            if known[read] >> newer & 1 and self.is_older(write, newer):
+            if past >> newer & 1 and self.is_older(write, newer):
                 return newer
         return None
 
 
 def _relevant_ops(history: History) -> tuple[Operation, ...]:
+    """Return the history without failed operations and without reads whose result is unknown."""
     return tuple(
         op for op in history if op.outcome != "fail" and not (is_read(op) and op.result is UNKNOWN)
     )
@@ -217,6 +245,7 @@ def _candidate_writes(ops: Sequence[Operation], initial: Hashable) -> dict[int, 
 
 
 def _check_causal(order: _CausalOrder) -> CheckResult:
+    """Check that the order has no cycle, and that no matched read misses a write in its past."""
     ops = order.ops
     for i, op in enumerate(ops):
         if order.has_in_past(i, i):
@@ -234,26 +263,24 @@ def _check_causal(order: _CausalOrder) -> CheckResult:
 
 # ---- session guarantees
 
-Requirement = Callable[[_CausalOrder, list[int], int], Iterator[int]]
-"""A function (order, the process's earlier operations, read) -> writes the read must reflect."""
+Requirement = Callable[[_CausalOrder, list[int]], Iterator[int]]
+"""A function from the order and a process's operations to the writes that its next read must
+reflect.
+"""
 
 
-def _check_session(history: History, initial: Hashable, demand: Requirement) -> CheckResult:
+def _check_session(history: History, initial: Hashable, requirement: Requirement) -> CheckResult:
+    """Check that no read returns a write that is causally older than one that it must reflect."""
     ops = _relevant_ops(history)
-    candidates = _candidate_writes(ops, initial)
-    order = _CausalOrder.of(ops)
-    for read, found in candidates.items():
-        if len(found) == 1:
-            order = order.add_reads_from(read, found[0])
-    sure = order.sources
-    numbers = {id(op): i for i, op in enumerate(ops)}
-    for line in by_process(ops).values():
-        mine = [numbers[id(op)] for op in line if op.outcome == "ok"]
-        for n, read in enumerate(mine):
-            if read not in sure:
+    order = _match_unambiguous_reads(ops, initial)
+    indices = {id(op): i for i, op in enumerate(ops)}
+    for session in by_process(ops).values():
+        completed = [indices[id(op)] for op in session if op.outcome == "ok"]
+        for position, read in enumerate(completed):
+            if read not in order.sources:  # a write, or a read whose write is not certain
                 continue
-            for write in demand(order, mine[:n], read):
-                if ops[write].key == ops[read].key and order.is_older(sure[read], write):
+            for write in requirement(order, completed[:position]):
+                if ops[write].key == ops[read].key and order.is_older(order.sources[read], write):
                     stale = format_operation(ops[read])
                     missed = format_operation(ops[write])
                     clash = f"{stale}, which is stale because {missed}"
@@ -261,28 +288,39 @@ def _check_session(history: History, initial: Hashable, demand: Requirement) -> 
     return CheckResult(True)
 
 
-def _own_writes(order: _CausalOrder, before: list[int], read: int) -> Iterator[int]:
+def _match_unambiguous_reads(ops: tuple[Operation, ...], initial: Hashable) -> _CausalOrder:
+    """Return the causal order in which only the reads with one possible write are matched."""
+    order = _CausalOrder.of(ops)
+    for read, writes in _candidate_writes(ops, initial).items():
+        if len(writes) == 1:
+            order = order.add_reads_from(read, writes[0])
+    return order
+
+
+def _own_writes(order: _CausalOrder, before: list[int]) -> Iterator[int]:
+    """Yield the writes among a process's earlier operations."""
     return (i for i in before if not is_read(order.ops[i]))
 
 
-def _own_reads(order: _CausalOrder, before: list[int], read: int) -> Iterator[int]:
+def _own_reads(order: _CausalOrder, before: list[int]) -> Iterator[int]:
+    """Yield the writes whose values a process's earlier operations have read."""
     return (seen for i in before if (seen := order.sources.get(i)) is not None)
 
 
-def _writes_before(order: _CausalOrder, before: list[int], read: int) -> Iterator[int]:
+def _writes_before(order: _CausalOrder, before: list[int]) -> Iterator[int]:
     """Yield the writes that "monotonic writes" requires a read to reflect: for each write that the
     process has seen, the earlier writes of the same writer.
     """
-    for seen in _own_reads(order, before, read):
-        yield from _own_writes(order, _earlier_ops(order, seen), read)
+    for seen in _own_reads(order, before):
+        yield from _own_writes(order, _earlier_ops(order, seen))
 
 
-def _reads_before(order: _CausalOrder, before: list[int], read: int) -> Iterator[int]:
+def _reads_before(order: _CausalOrder, before: list[int]) -> Iterator[int]:
     """Yield the writes that "writes follow reads" requires a read to reflect: for each write that
     the process has seen, the writes that its writer had read earlier.
     """
-    for seen in _own_reads(order, before, read):
-        yield from _own_reads(order, _earlier_ops(order, seen), read)
+    for seen in _own_reads(order, before):
+        yield from _own_reads(order, _earlier_ops(order, seen))
 
 
 def _earlier_ops(order: _CausalOrder, write: int) -> list[int]:

@@ -78,24 +78,31 @@ class GrowingSet(Sequential[int]):
         """Return pruning rules for the search: an element that is missing from a read's result must
         be added after that read.
         """
-        first = {op.value: op.invoked for op in reversed(_effective_ops(history, "add"))}
-        reads = sorted(answered_ops(history, "read"), key=lambda op: -op.invoked)
-        there = self.value(self.initial)
-        unexplained = [
-            end
-            for op, end in ((read, read.responded or 0) for read in reads)
-            if any(first.get(e, end) >= end for e in op.result - there)
-        ]
-        lacking: dict[Hashable, int] = {}
-        rest = set(first)
+        first_add = {op.value: op.invoked for op in reversed(_effective_ops(history, "add"))}
+        reads = sorted(answered_ops(history, "read"), key=lambda op: -op.invoked)  # latest first
+        last_missed: dict[Hashable, int] = {}  # by element, the last read that lacks it
+        never_missed = set(first_add)
         for read in reads:
-            lacking |= dict.fromkeys(rest - read.result, read.invoked)
-            rest &= read.result
+            last_missed |= dict.fromkeys(never_missed - read.result, read.invoked)
+            never_missed &= read.result
 
         def rules_out(state: int, call: Invocation, after: int) -> int:
-            return lacking.get(call.value, NO_POSITION) if state != after else NO_POSITION
+            return last_missed.get(call.value, NO_POSITION) if state != after else NO_POSITION
 
-        return Lookahead(rules_out=rules_out, unexplained=min(unexplained, default=NO_POSITION))
+        return Lookahead(rules_out=rules_out, unexplained=self._find_unexplained(reads, first_add))
+
+    def _find_unexplained(self, reads: History, first_add: dict[Hashable, int]) -> int:
+        """Return the position of the first response with an element that nobody had begun to add.
+        `first_add` has the position at which the first `add` of each element was invoked.
+        """
+        initial = self.value(self.initial)
+        unexplained = []
+        for read in reads:
+            responded = read.responded or 0
+            added = read.result - initial
+            if any(first_add.get(element, responded) >= responded for element in added):
+                unexplained.append(responded)
+        return min(unexplained, default=NO_POSITION)
 
 
 @dataclass(frozen=True)
@@ -126,16 +133,17 @@ class Counter(Sequential[int]):
         """Return pruning rules for the search: if the counter only grows, it must not exceed a
         read's result before that read.
         """
-        if any(
-            op.f == "add" and not (isinstance(op.value, int) and op.value >= 0) for op in history
-        ):
+        amounts = (op.value for op in history if op.f == "add")
+        if not all(isinstance(amount, int) and amount >= 0 for amount in amounts):
             return Lookahead()
         reads = sorted(answered_ops(history, "read"), key=lambda op: op.result)
-        sums = [read.result for read in reads]
-        last = [NO_POSITION, *accumulate((read.invoked for read in reads), max)]
+        results = [read.result for read in reads]
+        # Entry k is the last invocation among the k reads with the lowest results.
+        last_invoked = [NO_POSITION, *accumulate((read.invoked for read in reads), max)]
 
         def rules_out(state: int, call: Invocation, after: int) -> int:
-            return last[bisect_left(sums, after)]
+            exceeded_reads = bisect_left(results, after)
+            return last_invoked[exceeded_reads]
 
         return Lookahead(rules_out=rules_out)
 
@@ -166,33 +174,36 @@ class FifoQueue(Sequential[tuple[Hashable, ...]]):
         """Return pruning rules for the search: unique values must be enqueued in the order in which
         they were dequeued.
         """
-        came = Counted([*self.initial, *(op.value for op in _effective_ops(history, "enqueue"))])
-        went = [op for op in answered_ops(history, "dequeue") if op.result is not None]
-        earlier = _predecessors([op for op in went if came[op.result] == 1])
+        enqueue_counts = Counted(self.initial)
+        enqueue_counts.update(op.value for op in _effective_ops(history, "enqueue"))
+        dequeues = [op for op in answered_ops(history, "dequeue") if op.result is not None]
+        predecessors = _find_predecessors([op for op in dequeues if enqueue_counts[op.result] == 1])
 
         def rules_out(state: tuple[Hashable, ...], call: Invocation, after: Any) -> int:
-            before = earlier.get(call.value) if call.f == "enqueue" else None
-            return NO_POSITION if before is None or before.result in state else before.invoked
+            # A value that must leave before this one can no longer do so, unless it is queued.
+            earlier = predecessors.get(call.value) if call.f == "enqueue" else None
+            return NO_POSITION if earlier is None or earlier.result in state else earlier.invoked
 
-        unexplained = (op.responded or 0 for op in went if not came[op.result])
+        unexplained = (op.responded or 0 for op in dequeues if not enqueue_counts[op.result])
         return Lookahead(rules_out=rules_out, unexplained=min(unexplained, default=NO_POSITION))
 
 
-def _predecessors(dequeues: list[Operation]) -> dict[Hashable, Operation]:
+def _find_predecessors(dequeues: list[Operation]) -> dict[Hashable, Operation]:
     """Map each dequeued value to the preceding dequeue: of those that ended before the value's own
     dequeue began, the one that was invoked last.
     """
-    ended = sorted(dequeues, key=lambda op: op.responded or 0)
-    found: dict[Hashable, Operation] = {}
+    by_response = sorted(dequeues, key=lambda op: op.responded or 0)
+    predecessors: dict[Hashable, Operation] = {}
     latest = None
-    i = 0
+    ended = 0  # how many have ended before `op`; that never includes `op`, so the index is valid
     for op in sorted(dequeues, key=lambda op: op.invoked):
-        while ended[i].before(op):
-            latest = ended[i] if latest is None or latest.invoked < ended[i].invoked else latest
-            i += 1
+        while by_response[ended].before(op):
+            if latest is None or latest.invoked < by_response[ended].invoked:
+                latest = by_response[ended]
+            ended += 1
         if latest is not None:
-            found[op.result] = latest
-    return found
+            predecessors[op.result] = latest
+    return predecessors
 
 
 @dataclass(frozen=True)
@@ -227,9 +238,10 @@ class UnorderedQueue(Sequential[Map[Hashable, int]]):
         In strict mode, a dequeue that found the bag empty depends on all elements, so a history
         with such a dequeue stays whole.
         """
-        blank = [op for op in history if self.pure(op.call, op.result) and op.outcome != "fail"]
-        if self.strict and any(op.outcome == "ok" for op in blank):
-            if any(op.outcome != "ok" for op in blank):
+        # Only a dequeue without an element is pure: it found none, or its answer was lost.
+        blank_outcomes = {op.outcome for op in history if self.pure(op.call, op.result)}
+        if self.strict and "ok" in blank_outcomes:
+            if "info" in blank_outcomes:
                 raise BadHistory(
                     "a dequeue without an answer may have removed any element, so empty results "
                     "can't be checked; leave out --strict"
@@ -246,4 +258,5 @@ class UnorderedQueue(Sequential[Map[Hashable, int]]):
 
 
 def _effective_ops(history: History, f: str) -> list[Operation]:
+    """Return the operations of the name `f` that have taken effect, or may have."""
     return [op for op in history if op.f == f and op.outcome != "fail"]

@@ -1,20 +1,28 @@
-"""The linearizability search.
+"""The search for a linearization of the history of one object.
 
-A configuration consists of the object's state and the set of pending operations that have been
-linearized. The search proceeds depth first from one response to the next, and memoizes
-configurations that led nowhere. An operation is linearized only when a response requires it (just
-in time). These reductions keep the search small:
+The search goes depth first through the *stages* of the history, one for each response. At a stage
+it linearizes pending operations until the one that responds is among them, and then moves on. So
+operations are linearized just in time, and the invariant is that all those that responded before
+the current stage are linearized, in an order that respects real time and explains their results.
+
+What can still happen depends only on the stage, the object's state and the operations that have
+been linearized early. That is a *configuration*, and none is expanded twice. If writes of 1 and 2
+overlap and a later read returns 1, a search without pruning may try the order 1, 2 first. It then
+finds no way past the read's stage, and backtracks to 2, 1.
+
+An *indeterminate* operation has an unknown outcome: it may take effect at any time after its
+invocation, or never. These reductions keep the search small:
 
 -  A pending read-only operation is linearized as soon as its result matches the state.
--  Among identical pending operations, the one that responds first goes first, and one of unknown
-  outcome goes last.
+-  Among identical pending operations, the one that responds first goes first, and an indeterminate
+   one goes last.
 -  A step that makes a later response impossible is pruned (`lookahead`).
--  An operation of unknown outcome is linearized only if another operation depends on it.
--  A configuration that has used a subset of the operations of unknown outcome dominates an
-  otherwise equal one.
--  States that no response distinguishes are merged (`lookahead`).
--  An operation whose effect is never observed is linearized as soon as another overwrites it.
--  States and calls are interned, and each transition of the object is computed once.
+-  An indeterminate operation is linearized only if another operation depends on it.
+-  A configuration that has used a subset of the indeterminate operations dominates an otherwise
+   equal one.
+-  States that no response observes are merged (`lookahead`).
+-  A *hidden* operation, whose effect is never observed, is linearized as soon as another overwrites
+   it.
 
 Source  Wing and Gong, Testing and verifying concurrent objects (1993); Lowe, Testing for
         linearizability (2017), sections 3 (memo) and 5 (just-in-time linearization).
@@ -22,80 +30,48 @@ Source  Wing and Gong, Testing and verifying concurrent objects (1993); Lowe, Te
 
 from __future__ import annotations
 
-from bisect import bisect_left, insort
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from sys import getsizeof
 from time import monotonic
 from typing import Any, NamedTuple
 
-from playground.protocol.consistency.errors import BadHistory
-from playground.protocol.consistency.history import UNKNOWN, History, Invocation, Operation
-from playground.protocol.consistency.lookahead import NO_POSITION, Lookahead
+from playground.protocol.consistency.errors import GaveUp as GaveUp
+from playground.protocol.consistency.errors import OutOfTime as OutOfTime
+from playground.protocol.consistency.errors import TooLarge as TooLarge
+from playground.protocol.consistency.history import UNKNOWN, History, Operation
+from playground.protocol.consistency.lookahead import Lookahead
 from playground.protocol.consistency.objects import Sequential
-
-
-class OutOfTime(Exception):
-    """The search reached its deadline without a verdict."""
-
-
-class GaveUp(Exception):
-    """The search reached its effort limit without a verdict."""
-
-
-class TooLarge(BadHistory):
-    """The search would exceed its memory limit."""
-
-
-MAX_PENDING = 30_000_000
-"""The limit on pending operations, summed over all responses. Each takes 8 bytes."""
-
-MAX_BYTES = 1_000_000_000
-"""The limit, in bytes, on the stored states of the object."""
+from playground.protocol.consistency.stages import IndeterminateGroup as IndeterminateGroup
+from playground.protocol.consistency.stages import (
+    PendingOperation,
+    ResponseStage,
+    generate_stages,
+    group_indeterminate,
+)
+from playground.protocol.consistency.step_table import IMPOSSIBLE_STEP, NO_STATE, StepTable
+from playground.protocol.consistency.step_table import Kind as Kind
+from playground.protocol.consistency.step_table import TableEntry as TableEntry
 
 POLL_EFFORT = 20_000
 """The number of operations examined between two checks of the deadline (a few milliseconds)."""
 
-
-class Kind(NamedTuple):
-    """A class of operations with the same call and the same result."""
-
-    call: Invocation
-    result: Any
-
-
-class PendingOperation(NamedTuple):
-    """A pending operation. Its `bit` is unique among those pending at the same time."""
-
-    bit: int
-    kind: int
-    call: int  # the index of its call, regardless of the result
-    op: Operation
-    pure: bool
-    hidden: bool
-
-
-class ResponseStage(NamedTuple):
-    """The response of one operation, with the operations pending just before it."""
-
-    bit: int
-    op: Operation
-    pures: tuple[PendingOperation, ...]
-    hidden: tuple[PendingOperation, ...]
-    changers: tuple[PendingOperation, ...]  # those that are not read-only, in order of response
-
+POLL_STAGES = 1024
+"""The number of stages built between two checks of the deadline, which saves reading the clock."""
 
 Path = tuple[Any, Operation] | None
 """A linearization as a linked list, last operation first: (earlier path, operation)."""
 
+_Visits = dict[tuple[int, int], list[int]]
+"""The configurations visited at one stage: for each `state` and `done`, the values of `spent`."""
+
 
 class Configuration(NamedTuple):
-    """A configuration at a stage.
+    """A node of the search. States are numbers in the step table.
 
     done    the pending operations that are linearized, as a bit set
-    spent   the operations of unknown outcome that are linearized, as a bit set
-    before  the state before the last operation of unknown outcome, if nothing has depended on that
-            operation yet; otherwise -1
+    spent   the indeterminate operations that are linearized, as a bit set
+    before  the state before the last indeterminate operation, if nothing has depended on that
+            operation yet; otherwise NO_STATE
     """
 
     stage: int
@@ -103,84 +79,12 @@ class Configuration(NamedTuple):
     done: int
     spent: int
     path: Path
-    before: int = -1
+    before: int = NO_STATE
 
 
-Stage, Node = ResponseStage, Configuration  # their released names
-
-
-class TableEntry(NamedTuple):
-    """A transition: the next state (-1 if the result is impossible), and the position of the last
-    invocation that it rules out.
-    """
-
-    after: int
-    rules_out: int = NO_POSITION
-
-
-IMPOSSIBLE_STEP = TableEntry(-1)
-
-
-class StepTable:
-    """The memoized transition table of an object, with interned states and operation kinds."""
-
-    def __init__(self, obj: Sequential[Any], outlook: Lookahead) -> None:
-        self.obj = obj
-        self.outlook = outlook
-        self.unshown = -1  # the index shared by all unobserved states
-        self._numbers: dict[Any, int] = {}
-        self._size = 0
-        self.states: list[Any] = []
-        self.rows: list[dict[int, TableEntry]] = []  # by state and kind
-        self.kinds: list[Kind] = []
-        self._kind_numbers: dict[Kind, int] = {}
-        self._call_numbers: dict[Invocation, int] = {}
-
-    def number(self, state: Any) -> int:
-        found = self._numbers.get(state)
-        if found is None:
-            shown = self.outlook.shown(state)
-            if not shown and self.unshown >= 0:
-                return self.unshown
-            self._size += getsizeof(state)
-            if self._size > MAX_BYTES:
-                raise TooLarge(f"the states of this {self.obj.name} need more than 1 GB of memory")
-            found = self._numbers[state] = len(self.states)
-            self.states.append(state)
-            self.rows.append({})
-            if not shown:
-                self.unshown = found
-        return found
-
-    def kind(self, call: Invocation, result: Any) -> tuple[int, int]:
-        """Return the indices of the operation's kind and of its call."""
-        kind = Kind(call, result)
-        number = self._kind_numbers.setdefault(kind, len(self.kinds))
-        if number == len(self.kinds):
-            self.kinds.append(kind)
-        return number, self._call_numbers.setdefault(call, len(self._call_numbers))
-
-    def take(self, state: int, kind: int) -> TableEntry:
-        row = self.rows[state]
-        step = row.get(kind)
-        if step is None:
-            step = row[kind] = self._step(self.states[state], *self.kinds[kind])
-        return step
-
-    def _step(self, state: Any, call: Invocation, result: Any) -> TableEntry:
-        after, answer = self.obj.apply(state, call)
-        if not self.obj.agrees(answer, result):
-            return IMPOSSIBLE_STEP
-        number = self.number(after)
-        return TableEntry(number, self.outlook.rules_out(state, call, self.states[number]))
-
-
-class IndeterminateGroup(NamedTuple):
-    """Identical operations of unknown outcome, oldest first."""
-
-    kind: int
-    call: int
-    members: tuple[tuple[int, int, Operation], ...]  # bit, first pending stage, operation
+# Their released names.
+Stage = ResponseStage
+Node = Configuration
 
 
 @dataclass(frozen=True)
@@ -226,10 +130,22 @@ class Frontier:
         self.deadline = deadline
         relevant = [op for op in history if op.outcome != "fail" and not _is_idle(obj, op)]
         self.stages = self._build_stages(relevant)
-        doubtful = [op for op in relevant if op.outcome == "info"]
-        self.indeterminate = self._group_indeterminate(
-            [op for op in doubtful if not self.steps.outlook.hidden(op.call)]
-        )
+        # A hidden operation that need not have happened explains nothing, so it is left out.
+        is_hidden = self.steps.outlook.hidden
+        indeterminate = [op for op in relevant if op.outcome == "info" and not is_hidden(op.call)]
+        self.indeterminate = group_indeterminate(indeterminate, self.stages, self.steps)
+
+    def _build_stages(self, history: History) -> list[ResponseStage]:
+        stages = []
+        for stage in generate_stages(history, self.steps):
+            stages.append(stage)
+            if len(stages) % POLL_STAGES == 0:
+                self._check_time()
+        return stages
+
+    def _check_time(self) -> None:
+        if self.deadline is not None and monotonic() > self.deadline:
+            raise OutOfTime
 
     @property
     def least(self) -> int:
@@ -242,190 +158,123 @@ class Frontier:
         Effort is roughly the number of operations examined. It is counted rather than timed, so a
         limit gives the same result on every machine.
         """
-        tried = effort = checked = 0
-        seen: list[dict[tuple[int, int], list[int]]] = [{} for _ in self.stages]
-        first = Configuration(0, self.steps.number(self.steps.obj.initial), 0, 0, None)
-        stack: list[Iterator[Configuration]] = [iter((first,))]
+        tried = 0
+        effort = 0
+        effort_at_last_poll = 0
+        visits: list[_Visits] = [{} for _ in self.stages]
+        initial_state = self.steps.number(self.steps.obj.initial)
+        start = Configuration(stage=0, state=initial_state, done=0, spent=0, path=None)
+        stack: list[Iterator[Configuration]] = [iter((start,))]  # the untried successors, by depth
         while stack:
-            following = next(stack[-1], None)
-            if following is None:
+            successor = next(stack[-1], None)
+            if successor is None:
                 stack.pop()
                 continue
-            node = self._linearize_reads(following)
+            node = self._advance(successor)
             if node.stage == len(self.stages):
                 return Ordering(True, node.path, tried=tried)
-            spent = seen[node.stage].setdefault((node.state, node.done), [])
-            effort += 1 + len(spent)
-            if _is_dominated(spent, node.spent):
+            spent_earlier = visits[node.stage].setdefault((node.state, node.done), [])
+            effort += 1 + len(spent_earlier)
+            if not _record_visit(spent_earlier, node.spent):
                 continue
             effort += len(self.stages[node.stage].changers) + len(self.indeterminate)
             if most is not None and effort > most:
                 raise GaveUp
             tried += 1
-            if effort > checked + POLL_EFFORT:
+            if effort > effort_at_last_poll + POLL_EFFORT:
                 self._check_time()
-                checked = effort
+                effort_at_last_poll = effort
             stack.append(self._successors(node))
-        last = max(i for i, nodes in enumerate(seen) if nodes)
-        numbers = sorted({state for state, _ in seen[last]} - {self.steps.unshown})
+        return self._report_failure(visits, tried)
+
+    def _report_failure(self, visits: list[_Visits], tried: int) -> Ordering:
+        """Report the furthest stage that the search has reached, and the states that it had."""
+        furthest = max(stage for stage, visited in enumerate(visits) if visited)
+        states = {state for state, _ in visits[furthest]}
+        observable = sorted(states - {self.steps.unshown})
         return Ordering(
             possible=False,
-            reached=self.stages[last].op.responded or 0,
-            states=tuple(self.steps.states[n] for n in numbers),
-            unshown=len(numbers) < len({state for state, _ in seen[last]}),
+            reached=self.stages[furthest].op.responded or 0,
+            states=tuple(self.steps.states[number] for number in observable),
+            unshown=self.steps.unshown in states,
             tried=tried,
         )
 
-    def _linearize_reads(self, node: Configuration) -> Configuration:
-        """Linearize every matching read, and advance past responses that are already linearized."""
+    def _advance(self, node: Configuration) -> Configuration:
+        """Take the steps that need no choice: linearize every operation that fits the state and
+        leaves it as it is, and move past each response whose operation is linearized.
+        """
         stage, state, done, spent, path, before = node
         take = self.steps.take
         stages = self.stages
         while stage < len(stages):
-            bit, _, pures, hidden, _ = stages[stage]
+            responding_bit, _, reads, hidden, _ = stages[stage]
             if state == self.steps.unshown:
                 done, path = _linearize_all(hidden, done, path)
-            for read in pures:
-                if not done & read.bit and take(state, read.kind).after >= 0:
+            for read in reads:
+                if not done & read.bit and take(state, read.kind).after != NO_STATE:
                     done |= read.bit
                     path = (path, read.op)
-            if not done & bit:
+            if not done & responding_bit:
                 break
-            done ^= bit
+            done ^= responding_bit  # the bit is free for a later operation
             stage += 1
         if done != node.done or stage != node.stage:
-            before = -1
+            before = NO_STATE  # this progress may depend on the last indeterminate operation
         return Configuration(stage, state, done, spent, path, before)
-
-    def _check_time(self) -> None:
-        if self.deadline is not None and monotonic() > self.deadline:
-            raise OutOfTime
 
     def _successors(self, node: Configuration) -> Iterator[Configuration]:
         """Yield the configurations with one more operation linearized, most promising first."""
-        stage, state, done, spent, path, origin = node
+        stage, state, done, spent, path, before = node
         take = self.steps.take
         now = self.stages[stage].op.responded or 0
-        hidden = [one for one in self.stages[stage].hidden if not done & one.bit]
-        nowhere = take(state, hidden[0].kind).after if hidden else -1
-        kinds = set()
-        calls = set()
-        for one in self.stages[stage].changers:
-            if done & one.bit or one.kind in kinds:
+        hidden = [each for each in self.stages[stage].hidden if not done & each.bit]
+        state_after_hidden = take(state, hidden[0].kind).after if hidden else NO_STATE
+        tried_kinds = set()
+        taken_calls = set()
+        for update in self.stages[stage].changers:
+            if done & update.bit or update.kind in tried_kinds:
                 continue
-            kinds.add(one.kind)
-            after, rules_out = take(state, one.kind)
-            if origin >= 0 and take(origin, one.kind).after == after:
-                continue
-            if after >= 0 and rules_out <= now:
-                calls.add(one.call)
-                before = done, path
-                if hidden and take(nowhere, one.kind).after == after:
-                    before = _linearize_all(hidden, done | one.bit, path)  # `one` comes last
-                yield Configuration(stage, after, before[0] | one.bit, spent, (before[1], one.op))
-        for group in self.indeterminate:
-            if group.call in calls:
-                continue
-            for bit, since, op in group.members:
-                if not spent & bit:
-                    after, rules_out = (
-                        take(state, group.kind) if since <= stage else IMPOSSIBLE_STEP
-                    )
-                    if origin >= 0 and take(origin, group.kind).after == after:
-                        break
-                    if after >= 0 and after != state and rules_out <= now:
-                        used = spent if self.reuse else spent | bit
-                        yield Configuration(stage, after, done, used, (path, op), state)
-                    break
+            tried_kinds.add(update.kind)
+            after, rules_out = take(state, update.kind)
+            if before != NO_STATE and take(before, update.kind).after == after:
+                continue  # it does the same without the last indeterminate operation
+            if after == NO_STATE or rules_out > now:
+                continue  # its own result is impossible here, or it makes a later one so
+            taken_calls.add(update.call)
+            next_done = done | update.bit
+            next_path = path
+            if hidden and take(state_after_hidden, update.kind).after == after:
+                # It overwrites the hidden operations, so they can all go just before it.
+                next_done, next_path = _linearize_all(hidden, next_done, path)
+            yield Configuration(stage, after, next_done, spent, (next_path, update.op))
+        if self.indeterminate:
+            yield from self._indeterminate_successors(node, taken_calls, now)
 
-    def _build_stages(self, history: History) -> list[ResponseStage]:
-        """Return one stage per response, in time order. At equal positions, invocations go first.
+    def _indeterminate_successors(
+        self, node: Configuration, taken_calls: set[int], now: int
+    ) -> Iterator[Configuration]:
+        """Yield the configurations with one more indeterminate operation linearized.
 
-        Raises TooLarge if too many operations are pending at once.
+        taken_calls  the calls that an operation with a response could make instead
+        now          the position of the stage's response
         """
-        events = sorted(
-            [(op.responded, 1, i) for i, op in enumerate(history) if op.responded is not None]
-            + [(op.invoked, 0, i) for i, op in enumerate(history) if op.responded is not None]
-        )
-        stages: list[ResponseStage] = []
-        opened: dict[int, PendingOperation] = {}
-        free: list[int] = []
-        pures, hidden, changers = rows = _PendingList(), _PendingList(), _PendingList()
-        budget = MAX_PENDING
-        for _, answer, i in events:
-            if not answer:
-                bit = free.pop() if free else 1 << len(opened)
-                opened[i] = one = self._make_pending(history[i], bit)
-                for row in _lists_for(one, rows):
-                    row.add(one)
+        stage, state, done, spent, path, before = node
+        take = self.steps.take
+        for group in self.indeterminate:
+            if group.call in taken_calls:
                 continue
-            stages.append(
-                ResponseStage(opened[i].bit, history[i], pures.all(), hidden.all(), changers.all())
-            )
-            one = opened.pop(i)
-            free.append(one.bit)
-            for row in _lists_for(one, rows):
-                budget -= row.remove(one)
-            if budget < 0:
-                raise TooLarge(f"up to {len(opened) + 1} operations overlap, which is too many")
-            if len(stages) % 1024 == 0:
-                self._check_time()
-        return stages
-
-    def _make_pending(self, op: Operation, bit: int) -> PendingOperation:
-        call = op.call
-        pure = self.steps.obj.pure(call, op.result)
-        hidden = self.steps.outlook.hidden(call)
-        return PendingOperation(bit, *self.steps.kind(call, op.result), op, pure, hidden)
-
-    def _group_indeterminate(self, operations: list[Operation]) -> tuple[IndeterminateGroup, ...]:
-        """Group identical operations of unknown outcome."""
-        groups: dict[tuple[int, int], list[tuple[int, int, Operation]]] = {}
-        ends = [stage.op.responded or 0 for stage in self.stages]
-        for i, op in enumerate(sorted(operations, key=lambda op: op.invoked)):
-            since = bisect_left(ends, op.invoked)
-            groups.setdefault(self.steps.kind(op.call, op.result), []).append((1 << i, since, op))
-        return tuple(
-            IndeterminateGroup(*numbers, tuple(group)) for numbers, group in groups.items()
-        )
-
-
-class _PendingList:
-    """A list of pending operations, sorted by response time. Its tuple form is cached, so that
-    consecutive stages can share it.
-    """
-
-    def __init__(self) -> None:
-        self._open: list[PendingOperation] = []
-        self._all: tuple[PendingOperation, ...] | None = ()
-
-    def add(self, one: PendingOperation) -> None:
-        insort(self._open, one, key=lambda each: each.op.responded or 0)
-        self._all = None
-
-    def remove(self, one: PendingOperation) -> int:
-        """Remove an operation that has responded, and return the previous length."""
-        count = len(self._open)
-        self._open.remove(one)
-        self._all = None
-        return count
-
-    def all(self) -> tuple[PendingOperation, ...]:
-        if self._all is None:
-            self._all = tuple(self._open)
-        return self._all
-
-
-def _lists_for(
-    one: PendingOperation, rows: tuple[_PendingList, _PendingList, _PendingList]
-) -> Iterator[_PendingList]:
-    """Yield the lists that a pending operation belongs in: either the read-only or the
-    state-changing operations, and also the hidden ones if its effect is never observed.
-    """
-    pures, hidden, changers = rows
-    yield pures if one.pure else changers
-    if one.hidden:
-        yield hidden
+            for bit, first_stage, op in group.members:
+                if spent & bit:
+                    continue
+                is_invoked = first_stage <= stage
+                after, rules_out = take(state, group.kind) if is_invoked else IMPOSSIBLE_STEP
+                if before != NO_STATE and take(before, group.kind).after == after:
+                    break  # it does the same without the last indeterminate operation
+                if after != NO_STATE and after != state and rules_out <= now:
+                    next_spent = spent if self.reuse else spent | bit
+                    yield Configuration(stage, after, done, next_spent, (path, op), state)
+                break  # the members are identical, so only the oldest unused one is tried
 
 
 def unwind(path: Path) -> list[Operation]:
@@ -437,13 +286,14 @@ def unwind(path: Path) -> list[Operation]:
     return order[::-1]
 
 
-def _linearize_all(some: Iterable[PendingOperation], done: int, path: Path) -> tuple[int, Path]:
-    """Append each operation of `some` that is not in the bit set `done` to the linearization
-    `path`. Return the new bit set and path.
+def _linearize_all(pending: Iterable[PendingOperation], done: int, path: Path) -> tuple[int, Path]:
+    """Append each pending operation that is not in the bit set `done` to the linearization `path`.
+    Return the new bit set and path.
     """
-    for one in some:
-        if not done & one.bit:
-            done, path = done | one.bit, (path, one.op)
+    for each in pending:
+        if not done & each.bit:
+            done |= each.bit
+            path = (path, each.op)
     return done, path
 
 
@@ -452,14 +302,14 @@ def _is_idle(obj: Sequential[Any], op: Operation) -> bool:
     return op.result is UNKNOWN and obj.pure(op.call, UNKNOWN)
 
 
-def _is_dominated(spent: list[int], now: int) -> bool:
-    """Return whether an earlier visit to a configuration makes the current visit redundant.
+def _record_visit(spent_earlier: list[int], spent: int) -> bool:
+    """Record a visit to a configuration, or return False if an earlier visit dominates it.
 
-    `now` is the bit set of the operations of unknown outcome that this visit has used, and `spent`
-    lists those of earlier visits. If none is a subset of `now`, `now` is added to the list.
+    A visit dominates another if it has spent a subset of the other's indeterminate operations.
+    `spent_earlier` holds the bit sets of the visits that none dominates.
     """
-    if any(less & ~now == 0 for less in spent):
-        return True
-    spent[:] = [more for more in spent if now & ~more]
-    spent.append(now)
-    return False
+    if any(earlier & ~spent == 0 for earlier in spent_earlier):
+        return False
+    spent_earlier[:] = [earlier for earlier in spent_earlier if spent & ~earlier]
+    spent_earlier.append(spent)
+    return True

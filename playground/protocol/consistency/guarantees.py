@@ -16,7 +16,13 @@ from playground.protocol.consistency.objects import Keyed, Sequential
 Checker = Callable[[History, Sequential[Any], float], CheckResult]
 
 SMALL_HISTORY = 2_000
+"""The most operations for a checker whose time grows quadratically or worse."""
+
 LARGE_HISTORY = 1_000_000
+"""The most operations for the other checkers."""
+
+MIN_SECONDS = 0.001
+"""The time that a checker gets if the attempt at linearizability has used up all of it."""
 
 
 @dataclass(frozen=True)
@@ -36,7 +42,7 @@ class Guarantee:
 
 
 def _wrap_register_check(check: Callable[..., CheckResult], timed: bool = False) -> Checker:
-    """Wrap a checker that supports only reads and writes."""
+    """Wrap a checker that supports only reads and writes. A `timed` one takes a time limit."""
 
     def checker(history: History, obj: Sequential[Any], seconds: float) -> CheckResult:
         if isinstance(obj, Keyed):
@@ -50,6 +56,7 @@ def _wrap_register_check(check: Callable[..., CheckResult], timed: bool = False)
 
 
 def _make_guarantee(check: Callable[..., CheckResult], name: str) -> Guarantee:
+    """Build one of the four session guarantees."""
     return Guarantee(_wrap_register_check(check), f"consistent with {name}", SMALL_HISTORY)
 
 
@@ -65,7 +72,7 @@ GUARANTEES = {
         orders.one_copy_serializable, "one-copy serializable", SMALL_HISTORY
     ),
     "causal": Guarantee(
-        _wrap_register_check(causality.causal, True), "causally consistent", SMALL_HISTORY
+        _wrap_register_check(causality.causal, timed=True), "causally consistent", SMALL_HISTORY
     ),
     "read-your-writes": _make_guarantee(causality.read_your_writes, "read your writes"),
     "monotonic-reads": _make_guarantee(causality.monotonic_reads, "monotonic reads"),
@@ -84,7 +91,8 @@ def check_guarantee(
 ) -> CheckResult:
     """Check a history against a named guarantee. Raises BadHistory if it does not apply.
 
-    Linearizability is tried first: it implies the weaker guarantees and is usually much faster.
+    Linearizability is tried first, for half the time: it implies the weaker guarantees and is
+    usually much faster.
     """
     guarantee = GUARANTEES[name]
     began = monotonic()
@@ -97,4 +105,5 @@ def check_guarantee(
             f"the {name} check handles up to {guarantee.most:,} operations if the history is not "
             f"linearizable, and this one has {len(history):,}"
         )
-    return guarantee.check(history, obj, max(seconds - (monotonic() - began), 0.001))
+    seconds_left = seconds - (monotonic() - began)
+    return guarantee.check(history, obj, max(seconds_left, MIN_SECONDS))

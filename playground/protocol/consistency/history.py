@@ -205,6 +205,12 @@ def by_process(history: History) -> dict[Hashable, tuple[Operation, ...]]:
 
 # ---- formatting
 
+# A value whose text is longer than this keeps its start and, since appends differ there, more of
+# its end.
+_MAX_VALUE_LENGTH = 60
+_KEPT_START = 20
+_KEPT_END = 36
+
 _PAST_TENSES = {
     "write": "wrote",
     "put": "wrote",
@@ -221,8 +227,12 @@ def format_process(process: Hashable) -> str:
 
 def format_value(value: Any, show: Callable[[Any], str] = describe_in_full) -> str:
     """Format a value. A long one is shortened in the middle, since values differ at their ends."""
-    words = "nothing" if value is None else repr(value) if value is UNKNOWN else show(value)
-    return words if len(words) <= 60 else f"{words[:20]} ... {words[-36:]}"
+    if value is None:
+        return "nothing"
+    words = repr(value) if value is UNKNOWN else show(value)
+    if len(words) <= _MAX_VALUE_LENGTH:
+        return words
+    return f"{words[:_KEPT_START]} ... {words[-_KEPT_END:]}"
 
 
 def format_operation(op: Operation) -> str:
@@ -231,35 +241,54 @@ def format_operation(op: Operation) -> str:
 
 
 def _describe(op: Operation) -> str:
-    key = "" if op.key is None else format_value(op.key)
-    of, to, source = (f" {word} {key}" if key else "" for word in ("of", "to", "from"))
-    known = op.result is not UNKNOWN
+    """Describe an operation without its process, as in "wrote 2 to x"."""
     match op.f, op.value:
         case (("read" | "get"), _):
-            if known:
-                return f"read {format_value(op.result)}{source}"
-            return f"tried to read {key}".rstrip()
+            return _describe_read(op)
         case f, value if f in _PAST_TENSES:
             verb = _format_verb(op, _PAST_TENSES[f], "write" if f == "put" else f)
-            return f"{verb} {format_value(value)}{to}"
+            return f"{verb} {format_value(value)}{_format_key(op, 'to')}"
         case "cas", (old, new):
             verb = _format_verb(op, "changed", "change")
-            change = f"{format_value(old)}{of} to {format_value(new)}"
+            change = f"{format_value(old)}{_format_key(op, 'of')} to {format_value(new)}"
             return f"could not change {change}" if op.result is False else f"{verb} {change}"
         case (("acquire" | "release"), _):
             return f"{_format_verb(op, op.f + 'd', op.f)} the lock"
-        case "dequeue", value:
-            got = op.result if value is None else value
-            if op.outcome == "ok" and got is None:
-                return f"found the queue{of} empty"
-            done = f"dequeued {format_value(got)}" if op.outcome == "ok" else "tried to dequeue"
-            return done + source
+        case "dequeue", _:
+            return _describe_dequeue(op)
         case "txn", ((_, _, _), *_):
             return f"{_describe_transaction(op)} in one step"
-        case f, value:
-            what = "" if value is None else f" {format_value(value)}"
-            answer = f", answer {format_value(op.result)}" if known else ""
-            return f"{_format_verb(op, 'did', 'do')} {f}{what}{of}{answer}"
+        case _:
+            return _describe_other(op)
+
+
+def _format_key(op: Operation, preposition: str) -> str:
+    """Format the key for the middle of a sentence, as in " from x", or "" if there is none."""
+    key = "" if op.key is None else format_value(op.key)
+    return f" {preposition} {key}" if key else ""
+
+
+def _describe_read(op: Operation) -> str:
+    if op.result is not UNKNOWN:
+        return f"read {format_value(op.result)}{_format_key(op, 'from')}"
+    key = "" if op.key is None else format_value(op.key)
+    return f"tried to read {key}".rstrip()
+
+
+def _describe_dequeue(op: Operation) -> str:
+    if op.outcome != "ok":
+        return f"tried to dequeue{_format_key(op, 'from')}"
+    element = op.result if op.value is None else op.value  # an unordered queue has it as argument
+    if element is None:
+        return f"found the queue{_format_key(op, 'of')} empty"
+    return f"dequeued {format_value(element)}{_format_key(op, 'from')}"
+
+
+def _describe_other(op: Operation) -> str:
+    """Describe an operation that has no wording of its own, as in "did push 3, answer true"."""
+    argument = "" if op.value is None else f" {format_value(op.value)}"
+    answer = "" if op.result is UNKNOWN else f", answer {format_value(op.result)}"
+    return f"{_format_verb(op, 'did', 'do')} {op.f}{argument}{_format_key(op, 'of')}{answer}"
 
 
 def _describe_transaction(op: Operation) -> str:
@@ -288,5 +317,5 @@ def format_operations(operations: Iterable[Operation]) -> str:
 
 
 def _join_words(words: list[str]) -> str:
-    *most, last = words
-    return f"{', '.join(most)}, and {last}" if most else last
+    *others, last = words
+    return f"{', '.join(others)}, and {last}" if others else last

@@ -1,7 +1,15 @@
 """Linearizability: each operation appears to take effect between its invocation and response.
 
 Linearizability is local (a history is linearizable if each object's subhistory is), so each key is
-checked separately. A violation is reported with the shortest prefix that is not linearizable.
+checked separately, by the search in `frontier`. A violation is then explained in two steps:
+
+1. Find the shortest prefix of the history that is not linearizable. The operation whose response
+   ends it is the *offending* one.
+2. Find the states that the object could have had during that operation, to say "p1 read 1, but the
+   register could only hold 2 or 3 then".
+
+Both steps repeat the search, within limits. Reaching one makes the explanation less precise, and
+never changes the verdict.
 """
 
 from __future__ import annotations
@@ -13,14 +21,8 @@ from functools import cached_property
 from time import monotonic
 from typing import Any
 
-from playground.protocol.consistency.frontier import (
-    Frontier,
-    GaveUp,
-    Ordering,
-    OutOfTime,
-    TooLarge,
-    unwind,
-)
+from playground.protocol.consistency.errors import GaveUp, OutOfTime, TooLarge
+from playground.protocol.consistency.frontier import Frontier, Ordering, unwind
 from playground.protocol.consistency.history import (
     CheckResult,
     History,
@@ -31,6 +33,32 @@ from playground.protocol.consistency.history import (
 )
 from playground.protocol.consistency.lookahead import NO_POSITION, Lookahead
 from playground.protocol.consistency.objects import Sequential
+
+EFFORT_PER_RESPONSE = 3
+"""The number of configurations per response to try before switching strategy."""
+
+SPARE_RESPONSES = 500
+"""The exact search gets the effort of this many more responses, so that it can backtrack freely in
+a short history.
+"""
+
+EXPLANATION_EFFORT = 30_000
+"""The effort to spend on explaining a violation, in addition to a few passes over the history."""
+
+PRUNED_EXPLANATION_EFFORT = 5 * EXPLANATION_EFFORT
+"""The same for a search with lookahead. More effort gives more explanations, but later ones."""
+
+MAX_RECHECKED_OPERATIONS = 250_000
+"""The operations to check again, over all values that an offending read might have returned."""
+
+MAX_NAMED_STATES = 20
+"""The most possible states that an explanation lists in full."""
+
+EXAMPLE_STATES = 6
+"""The number of states that it names if there are more. It counts the rest."""
+
+_NUMBER_WIDTH = 20
+"""Numbers are padded to the digits of a 64-bit integer, so that they sort by size as text."""
 
 
 @dataclass(frozen=True)
@@ -70,34 +98,36 @@ def linearizable(
     """
     deadline = None if seconds is None else monotonic() + seconds
     order: list[Operation] = []
-    worst: _Prefix | None = None
+    earliest: _Prefix | None = None  # the earliest violation in any part so far
     tried = 0
-    late = False
+    has_timed_out = False
     try:
-        for one, part in _split_history(history, obj):
-            if worst is not None:
-                part = until(part, worst.end - 1)
+        for part_object, part in _split_history(history, obj):
+            if earliest is not None:  # only a violation before that one is of interest
+                part = until(part, earliest.end - 1)
             try:
-                found = _decide(part, one, deadline)
+                found = _decide(part, part_object, deadline)
             except OutOfTime:
-                late = True
+                has_timed_out = True
                 continue
             tried += found.tried
             if found.possible:
                 order += unwind(found.path)
             else:
-                worst = _Prefix(one, tuple(part), max(op.responded or 0 for op in part))
-                worst = _find_shortest_prefix(part, one, deadline, found)
-        if worst is not None:
-            return _build_refutation(
-                replace(worst, shortest=worst.shortest and not late), tried, deadline
-            )
+                # The whole part is the answer if Ctrl-C ends the search for a shorter prefix.
+                last_response = max(op.responded or 0 for op in part)
+                earliest = _Prefix(part_object, tuple(part), last_response)
+                earliest = _find_shortest_prefix(part, part_object, deadline, found)
+        if earliest is not None:
+            is_shortest = earliest.shortest and not has_timed_out
+            return _build_refutation(replace(earliest, shortest=is_shortest), tried, deadline)
     except KeyboardInterrupt:
-        if worst is None:
+        if earliest is None:
             raise
-        refutation = _build_refutation(replace(worst, shortest=False), tried, monotonic())
+        unfinished = replace(earliest, shortest=False)
+        refutation = _build_refutation(unfinished, tried, deadline=monotonic())
         raise InterruptedRefutation(refutation) from None
-    if late:
+    if has_timed_out:
         clash = f"no answer within {seconds:g} seconds"
         return LinearizabilityResult(None, clash, tried=tried, exhausted=True)
     return LinearizabilityResult(True, order=tuple(order), tried=tried)
@@ -121,7 +151,7 @@ class _Prefix:
     shortest: bool = True
 
     @cached_property
-    def clash(self) -> Operation:
+    def offender(self) -> Operation:
         return next(op for op in self.operations if op.responded == self.end)
 
 
@@ -137,26 +167,13 @@ def _decide(history: History, obj: Sequential[Any], deadline: float | None) -> O
     exact = Frontier(history, obj, deadline, outlook)
     if not exact.indeterminate:
         return exact.search()
+    responses = len(exact.stages) + SPARE_RESPONSES
+    effort_per_configuration = len(exact.indeterminate) + 1
     try:
-        return exact.search(
-            EFFORT_PER_RESPONSE * (len(exact.stages) + 500) * (len(exact.indeterminate) + 1)
-        )
+        return exact.search(EFFORT_PER_RESPONSE * responses * effort_per_configuration)
     except GaveUp:
-        loose = Frontier(history, obj, deadline, outlook, reuse=True).search()
-        return exact.search() if loose.possible else replace(loose, certain=False)
-
-
-EFFORT_PER_RESPONSE = 3
-"""The number of configurations per response to try before switching strategy."""
-
-EXPLANATION_EFFORT = 30_000
-"""The effort to spend on explaining a violation, in addition to a few passes over the history."""
-
-MAX_RECHECKED_OPERATIONS = 250_000
-"""The operations to check again, over all values that an offending read might have returned."""
-
-MAX_NAMED_STATES = 20
-"""Of more possible states than this, an explanation names six."""
+        approximate = Frontier(history, obj, deadline, outlook, reuse=True).search()
+        return exact.search() if approximate.possible else replace(approximate, certain=False)
 
 
 def _find_shortest_prefix(
@@ -164,28 +181,33 @@ def _find_shortest_prefix(
 ) -> _Prefix:
     """Find the shortest non-linearizable prefix.
 
-    Every extension of such a prefix is non-linearizable too, so bisection applies. The first guess
-    is usually close, so the search gallops from there.
+    Every extension of such a prefix is non-linearizable too, so bisection applies. The response at
+    which a search got stuck is usually close, so this starts there. It gallops forwards, with
+    doubling strides, until a prefix fails, and only then bisects.
     """
     ends = sorted({op.responded for op in history if op.responded is not None})
     best = _Prefix(obj, tuple(history), ends[-1])
     try:
         found = _search_unpruned(history, obj, deadline) or found
-        middle = bisect_left(ends, found.reached)
-        low = middle if found.certain else 0
+        guess = bisect_left(ends, found.reached)
+        # Indices into `ends`. Prefixes below `low` are linearizable, and those above `high` not.
+        low = guess if found.certain else 0
         high = len(ends) - 1
-        step = 1
+        probe = guess
+        stride = 1
+        is_galloping = True
         while low <= high:
-            cut = until(history, ends[middle])
-            if _decide(cut, obj, deadline).possible:
-                low = middle + 1
-                middle = min(low + step - 1, high) if step else (low + high) // 2
-                step *= 2
+            prefix = until(history, ends[probe])
+            if _decide(prefix, obj, deadline).possible:
+                low = probe + 1
+                probe = min(probe + stride, high) if is_galloping else (low + high) // 2
+                stride *= 2
             else:
-                best = _Prefix(obj, cut, ends[middle])
-                high = middle - 1
-                middle = high if step == 1 else (low + high) // 2
-                step = 0
+                best = _Prefix(obj, prefix, ends[probe])
+                high = probe - 1
+                # If the guess is exact, the prefix just before it confirms that in one check.
+                probe = high if probe == guess else (low + high) // 2
+                is_galloping = False
     except (OutOfTime, TooLarge):
         return replace(best, shortest=False)
     return best
@@ -197,25 +219,35 @@ def _search_unpruned(
     """Search without lookahead pruning, to locate a violation: such a search usually fails exactly
     at the first response that cannot be linearized. Return None if it exceeds its effort limit.
     """
-    plain = Frontier(history, obj, deadline, Lookahead())
+    return _search_within(Frontier(history, obj, deadline, Lookahead()), EXPLANATION_EFFORT)
+
+
+def _search_within(frontier: Frontier, extra_effort: int) -> Ordering | None:
+    """Search with the effort of a few passes over the history and `extra_effort`. Return None if
+    that is not enough.
+    """
     try:
-        return plain.search(EXPLANATION_EFFORT + EFFORT_PER_RESPONSE * plain.least)
+        return frontier.search(extra_effort + EFFORT_PER_RESPONSE * frontier.least)
     except GaveUp:
         return None
 
 
 def _build_refutation(prefix: _Prefix, tried: int, deadline: float | None) -> LinearizabilityResult:
-    clash = prefix.clash
+    offender = prefix.offender
     try:
         found = _try_candidate_reads(prefix, deadline) or _find_possible_states(prefix, deadline)
     except (OutOfTime, TooLarge):
         found = None
-    others = [op for op in prefix.operations if op is not clash and op.outcome != "fail"]
-    order = (*sorted(others, key=lambda op: op.invoked), clash)
-    sentence = _describe_violation(prefix, found)
-    possible = tuple(map(prefix.obj.value, found.states)) if found else ()
+    others = [op for op in prefix.operations if op is not offender and op.outcome != "fail"]
+    others.sort(key=lambda op: op.invoked)
     return LinearizabilityResult(
-        False, sentence, (clash,), (), order, prefix.shortest, possible=possible, tried=tried
+        holds=False,
+        clash=_describe_violation(prefix, found),
+        operations=(offender,),
+        prefix=(*others, offender),
+        shortest=prefix.shortest,
+        possible=tuple(map(prefix.obj.value, found.states)) if found else (),
+        tried=tried,
     )
 
 
@@ -224,17 +256,17 @@ def _try_candidate_reads(prefix: _Prefix, deadline: float | None) -> Ordering | 
     long. Each check keeps all pruning, so concurrent writes that nobody reads cost little.
     """
     obj = prefix.obj
-    clash = prefix.clash
-    reads = obj.list_candidate_reads(prefix.operations, clash) if clash.outcome == "ok" else None
+    offender = prefix.offender
+    if offender.outcome != "ok":
+        return None
+    reads = obj.list_candidate_reads(prefix.operations, offender)
     if not reads or len(reads) * len(prefix.operations) > MAX_RECHECKED_OPERATIONS:
         return None
-    others = [op for op in prefix.operations if op is not clash]
+    others = [op for op in prefix.operations if op is not offender]
     states = []
     for read in reads:
-        frontier = Frontier([*others, read], obj, deadline)
-        try:
-            found = frontier.search(EXPLANATION_EFFORT * 5 + EFFORT_PER_RESPONSE * frontier.least)
-        except GaveUp:
+        found = _search_within(Frontier([*others, read], obj, deadline), PRUNED_EXPLANATION_EFFORT)
+        if found is None:
             return None
         if found.possible:
             states.append(read.result)
@@ -249,47 +281,48 @@ def _find_possible_states(prefix: _Prefix, deadline: float | None) -> Ordering |
     """
     obj = prefix.obj
     ops = prefix.operations
-    clash = prefix.clash
-    plain = Lookahead()
-    others = obj.outlook([op for op in ops if op is not clash])
-    for outlook, reuse, effort in (plain, False, 1), (others, False, 5), (plain, True, 1):
-        frontier = Frontier(ops, obj, deadline, outlook, reuse)
-        try:
-            found = frontier.search(
-                EXPLANATION_EFFORT * effort + EFFORT_PER_RESPONSE * frontier.least
-            )
-        except GaveUp:
-            continue
-        return found if found.reached == prefix.end else None
-    return None
+
+    def search(lookahead: Lookahead, effort: int, reuse: bool = False) -> Ordering | None:
+        return _search_within(Frontier(ops, obj, deadline, lookahead, reuse), effort)
+
+    lookahead_of_others = obj.outlook([op for op in ops if op is not prefix.offender])
+    found = (
+        search(Lookahead(), EXPLANATION_EFFORT)
+        or search(lookahead_of_others, PRUNED_EXPLANATION_EFFORT)
+        or search(Lookahead(), EXPLANATION_EFFORT, reuse=True)
+    )
+    return found if found and found.reached == prefix.end else None
 
 
 def _describe_violation(prefix: _Prefix, found: Ordering | None) -> str:
+    """Explain the offending operation. `found` has the states that were possible, if known."""
     obj = prefix.obj
-    clash = prefix.clash
-    if clash.outcome == "fail":
-        return (
-            f"{format_operation(clash)} and failed, but other results require that it took effect"
-        )
-    unexplained = obj.outlook(prefix.operations).unexplained == prefix.end
-    if not found or (unexplained and not found.states):
-        why = f"was never {obj.put}" if unexplained else "no linearization explains"
-        return f"{format_operation(clash)}, which {why}"
-    could = _describe_states(clash, obj, found)
-    if unexplained:
-        return f"{format_operation(clash)}, which was never {obj.put}: {could}"
-    return f"{format_operation(clash)}, but {could} then"
+    offence = format_operation(prefix.offender)
+    if prefix.offender.outcome == "fail":
+        return f"{offence} and failed, but other results require that it took effect"
+    is_out_of_thin_air = obj.outlook(prefix.operations).unexplained == prefix.end
+    if is_out_of_thin_air:
+        sentence = f"{offence}, which was never {obj.put}"
+        if found and found.states:
+            sentence += f": {_describe_states(prefix.offender, obj, found)}"
+        return sentence
+    if found:
+        return f"{offence}, but {_describe_states(prefix.offender, obj, found)} then"
+    return f"{offence}, which no linearization explains"
 
 
-def _describe_states(clash: Operation, obj: Sequential[Any], found: Ordering) -> str:
+def _describe_states(offender: Operation, obj: Sequential[Any], found: Ordering) -> str:
     """Describe the possible states, as in "the register could only hold 2 or 3"."""
-    it = "it" if clash.key is not None else f"the {obj.name}"
-    words = map(obj.words, found.states)
-    choice = sorted(words, key=lambda word: word.zfill(20) if word.isdigit() else word)
-    if len(choice) > MAX_NAMED_STATES:
-        choice[6:] = [f"one of {len(choice) - 6} other values"]
+    subject = "it" if offender.key is not None else f"the {obj.name}"
+    choices = sorted(map(obj.words, found.states), key=_pad_number)
+    if len(choices) > MAX_NAMED_STATES:
+        choices[EXAMPLE_STATES:] = [f"one of {len(choices) - EXAMPLE_STATES} other values"]
     if found.unshown:
-        choice.append("a value that was never read")
-    *most, last = choice
-    values = f"{', '.join(most)} or {last}" if most else last
-    return f"{it} could only {obj.verb} {values}"
+        choices.append("a value that was never read")
+    *others, last = choices
+    values = f"{', '.join(others)} or {last}" if others else last
+    return f"{subject} could only {obj.verb} {values}"
+
+
+def _pad_number(word: str) -> str:
+    return word.zfill(_NUMBER_WIDTH) if word.isdigit() else word

@@ -1,24 +1,31 @@
 """Pruning for the linearizability search, derived from all responses of a history.
 
-A state is *shown* (observable) if some response can distinguish it; all other states are merged.
+The search goes through a history in time order, and would notice a wrong choice only at the read
+that contradicts it. But all results are known in advance, which allows two reductions:
 
-If only one operation can have written the value that a later read returns, that operation may be
-linearized only where it leads to the value, and the value must persist until the read is invoked. A
-step that contradicts this is a dead end. If all values are distinct, almost no search remains.
+-  A state is *shown* (observable) if some response can distinguish it. All other states are merged.
+-  A value that only one operation writes never comes back once it is gone. So if A is written once
+   and a read that is invoked at position 9 returns it, a step that overwrites A *rules out*
+   position 9. The search drops such a step unless it has got as far as that position.
+
+Neither may lose a linearization: in doubt, a state counts as shown and a step rules out nothing.
+If all written values are distinct, almost no search remains.
 """
 
 from __future__ import annotations
 
 from bisect import bisect_left
 from collections import Counter, defaultdict
-from collections.abc import Callable, Hashable, Iterator
+from collections.abc import Callable, Hashable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import zip_longest
 from typing import Any, NamedTuple
 
+from playground.protocol.consistency.decomposition import Decomposer
 from playground.protocol.consistency.history import UNKNOWN, History, Invocation, Operation
 
 NO_POSITION = -1
+"""Stands in for a position in the history where there is none. It is before every real one."""
 
 
 @dataclass(frozen=True)
@@ -47,38 +54,52 @@ class Lookahead:
 def register_lookahead(history: History, initial: Hashable) -> Lookahead:
     """Derive a register's lookahead. A value is observable if a read or compare-and-set uses it."""
     compared = {op.value[0] for op in history if op.f == "cas" and isinstance(op.value, tuple)}
-    written = Counter(map(_written_value, filter(_is_write, history)))
-    written[initial] += 1
-    last: dict[Hashable, int] = {}
-    unexplained = []
-    first = {initial: NO_POSITION}
-    for op in filter(_is_write, history):
-        first[_written_value(op)] = min(first.get(_written_value(op), op.invoked), op.invoked)
-    for op in answered_ops(history, "read"):
-        last[op.result] = max(last.get(op.result, NO_POSITION), op.invoked)
-        if op.result not in first or first[op.result] > (op.responded or 0):
-            unexplained.append(op.responded or 0)
-    shown = frozenset(compared | last.keys())
+    writes = [op for op in history if _is_write(op)]
+    reads = list(answered_ops(history, "read"))
+    write_counts = Counter(map(_written_value, writes))
+    write_counts[initial] += 1
+    last_read: dict[Hashable, int] = {}  # by value, the last invocation of a read that returned it
+    for read in reads:
+        last_read[read.result] = max(last_read.get(read.result, NO_POSITION), read.invoked)
+    observable = frozenset(compared | last_read.keys())
 
     def hidden(call: Invocation) -> bool:
         """Return whether the call writes a value that is never observed. This is always false in a
         history with a compare-and-set, whose failure may depend on any write.
         """
-        return call.f == "write" and call.value not in shown and not compared
+        return call.f == "write" and call.value not in observable and not compared
 
     def rules_out(state: Any, call: Invocation, after: Any) -> int:
         """Return the position of the last read that this step makes impossible, or NO_POSITION. A
         value that is written only once cannot be read after it has been overwritten.
         """
-        return (
-            last.get(state, NO_POSITION) if state != after and written[state] == 1 else NO_POSITION
-        )
+        if state != after and write_counts[state] == 1:
+            return last_read.get(state, NO_POSITION)
+        return NO_POSITION
 
-    return Lookahead(shown.__contains__, hidden, rules_out, min(unexplained, default=NO_POSITION))
+    unexplained = _find_unexplained_read(reads, writes, initial)
+    return Lookahead(observable.__contains__, hidden, rules_out, unexplained)
+
+
+def _find_unexplained_read(reads: History, writes: History, initial: Hashable) -> int:
+    """Return the position of the first response with a value that nobody had begun to write."""
+    first_write = {initial: NO_POSITION}  # by value, the first invocation of a write of it
+    for write in writes:
+        value = _written_value(write)
+        first_write[value] = min(first_write.get(value, write.invoked), write.invoked)
+    unexplained = []
+    for read in reads:
+        responded = read.responded or 0
+        if read.result not in first_write or first_write[read.result] > responded:
+            unexplained.append(responded)
+    return min(unexplained, default=NO_POSITION)
 
 
 def _is_write(op: Operation) -> bool:
-    return op.outcome != "fail" and (op.f == "write" or (op.f == "cas" and op.result is not False))
+    """Return whether the operation may have written a value."""
+    if op.outcome == "fail":
+        return False
+    return op.f == "write" or (op.f == "cas" and op.result is not False)
 
 
 def _written_value(op: Operation) -> Hashable:
@@ -89,6 +110,7 @@ def _written_value(op: Operation) -> Hashable:
 
 
 def answered_ops(history: History, f: str) -> Iterator[Operation]:
+    """Yield the completed operations of the name `f` whose result is known."""
     return (op for op in history if op.f == f and op.outcome == "ok" and op.result is not UNKNOWN)
 
 
@@ -105,113 +127,97 @@ class ReadResult(NamedTuple):
     text: str
     ways: int  # the number of decompositions, capped at 2
     pieces: tuple[str, ...]  # if the decomposition is unique
-    ends: frozenset[int]  # the end offsets of the pieces
+    ends: frozenset[int]  # the offsets of the boundaries of these pieces
 
 
 def string_lookahead(history: History, initial: Hashable) -> Lookahead:
     """Derive a string's lookahead. A string is observable if it is a prefix of a read result."""
-    called: dict[str, int] = {}
-    for op in answered_ops(history, "get"):
-        called[str(op.result)] = max(called.get(str(op.result), NO_POSITION), op.invoked)
-    texts = sorted(called)
-    together = "\0".join(t for t, u in zip_longest(texts, texts[1:]) if not (u or "").startswith(t))
+    reads = list(answered_ops(history, "get"))
+    write_counts = Counter(
+        str(op.value) for op in history if op.outcome != "fail" and op.f in ("put", "append")
+    )
+    results = _decompose_results(reads, frozenset(write_counts) - {""}, str(initial))
+    texts = [result.text for result in results]
+    all_read_text = _join_longest(texts)
 
     def shown(state: Any) -> bool:
-        at = bisect_left(texts, str(state))
+        at = bisect_left(texts, str(state))  # the first text with this prefix, if there is one
         return at < len(texts) and texts[at].startswith(str(state))
 
     def hidden(call: Invocation) -> bool:
         if call.f == "append":
-            return str(call.value) not in together
+            return str(call.value) not in all_read_text
         return call.f == "put" and not shown(call.value)
 
-    written = Counter(
-        str(op.value) for op in history if op.outcome != "fail" and op.f in ("put", "append")
-    )
-    decomposer = _Decomposer(frozenset(written) - {""}, str(initial))
-    answers = [ReadResult(called[text], text, *decomposer.solve(text)) for text in texts]
-    made = {answer.text for answer in answers if answer.ways}
-    unexplained = (
-        op.responded for op in answered_ops(history, "get") if str(op.result) not in made
-    )
-    rules_out = Lookahead.rules_out
-    if not any(op.f == "put" and op.value == "" for op in history):  # else it may restart anytime
-        rules_out = _make_prefix_rule(written, str(initial), [a for a in answers if a.ways == 1])
-    return Lookahead(
-        shown, hidden, rules_out, min((s or 0 for s in unexplained), default=NO_POSITION)
-    )
+    impossible = {result.text for result in results if result.ways == 0}
+    unexplained = (read.responded or 0 for read in reads if str(read.result) in impossible)
+    first_unexplained = min(unexplained, default=NO_POSITION)
+    if any(op.f == "put" and op.value == "" for op in history):
+        # The string may start again from nothing, so no step is taken to rule out a result.
+        return Lookahead(shown, hidden, unexplained=first_unexplained)
+    write_counts[str(initial)] += 1
+    unambiguous = [result for result in results if result.ways == 1]
+    return Lookahead(shown, hidden, _make_prefix_rule(write_counts, unambiguous), first_unexplained)
+
+
+def _decompose_results(reads: History, pieces: frozenset[str], initial: str) -> list[ReadResult]:
+    """Return the distinct results of the reads, sorted by their text."""
+    last_read: dict[str, int] = {}
+    for read in reads:
+        text = str(read.result)
+        last_read[text] = max(last_read.get(text, NO_POSITION), read.invoked)
+    decomposer = Decomposer(pieces, initial)
+    return [
+        ReadResult(last_read[text], text, *decomposer.decompose(text)) for text in sorted(last_read)
+    ]
+
+
+def _join_longest(texts: Sequence[str]) -> str:
+    """Join sorted texts into one in which to look for a substring of any. A text that is a prefix
+    of the next adds none, and is left out.
+    """
+    pairs = zip_longest(texts, texts[1:], fillvalue="")
+    return "\0".join(text for text, following in pairs if not following.startswith(text))
 
 
 def _make_prefix_rule(
-    written: Counter[str], begin: str, answers: list[ReadResult]
+    write_counts: Counter[str], results: list[ReadResult]
 ) -> Callable[[Any, Invocation, Any], int]:
-    """Build the `Lookahead.rules_out` function for a string. If the appended values are distinct,
-    the results of reads reveal the order in which they were appended.
-    """
-    written[begin] += 1
-    parts: dict[str, list[ReadResult]] = defaultdict(list)
-    for answer in answers:
-        for piece in answer.pieces:
-            parts[piece].append(answer)
-    grown: dict[str, list[ReadResult]] = {}
+    """Build the `Lookahead.rules_out` function for a string, from the unambiguous read results.
 
-    def growing(here: str) -> list[ReadResult]:
-        """Return the read results that can only be reached by appending to `here`."""
-        if here not in grown:
-            grown[here] = [
-                a
-                for a in answers
-                if a.text.startswith(here)
-                and (written[a.pieces[0]] == 1 and len(here) in a.ends if here else not a.text)
+    A result *depends* on a step if the step writes one of its pieces that no other operation does,
+    or if it can only be reached from the state before the step. Unless the string is a prefix of
+    that result after the step, the result is ruled out.
+    """
+    by_piece: dict[str, list[ReadResult]] = defaultdict(list)
+    for result in results:
+        for piece in result.pieces:
+            by_piece[piece].append(result)
+    by_state: dict[str, list[ReadResult]] = {}  # a cache
+
+    def list_continuations(state: str) -> list[ReadResult]:
+        """Return the read results that can only be reached by appending to `state`."""
+        if state not in by_state:
+            by_state[state] = [
+                result
+                for result in results
+                if result.text.startswith(state) and is_only_way(state, result)
             ]
-        return grown[here]
+        return by_state[state]
+
+    def is_only_way(prefix: str, result: ReadResult) -> bool:
+        if not prefix:  # no operation empties the string again
+            return not result.text
+        cannot_restart = write_counts[result.pieces[0]] == 1
+        return cannot_restart and len(prefix) in result.ends
 
     def rules_out(state: Any, call: Invocation, after: Any) -> int:
         piece = str(call.value)
-        there = str(after)
-        needing = parts[piece] if written[piece] == 1 and call.f != "get" else []
-        lost = (a.called for a in (*needing, *growing(str(state))) if not a.text.startswith(there))
+        is_only_write = write_counts[piece] == 1 and call.f != "get"
+        with_piece = by_piece[piece] if is_only_write else []
+        dependent = (*with_piece, *list_continuations(str(state)))
+        new_text = str(after)
+        lost = (result.called for result in dependent if not result.text.startswith(new_text))
         return max(lost, default=NO_POSITION)
 
     return rules_out
-
-
-class _Decomposer:
-    """Decomposes strings into written pieces, reusing work on the previous string's prefix."""
-
-    def __init__(self, pieces: frozenset[str], begin: str) -> None:
-        self.pieces = pieces
-        self.begin = begin
-        self.lengths = sorted(set(map(len, pieces)))
-        self.text = ""
-        self.ways = [1]  # decompositions of text[:i], capped at 2
-        self.last = [0]  # the length of the last piece, if unique
-
-    def solve(self, text: str) -> tuple[int, tuple[str, ...], frozenset[int]]:
-        """Return the number of decompositions and, if it is 1, the pieces and their end offsets."""
-        self._keep_prefix(text)
-        for end in range(len(self.ways), len(text) + 1):
-            fits = [n for n in self.lengths if n <= end and text[end - n : end] in self.pieces]
-            ways = sum(self.ways[end - n] for n in fits)
-            last = next((n for n in fits if self.ways[end - n]), 0)
-            if end == len(self.begin) and text.startswith(self.begin):
-                ways, last = ways + 1, end
-            self.ways.append(min(ways, 2))
-            self.last.append(last)
-        if self.ways[-1] != 1:
-            return self.ways[-1], (), frozenset()
-        ends = [len(text)]
-        found = []
-        while ends[-1]:
-            start = ends[-1] - self.last[ends[-1]]
-            found.append(text[start : ends[-1]])
-            ends.append(start)
-        return 1, tuple(reversed(found)), frozenset(ends)
-
-    def _keep_prefix(self, text: str) -> None:
-        """Keep the results for the prefix that `text` shares with the previous string."""
-        same = min(len(text), len(self.text))
-        if text[:same] != self.text[:same]:
-            same = next(i for i in range(same) if text[i] != self.text[i])
-        del self.ways[same + 1 :], self.last[same + 1 :]
-        self.text = text

@@ -41,6 +41,7 @@ class Sequential(Generic[S]):
     name: ClassVar[str]
     calls: ClassVar[tuple[str, ...]]
     verb: ClassVar[str] = "hold"
+    """The verb that explanations put before a state: it could only "hold" 2, or "be" locked."""
     put: ClassVar[str] = "written"
     """The verb that explanations use for storing a value, such as "written" or "enqueued"."""
 
@@ -137,7 +138,10 @@ class CasRegister(Register):
         return (new, True) if state == old else (state, False)
 
     def needed(self, op: Operation) -> Hashable:
-        return _parse_cas(op.call)[0] if op.f == "cas" and op.result is True else super().needed(op)
+        if op.f == "cas" and op.result is True:
+            old, _ = _parse_cas(op.call)
+            return old
+        return super().needed(op)
 
     def pure(self, call: Invocation, result: Any) -> bool:
         return call.f == "read" or (call.f == "cas" and result is False)
@@ -212,20 +216,17 @@ class MultiRegister(Sequential[Map[Hashable, Hashable]]):
         return len(answer) == len(result) and all(r is UNKNOWN or a == r for a, r in pairs)
 
     def needed(self, op: Operation) -> Map[Hashable, Hashable] | None:
-        seen = zip(
-            _parse_transaction(op.call), op.result if op.result is not UNKNOWN else (), strict=False
-        )
-        reads = Map((key, value) for (f, key, _), value in seen if f in READS)
-        return self.initial | {k: v for k, v in reads.items() if v is not UNKNOWN}
+        results = () if op.result is UNKNOWN else op.result
+        parts = zip(_parse_transaction(op.call), results, strict=False)
+        reads = Map((key, result) for (f, key, _), result in parts if f in READS)
+        return self.initial | {key: value for key, value in reads.items() if value is not UNKNOWN}
 
     def pure(self, call: Invocation, result: Any) -> bool:
         return call.f == "txn" and all(f in READS for f, _, _ in _parse_transaction(call))
 
     def words(self, state: Map[Hashable, Hashable]) -> str:
-        return (
-            " and ".join(f"{format_value(k)} = {format_value(v)}" for k, v in state.items())
-            or "nothing"
-        )
+        registers = (f"{format_value(key)} = {format_value(value)}" for key, value in state.items())
+        return " and ".join(registers) or "nothing"
 
 
 @dataclass(frozen=True)
@@ -310,7 +311,7 @@ def _list_recent_updates(
     history: History, op: Operation, read: str, write: str
 ) -> tuple[list[Operation], bool]:
     """Return the other updates that no write has certainly overwritten before `op`, and whether
-    one has overwritten the initial state.
+    one has overwritten the initial state. `read` and `write` are the object's names for these.
     """
     updates = [
         each for each in history if each.f != read and each.outcome != "fail" and each is not op

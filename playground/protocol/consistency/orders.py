@@ -7,6 +7,12 @@ fifo                    for each process, some order of all writes respects prog
 
 None of them is local, so the object is a store of all keys. Deciding them takes exponential time in
 the worst case (Gibbons and Korach 1997); the checkers are meant for the short histories of lessons.
+
+All three ask for an interleaving of *chains* of operations: one chain per process, or one per
+operation if program order does not matter. `find_order` builds it depth first, and appends only an
+operation that is next in its chain and has its recorded result in the current state. The rest of
+the search depends only on that state and on which operations are ordered, so each such
+configuration is expanded once.
 """
 
 from __future__ import annotations
@@ -16,7 +22,8 @@ from dataclasses import replace
 from time import monotonic
 from typing import Any, NamedTuple
 
-from playground.protocol.consistency.frontier import GaveUp, OutOfTime, Path, StepTable, unwind
+from playground.protocol.consistency.errors import GaveUp, OutOfTime
+from playground.protocol.consistency.frontier import Path, unwind
 from playground.protocol.consistency.history import (
     UNKNOWN,
     CheckResult,
@@ -29,6 +36,10 @@ from playground.protocol.consistency.history import (
 )
 from playground.protocol.consistency.lookahead import Lookahead
 from playground.protocol.consistency.objects import Sequential, keyed
+from playground.protocol.consistency.step_table import NO_STATE, StepTable
+
+POLL_CONFIGURATIONS = 256
+"""The configurations between two checks of the deadline, which saves reading the clock."""
 
 Chain = Sequence[Operation]
 """Operations that must take effect in this order."""
@@ -42,13 +53,15 @@ class CheckLimit:
         self.tried = 0
         self._deadline = None if seconds is None else monotonic() + seconds
         self.over = f"within {seconds:g} seconds" if seconds else f"after {most} configurations"
+        """The words that complete "no answer ..." once the limit is reached."""
 
     def spend(self) -> None:
         """Count one configuration. Raises OutOfTime or GaveUp when the budget is exhausted."""
         self.tried += 1
         if self.most is not None and self.tried > self.most:
             raise GaveUp
-        if self.tried % 256 == 0 and self._deadline is not None and monotonic() > self._deadline:
+        is_poll_due = self.tried % POLL_CONFIGURATIONS == 0
+        if is_poll_due and self._deadline is not None and monotonic() > self._deadline:
             raise OutOfTime
 
 
@@ -79,12 +92,17 @@ def fifo(
     history: History, obj: Sequential[Any], seconds: float | None = None, most: int | None = None
 ) -> CheckResult:
     """Check whether each process sees every other process's writes in program order."""
-    lines = by_process(history)
+    chains = by_process(history)
     budget = CheckLimit(seconds, most)
-    for process, own in lines.items():
-        others = (map(_without_result, line) for other, line in lines.items() if other != process)
+    for process, own in chains.items():
+        # Only this process's results must be explained.
+        others = [
+            tuple(map(_without_result, chain))
+            for other, chain in chains.items()
+            if other != process
+        ]
         try:
-            if find_order([own, *map(tuple, others)], keyed(obj), budget) is None:
+            if find_order([own, *others], keyed(obj), budget) is None:
                 seen = f"what {format_process(process)} saw: {format_operations(own)}"
                 clash = f"no order of all writes explains {seen}"
                 return CheckResult(False, clash, own)
@@ -96,6 +114,7 @@ def fifo(
 def _check(
     what: str, chains: Sequence[Chain], obj: Sequential[Any], budget: CheckLimit
 ) -> CheckResult:
+    """Check that the chains can be interleaved. `what` completes "no ... all results"."""
     store = keyed(obj)
     try:
         if find_order(chains, store, budget) is not None:
@@ -136,8 +155,10 @@ def _without_result(op: Operation) -> Operation:
 
 
 class _Node(NamedTuple):
-    done: int
-    state: int
+    """A configuration of the search, and the order that led to it."""
+
+    done: int  # the operations that are ordered, as a bit set
+    state: int  # a number in the step table
     path: Path
 
 
@@ -146,8 +167,8 @@ class _Task(NamedTuple):
 
     bit: int
     needs: int
-    kind: int
-    pure: bool
+    kind: int  # a number in the step table
+    pure: bool  # it is read-only
     op: Operation
 
 
@@ -160,22 +181,22 @@ def find_order(
     or GaveUp.
     """
     steps = StepTable(obj, Lookahead())
-    tasks, due = _build_tasks(chains, steps)
+    tasks, mandatory = _build_tasks(chains, steps)
     seen: set[tuple[int, int]] = set()
     stack = [_Node(0, steps.number(obj.initial), None)]
     while stack:
         node = _order_reads(stack.pop(), tasks, steps)
-        if node.done & due == due:
+        if node.done & mandatory == mandatory:
             return tuple(unwind(node.path))
         if (node.done, node.state) in seen:
             continue
         seen.add((node.done, node.state))
         if budget is not None:
             budget.spend()
-        for task in reversed(tasks):
+        for task in reversed(tasks):  # so that the earliest invocation is on top of the stack
             if not node.done & task.bit and task.needs & ~node.done == 0:
                 after = steps.take(node.state, task.kind).after
-                if after >= 0:
+                if after != NO_STATE:
                     stack.append(_Node(node.done | task.bit, after, (node.path, task.op)))
     return None
 
@@ -183,26 +204,28 @@ def find_order(
 def _order_reads(node: _Node, tasks: Sequence[_Task], steps: StepTable) -> _Node:
     """Order every read that matches the current state; delaying a read never helps."""
     done, state, path = node
-    reads = [task for task in tasks if task.pure and steps.take(state, task.kind).after >= 0]
-    while ready := [t for t in reads if not done & t.bit and t.needs & ~done == 0]:
-        for task in ready:
-            done, path = done | task.bit, (path, task.op)
+    reads = [task for task in tasks if task.pure and steps.take(state, task.kind).after != NO_STATE]
+    while ready := [read for read in reads if not done & read.bit and read.needs & ~done == 0]:
+        for read in ready:
+            done |= read.bit
+            path = (path, read.op)
     return _Node(done, state, path)
 
 
 def _build_tasks(chains: Iterable[Chain], steps: StepTable) -> tuple[list[_Task], int]:
     """Return the tasks in order of invocation, and the bit set of the mandatory ones."""
     tasks: list[_Task] = []
-    due = 0
+    mandatory = 0
     for chain in chains:
-        needs = 0
+        needs = 0  # the chain's last completed operation, which itself needs those before it
         for op in chain:
             pure = steps.obj.pure(op.call, op.result)
             if pure and op.result is UNKNOWN:
                 continue
             bit = 1 << len(tasks)
-            tasks.append(_Task(bit, needs, steps.kind(op.call, op.result)[0], pure, op))
+            kind, _ = steps.kind(op.call, op.result)
+            tasks.append(_Task(bit, needs, kind, pure, op))
             if op.outcome == "ok":
                 needs = bit
-                due |= bit
-    return sorted(tasks, key=lambda task: task.op.invoked), due
+                mandatory |= bit
+    return sorted(tasks, key=lambda task: task.op.invoked), mandatory

@@ -8,6 +8,11 @@ atomic   linearizable: regular, and without new-old inversions
 lies entirely between it and the read. A write of unknown outcome overlaps everything after its
 invocation.
 
+Safety and regularity need no search, since each read is judged alone. Of the writes that ended
+before the read, take the one that was invoked last: that invocation is the read's *cutoff*. A write
+that ended before the cutoff has been overwritten. A regular read may return the value of any other
+write that was invoked before the read ended, or the initial value if it has no cutoff.
+
 Source  Lamport, On interprocess communication (1986); several writers as in Shao, Pierce and Welch,
         Multi-writer consistency conditions (2003), the weakest of their definitions.
 """
@@ -71,7 +76,7 @@ def _check(history: History, initial: Hashable, check: Check) -> CheckResult:
         for read in part:
             informative = is_read(read) and read.outcome == "ok" and read.result is not UNKNOWN
             if informative and not check(writes, read, initial):
-                return _build_refutation(writes, read, initial, check is _is_safe)
+                return _build_refutation(writes, read, initial, safe=check is _is_safe)
     return CheckResult(True)
 
 
@@ -80,64 +85,64 @@ def _is_safe(writes: _WriteIndex, read: Operation, initial: Hashable) -> bool:
 
 
 def _is_regular(writes: _WriteIndex, read: Operation, initial: Hashable) -> bool:
-    settled = writes.latest_completed(read)
-    if settled == NO_POSITION and read.result == initial:
+    cutoff = writes.find_cutoff(read)
+    if cutoff == NO_POSITION and read.result == initial:
         return True
-    return writes.may_return(read, settled)
+    return writes.may_return(read, cutoff)
 
 
 MAX_POSITION = 1 << 62
+"""The end of a write of unknown outcome, which is after every real position."""
 
 
 class _WriteIndex:
-    """An index of the writes to one key.
-
-    ended     the sorted response positions; `latest` is the running maximum of their invocations
-    called    the sorted invocation positions
-    by_value  for each value, its sorted invocations and the running maximum of their responses
-    """
+    """The writes to one key, sorted so that each question about a read takes a bisection."""
 
     def __init__(self, writes: list[Operation]) -> None:
         self.all = writes
-        over = sorted((w.responded, w.invoked) for w in writes if w.responded is not None)
-        self.ended = [end for end, _ in over]
-        self.latest = [NO_POSITION, *accumulate((call for _, call in over), max)]
-        self.called = sorted(w.invoked for w in writes)
-        self.by_value: dict[Hashable, tuple[list[int], list[int]]] = {}
-        for write in sorted(writes, key=lambda w: w.invoked):
-            calls, ends = self.by_value.setdefault(write.value, ([], []))
-            calls.append(write.invoked)
+        completed = sorted((w.responded, w.invoked) for w in writes if w.responded is not None)
+        self._responses = [responded for responded, _ in completed]
+        self._invocations = sorted(write.invoked for write in writes)
+        # Entry k is the last invocation among the k writes that responded first.
+        self._cutoffs = [NO_POSITION, *accumulate((invoked for _, invoked in completed), max)]
+        # By value: the sorted invocations of its writes, and the running maximum of their ends.
+        self._by_value: dict[Hashable, tuple[list[int], list[int]]] = {}
+        for write in sorted(writes, key=lambda write: write.invoked):
+            invocations, latest_ends = self._by_value.setdefault(write.value, ([], []))
+            invocations.append(write.invoked)
             end = MAX_POSITION if write.responded is None else write.responded
-            ends.append(max(end, ends[-1]) if ends else end)
+            latest_ends.append(max(end, latest_ends[-1]) if latest_ends else end)
 
-    def latest_completed(self, read: Operation) -> int:
-        """Return the latest invocation of a write that ended before the read, or NO_POSITION. Any
-        write that ended before that position has certainly been overwritten.
-        """
-        return self.latest[bisect_left(self.ended, read.invoked)]
+    def find_cutoff(self, read: Operation) -> int:
+        """Return the latest invocation of a write that ended before the read, or NO_POSITION."""
+        return self._cutoffs[bisect_left(self._responses, read.invoked)]
 
     def has_overlap(self, read: Operation) -> bool:
+        """Return whether more writes began before the read's end than ended before its start."""
         assert read.responded is not None
-        begun = bisect_right(self.called, read.responded)
-        return begun > bisect_left(self.ended, read.invoked)
+        begun = bisect_right(self._invocations, read.responded)
+        ended = bisect_left(self._responses, read.invoked)
+        return begun > ended
 
-    def may_return(self, read: Operation, settled: int) -> bool:
+    def may_return(self, read: Operation, cutoff: int) -> bool:
         """Return whether a concurrent or latest preceding write wrote the value that was read."""
         assert read.responded is not None
-        calls, ends = self.by_value.get(read.result, ([], []))
-        begun = bisect_right(calls, read.responded)
-        return begun > 0 and ends[begun - 1] >= settled
+        invocations, latest_ends = self._by_value.get(read.result, ([], []))
+        begun = bisect_right(invocations, read.responded)
+        return begun > 0 and latest_ends[begun - 1] >= cutoff
 
 
 def _build_refutation(
     writes: _WriteIndex, read: Operation, initial: Hashable, safe: bool
 ) -> CheckResult:
     """Return a false verdict that lists the values the read was allowed to return."""
-    settled = writes.latest_completed(read)
-    before = [w for w in writes.all if w.before(read) and (w.responded or 0) >= settled]
+    cutoff = writes.find_cutoff(read)
+    latest = [w for w in writes.all if w.before(read) and (w.responded or 0) >= cutoff]
     overlapping = [] if safe else [w for w in writes.all if w.concurrent(read)]
-    allowed = [*before, *overlapping]
-    values = [write.value for write in allowed] + ([] if before else [initial])
+    allowed = [*latest, *overlapping]
+    values = [write.value for write in allowed]
+    if not latest:
+        values.append(initial)
     expected = " or ".join(dict.fromkeys(map(format_value, values)))
     why = f": {format_operations(allowed)}" if allowed else ""
     return CheckResult(
