@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from playground.core.errors import MissingKey
 from playground.core.network import Envelope
 from playground.core.world import World
-from playground.protocol import Pid, Role
+from playground.protocol import Pid, Role, Signed
 from playground.protocol.crypto import Tagged, needed, seal
 from playground.protocol.execution import find_handling_layer, find_unsilenced_base, with_strategy
 from playground.protocol.roles import kinds
@@ -22,22 +22,23 @@ def as_forged(world: World, envelope: Envelope) -> Envelope:
     were sent and create those of corrupted nodes; any other signature raises NotEnabled.
     """
     auth = world.rules.model.auth
-    for proof in sorted(needed(envelope.message, auth, world.corrupt) - world.spoken, key=repr):
-        body = text(proof.body)
-        recipient = ""
-        if isinstance(proof, Tagged):
-            [reader] = proof.good
-            recipient = f" for {reader}"
-        raise MissingKey(
-            f"{proof.by} never {'tagged' if recipient else 'signed'} {body}{recipient}, "
-            "and you do not hold its key"
-        )
-    sealed = seal(envelope.message, envelope.src, auth)
-    passed_on = sealed and sealed <= world.spoken
-    tagged = auth in ("mac", "sig") and envelope.src not in world.corrupt and not passed_on
+    if missing := needed(envelope.message, auth, world.corrupt) - world.spoken:
+        raise _explain_missing_key(min(missing, key=repr))
+    signature = seal(envelope.message, envelope.src, auth)  # empty unless the message is signed
+    is_forwarded = signature and signature <= world.spoken
+    is_exposed = auth in ("mac", "sig") and envelope.src not in world.corrupt and not is_forwarded
     receiver = world.nodes[envelope.dst]
     path = envelope.path or find_handling_layer(receiver, type(envelope.message)) or ()
-    return replace(envelope, genuine=not tagged, path=path)
+    return replace(envelope, genuine=not is_exposed, path=path)
+
+
+def _explain_missing_key(proof: Signed) -> MissingKey:
+    if isinstance(proof, Tagged):
+        [reader] = proof.good  # `needed` lists each MAC separately
+        act = f"tagged {text(proof.body)} for {reader}"
+    else:
+        act = f"signed {text(proof.body)}"
+    return MissingKey(f"{proof.by} never {act}, and you do not hold its key")
 
 
 def forge_envelope(world: World, wanted: Envelope) -> tuple[World, Envelope]:
@@ -50,7 +51,9 @@ def forge_envelope(world: World, wanted: Envelope) -> tuple[World, Envelope]:
 
 def find_traitors(nodes: Iterable[Role]) -> frozenset[Pid]:
     """Return the nodes with a role or layer that is declared with `@breaks(byzantine=True)`."""
-    return frozenset(n.pid for n in nodes if any(hasattr(k, "__byzantine__") for k in kinds(n)))
+    return frozenset(
+        node.pid for node in nodes if any(hasattr(role, "__byzantine__") for role in kinds(node))
+    )
 
 
 def corrupt_node(world: World, pid: Pid, strategy: type[Role] | None) -> World:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from fractions import Fraction
 from typing import assert_never
 
 from playground.core.actions import (
@@ -84,66 +85,110 @@ def find_breaches(
 
     rebooted  the nodes that `crash_bounds.note_reboot` has collected in the run
     """
-    model = before.rules.model
-    if before.rules.memory and (how := _describe_memory_fault(before, action)):
-        return [Breach("stable memory", *how)]
+    if before.rules.memory and (breach := _check_shared_memory(before, action)):
+        return [breach]
     found: list[Breach] = []
-    if (lost := _describe_loss(before, action, after)) and "lossy" not in model.links:
-        found.append(Breach("reliable links", lost, f"a {lost}"))
+    loss = _describe_loss(before, action, after)
+    if loss and "lossy" not in before.rules.model.links:
+        found.append(Breach("reliable links", loss, f"a {loss}"))
+    found += _check_action(before, action, after.world)
+    found += _check_fault_bounds(before, after.world, rebooted)
+    return found
+
+
+def _check_action(before: World, action: Action, after: World) -> list[Breach]:
+    """Return the assumptions that the action itself violates, whatever its results."""
     match action:
-        case Duplicate(envelope) | Replay(envelope):
-            if "duplicating" not in model.links and envelope.src not in before.corrupt:
-                what = f"{type(action).__name__.lower()} on a link that does not duplicate"
-                found.append(Breach("no duplication", what, f"a {what}"))
         case Deliver(envelope):
-            if not before.network.is_next(envelope):
-                what = "reordering on a FIFO link"
-                found.append(Breach("fifo", what, what))
-        case Forge(Envelope(src, _, message)) | Edit(Envelope(src), message):
-            if src not in before.corrupt and model.auth in ("none", "channel"):
-                done = "forged" if isinstance(action, Forge) else "edited"
-                what = f"{done} {type(message).__name__}"
-                found.append(Breach("auth", what, f"{what} messages"))
-        case Ask(_, Accuse(who)) if model.fail_stop and who not in before.down:
-            what = f"false suspicion of {who}"
-            found.append(Breach("operator", what, f"a {what}"))
-        case Ask(pid, asked):
-            up = [node for node in before.rules.pids if node not in before.down]
-            if (left := asked.leaves_while(up)) is not None:
-                what = f"{type(asked).__name__} at {pid}"
-                found.append(Breach(left, what, f"the input {what}"))
-        case Tick():
-            if late := count_late(before):
-                what = f"{format_count(late, 'message')} late for the round"
-                noun = f"{format_count(late, 'late message')} in a round"
-                found.append(Breach("synchrony", what, noun, late))
+            if before.network.is_next(envelope):
+                return []
+            what = "reordering on a FIFO link"
+            return [Breach("fifo", what, what)]
         case Elapse() | Fire() | SetClock():
-            found += _timing_breaches(before, action, after.world)
-        case Recover(pid, amnesia):
-            if amnesia:
-                found.append(Breach("stable memory", f"amnesia of {pid}", f"amnesia of {pid}"))
-            if not model.recovery:
-                what = f"recovery of {pid} in a crash-stop model"
-                found.append(Breach("crash-stop", what, f"a {what}", by_crashes=True))
+            return _timing_breaches(before, action, after)
+        case Ask():
+            return _check_input(before, action)
+        case Tick():
+            return _check_round_end(before)
+        case Duplicate() | Replay():
+            return _check_duplication(before, action)
+        case Forge() | Edit():
+            return _check_forgery(before, action)
+        case Recover():
+            return _check_recovery(before, action)
         case Drop() | Cut() | Heal() | Crash() | Corrupt():
-            pass  # judged by their results: lost messages and faulty nodes
+            return []  # judged by their results: lost messages and faulty nodes
         case _:
             assert_never(action)
-    return found + _check_fault_bounds(before, after.world, rebooted)
 
 
-def _describe_memory_fault(before: World, action: Action) -> tuple[str, str] | None:
-    """Return the description and the noun of a fault on shared memory or an access, if any."""
+def _check_input(world: World, ask: Ask) -> list[Breach]:
+    asked = ask.input
+    if isinstance(asked, Accuse) and world.rules.model.fail_stop and asked.who not in world.down:
+        what = f"false suspicion of {asked.who}"
+        return [Breach("operator", what, f"a {what}")]
+    violated = asked.leaves_while([pid for pid in world.rules.pids if pid not in world.down])
+    if violated is None:
+        return []
+    what = f"{type(asked).__name__} at {ask.pid}"
+    return [Breach(violated, what, f"the input {what}")]
+
+
+def _check_round_end(world: World) -> list[Breach]:
+    late = count_late(world)
+    if not late:
+        return []
+    what = f"{format_count(late, 'message')} late for the round"
+    noun = f"{format_count(late, 'late message')} in a round"
+    return [Breach("synchrony", what, noun, excess=late)]
+
+
+def _check_duplication(world: World, action: Duplicate | Replay) -> list[Breach]:
+    if "duplicating" in world.rules.model.links or action.envelope.src in world.corrupt:
+        return []  # a Byzantine node could have sent it twice
+    fault = "duplicate" if isinstance(action, Duplicate) else "replay"
+    what = f"{fault} on a link that does not duplicate"
+    return [Breach("no duplication", what, f"a {what}")]
+
+
+def _check_forgery(world: World, action: Forge | Edit) -> list[Breach]:
+    if action.envelope.src in world.corrupt or world.rules.model.auth in ("mac", "sig"):
+        return []  # a Byzantine node may send anything, and cryptography exposes other forgeries
+    if isinstance(action, Forge):
+        what = f"forged {type(action.envelope.message).__name__}"
+    else:
+        what = f"edited {type(action.message).__name__}"
+    return [Breach("auth", what, f"{what} messages")]
+
+
+def _check_recovery(world: World, action: Recover) -> list[Breach]:
+    found = []
+    if action.amnesia:
+        what = f"amnesia of {action.pid}"
+        found.append(Breach("stable memory", what, what))
+    if not world.rules.model.recovery:
+        what = f"recovery of {action.pid} in a crash-stop model"
+        found.append(Breach("crash-stop", what, f"a {what}", by_crashes=True))
+    return found
+
+
+def _check_shared_memory(before: World, action: Action) -> Breach | None:
+    """Report a fault of a shared memory node, or of an access to one."""
     match action:
         case Crash(pid) | Corrupt(pid):
             if pid in before.rules.memory:
-                noun = f"a failure of the shared memory {pid}"
-                return f"{pid} is shared memory, which never fails", noun
-        case Drop(e) | Duplicate(e) | Replay(e) | Forge(e) | Edit(e):
-            if before.rules.accesses(e):
-                verb = type(action).__name__.lower()
-                noun = {Forge: "a forgery", Edit: "an edit"}.get(type(action), f"a {verb}")
-                return f"{verb} of an access to memory", f"{noun} of an access to memory"
+                what = f"{pid} is shared memory, which never fails"
+                return Breach("stable memory", what, f"a failure of the shared memory {pid}")
+        case Drop(envelope):
+            return _check_access(before, envelope, "drop", "a drop")
+        case Duplicate(envelope):
+            return _check_access(before, envelope, "duplicate", "a duplicate")
+        case Replay(envelope):
+            return _check_access(before, envelope, "replay", "a replay")
+        case Forge(envelope):
+            return _check_access(before, envelope, "forge", "a forgery")
+        case Edit(envelope):
+            return _check_access(before, envelope, "edit", "an edit")
         case (
             Deliver() | Fire() | Ask() | Tick() | Elapse() | Recover() | Heal() | Cut() | SetClock()
         ):
@@ -153,14 +198,23 @@ def _describe_memory_fault(before: World, action: Action) -> tuple[str, str] | N
     return None
 
 
+def _check_access(world: World, envelope: Envelope, fault: str, noun: str) -> Breach | None:
+    if not world.rules.accesses(envelope):
+        return None
+    target = "of an access to memory"
+    return Breach("stable memory", f"{fault} {target}", f"{noun} {target}")
+
+
 def _check_fault_bounds(before: World, after: World, rebooted: frozenset[Pid]) -> list[Breach]:
     """Report a fault bound that the step has exceeded, or exceeded further."""
-    regrouped = after.rules.grouped and after.down  # any step may change the membership
-    if before.down is after.down and before.corrupt is after.corrupt and not regrouped:
+    may_regroup = after.rules.grouped and after.down  # any step may change the membership
+    if before.down is after.down and before.corrupt is after.corrupt and not may_regroup:
         return []
-    now = find_excess_faults(after, rebooted)
-    earlier = find_excess_faults(before, rebooted) if now else None
-    return [now] if now and (earlier is None or earlier.excess < now.excess) else []
+    breach = find_excess_faults(after, rebooted)
+    if breach is None:
+        return []
+    earlier = find_excess_faults(before, rebooted)
+    return [breach] if earlier is None or earlier.excess < breach.excess else []
 
 
 def find_excess_faults(world: World, rebooted: frozenset[Pid] = frozenset()) -> Breach | None:
@@ -170,25 +224,40 @@ def find_excess_faults(world: World, rebooted: frozenset[Pid] = frozenset()) -> 
     traitors = world.corrupt | world.rules.traitors
     if not (traitors or world.down or rebooted):
         return None
+    if breach := _check_reliable_groups(world, traitors):
+        return breach
+    crashes, group = count_crashes(world, (world.down | rebooted) - traitors)
+    if world.rules.model.byzantine:
+        traitors = traitors.intersection(counted_nodes(world))
+    extra_crashes = max(0, crashes - group.crashes)
+    bound = tolerated_traitors(world)
+    excess = len(traitors) + extra_crashes - bound
+    if excess <= 0:
+        return None
+    if not traitors and not bound:
+        return _report_crashes(crashes, group)
+    faults = _describe_faults(len(traitors), extra_crashes)
+    return _report_bound("byzantine bound", faults, bound, excess, by_crashes=extra_crashes > 0)
+
+
+def _check_reliable_groups(world: World, traitors: frozenset[Pid]) -> Breach | None:
+    """Report the first group that should never fail, but has a crashed or Byzantine member."""
     for group in world.rules.groups:
         if group.never_fails and (failed := len(group.members & (world.down | traitors))):
             if group.members & traitors:
                 what = f"{format_count(failed, 'failure')} of {group.name}"
-                return _report_bound("byzantine bound", what, 0, failed)
+                return _report_bound("byzantine bound", what, bound=0, excess=failed)
             return _report_crashes(failed, group)
-    down, group = count_crashes(world, (world.down | rebooted) - traitors)
-    if world.rules.model.byzantine:
-        traitors = traitors.intersection(counted_nodes(world))
-    byzantine = len(traitors)
-    silent = max(0, down - group.crashes)
-    bound = tolerated_traitors(world)
-    if (excess := byzantine + silent - bound) <= 0:
-        return None
-    if not byzantine and not bound:
-        return _report_crashes(down, group)
-    counts = (byzantine, "traitor", "traitors"), (silent, "crash", "crashes")
-    faults = " and ".join(format_count(number, one, many) for number, one, many in counts if number)
-    return _report_bound("byzantine bound", faults, bound, excess, by_crashes=silent > 0)
+    return None
+
+
+def _describe_faults(traitors: int, crashes: int) -> str:
+    parts = []
+    if traitors:
+        parts.append(format_count(traitors, "traitor"))
+    if crashes:
+        parts.append(format_count(crashes, "crash", "crashes"))
+    return " and ".join(parts)
 
 
 def _report_bound(
@@ -199,18 +268,25 @@ def _report_bound(
 
 
 def _report_crashes(down: int, group: FixedGroup) -> Breach:
-    crashes = format_count(down, "crash", "crashes") + (group.name and f" of {group.name}")
-    return _report_bound(
-        "crash bound", crashes, group.crashes, down - group.crashes, by_crashes=True
-    )
+    crashes = format_count(down, "crash", "crashes")
+    if group.name:
+        crashes += f" of {group.name}"
+    excess = down - group.crashes
+    return _report_bound("crash bound", crashes, group.crashes, excess, by_crashes=True)
 
 
 def count_crashes(world: World, down: frozenset[Pid]) -> tuple[int, FixedGroup]:
     """Return the group that is furthest over its crash bound, or closest to it, preceded by the
     number of its nodes in `down`.
     """
-    counts = ((len(down & group.members), group) for group in current_groups(world))
-    return max(counts, key=lambda count: (count[0] - count[1].crashes, count[0]))
+
+    def rank(group: FixedGroup) -> tuple[int, int]:
+        crashes = len(down & group.members)
+        excess = crashes - group.crashes
+        return excess, crashes
+
+    worst = max(current_groups(world), key=rank)
+    return len(down & worst.members), worst
 
 
 def tolerated_traitors(world: World) -> int:
@@ -223,7 +299,7 @@ def tolerated_traitors(world: World) -> int:
 
 def count_late(world: World) -> int:
     """Count the messages that would be late if the round ended now."""
-    return sum(_is_late(world, envelope) for envelope in world.network)
+    return sum(1 for envelope in world.network if _is_late(world, envelope))
 
 
 def _is_late(world: World, envelope: Envelope) -> bool:
@@ -259,16 +335,21 @@ def _timing_breaches(before: World, action: Elapse | Fire | SetClock, after: Wor
             noun = f"an early {name} timer at {pid}"
             return [Breach("drift", f"{name} of {pid} fired early", noun)]
         case SetClock(pid, rate):
-            found = []
-            if rate is not None and abs(rate - 1) > before.rules.model.drift:
-                noun = f"a rate of {text(rate)} for {pid}'s clock"
-                found.append(Breach("drift", f"clock of {pid} at rate {text(rate)}", noun))
-            if jump := after.local_time(pid) - before.local_time(pid):
-                noun = f"a jump of {text(jump)} in {pid}'s clock"
-                found.append(Breach("drift", f"clock of {pid} set by {text(jump)}", noun))
-            return found
+            return _check_adjustment(before, after, pid, rate)
         case _:
             assert_never(action)
+
+
+def _check_adjustment(before: World, after: World, pid: Pid, rate: Fraction | None) -> list[Breach]:
+    """Report a clock that was given a rate beyond the bound on drift, or that has jumped."""
+    found = []
+    if rate is not None and abs(rate - 1) > before.rules.model.drift:
+        noun = f"a rate of {text(rate)} for {pid}'s clock"
+        found.append(Breach("drift", f"clock of {pid} at rate {text(rate)}", noun))
+    if jump := after.local_time(pid) - before.local_time(pid):
+        noun = f"a jump of {text(jump)} in {pid}'s clock"
+        found.append(Breach("drift", f"clock of {pid} set by {text(jump)}", noun))
+    return found
 
 
 def _check_clocks(before: World, after: World) -> list[Breach]:
@@ -278,14 +359,15 @@ def _check_clocks(before: World, after: World) -> list[Breach]:
     new = after.time
     if bound is None or old is None or new is None:
         return []
-    off = f"more than {text(bound)}"
-    return [
-        Breach(
-            "drift", f"clock of {pid} {off} from real time", f"an error of {off} in {pid}'s clock"
-        )
-        for pid in new.clocks
-        if abs(new.local(pid) - new.now) > max(bound, abs(old.local(pid) - old.now))
-    ]
+    too_much = f"more than {text(bound)}"
+    found = []
+    for pid in new.clocks:
+        old_error = abs(old.local(pid) - old.now)
+        new_error = abs(new.local(pid) - new.now)
+        if new_error > max(bound, old_error):
+            what = f"clock of {pid} {too_much} from real time"
+            found.append(Breach("drift", what, f"an error of {too_much} in {pid}'s clock"))
+    return found
 
 
 def _find_late(before: World, after: World) -> list[Breach]:
@@ -293,17 +375,17 @@ def _find_late(before: World, after: World) -> list[Breach]:
     due timer must fire immediately.
     """
     delay = before.rules.model.delay
-    now = before.time
-    then = after.time
-    assert delay is not None and now is not None and then is not None
-    due_by = [e.at + delay for e in before.network if e.at is not None and _is_late(before, e)]
+    old = before.time
+    new = after.time
+    assert delay is not None and old is not None and new is not None
+    deadlines = [e.at + delay for e in before.network if e.at is not None and _is_late(before, e)]
     late = []
-    if any(now.now <= by < then.now for by in due_by):
+    if any(old.now <= deadline < new.now for deadline in deadlines):
         long = f"more than {text(delay)}"
         late.append(Breach("synchrony", f"a message takes {long}", f"a message delay of {long}"))
-    for pid, timer in sorted(now.due, key=repr):
-        due = now.when((pid, timer))
-        if due is not None and now.now <= due < then.now:
+    for pid, timer in sorted(old.due, key=repr):
+        due = old.when((pid, timer))
+        if due is not None and old.now <= due < new.now:
             name = type(timer.bare).__name__
             noun = f"a late {name} timer at {pid}"
             late.append(Breach("synchrony", f"{name} of {pid} is late", noun))
@@ -311,12 +393,17 @@ def _find_late(before: World, after: World) -> list[Breach]:
 
 
 def _describe_loss(before: World, action: Action, after: Step) -> str | None:
-    """Describe a message loss, if any. Dropping a Byzantine node's message is not a loss."""
-    if after.lost and not isinstance(action, Tick | Elapse):
+    """Describe a message loss, if any. A message is not lost if its receiver is down, or if its
+    sender need not have sent it, being Byzantine or having crashed in this round.
+    """
+    if after.lost and not isinstance(
+        action, Tick | Elapse
+    ):  # these drop what awaits a crashed node
         return "loss on reliable links across a partition"
-    match action:
-        case Drop(e) if not (
-            e.dst in before.down or e.src in before.corrupt or may_be_unsent(before, e)
-        ):
-            return "drop on a reliable link"
-    return None
+    if not isinstance(action, Drop):
+        return None
+    envelope = action.envelope
+    is_sender_faulty = envelope.src in before.corrupt or may_be_unsent(before, envelope)
+    if envelope.dst in before.down or is_sender_faulty:
+        return None
+    return "drop on a reliable link"

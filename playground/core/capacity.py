@@ -21,16 +21,19 @@ def require_capacity(world: World, sent: Iterable[Envelope]) -> None:
 
 
 def describe_overflow(
-    there: Iterable[Envelope], sent: Iterable[Envelope], capacity: int
+    in_flight: Iterable[Envelope], sent: Iterable[Envelope], capacity: int
 ) -> Obstacle | None:
     """Describe the first envelope that does not fit, or return None. The capacity applies to each
     message type separately.
     """
     sent = list(sent)
-    held = Counter(map(_queue_of, there)) if sent else Counter()
+    if not sent:
+        return None
+    lengths = Counter(map(_queue_of, in_flight))
     for envelope in sent:
-        held[_queue_of(envelope)] += 1
-        if held[_queue_of(envelope)] > capacity:
+        queue = _queue_of(envelope)
+        lengths[queue] += 1
+        if lengths[queue] > capacity:
             kind = type(envelope.message).__name__
             link = f"{envelope.src}>{envelope.dst}"
             summary = f"{envelope.src} cannot send {kind}: {link} is full"

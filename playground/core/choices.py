@@ -23,12 +23,17 @@ def pending_options(world: World) -> list[Option]:
     """Return all pending options in a deterministic order."""
     if not world.choosing:
         return []
-    return sorted((t for t in world.timers if isinstance(t[1].bare, Choice)), key=repr)
+    options = [(pid, timer) for pid, timer in world.timers if isinstance(timer.bare, Choice)]
+    return sorted(options, key=repr)
 
 
 def layer_options(path: Path, pid: Pid, timers: Iterable[Option]) -> list[Option]:
     """Return the pending options of one layer of a node."""
-    return [(p, t) for p, t in timers if p == pid and isinstance(t.bare, Choice) and t.path == path]
+    return [
+        (owner, timer)
+        for owner, timer in timers
+        if owner == pid and isinstance(timer.bare, Choice) and timer.path == path
+    ]
 
 
 def describe_pending_choice(world: World, pid: Pid) -> Obstacle | None:
@@ -41,7 +46,9 @@ def describe_pending_choice(world: World, pid: Pid) -> Obstacle | None:
 
 def require_decided(world: World, *pids: Pid) -> None:
     """Raise NotEnabled if any of these nodes has a pending choice."""
-    for pid in pids if world.choosing else ():
+    if not world.choosing:
+        return
+    for pid in pids:
         if why := describe_pending_choice(world, pid):
             raise NotEnabled(str(why))
 
@@ -55,6 +62,6 @@ def resolve_choice(world: World, pid: Pid, option: Timer) -> World:
     for timer in gone:
         time = time and time.unset(*timer)
     timers = world.timers.difference(gone)
-    more = any(p == pid and isinstance(t.bare, Choice) for p, t in timers)
-    choosing = world.choosing if more else world.choosing - {pid}
+    has_other_choice = any(owner == pid and isinstance(each.bare, Choice) for owner, each in timers)
+    choosing = world.choosing if has_other_choice else world.choosing - {pid}
     return replace(world, timers=timers, choosing=choosing, time=time)

@@ -32,18 +32,30 @@ def record_ask(world: World, ask: Ask, ignored: bool = False) -> World:
     """
     if not (ask.then or ask.pid in world.programs):
         return world
-    asked = ask.input
-    program = ClientProgram(ask.then) if ask.then else world.programs[ask.pid]
-    if not ask.then and not program.busy and program.inputs[0] == asked:
-        program = replace(program, inputs=program.inputs[1:])
+    if ask.then:
+        program = ClientProgram(ask.then)
+    else:
+        program = world.programs[ask.pid]
+        if not program.busy and program.inputs[0] == ask.input:  # it is the program's next input
+            program = replace(program, inputs=program.inputs[1:])
     if not program.inputs:
         return replace(world, programs=world.programs.without(ask.pid))
-    decided = program.final is not None and _is_reply(asked, program.final)
-    waits = is_answered(asked) and not decided and (not ignored or declared_reply(asked) == "final")
-    old = program.awaited
-    if waits and (old is None or (is_one_at_a_time(old) and is_one_at_a_time(asked))):
-        program = replace(program, awaited=asked)
+    if _must_await(program, ask.input, ignored):
+        program = replace(program, awaited=ask.input)
     return replace(world, programs=world.programs | {ask.pid: program})
+
+
+def _must_await(program: ClientProgram, asked: Input, ignored: bool) -> bool:
+    """Return whether the program must now wait for the answer to this input."""
+    is_decided = program.final is not None and _is_reply(asked, program.final)
+    if is_decided or not is_answered(asked):
+        return False
+    if ignored and declared_reply(asked) != "final":
+        return False
+    if program.awaited is None:
+        return True
+    # It keeps waiting for the earlier input, unless the new one makes the client abandon that.
+    return is_one_at_a_time(program.awaited) and is_one_at_a_time(asked)
 
 
 def is_answered(asked: Input) -> bool:
@@ -60,12 +72,13 @@ def owed_input(node: Role) -> Input | None:
 
 def required_inputs(world: World) -> list[Ask]:
     """Return the inputs that the users of running, correct nodes owe."""
-    return [
-        Ask(pid, due)
-        for pid, node in world.nodes.items()
-        if pid not in world.down and pid not in world.corrupt
-        if (due := owed_input(node)) is not None
-    ]
+    asks = []
+    for pid, node in world.nodes.items():
+        if pid in world.down or pid in world.corrupt:
+            continue
+        if (owed := owed_input(node)) is not None:
+            asks.append(Ask(pid, owed))
+    return asks
 
 
 def sequence_inputs(asks: Sequence[Ask]) -> list[Ask]:
@@ -74,16 +87,22 @@ def sequence_inputs(asks: Sequence[Ask]) -> list[Ask]:
     A second program would replace the first, so they are joined. The program would wait for an
     answer to a later single input, which may never come, so that input goes first.
     """
-    found: list[Ask] = []
+    arranged: list[Ask] = []
     for ask in asks:
-        at = next((i for i, a in enumerate(found) if a.pid == ask.pid and a.then), None)
+        at = _find_program(arranged, ask.pid)
         if at is None or not (ask.then or is_answered(ask.input)):
-            found.append(ask)
+            arranged.append(ask)
         elif ask.then:
-            found[at] = replace(found[at], then=(*found[at].then, ask.input, *ask.then))
+            program = arranged[at]
+            arranged[at] = replace(program, then=(*program.then, ask.input, *ask.then))
         else:
-            found.insert(at, ask)
-    return found
+            arranged.insert(at, ask)
+    return arranged
+
+
+def _find_program(asks: Sequence[Ask], pid: Pid) -> int | None:
+    """Return the index of the action that starts this client's program, if there is one."""
+    return next((i for i, ask in enumerate(asks) if ask.pid == pid and ask.then), None)
 
 
 def record_answer(world: World, pid: Pid, steps: Iterable[NodeStep]) -> Map[Pid, ClientProgram]:
@@ -93,10 +112,12 @@ def record_answer(world: World, pid: Pid, steps: Iterable[NodeStep]) -> Map[Pid,
     program = old = world.programs.get(pid)
     if program is None:
         return world.programs
-    for output in (e.output for step in steps for e in step.effects if type(e) is Emit):
+    outputs = (effect.output for step in steps for effect in step.effects if type(effect) is Emit)
+    for output in outputs:
         if program.awaited is not None and _is_reply(program.awaited, output):
             program = replace(program, awaited=None)
         rule = reply_rule(output)
+        # A final decision is output only once, so it is kept for the inputs that are still to come.
         if rule and rule.final and any(rule.fits(later, output) for later in program.inputs):
             program = replace(program, final=output)
     return world.programs if program is old else world.programs | {pid: program}

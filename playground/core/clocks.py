@@ -75,7 +75,8 @@ class Time(Record):
 
     def forget(self, pid: Pid) -> Time:
         """Remove all timers of a crashed node."""
-        return replace(self, due=self.due.without(*(t for t in self.due if t[0] == pid)))
+        own = [(owner, timer) for owner, timer in self.due if owner == pid]
+        return replace(self, due=self.due.without(*own))
 
     def adjust(self, pid: Pid, rate: Fraction | None, offset: Instant | None, strobe: bool) -> Time:
         """Change a clock's rate, shift it by an offset, or (`strobe`) set it to real time."""

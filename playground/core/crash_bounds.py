@@ -1,4 +1,10 @@
-"""Bounds on the number of crashes in a run: in total, per role, or per group of the model."""
+"""Bounds on the number of crashes in a run: in total, per role, or per group of the model.
+
+Two kinds of bound meet here. A search's *budget* (`Crashes`) says how many crashes it may try in a
+run. The model's *groups* say how many of their members may be down at the same time. Those are
+either fixed at the start (`Rules.groups`), or a function of the current world, for a protocol whose
+membership changes (`Rules.grouped`). A model without groups has one, of all the nodes that count.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +38,8 @@ def role_members(world: World, role: str) -> tuple[Pid, ...]:
 
 def _is_called(kind: type, name: str) -> bool:
     """Check the name of a class, and the alias that its module keeps if it was renamed."""
-    alias = getattr(sys.modules.get(kind.__module__), "__dict__", {}).get(name.capitalize())
+    module_names = getattr(sys.modules.get(kind.__module__), "__dict__", {})
+    alias = module_names.get(name.capitalize())
     return kind.__name__.lower() == name.lower() or alias is kind
 
 
@@ -62,23 +69,25 @@ def budget_of(world: World, crashes: Crashes) -> dict[Pid, str]:
 
     Nodes that the model's groups keep up are left out, unless a role with no other nodes is named.
     """
-    spared = {pid for members, most in _outage_limits(world) if not most for pid in members}
+    reliable_groups = (group for group in _outage_limits(world) if not group.crashes)
+    spared = {pid for group in reliable_groups for pid in group.members}
     if isinstance(crashes, int):
         spared |= world.rules.memory
         return {pid: "crashes" for pid in world.rules.pids if pid not in spared}
     found: dict[Pid, str] = {}
     for role in crashes:
         members = require_members(world, role)
-        for pid in [pid for pid in members if pid not in spared] or members:
+        crashable = [pid for pid in members if pid not in spared]
+        for pid in crashable or members:
             found.setdefault(pid, f"crashes of {role}")
     return found
 
 
 def _outage_limits(world: World) -> list[CrashGroup]:
     """Return how many nodes of each fixed group may be down, counting those that are Byzantine."""
-    spare = world.rules.model.byzantine
+    byzantine = world.rules.model.byzantine
     return [
-        CrashGroup(group.members, 0 if group.never_fails else group.crashes + spare)
+        CrashGroup(group.members, 0 if group.never_fails else group.crashes + byzantine)
         for group in world.rules.groups
     ]
 
@@ -98,12 +107,20 @@ def binding_groups(world: World, crashes: Crashes) -> list[CrashGroup]:
 
 def has_room(groups: Iterable[CrashGroup], down: Set[Pid], pid: Pid) -> bool:
     """Return whether `pid` may go down without exceeding the bound of one of its groups."""
-    return all(sum(p in down for p in members) < most for members, most in groups if pid in members)
+    return all(
+        sum(1 for member in members if member in down) < bound
+        for members, bound in groups
+        if pid in members
+    )
 
 
 def _nodes_with_role(world: World, role: type[Any]) -> list[Pid]:
-    nodes = world.nodes
-    return [pid for pid in world.rules.pids if any(isinstance(k, role) for k in kinds(nodes[pid]))]
+    """Return the nodes that have this role themselves, or in a layer."""
+    return [
+        pid
+        for pid in world.rules.pids
+        if any(isinstance(part, role) for part in kinds(world.nodes[pid]))
+    ]
 
 
 def counted_nodes(world: World) -> Sequence[Pid]:
@@ -126,43 +143,45 @@ def reliable_nodes(world: World) -> frozenset[Pid]:
 def resolve_groups(start: World) -> tuple[FixedGroup, ...]:
     """Return the model's fixed groups, and then one of the other nodes. Raises NotEnabled."""
     model = start.rules.model
-    groups = list[FixedGroup]()
-    for nodes, most in model.fixed_groups.items():
-        if isinstance(nodes, type) and not issubclass(nodes, Role):
-            raise NotEnabled(f"the model's groups name {nodes.__name__}, which is not a role")
-        if isinstance(nodes, type):  # a set-up may have no node of a role
-            name = nodes.__name__
-            members = _nodes_with_role(start, nodes)
-        else:
-            members = [nodes] if isinstance(nodes, str) else sorted(nodes)
-            name = "/".join(members)
-        if unknown := [pid for pid in members if pid not in start.nodes]:
-            raise NotEnabled(
-                f"the model's groups name the unknown node {unknown[0]!r}; "
-                f"use a role's class, or choose from {', '.join(start.rules.pids)}"
-            )
-        if members:
-            groups.append(FixedGroup(name, frozenset(members), most))
+    declared = [_resolve_group(start, key, bound) for key, bound in model.fixed_groups.items()]
+    groups = [group for group in declared if group.members]  # a set-up may have no node of a role
     if not groups:
         return ()
     counted = frozenset(counted_nodes(start)) - start.rules.memory
-    if model.byzantine and not counted.difference(*(g.members for g in groups if g.never_fails)):
+    fallible = counted.difference(*(group.members for group in groups if group.never_fails))
+    if model.byzantine and not fallible:
         raise NotEnabled(
             "the model has Byzantine nodes, but its groups say that these nodes never fail; "
             "leave the role that may be Byzantine out of the groups"
         )
     groups.sort(key=lambda group: (-group.crashes, group.name))
-    rest = counted.difference(*(group.members for group in groups))
-    return (*groups, FixedGroup("", rest, model.crashes)) if rest else tuple(groups)
+    if unlisted := counted.difference(*(group.members for group in groups)):
+        groups.append(FixedGroup("", unlisted, model.crashes))
+    return tuple(groups)
+
+
+def _resolve_group(start: World, key: type | Pid | Iterable[Pid], bound: int) -> FixedGroup:
+    """Find the nodes of one entry of the model's groups: a role, a node or several nodes."""
+    if isinstance(key, type):
+        if not issubclass(key, Role):
+            raise NotEnabled(f"the model's groups name {key.__name__}, which is not a role")
+        return FixedGroup(key.__name__, frozenset(_nodes_with_role(start, key)), bound)
+    members = [key] if isinstance(key, str) else sorted(key)
+    if unknown := [pid for pid in members if pid not in start.nodes]:
+        raise NotEnabled(
+            f"the model's groups name the unknown node {unknown[0]!r}; "
+            f"use a role's class, or choose from {', '.join(start.rules.pids)}"
+        )
+    return FixedGroup("/".join(members), frozenset(members), bound)
 
 
 def current_groups(world: World) -> Sequence[FixedGroup]:
     """Return the crash bounds that apply in this world, however the model declares them."""
     if world.rules.groups:
         return world.rules.groups
-    groups = (crash_groups(world) if world.rules.grouped else []) or [
-        CrashGroup(counted_nodes(world), world.rules.model.crashes)
-    ]
+    groups = crash_groups(world) if world.rules.grouped else []
+    if not groups:
+        groups = [CrashGroup(counted_nodes(world), world.rules.model.crashes)]
     return [FixedGroup("", frozenset(members), most) for members, most in groups]
 
 
@@ -171,7 +190,7 @@ def tolerated_crashes(world: World) -> int:
     if not world.rules.groups:
         return world.rules.model.crashes
     groups = [CrashGroup(group.members, group.crashes) for group in world.rules.groups]
-    down = set[Pid]()
+    down = set[Pid]()  # groups may overlap, so the nodes are taken down one by one while they fit
     for pid in world.rules.pids:
         if any(pid in members for members, _ in groups) and has_room(groups, down, pid):
             down.add(pid)
@@ -185,8 +204,10 @@ def note_reboot(rebooted: frozenset[Pid], world: World, action: Action) -> froze
     """
     if not (world.rules.model.byzantine and isinstance(action, Recover)):
         return rebooted
-    intolerant = (group.members for group in current_groups(world) if not group.crashes)
-    return rebooted | {action.pid} if any(action.pid in each for each in intolerant) else rebooted
+    own_groups = [group for group in current_groups(world) if action.pid in group.members]
+    if all(group.crashes for group in own_groups):  # each of them tolerates a plain crash
+        return rebooted
+    return rebooted | {action.pid}
 
 
 def crash_groups(world: World) -> list[CrashGroup]:

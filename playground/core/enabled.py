@@ -22,11 +22,16 @@ def enabled_actions(world: World) -> Iterator[Action]:
     yield from map(Deliver, arriving)
     if world.rules.model.timing == "rounds" and not (arriving or world.choosing):
         yield Tick()
-    time = world.time
-    firing = (Fire(*t) for t in sorted(world.timers, key=repr) if may_fire(world, *t))
-    yield from (fire for fire in firing if why_link_full(world, fire) is None)
-    if time and not world.choosing and (by := time_until_due(world)):
-        yield Elapse(by)
+    yield from _enabled_timers(world)
+    if world.time and not world.choosing and (duration := time_until_due(world)):
+        yield Elapse(duration)
+
+
+def _enabled_timers(world: World) -> Iterator[Fire]:
+    for pid, timer in sorted(world.timers, key=repr):
+        fire = Fire(pid, timer)
+        if may_fire(world, pid, timer) and why_link_full(world, fire) is None:
+            yield fire
 
 
 def may_fire(world: World, pid: Pid, timer: Timer) -> bool:
@@ -78,7 +83,7 @@ def next_inputs(world: World) -> list[Ask]:
 
 
 def why_link_full(world: World, action: Action) -> Obstacle | None:
-    """Return why a full link blocks this action, or None."""
+    """Return why a full link blocks this action, or None. Only a trial shows what a step sends."""
     if world.rules.model.capacity is None:
         return None
     try:
@@ -86,6 +91,6 @@ def why_link_full(world: World, action: Action) -> Obstacle | None:
     except LinkFull as full:
         obstacle: Obstacle = full.args[0]
         return obstacle
-    except CannotStep:
+    except CannotStep:  # taking the step will report that
         return None
     return None

@@ -12,7 +12,11 @@ from playground.protocol.properties import Excuse
 def list_excuses(
     actions: Iterable[Action], began_down: object, down: object, corrupt: object
 ) -> set[Excuse]:
-    """Name the faults of a run as `Property.unless` does, given who is down and who is corrupt."""
+    """Name the faults of a run as `Property.unless` does.
+
+    `began_down`, `down` and `corrupt` are the nodes that were down at the start, are down now, and
+    are Byzantine. It only matters whether there are any, so each may be a set, a mask or a Boolean.
+    """
     kinds = {type(action.input if isinstance(action, Ask) else action) for action in actions}
     happened: dict[Excuse, object] = {
         "crash": Crash in kinds or began_down,

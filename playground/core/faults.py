@@ -18,13 +18,13 @@ from playground.values import replace
 def crash_node(world: World, pid: Pid, node: Role) -> World:
     """Mark a node as down, and discard its volatile fields and timers."""
     try:
-        left = reset_volatile(node)
+        crashed = reset_volatile(node)
     except Exception as error:  # `initially` runs protocol code
         raise HandlerFailed(pid, None, error) from error
     return replace(
         world,
-        nodes=world.nodes | {pid: left},
-        timers=frozenset(t for t in world.timers if t[0] != pid),
+        nodes=world.nodes | {pid: crashed},
+        timers=frozenset((owner, timer) for owner, timer in world.timers if owner != pid),
         down=world.down | {pid},
         crash_points=world.crash_points.without(pid),
         time=world.time and world.time.forget(pid),
@@ -68,8 +68,10 @@ def unknown_node_error(world: World, pid: Pid) -> NotEnabled:
     """Return the error for an unknown node, with a suggestion."""
     from difflib import get_close_matches  # imported late to keep start-up fast
 
-    near = get_close_matches(pid, world.nodes, 1)
-    hint = f"did you mean {near[0]}?" if near else f"the nodes are {', '.join(world.rules.pids)}"
+    if similar := get_close_matches(pid, world.nodes, n=1):
+        hint = f"did you mean {similar[0]}?"
+    else:
+        hint = f"the nodes are {', '.join(world.rules.pids)}"
     return NotEnabled(f"there is no node {pid}; {hint}")
 
 

@@ -62,10 +62,10 @@ def run_handlers(
     for path, message in local:  # the list grows during the loop
         if len(node_steps) > MAX_LOCAL_STEPS:
             raise HandlerFailed(pid, event, RecursionError("it sends messages to itself forever"))
-        own = call_for(last.after, message, pid, path=path)
-        if own is None:
+        next_call = call_for(last.after, message, pid, path=path)
+        if next_call is None:
             continue
-        last = _call_handler(last.after, message, own, clock, run)
+        last = _call_handler(last.after, message, next_call, clock, run)
         node_steps.append(last)
         local += _self_messages(pid, last.effects)
     return node_steps
@@ -80,10 +80,11 @@ def _call_handler(
         raise
     except (Exception, SystemExit) as error:
         raise HandlerFailed(before.pid, event, error) from error
-    if silent_to := before._ignores:
+    if silent_to := before._ignores:  # a traitor's strategy omits the messages to these nodes
         effects = [e for e in effects if not (type(e) is Send and e.to in silent_to)]
     if RestartTimer not in map(type, effects):
         return NodeStep(before.pid, event, before, after, effects)
+    # A restart changes nothing in a world and is no crash point, so it is kept apart.
     restarted = tuple(e.timer for e in effects if type(e) is RestartTimer)
     effects = [e for e in effects if type(e) is not RestartTimer]
     return NodeStep(before.pid, event, before, after, effects, restarted)

@@ -1,7 +1,12 @@
 """Event handling in one node, which may be a stack of layers.
 
-Requests go down, indications go up, and messages and timers are routed by their layer's path. All
-interaction between a node's layers is part of one atomic step.
+Requests go down, indications (a layer's outputs) go up, and messages and timers are routed by their
+layer's path. All interaction between a node's layers is part of one atomic step.
+
+A layer does not know that it is one, so the code is recursive. A role runs a call in its direct
+sublayer, whose *place* is its field name and, for one of many instances, its key. It then *lifts*
+the sublayer's effects into its own terms: a message or timer gains the place in its path, and an
+output becomes an indication, which the role handles or else outputs itself.
 """
 
 from __future__ import annotations
@@ -31,12 +36,12 @@ from playground.protocol.events import (
 )
 from playground.protocol.execution import (
     below,
+    can_handle,
     find_handling_layer,
     layer_at,
     part_of,
     place_of,
     run_handler,
-    stack,
     with_layer,
 )
 from playground.values import Record, replace
@@ -66,15 +71,21 @@ RECOVER = LayerCall("recover")
 
 
 def call_for(node: Role, event: Event, *src: Pid, path: Path = ()) -> LayerCall | None:
-    """Return the handler call for an event in the layer at `path`, or None if it is ignored."""
+    """Return the handler call for an event in the layer at `path`, or None if it is ignored. Only a
+    message has a sender, `src`.
+    """
     kind = type(event)
     if path and not node.layers:
         return None
     if kind is Tick and node.layers:
-        return LayerCall(TICK) if any(Tick in part.handlers for _, part in stack(node)) else None
-    making = not issubclass(kind, Timer)  # a timer must not recreate a discarded layer
-    part = layer_at(node, path, making, remote=bool(src)) if path else node
-    name = part.handlers.get(kind) if part is not None else None
+        return LayerCall(TICK) if can_handle(node, Tick) else None
+    part: Role | None = node
+    if path:
+        may_create = not issubclass(kind, Timer)  # a timer must not recreate a discarded layer
+        part = layer_at(node, path, making=may_create, remote=bool(src))
+    if part is None:
+        return None
+    name = part.handlers.get(kind)
     if name is None:
         if src and hasattr(part, "__receive__"):  # its messages are only known at run time
             return LayerCall("__receive__", (*src, event), path)
@@ -123,11 +134,12 @@ def _run_in_sublayer(
     Return the updated node, and the layer's effects translated by `_lift_effects`.
     """
     layer = part_of(node, place)
-    begun: list[Effect] = []
-    if len(place) > 1 and place[1] not in getattr(node, place[0]):
-        layer, begun = run_call(layer, START, clock)
+    start_effects: list[Effect] = []
+    is_new_instance = len(place) > 1 and place[1] not in getattr(node, place[0])
+    if is_new_instance:
+        layer, start_effects = run_call(layer, START, clock)
     layer, effects = run_call(layer, call, clock)
-    return with_layer(node, place, layer), list(_lift_effects(node, place, begun + effects))
+    return with_layer(node, place, layer), list(_lift_effects(node, place, start_effects + effects))
 
 
 def route_effects(
@@ -154,7 +166,7 @@ def route_effects(
                 node, more = _deliver_carried(node, *carried, clock)
             elif call := _output_handler(node, effect):
                 node, more = _run_in_role(node, call, clock)
-            else:
+            else:  # without a handler, the role passes the output on as its own
                 done[-1] = Emit(effect.output, (effect.layer, *effect.key))
         if more:
             todo.append(iter(more))
@@ -201,6 +213,7 @@ def _unwrap_arrival(node: Role, indication: Indicate) -> tuple[Pid, Message, Pat
 def _deliver_carried(
     node: Role, src: Pid, message: Message, path: Path, clock: Instant | None
 ) -> tuple[Role, list[Effect]]:
+    """Hand a message that has arrived through a transport to the layer at `path`."""
     call = call_for(node, message, src, path=path)
     if call is None:
         return node, []
@@ -216,10 +229,10 @@ def _route_send(node: Role, place: Path, sent: Send) -> Effect:
     path = (*place, *sent.path)
     if transport is None or sent.to == node.pid:
         return Send(sent.to, sent.message, path)
-    lone = list(node._over.values()).count(transport) == 1 and len(path) == 1
-    return Request(
-        transport, Transmit(sent.to, sent.message if lone else Parcel(path, sent.message))
-    )
+    # The path can be left out if the receiving transport has only one layer to deliver to.
+    is_only_user = list(node._over.values()).count(transport) == 1 and len(path) == 1
+    body = sent.message if is_only_user else Parcel(path, sent.message)
+    return Request(transport, Transmit(sent.to, body))
 
 
 def _lift_effects(node: Role, place: Path, effects: Iterable[Effect]) -> Iterator[Effect]:
@@ -241,9 +254,9 @@ def _lift_effects(node: Role, place: Path, effects: Iterable[Effect]) -> Iterato
                 yield Write(values, (*place, *path))
             case Emit(output):
                 yield Indicate(layer, output, tuple(key))
-            case Request(below, asked, of):
-                yield Request(dotted((*place, below, *of)), asked)
-            case Indicate(below, output, of):
-                yield Indicate(dotted((*place, below, *of)), output)
+            case Request(sublayer, asked, instance):
+                yield Request(dotted((*place, sublayer, *instance)), asked)
+            case Indicate(sublayer, output, instance):
+                yield Indicate(dotted((*place, sublayer, *instance)), output)
             case _:
                 assert_never(effect)

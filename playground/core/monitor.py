@@ -1,4 +1,10 @@
-"""Checks properties along a run."""
+"""Checks properties along a run, and skips those that a step cannot have affected.
+
+A property sees the world through a view that records its *read set*: the roles whose nodes it has
+looked at, and whether it has read a clock. A check is deterministic, so its verdict stands until a
+step changes something in that set or one of its observations. Read sets only grow. A crash,
+recovery or corruption changes which nodes a query returns, so then every property is checked.
+"""
 
 from __future__ import annotations
 
@@ -27,46 +33,47 @@ class _ClockMarker(Role):
 class VisibleChange(Record):
     """The changes of one step that are visible to properties.
 
-    nodes   (before, after) for each changed node and each of its layers
-    seen    the indices in `World.ghosts` of the observations that grew
-    clocks  whether time passed or a clock was adjusted
-    moved   whether the set of crashed or corrupted nodes changed
+    nodes         (before, after) for each changed node and each of its layers
+    observations  the indices in `World.ghosts` of the observations that changed
+    clocks        whether time passed or a clock was adjusted
+    faults        whether the set of crashed or corrupted nodes changed
     """
 
     nodes: Sequence[tuple[Role, Role]] = ()
-    seen: Sequence[int] = ()
+    observations: Sequence[int] = ()
     clocks: bool = False
-    moved: bool = False
+    faults: bool = False
 
 
 class _WatchedProperty:
     """A property with its read set: the roles that it has read so far."""
 
-    def __init__(self, p: Property, observed: Sequence[Observation[object]]) -> None:
-        self.property = p
-        self._between = p.kind == "between"
-        self.role = None if p.kind == "eventually" else p.each
-        self._ghosts = frozenset(observed.index(o) for o in p.sees)
-        self._evaluated = False
+    def __init__(self, watched: Property, observed: Sequence[Observation[object]]) -> None:
+        self.property = watched
+        self.role = None if watched.kind == "eventually" else watched.each
+        """The role on whose changed nodes alone the property can be checked, if there is one."""
+        self._between = watched.kind == "between"
+        self._observations = frozenset(observed.index(each) for each in watched.sees)
+        self._evaluated = False  # until then the read set is unknown, and any change counts
         self._read: set[type[Role]] = set()
-        self._reads: dict[type[Role], bool] = {}  # cache, by node class
+        self._has_read_cache: dict[type[Role], bool] = {}
 
     def evaluate(self, *systems: World) -> Verdict:
-        known = len(self._read)
+        roles_before = len(self._read)
         try:
             verdict = self.property(
                 *[_TrackedView(system, self._read, self.property.sees) for system in systems]
             )
         except Exception as error:  # the check is protocol code
             raise PropertyFailed(self.property.name, error) from error
-        if len(self._read) > known or not self._evaluated:
+        if len(self._read) > roles_before or not self._evaluated:
             self._evaluated = True
-            self._reads.clear()
+            self._has_read_cache.clear()
         return verdict
 
     def recheck(self, before: World, after: World, change: VisibleChange) -> Verdict | None:
         """Check the property again, or return None if the change cannot affect it."""
-        if not (change.moved or self._is_affected(change)):
+        if not (change.faults or self._is_affected(change)):
             return None
         return self.evaluate(before, after) if self._between else self.evaluate(after)
 
@@ -74,9 +81,10 @@ class _WatchedProperty:
         """Check a per-node property on the changed nodes of `role`; None if there are none."""
         verdict: Verdict | None = None
         try:
-            for nodes in changed:
-                if isinstance(nodes[1], role):
-                    verdict = self.property.run_check(*(nodes if self._between else nodes[1:]))
+            for old, new in changed:
+                if isinstance(new, role):
+                    nodes = (old, new) if self._between else (new,)
+                    verdict = self.property.run_check(*nodes)
                     if not verdict:
                         break
         except Exception as error:  # the check is protocol code
@@ -89,13 +97,13 @@ class _WatchedProperty:
         for _, node in change.nodes:
             if self._has_read(type(node)):
                 return True
-        return not self._ghosts.isdisjoint(change.seen)
+        return not self._observations.isdisjoint(change.observations)
 
     def _has_read(self, role: type[Role]) -> bool:
-        has_read = self._reads.get(role)
+        has_read = self._has_read_cache.get(role)
         if has_read is None:
             has_read = not self._evaluated or issubclass(role, tuple(self._read))
-            self._reads[role] = has_read
+            self._has_read_cache[role] = has_read
         return has_read
 
 
@@ -195,31 +203,42 @@ class Monitor:
     def next(self, before: World, step: Step) -> Verdicts:
         """Return the new verdicts after a step. Omitted properties keep their previous verdict."""
         after = step.world
-        clocks = before.time is not after.time
-        moved = self._in_flight if before.network is not after.network else []
-        same = before.ghosts is after.ghosts and before.nodes is after.nodes
-        if same and not (clocks or moved):
+        change = self._find_change(before, step)
+        if change is None:
             return []
-        pids = {node_step.pid for node_step in step.node_steps}
-        change = VisibleChange(
-            nodes=[p for pid in pids for p in pair_layers(before.nodes[pid], after.nodes[pid])],
-            seen=[*changed_observations(before.ghosts, after.ghosts), *moved],
-            clocks=clocks,
-            moved=before.down is not after.down or before.corrupt is not after.corrupt,
-        )
-        if change.moved and _changes_layers(before, after):
+        if change.faults and _changes_layers(before, after):
             # A new strategy changes no field, and a property of a step expects the same layers
             # on both sides of it.
             before = after
+        # After tampering a check may loop or raise, and only a full check contains that.
+        may_check_nodes = not (change.faults or after.tampered)
         verdicts = []
         for watch in self._watches:
-            if watch.role is not None and not (change.moved or after.tampered):
+            if watch.role is not None and may_check_nodes:
                 verdict = watch.check_nodes(change.nodes, watch.role)
             else:
                 verdict = watch.recheck(before, after, change)
             if verdict is not None:
                 verdicts.append((watch.property, verdict))
         return verdicts
+
+    def _find_change(self, before: World, step: Step) -> VisibleChange | None:
+        """Return what the step has changed for properties, or None if nothing. A step keeps the
+        parts of a world that it does not change, so they are compared by identity.
+        """
+        after = step.world
+        clocks = before.time is not after.time
+        of_messages = self._in_flight if before.network is not after.network else []
+        is_same = before.ghosts is after.ghosts and before.nodes is after.nodes
+        if is_same and not (clocks or of_messages):
+            return None
+        pids = {node_step.pid for node_step in step.node_steps}
+        return VisibleChange(
+            nodes=[p for pid in pids for p in pair_layers(before.nodes[pid], after.nodes[pid])],
+            observations=[*changed_observations(before.ghosts, after.ghosts), *of_messages],
+            clocks=clocks,
+            faults=before.down is not after.down or before.corrupt is not after.corrupt,
+        )
 
 
 def _changes_layers(before: World, after: World) -> bool:

@@ -136,9 +136,9 @@ def find_reachable(start: Pid, pids: Iterable[Pid], cuts: Collection[Link]) -> s
     reached = [start]
     rest = set(pids) - {start}
     for src in reached:  # the list grows during the loop
-        near = {dst for dst in rest if (src, dst) not in cuts}
-        rest -= near
-        reached += near
+        neighbours = {dst for dst in rest if (src, dst) not in cuts}
+        rest -= neighbours
+        reached += neighbours
     return set(reached)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from playground.core import Ask, World, step
-from playground.protocol import Role
+from playground.protocol import Pid, Role
 from playground.protocol.detector import Accuse, Appoint, Clear, Detector, Oracle
 from playground.protocol.roles import stack
 
@@ -26,28 +26,39 @@ def has_detector(world: World) -> bool:
 
 def oracle_corrections(world: World) -> Iterator[Ask]:
     """Yield the reports of a perfect oracle that would change a node."""
-    return (belief for belief in oracle_reports(world) if step(world, belief).nodes != world.nodes)
+    return (report for report in oracle_reports(world) if _changes_node(world, report))
 
 
 def crash_reports(world: World) -> Iterator[Ask]:
     """Yield the reports of crashes that would change a node. A fair run withholds none of them."""
-    for report in oracle_reports(world) if world.down else ():
-        if isinstance(report.input, Accuse) and step(world, report).nodes != world.nodes:
+    if not world.down:
+        return
+    for report in oracle_reports(world):
+        if isinstance(report.input, Accuse) and _changes_node(world, report):
             yield report
 
 
+def _changes_node(world: World, report: Ask) -> bool:
+    return step(world, report).nodes != world.nodes
+
+
 def oracle_reports(world: World) -> Iterator[Ask]:
-    """Yield all reports of a perfect oracle.  The leader is the node that all follow, if it is up,
-    or else the first live node that accepts leader reports."""
+    """Yield all reports of a perfect oracle, each to the running nodes that accept it."""
     up = [pid for pid in world.rules.pids if pid not in world.down]
-    followed = {detector.leader for detector in world.up(Detector)}
-    led = [pid for pid in up if Appoint in detector_inputs(world.nodes[pid]).values()]
-    candidates = [pid for pid in up if followed == {pid}] or led
+    accepted = {pid: set(detector_inputs(world.nodes[pid]).values()) for pid in up}
+    leader = _find_followed_leader(world, up)
     for pid in up:
-        taken = set(detector_inputs(world.nodes[pid]).values())
-        for who in world.rules.pids:
-            belief = Clear if who in up else Accuse
-            if who != pid and belief in taken:
-                yield Ask(pid, belief(who))
-        if Appoint in taken:
-            yield Ask(pid, Appoint(candidates[0]))
+        for other in world.rules.pids:
+            report = Clear if other in up else Accuse
+            if other != pid and report in accepted[pid]:
+                yield Ask(pid, report(other))
+        if Appoint in accepted[pid]:
+            if leader is None:  # the first running node that accepts such a report becomes it
+                leader = pid
+            yield Ask(pid, Appoint(leader))
+
+
+def _find_followed_leader(world: World, up: list[Pid]) -> Pid | None:
+    """Return the leader that all running nodes follow, if they agree and it is up."""
+    followed = {detector.leader for detector in world.up(Detector)}
+    return next((pid for pid in up if followed == {pid}), None)

@@ -43,7 +43,7 @@ class CopiedMap(dict[K, V]):
         del copy[key]
         return copy
 
-    def __hash__(self) -> int:  # type: ignore[override]
+    def __hash__(self) -> int:  # type: ignore[override]  # a dict has no hash
         try:
             return self._hash
         except AttributeError:
@@ -76,9 +76,9 @@ class ShardedMap(Mapping[K, V]):
     def set(self, key: K, value: V) -> ShardedMap[K, V]:
         shards = self._shards.copy()
         at = hash(key) % SHARD_COUNT
-        new = key not in shards[at]
+        size = self._size if key in shards[at] else self._size + 1
         shards[at] = {**shards[at], key: value}
-        return ShardedMap(shards, self._size + new)
+        return ShardedMap(shards, size)
 
     def delete(self, key: K) -> ShardedMap[K, V]:
         """Return a copy without the key. Raises KeyError if it is missing."""

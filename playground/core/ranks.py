@@ -3,7 +3,8 @@
 Ballots only grow, so duelling proposers never repeat a state. Replacing each ballot number by its
 rank among those in use exposes the cycle. This applies to numbers whose type is annotated with
 `ranked`; numbers up to 0 mean "none" and are kept. A ballot that gains on the next higher one will
-eventually overtake it, so that is not a cycle.
+eventually overtake it, so that is not a cycle. For example, the ballots 3 and 4 have the ranks 1
+and 2, and so have 5 and 6: a run from the first pair to the second may be a cycle.
 
 Likewise, time only advances, so a node that sends heartbeats never repeats a state unless each time
 is replaced by its distance from now on the node's clock. This applies to times annotated with
@@ -36,11 +37,12 @@ Rename = Callable[[Any, Any], Any]
 def canonical_key(world: World) -> tuple[Any, ...]:
     """Return a key that ignores ballot numbers beyond their rank, and undeliverable messages."""
     messages = _list_reachable(world)
-    rank = {n: i for i, n in enumerate(_numbers_in_use(world), start=1)}
+    ranks = {number: rank for rank, number in enumerate(_numbers_in_use(world), start=1)}
 
     def rename(part: Any, pid: Pid) -> Any:
         now = world.time.local(pid) if world.time else TIME_ORIGIN
-        return _normalise(now, tuple((n, rank[n]) for n in _ranked_numbers(part)), part)
+        # Passing only the part's own numbers lets worlds share the cached result.
+        return _normalise(now, tuple((n, ranks[n]) for n in _ranked_numbers(part)), part)
 
     return (
         tuple(rename(node, pid) for pid, node in world.nodes.items()),
@@ -61,7 +63,7 @@ def shift_invariant_key(world: World, period: int) -> tuple[Any, ...]:
     flying = sorted(world.network, key=lambda e: (e.src, e.dst))
     parts = [*world.nodes.values(), *(e.message for e in flying), *(t for _, t in world.timers)]
     lowest = min((n for part in parts for n in _ranked_numbers(part)), default=1)
-    shift = (lowest - 1) // period * period
+    shift = (lowest - 1) // period * period  # the largest that keeps all numbers positive
 
     def lower(part: Any) -> Any:
         return _normalise(TIME_ORIGIN, tuple((n, n - shift) for n in _ranked_numbers(part)), part)
@@ -80,8 +82,12 @@ def is_overtaking(before: World, after: World) -> bool:
     """Return whether the gap between two adjacent ballot numbers is smaller in `after` than in
     `before`. Both worlds must contain equally many distinct ballot numbers.
     """
-    pairs = zip(pairwise(_numbers_in_use(before)), pairwise(_numbers_in_use(after)), strict=True)
-    return any(high - low > above - below for (low, high), (below, above) in pairs)
+    gaps = zip(_list_gaps(before), _list_gaps(after), strict=True)
+    return any(new_gap < old_gap for old_gap, new_gap in gaps)
+
+
+def _list_gaps(world: World) -> list[int]:
+    return [high - low for low, high in pairwise(_numbers_in_use(world))]
 
 
 def _list_reachable(world: World) -> list[Envelope]:
@@ -108,14 +114,16 @@ def _ranked_numbers(part: Any) -> frozenset[int]:
 @lru_cache(maxsize=4096)
 def _normalise(now: Instant, ranks: tuple[tuple[int, int], ...], part: Any) -> Any:
     """Replace the numbers in a node, message or timer by ranks, and its times by offsets."""
-    rank = dict(ranks)
+    rank_of = dict(ranks)
 
-    def called(value: Any, kind: Any) -> Any:
+    def rename(value: Any, kind: Any) -> Any:
         if _has_mark(deadline, kind):
             return max(value - now, 0)
-        return value - now if _has_mark(moment, kind) else rank.get(value, value)
+        if _has_mark(moment, kind):
+            return value - now
+        return rank_of.get(value, value)
 
-    return _rename_value(part, type(part), called)
+    return _rename_value(part, type(part), rename)
 
 
 def _time_until_due(world: World, pid: Pid, timer: Timer) -> Instant | None:
@@ -125,6 +133,7 @@ def _time_until_due(world: World, pid: Pid, timer: Timer) -> Instant | None:
 
 
 def _find_numbers(value: Any, kind: Any) -> Iterator[int]:
+    """Yield the ranked numbers in a value whose declared type is `kind`."""
     kind = select_member(value, kind)
     if _has_mark(ranked, kind):
         if isinstance(value, int):
@@ -135,10 +144,16 @@ def _find_numbers(value: Any, kind: Any) -> Iterator[int]:
 
 
 def _rename_value(value: Any, kind: Any, rename: Rename) -> Any:
+    """Return a hashable stand-in for a value, with its ranked numbers and times renamed."""
     kind = select_member(value, kind)
-    if _has_mark(ranked, kind) if isinstance(value, int) else _is_time(kind):
+    is_marked = _has_mark(ranked, kind) if isinstance(value, int) else _is_time(kind)
+    if is_marked:
         return rename(value, kind)
-    parts = tuple(_rename_value(p, k, rename) for _, p, k in list_parts(value, kind, keys=True))
+    parts = tuple(
+        _rename_value(part, part_kind, rename)
+        for _, part, part_kind in list_parts(value, kind, keys=True)
+    )
+    # A collection whose type does not declare its parts lists none, and stays as it is.
     match value:
         case frozenset():
             return frozenset(parts) if parts else value

@@ -1,4 +1,10 @@
-"""The step function: `step(world, action)` defines the semantics of every action."""
+"""The step function: `step(world, action)` defines the semantics of every action.
+
+A fault only edits the world. An event at a node (a message, timer or input) takes two phases:
+`run_handlers` computes the node's new state and a list of effects, and `_apply` carries those out
+on the network, the timers and the observations. Worlds are immutable, so a step that raises in
+either phase changes nothing.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +41,7 @@ from playground.core.choices import (
     resolve_choice,
 )
 from playground.core.client_programs import record_answer, record_ask
-from playground.core.clocks import start_clocks
+from playground.core.clocks import Time, start_clocks
 from playground.core.crash_bounds import is_refined_by_groups, resolve_groups
 from playground.core.errors import DiscardedStep, HandlerFailed, NotEnabled
 from playground.core.faults import (
@@ -54,7 +60,18 @@ from playground.core.layers import RECOVER, START, LayerCall, call_for
 from playground.core.network import Bag, Envelope, Fifo
 from playground.core.world import Rules, World
 from playground.nouns import add_article
-from playground.protocol import Choice, Event, Input, Instant, Message, Model, Pid, Role, Signed
+from playground.protocol import (
+    Choice,
+    Event,
+    Input,
+    Instant,
+    Message,
+    Model,
+    Pid,
+    Role,
+    Signed,
+    Timer,
+)
 from playground.protocol.channels import said
 from playground.protocol.containment import NotDeterministic, bounded, in_plain_words, point_at
 from playground.protocol.crypto import needed, unproved
@@ -75,6 +92,9 @@ from playground.protocol.model import Auth
 from playground.protocol.observations import NodeStep, Observation
 from playground.values import Map, Record, replace
 
+_Timers = frozenset[tuple[Pid, Timer]]
+_TIMER_EFFECTS = (SetTimer, CancelTimer, Choose)
+
 
 class Step(Record):
     """The result of an action: the new world, and a record of what happened."""
@@ -91,6 +111,7 @@ class Step(Record):
         return (
             bool(self.sent)
             or pid in self.world.down
+            # Tuples compare by identity first, which is quick for what has not changed.
             or (before.nodes[pid], before.timers) != (self.world.nodes[pid], self.world.timers)
             or any(done.restarted for done in self.node_steps)
             or any(type(effect) is Emit for done in self.node_steps for effect in done.effects)
@@ -125,6 +146,7 @@ def start_nodes(nodes: Sequence[Role], model: Model, observed: Iterable[Observat
         done = _run(world, node.pid, None, START)
         world = done.world
         node_steps += done.node_steps
+    # A model's groups may depend on the nodes' state, so they are known only after the start.
     rules = replace(rules, grouped=is_refined_by_groups(world), groups=resolve_groups(world))
     return Step(replace(world, rules=rules), tuple(node_steps))
 
@@ -140,33 +162,22 @@ def perform(world: World, action: Action) -> Step:
         case Deliver(envelope):
             return _deliver(world, envelope)
         case Fire(pid, timer):
-            if (pid, timer) not in world.timers:
-                raise NotEnabled(f"{pid} has not set {timer}")
-            if isinstance(timer.bare, Choice):
-                return _react(resolve_choice(world, pid, timer), pid, timer.bare, path=timer.path)
-            require_decided(world, pid)
-            return _react(without_timer(world, pid, timer), pid, timer.bare, path=timer.path)
-        case Ask(pid, what):
-            require_up(world, pid)
-            require_decided(world, pid)
-            path = _input_path(world.nodes[pid], what)
-            done = _react(record_ask(world, action), pid, what, path=path)
-            if pid in done.world.programs and not done.has_effect(world, pid):
-                programs = record_ask(world, action, ignored=True).programs
-                return replace(done, world=replace(done.world, programs=programs))
-            return done
+            return _fire(world, pid, timer)
+        case Ask():
+            return _ask(world, action)
         case Drop(envelope, position):
             return Step(replace(world, network=world.network.swap(envelope, position, ())))
         case Duplicate(envelope):
-            world.network.take(envelope)
+            _require_in_flight(world, envelope)
             return _put_in_flight(world, envelope)
         case Replay(envelope):
             return _put_in_flight(world, envelope)
         case Forge(envelope):
             require_known(world, envelope.dst)
-            return _put_in_flight(*forge_envelope(world, envelope))
+            world, forgery = forge_envelope(world, envelope)
+            return _put_in_flight(world, forgery)
         case Edit(envelope, message, position):
-            world.network.take(envelope)
+            _require_in_flight(world, envelope)
             world, edited = forge_envelope(world, replace(envelope, message=message))
             network = world.network.swap(envelope, position, (edited,))
             return Step(replace(world, network=network), sent=(edited,))
@@ -197,6 +208,31 @@ def perform(world: World, action: Action) -> Step:
             assert_never(action)
 
 
+def _fire(world: World, pid: Pid, timer: Timer) -> Step:
+    """Fire a timer, or pick an option of a pending choice, which is stored as a timer."""
+    if (pid, timer) not in world.timers:
+        raise NotEnabled(f"{pid} has not set {timer}")
+    if isinstance(timer.bare, Choice):
+        world = resolve_choice(world, pid, timer)
+    else:
+        require_decided(world, pid)
+        world = without_timer(world, pid, timer)
+    return _react(world, pid, timer.bare, path=timer.path)
+
+
+def _ask(world: World, ask: Ask) -> Step:
+    pid = ask.pid
+    require_up(world, pid)
+    require_decided(world, pid)
+    path = _input_path(world.nodes[pid], ask.input)
+    result = _react(record_ask(world, ask), pid, ask.input, path=path)
+    if pid in result.world.programs and not result.has_effect(world, pid):
+        # The node has ignored the input, so its client may have no answer to wait for.
+        programs = record_ask(world, ask, ignored=True).programs
+        return replace(result, world=replace(result.world, programs=programs))
+    return result
+
+
 def _tick(world: World) -> Step:
     """End the round at every running node. Messages to crashed nodes are lost; any other message
     still in flight is late.
@@ -225,9 +261,9 @@ def _elapse(world: World, by: Instant) -> Step:
     require_decided(world, *world.rules.pids)
     lost: tuple[Envelope, ...] = ()
     if delay is not None and world.down:
-        old = time.now - delay
+        overdue_before = time.now - delay
         waiting = [e for e in world.network if e.dst in world.down]
-        lost = tuple(e for e in waiting if e.at is not None and e.at < old)
+        lost = tuple(e for e in waiting if e.at is not None and e.at < overdue_before)
     return Step(replace(remove_envelopes(world, lost), time=time), lost=lost)
 
 
@@ -242,6 +278,7 @@ def _deliver(world: World, envelope: Envelope) -> Step:
 
 
 def _react(world: World, pid: Pid, event: Event, *src: Pid, path: Path = ()) -> Step:
+    """Let the layer at `path` of a node handle an event. Only a message has a sender, `src`."""
     call = call_for(world.nodes[pid], event, *src, path=path)
     if call is None:  # the role has no handler for this event
         return Step(world)
@@ -281,7 +318,9 @@ def _input_path(node: Role, asked: Input) -> Path:
 
 
 def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> Step:
-    """Apply the effects in order, and update the observations."""
+    """Give the node its state `after` the step, apply the effects in order, and update the
+    observations. Disk writes, outputs and events between layers change nothing outside the node.
+    """
     network = world.network
     timers = world.timers
     time = world.time
@@ -294,7 +333,7 @@ def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> S
         for effect in node_step.effects:
             if isinstance(effect, Send):
                 to = effect.to
-                if to == pid:
+                if to == pid:  # a later one of these node steps has handled it
                     continue
                 if to not in world.nodes:
                     world = _add_standby(world, after, to, node_step)
@@ -309,19 +348,10 @@ def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> S
                         network = network.put(envelope)
                     except TypeError as error:  # the message holds a mutable value
                         raise _refuse_effect(node_step, error) from error
-            elif isinstance(effect, SetTimer):
-                timers |= {(pid, effect.timer)}
-                time = time and time.set(pid, effect)
-            elif isinstance(effect, CancelTimer):
-                timers -= {(pid, effect.timer)}
-                time = time and time.unset(pid, effect.timer)
-            elif isinstance(effect, Choose):
-                if layer_options(effect.options[0].path, pid, timers):
-                    raise _refuse_effect(node_step, ValueError(ONE_CHOICE_MESSAGE))
-                choosing |= {pid}
-                timers |= {(pid, option) for option in effect.options}
-                for option in effect.options:
-                    time = time and time.set(pid, SetTimer(option))
+            elif isinstance(effect, _TIMER_EFFECTS):
+                timers, time = _apply_to_timers(effect, node_step, timers, time)
+                if type(effect) is Choose:
+                    choosing |= {pid}
     if world.rules.model.capacity is not None:
         require_capacity(world, sent)
     spoken = world.spoken
@@ -341,6 +371,22 @@ def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> S
     return Step(world, tuple(node_steps), tuple(sent), tuple(lost))
 
 
+def _apply_to_timers(
+    effect: SetTimer | CancelTimer | Choose, node_step: NodeStep, timers: _Timers, time: Time | None
+) -> tuple[_Timers, Time | None]:
+    """Return the timers after an effect and, in a timed model, the time with their due times."""
+    pid = node_step.pid
+    if isinstance(effect, SetTimer):
+        return timers | {(pid, effect.timer)}, time and time.set(pid, effect)
+    if isinstance(effect, CancelTimer):
+        return timers - {(pid, effect.timer)}, time and time.unset(pid, effect.timer)
+    if layer_options(effect.options[0].path, pid, timers):
+        raise _refuse_effect(node_step, ValueError(ONE_CHOICE_MESSAGE))
+    for option in effect.options:  # each is a timer that is due at once
+        time = time and time.set(pid, SetTimer(option))
+    return timers | {(pid, option) for option in effect.options}, time
+
+
 def _refuse_effect(node_step: NodeStep, error: Exception) -> HandlerFailed:
     """Return the failure for an invalid effect, located at the handler, which has returned."""
     node = node_step.after
@@ -358,7 +404,8 @@ def _add_standby(world: World, sender: Role, pid: Pid, node_step: NodeStep) -> W
     will use. Such a node is passive, so it is not started.
     """
     provide = getattr(sender, "__standby__", None)
-    if (node := provide and provide(pid)) is None:
+    node = None if provide is None else provide(pid)
+    if node is None:
         raise _refuse_effect(node_step, ValueError(unknown_node_error(world, pid)))
     rules = replace(world.rules, pids=(*world.rules.pids, pid))
     return replace(world, rules=rules, nodes=world.nodes | {pid: node})
@@ -368,11 +415,20 @@ def sent_signatures(node_steps: list[NodeStep], auth: Auth) -> frozenset[Signed]
     """Return the signatures and MACs that these steps sent, which the adversary can now copy. They
     include those in message fields and those on whole signed messages.
     """
-    sends = [(h.pid, m) for h in node_steps for e in h.effects if (m := said(e)) is not None]
-    different = {id(message): message for _, message in sends}.values()  # one for all receivers
-    inside = {s for message in different for s in needed(message, auth, frozenset())}
-    signed = [Signed(m, pid) for pid, m in sends if isinstance(m, Message) and type(m).signed]
-    return frozenset(inside.union(signed if auth == "sig" else ()))
+    sends = [
+        (node_step.pid, message)
+        for node_step in node_steps
+        for message in map(said, node_step.effects)
+        if message is not None
+    ]
+    # A broadcast sends one object to all receivers, which is searched only once.
+    distinct = {id(message): message for _, message in sends}.values()
+    proofs = {proof for message in distinct for proof in needed(message, auth, keys=frozenset())}
+    if auth == "sig":
+        for pid, message in sends:
+            if isinstance(message, Message) and type(message).signed:
+                proofs.add(Signed(message, pid))
+    return frozenset(proofs)
 
 
 def observe(world: World, node_steps: list[NodeStep]) -> tuple[Any, ...]:
@@ -388,23 +444,27 @@ def observe(world: World, node_steps: list[NodeStep]) -> tuple[Any, ...]:
 
 
 def _run_until_crash(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
-    """Run a step up to the node's crash point, then crash the node."""
-    left = world.crash_points[pid]
-    cleared = replace(world, crash_points=world.crash_points.without(pid))
-    whole = _run(cleared, pid, event, call)
-    done: list[NodeStep] = []
-    disk = world.nodes[pid]
-    for node_step in whole.node_steps:
-        effects = list(node_step.effects)[:left]
+    """Run a step up to the node's crash point, then crash the node.
+
+    A handler cannot be stopped midway. So the whole step runs on trial, and only its first effects
+    are applied, to a node that has changed by nothing but their disk writes.
+    """
+    remaining = world.crash_points[pid]
+    world = replace(world, crash_points=world.crash_points.without(pid))
+    trial = _run(world, pid, event, call)
+    node = world.nodes[pid]
+    node_steps: list[NodeStep] = []
+    for node_step in trial.node_steps:
+        effects = list(node_step.effects)[:remaining]
         for effect in effects:
             if type(effect) is Write:
-                disk = apply_write(disk, effect, node_step.after)
-        done.append(replace(node_step, after=disk, effects=effects, interrupted=True))
-        left -= len(effects)
-        if not left:
+                node = apply_write(node, effect, node_step.after)
+        node_steps.append(replace(node_step, after=node, effects=effects, interrupted=True))
+        remaining -= len(effects)
+        if not remaining:
             break
-    cut_short = _apply(cleared, pid, disk, done)
-    return replace(cut_short, world=_crash(cut_short.world, pid, disk), discarded=whole.discarded)
+    cut_short = _apply(world, pid, node, node_steps)
+    return replace(cut_short, world=_crash(cut_short.world, pid, node), discarded=trial.discarded)
 
 
 def _crash(world: World, pid: Pid, node: Role) -> World:
@@ -429,6 +489,10 @@ def _cut_links(world: World, links: frozenset[tuple[Pid, Pid]]) -> Step:
     world = replace(world, cuts=world.cuts | links)
     lost = tuple(e for e in world.network if is_dropped_by_partition(world, e))
     return Step(remove_envelopes(world, lost), lost=lost)
+
+
+def _require_in_flight(world: World, envelope: Envelope) -> None:
+    world.network.take(envelope)  # raises NotEnabled; the network without it is not needed
 
 
 def _put_in_flight(world: World, envelope: Envelope) -> Step:
