@@ -1,8 +1,9 @@
 """Keeps the former names of parameters and methods working for existing protocol files.
 
 Released roles have gained members, and some methods were renamed. A user's subclass may have such
-a name by coincidence: `history` lists the names, `reading` decides what the class means, and
-`linking` makes it behave so. Nothing outside this folder needs to know more.
+a name by coincidence: `history` lists the names, `inspection` examines the class's members,
+`reading` decides what the class means, and `linking` makes it behave so. Nothing outside this
+folder needs to know more.
 """
 
 from __future__ import annotations
@@ -13,16 +14,21 @@ from typing import Any, TypeVar, cast
 
 from playground.protocol.aliases.history import declare
 from playground.protocol.aliases.history import find_current_name as find_current_name
+from playground.protocol.aliases.inspection import find_uses
+from playground.protocol.aliases.inspection import uses_inherited as uses_inherited
 from playground.protocol.aliases.linking import find_handler_name as find_handler_name
 from playground.protocol.aliases.linking import is_own_member as is_own_member
 from playground.protocol.aliases.linking import link_members as link_members
 from playground.protocol.aliases.reading import UNREACHED_NAME as UNREACHED_NAME
-from playground.protocol.aliases.reading import list_uses as list_uses
 
 __all__ = ["former_names"]
 
 C = TypeVar("C", bound=Callable[..., Any])
 R = TypeVar("R", bound=type)
+
+
+def list_uses(member: Any) -> list[str]:  # TEMPORARY
+    return [f"super.{use.name}" if use.is_through_base else use.name for use in find_uses(member)]
 
 
 def keyword_alias(old: str, new: str) -> Callable[[C], C]:
@@ -52,10 +58,12 @@ def former_names(*added: str, **renamed: str) -> Callable[[R], R]:
 
     def decorate(role: R) -> R:
         declare(role, dict.fromkeys(added, "") | {new: old for old, new in renamed.items()})
+        # The role, and any subclasses that it has by now, were defined without these names.
         pending: list[type] = [role]
         while pending:
-            with link_members(each := pending.pop()):
-                pending += each.__subclasses__()
+            cls = pending.pop()
+            with link_members(cls):
+                pending += cls.__subclasses__()
         return role
 
     return decorate

@@ -1,4 +1,9 @@
-"""The names of a role that some version of it lacked, from `members.toml` and from declarations."""
+"""The names of a role that some version of it lacked, from `members.toml` and from declarations.
+
+`members.toml` records the release in which each *included* role, one that comes with the
+playground, got each member. Releases are numbered from 0 in the order of that file. `former_names`
+declares which of these members are renamed methods.
+"""
 
 from __future__ import annotations
 
@@ -16,13 +21,18 @@ _FORMER_NAMES = WeakKeyDictionary[type, dict[str, str]]()
 class Name(NamedTuple):
     """A name that the author of a subclass may never have seen."""
 
-    owner: type
-    twin: str  # the other name of a renamed method
+    owner: type  # the role from which a subclass inherits it
+    twin: str  # the other name of a renamed method, or ""
     since: int  # the number of the release that introduced this name, or replaced a former one
     is_former: bool = False
 
 
+_UNRECORDED = sys.maxsize
+"""The release of a name that `members.toml` lacks, which counts as later than all others."""
+
+
 def declare(role: type, formerly: dict[str, str]) -> None:
+    """Record a role's new method names, each with its former one or ""."""
     _FORMER_NAMES.setdefault(role, {}).update(formerly)
 
 
@@ -31,9 +41,9 @@ def list_declared(role: type) -> dict[str, Name]:
     names = {}
     for base in reversed(role.__mro__):
         for new, old in _FORMER_NAMES.get(base, {}).items():
-            names[new] = Name(base, old, sys.maxsize)
+            names[new] = Name(base, old, _UNRECORDED)
             if old:
-                names[old] = Name(base, new, sys.maxsize, is_former=True)
+                names[old] = Name(base, new, _UNRECORDED, is_former=True)
     return names
 
 
@@ -62,26 +72,50 @@ def read_history(role: type) -> tuple[int, dict[str, Name]]:
     they gained after it or declare.
     """
     names = list_declared(role)
+    if is_included(role):
+        return 0, names
     first = 0
-    seen = set[type]()
-    for owner in () if is_included(role) else role.__mro__:
-        if is_included(owner) and owner not in seen and (own := _find_entry(owner)):
-            seen.update(owner.__mro__)
-            first, since = max(first, min(own)), list_members(owner)
-            for name, each in names.items():
-                current = each.twin if each.is_former else name
-                names[name] = each._replace(since=since.get(current, each.since))
-            names = {n: Name(owner, "", at) for n, at in since.items() if at > min(own)} | names
+    for owner in _list_recorded_bases(role):
+        first_of_owner = min(_find_entry(owner))
+        first = max(first, first_of_owner)
+        releases = list_members(owner)
+        gained = {
+            name: Name(owner, twin="", since=release)
+            for name, release in releases.items()
+            if release > first_of_owner
+        }
+        names = gained | _date_names(names, releases)
     return first, names
+
+
+def _list_recorded_bases(role: type) -> list[type]:
+    """Return the included bases that have a record, except the bases of others among them."""
+    found: list[type] = []
+    for base in role.__mro__:
+        is_covered = any(base in other.__mro__ for other in found)
+        if is_included(base) and not is_covered and _find_entry(base):
+            found.append(base)
+    return found
+
+
+def _date_names(names: dict[str, Name], releases: dict[str, int]) -> dict[str, Name]:
+    """Give the names their recorded releases. A former name gets that of its replacement."""
+    dated = {}
+    for name, about in names.items():
+        current = about.twin if about.is_former else name
+        dated[name] = about._replace(since=releases.get(current, about.since))
+    return dated
 
 
 def list_members(role: type) -> dict[str, int]:
     """Return the recorded members of a role and its bases, each with its first release."""
     entries = sorted(item for base in role.__mro__ for item in _find_entry(base).items())
+    # The earliest release comes last, so that it prevails.
     return {name: release for release, names in reversed(entries) for name in names}
 
 
 def _find_entry(role: type) -> dict[int, list[str]]:
+    """Return the members that this class itself gained, by release; {} if it has no record."""
     return load_record().get(f"{role.__module__}.{role.__qualname__}", {})
 
 

@@ -1,25 +1,40 @@
 """Decides whether a member of a user's class is its own, or overrides one of the same name.
 
 A file written before `win` became `become_leader` may have its own `become_leader`, and a later one
-its own `win`. Nothing states a file's age, so the class's code decides; in doubt, it is warned.
+its own `win`. Nothing states a file's age, so the class's code decides. Here `win` is a *former*
+name and `become_leader` a *new* one, and each is the other's *twin*. A member that a role has
+gained has a new name and no twin. The first of three steps that gives a verdict counts:
+
+1. The member alone may show it, by `@override`, a call of `super()`, or parameters that do not fit.
+2. The other names in the class show which releases its author knew. One who knew a name means the
+   inherited member by it, and one who did not, and calls the member, means a helper.
+3. Otherwise the class keeps the reading of the last release that accepted it, and gets a warning
+   unless the member can hardly be anything but an override.
+
+docs/compatibility.md states the same rules for users.
 """
 
 from __future__ import annotations
 
-import dis
 import re
 import sys
-from collections.abc import Iterator, Mapping
-from dataclasses import MISSING, Field
+from collections.abc import Mapping
+from dataclasses import Field
 from functools import cache
-from inspect import getattr_static, signature, unwrap
-from itertools import pairwise
-from numbers import Number
-from types import CodeType
+from inspect import getattr_static
 from typing import Any
 from warnings import warn_explicit
 
 from playground.protocol.aliases.history import Name
+from playground.protocol.aliases.inspection import (
+    Use,
+    can_replace,
+    find_uses,
+    get_code,
+    get_function,
+    list_defined,
+    list_parameters,
+)
 from playground.protocol.fields import assigned_in
 
 _RENAMING_RELEASE = 3
@@ -32,8 +47,13 @@ release could run them, so they are written for today's roles.
 
 
 class Reading:
-    """What a class, which is `role` or one of its mixins, means by its members. `defined` holds the
-    names in all the user's classes of that role; `first` is the earliest release that it fits.
+    """What a class means by its members. Each verdict is True for a member of the user's own, False
+    for an override, and None if that step leaves it open.
+
+    cls      the class, which is `role` or one of its mixins
+    names    the former and new names of the role's included bases
+    defined  those of them that any of the user's classes of that role defines
+    first    the earliest release that had all these bases
     """
 
     def __init__(
@@ -42,174 +62,162 @@ class Reading:
         self._cls = cls
         self._names = names
         self._members = list_defined(cls)
-        self._uses = {name: set(list_uses(member)) for name, member in self._members.items()}
-        callers = [*self._uses.values(), *map(list_uses, vars(role).values())]
-        self._used = {use.removeprefix("super.") for uses in callers for use in uses}
-        self.signs = {name: self._find_sign(name) for name in self._members if name in names}
-        """Whether each member is the user's own, or None if the member alone does not show it."""
+        all_members = [*self._members.values(), *vars(role).values()]
+        self._used = {use.name for member in all_members for use in find_uses(member)}
+        self.evident = {name: self._judge_alone(name) for name in self._members if name in names}
+        """The verdicts of step 1."""
 
+        # The author knew the inherited members that the class uses, or evidently overrides.
         self._borrowed = (self._used - defined) & names.keys()
-        known = self._borrowed | {name for name, own in self.signs.items() if own is False}
-        self._age = max([first, *(names[k].since for k in known if not names[k].is_former)])
-        if cls.__name__ in getattr(sys.modules.get(cls.__module__), UNREACHED_NAME, ()):
-            self._age = sys.maxsize
-        uncalled = {name for name, own in self.signs.items() if own is None} - self._used
-        self._former = {name for name in known | uncalled if names[name].is_former}
+        known = self._borrowed | self._select_evident(False)
+        self._latest_release = self._find_latest_release(known, first)
+        # A member that the class never calls would be pointless unless it overrides.
+        uncalled = self._select_evident(None) - self._used
+        self._known_former = {name for name in known | uncalled if names[name].is_former}
 
-    def _find_sign(self, name: str) -> bool | None:
-        member = self._members[name]
-        about = self._names[name]
-        annotation = vars(self._cls).get("__annotations__", {}).get(name, "")
-        marked = getattr(_get_function(member), "__override__", False)
-        if marked or re.search(r"\boverride\b", str(annotation)):
-            return False
-        if f"super.{name}" in self._uses[name]:
-            return False
-        if about.twin in self._uses[name]:  # as an override, it would call itself
-            return True
-        events = set(getattr(member, "__upon__", ()))
-        if events and events.isdisjoint(self._list_events(name)):
-            return True
-        return None if _can_replace(member, self._get_inherited(name)) else True
+    def _select_evident(self, verdict: bool | None) -> set[str]:
+        return {name for name, each in self.evident.items() if each is verdict}
+
+    def _find_latest_release(self, known: set[str], first: int) -> int:
+        """Return the latest release that the author has certainly seen."""
+        if self._cls.__name__ in getattr(sys.modules.get(self._cls.__module__), UNREACHED_NAME, ()):
+            return sys.maxsize
+        new_names = [self._names[name] for name in known if not self._names[name].is_former]
+        return max([first, *(about.since for about in new_names)])
 
     def is_own(self, name: str) -> bool:
-        """Return whether a member is the user's own. In doubt, warn and keep the reading that the
-        class had in the last release that accepted it.
-        """
-        if (sign := self.signs[name]) is not None:
-            return sign
+        """Return whether a member is the user's own, with a warning if that is only a guess."""
+        if (verdict := self.evident[name]) is not None:
+            return verdict
+        is_former = self._names[name].is_former
+        verdict = self._judge_former_name(name) if is_former else self._judge_new_name(name)
+        if verdict is not None:
+            return verdict
+        guess = False if is_former else self._guess_new_name(name)
+        if self._needs_warning(name):
+            self._warn(name, guess)
+        return guess
+
+    # ---- step 1: the member alone
+
+    def _judge_alone(self, name: str) -> bool | None:
         member = self._members[name]
-        rule = self._get_inherited(name)
-        about = self._names[name]
-        is_called = name in self._used
-        is_handler = hasattr(member, "__upon__")
-        is_alike = _list_parameters(member) == _list_parameters(rule)
-        is_newer = self._age >= about.since
-        is_older = any(self._names[each].since <= about.since for each in self._former - {name})
-        if about.is_former:
-            if self.signs.get(about.twin) is False:
-                return True
-            if is_older or is_handler:
-                return False
-            if is_called and (is_newer or not is_alike):
-                return True
-            own = False
-        else:
-            if about.twin in self._borrowed or (
-                about.twin in self.signs and not self.is_own(about.twin)
-            ):
-                return True
-            if is_newer or (is_handler and not is_older):
-                return False
-            if is_handler or (is_called and (is_older or not is_alike)):
-                return True
-            has_renamed = any(each.is_former for each in self._names.values())
-            own = is_called and has_renamed and about.since >= _RENAMING_RELEASE
-            if isinstance(rule, Field):  # to declare it again would be pointless
-                is_same = getattr(member, "metadata", {}).keys() == rule.metadata.keys()
-                own = is_same and name in assigned_in(self._members)
+        uses = set(find_uses(member))
+        if self._is_marked_as_override(name) or Use(name, is_through_base=True) in uses:
+            return False
+        if Use(self._names[name].twin) in uses:  # as an override, it would call itself
+            return True
+        events = set(getattr(member, "__upon__", ()))
+        if events and events.isdisjoint(self._list_inherited_events(name)):
+            return True
+        return None if can_replace(member, self._get_inherited(name)) else True
+
+    def _is_marked_as_override(self, name: str) -> bool:
+        """Check for `@override` on a method, or `Annotated[..., override]` on a field."""
+        if getattr(get_function(self._members[name]), "__override__", False):
+            return True
+        annotation = vars(self._cls).get("__annotations__", {}).get(name, "")
+        return re.search(r"\boverride\b", str(annotation)) is not None
+
+    # ---- step 2: the rest of the class
+
+    def _judge_former_name(self, name: str) -> bool | None:
+        if self.evident.get(self._names[name].twin) is False:  # the class has its override already
+            return True
+        if self._seems_older(name) or self._is_handler(name):
+            return False
+        if name in self._used and (self._seems_newer(name) or not self._has_same_parameters(name)):
+            return True
+        return None
+
+    def _judge_new_name(self, name: str) -> bool | None:
+        twin = self._names[name].twin
+        # An author who calls or overrides the method by its former name means another by this one.
+        if twin in self._borrowed or (twin in self.evident and not self.is_own(twin)):
+            return True
+        if self._seems_newer(name):
+            return False
+        if self._is_handler(name):
+            return self._seems_older(name)
+        if name in self._used and (self._seems_older(name) or not self._has_same_parameters(name)):
+            return True
+        return None
+
+    def _seems_newer(self, name: str) -> bool:
+        """Return whether the author has seen the release that introduced or replaced this name."""
+        return self._latest_release >= self._names[name].since
+
+    def _seems_older(self, name: str) -> bool:
+        """Return whether the author knows another name that was outdated by that release."""
+        release = self._names[name].since
+        return any(self._names[other].since <= release for other in self._known_former - {name})
+
+    # ---- step 3: a guess
+
+    def _guess_new_name(self, name: str) -> bool:
+        inherited = self._get_inherited(name)
+        if isinstance(inherited, Field):
+            # To declare an inherited field again with the same storage would be pointless.
+            metadata = getattr(self._members[name], "metadata", {})
+            has_same_storage = metadata.keys() == inherited.metadata.keys()
+            return has_same_storage and name in assigned_in(self._members)
+        has_renamed_methods = any(about.is_former for about in self._names.values())
+        was_refused = has_renamed_methods and self._names[name].since >= _RENAMING_RELEASE
+        return was_refused and name in self._used
+
+    def _needs_warning(self, name: str) -> bool:
+        if name in self._used:
+            return True
         # A known bug exists to override, and only a handler takes a message's fields.
-        is_variant = self._cls.__module__.endswith(("_wrong", "_traitor"))
-        takes_event = is_alike and self._list_events(name) and len(_list_parameters(rule)) > 1
-        if is_called or not (is_variant or takes_event):
-            self._warn(name, own)
-        return own
+        is_known_bug = self._cls.__module__.endswith(("_wrong", "_traitor"))
+        repeats_handler = (
+            self._has_same_parameters(name)
+            and self._list_inherited_events(name)
+            and len(list_parameters(self._members[name])) > 1
+        )
+        return not (is_known_bug or repeats_handler)
 
-    def _get_inherited(self, name: str) -> Any:
-        owner: Any = self._names[name].owner
-        found = owner.__dataclass_fields__.get(name) or getattr_static(owner, name, None)
-        return getattr(found, "member", found)  # an alias
-
-    def _list_events(self, name: str) -> set[object]:
-        owner, twin, *_ = self._names[name]
-        rules = [vars(base).get(each) for base in owner.__mro__ for each in (name, twin)]
-        return {heard for rule in rules for heard in getattr(rule, "__upon__", ())}
-
-    def _warn(self, name: str, own: bool) -> None:
+    def _warn(self, name: str, is_own: bool) -> None:
         about = self._names[name]
-        code = _get_code(self._members[name])
-        theirs = f"{about.owner.__name__}.{about.twin if about.is_former else name}"
-        theirs += f", once called {name}" if about.is_former else ", which earlier versions lacked"
+        if about.is_former:
+            theirs = f"{about.owner.__name__}.{about.twin}, once called {name}"
+        else:
+            theirs = f"{about.owner.__name__}.{name}, which earlier versions lacked"
+        code = get_code(self._members[name])
         mark = "mark it with @override" if code else "declare it as Annotated[..., override]"
         mark += " (from typing or typing_extensions)"
-        if own:
+        if is_own:
             text = f"is taken as your own, and does not override {theirs}. To override it, {mark}"
             text += "; otherwise rename yours"
         else:
             text = f"overrides {theirs}. If it is meant as your own, rename it; otherwise {mark}"
-        module = sys.modules.get(self._cls.__module__)
-        file = getattr(module, "__file__", "")
-        place = (code.co_filename, code.co_firstlineno) if code else (file, 0)
-        _warn_once(f"{self._cls.__name__}.{name} {text}", *place)
+        message = f"{self._cls.__name__}.{name} {text}"
+        if code:
+            _warn_once(message, code.co_filename, code.co_firstlineno)
+        else:
+            _warn_once(message, getattr(sys.modules.get(self._cls.__module__), "__file__", ""), 0)
+
+    # ---- the member and the inherited one of its name
+
+    def _is_handler(self, name: str) -> bool:
+        return hasattr(self._members[name], "__upon__")
+
+    def _has_same_parameters(self, name: str) -> bool:
+        return list_parameters(self._members[name]) == list_parameters(self._get_inherited(name))
+
+    def _get_inherited(self, name: str) -> Any:
+        owner: Any = self._names[name].owner
+        found = owner.__dataclass_fields__.get(name) or getattr_static(owner, name, None)
+        return getattr(found, "member", found)  # an alias stands for its `member`
+
+    def _list_inherited_events(self, name: str) -> set[object]:
+        """Return what the inherited method handles, under either of its names."""
+        about = self._names[name]
+        both_names = (name, about.twin)
+        methods = [vars(base).get(each) for base in about.owner.__mro__ for each in both_names]
+        return {event for method in methods for event in getattr(method, "__upon__", ())}
 
 
 @cache
 def _warn_once(text: str, file: str, line: int) -> None:
     warn_explicit(text, UserWarning, file, line)
-
-
-def list_defined(cls: type) -> dict[str, Any]:
-    """Return what a class body defines, with MISSING for a field that has no default."""
-    members = {name: each for name, each in vars(cls).items() if not hasattr(each, "member")}
-    return dict.fromkeys(vars(cls).get("__annotations__", ()), MISSING) | members
-
-
-def _can_replace(member: Any, rule: Any) -> bool:
-    """Return whether a member has the kind, parameters or type of value that an override needs."""
-    if isinstance(rule, Field) and not hasattr(member, "__get__"):
-        kinds = {_get_kind(member), _get_kind(rule)}
-        return len(kinds - {type(MISSING)}) <= 1
-    if isinstance(member, property):  # included code assigns its variables, but no constant
-        return rule.default is MISSING if isinstance(rule, Field) else isinstance(rule, property)
-    if not (_get_code(member) and _get_code(rule)) or isinstance(rule, property):
-        return hasattr(member, "__get__") and callable(rule) and not _get_code(member)
-    given = _list_parameters(rule) + ([] if isinstance(member, staticmethod) else ["self"])
-    try:
-        signature(_get_function(member)).bind(*given)
-    except TypeError:
-        return False
-    return True
-
-
-def _get_kind(value: Any) -> type:
-    if isinstance(value, Field):
-        factory = value.default_factory
-        value = value.default if factory is MISSING else factory()
-    return Number if type(value) is not bool and isinstance(value, Number) else type(value)
-
-
-def _list_parameters(member: Any) -> list[str]:
-    """Return the names of a method's required parameters, without `self`."""
-    every = signature(_get_function(member)).parameters.values() if _get_code(member) else ()
-    return [p.name for p in every if p.default is p.empty and p.name != "self"]
-
-
-def _get_function(member: Any) -> Any:
-    return getattr(member, "fget", None) or getattr(member, "__func__", member)
-
-
-def _get_code(member: Any) -> CodeType | None:
-    return getattr(unwrap(_get_function(member)), "__code__", None)
-
-
-def list_uses(member: Any) -> Iterator[str]:
-    """Yield X for each `self.X` in a method or code, and super.X for `super().X` or `Base.X`."""
-    code = member if isinstance(member, CodeType) else _get_code(member)
-    if code is None:
-        return
-    ignored = ("EXTENDED_ARG", "COPY")  # `self.x += 1` copies `self`
-    steps = [step for step in dis.get_instructions(code) if step.opname not in ignored]
-    for before, step in pairwise(steps):
-        if step.opname not in ("LOAD_ATTR", "LOAD_METHOD", "LOAD_SUPER_ATTR"):
-            continue
-        # Newer versions of Python load two variables in one instruction.
-        loaded = before.argval[-1] if before.opname.count("FAST") == 2 else before.argval
-        is_super = before.opname == "CALL" and "super" in code.co_names
-        is_class = before.opname in ("LOAD_GLOBAL", "LOAD_ATTR") and loaded[0].isupper()
-        if is_super or is_class or step.opname == "LOAD_SUPER_ATTR":
-            yield f"super.{step.argval}"
-        elif loaded == "self":
-            yield step.argval
-    for constant in code.co_consts:
-        if isinstance(constant, CodeType):
-            yield from list_uses(constant)
