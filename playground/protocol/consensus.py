@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import replace
+from operator import itemgetter
 from typing import Any
 
 from playground.nouns import format_count
@@ -119,26 +120,50 @@ def ballot_table(
         leading = {ballot for ballot, _ in commanded}
     chosen = _find_chosen(cast, len(acceptors))
     agreed = len({value for _, value in chosen}) <= 1
-    quorums = _tally_promises([ballot for ballot, _ in {*promises}], len(acceptors), leading)
-    quorums |= {ballot: CHOSEN if agreed else Cell("chosen ✗", "bad") for ballot, _ in chosen}
-    values: dict[Any, list[str]] = {}
-    for ballot, value in sorted({*commanded, *(vote for _, vote in cast)}, key=repr):
-        values.setdefault(ballot, []).append(str(value))
-    cells = {**answers} | {(ballot, "status"): tally for ballot, tally in quorums.items()}
-    for ballot, some in values.items():
-        one = f"{some[0]} ✓" if quorums.get(ballot) == CHOSEN else some[0]
-        cells[ballot, "value"] = one if len(some) == 1 else Cell(f"{'+'.join(some)} ✗", "bad")
-    for pid, (ballot, _) in cast:
-        cells[ballot, pid] = Cell("accepted", "good")
-        if len(values[ballot]) > 1:
-            own = "+".join(str(v) for p, (b, v) in cast if (p, b) == (pid, ballot))
-            cells[ballot, pid] = Cell(f"{own} accepted", "good")
+    statuses = _tally_promises([ballot for ballot, _ in {*promises}], len(acceptors), leading)
+    statuses |= {ballot: CHOSEN if agreed else Cell("chosen ✗", "bad") for ballot, _ in chosen}
+    values = _group_by_ballot({*commanded, *(proposal for _, proposal in cast)})
+    cells = dict(answers)
+    for ballot, status in statuses.items():
+        cells[ballot, "status"] = status
+    for ballot, proposed in values.items():
+        cells[ballot, "value"] = _make_value_cell(proposed, statuses.get(ballot) == CHOSEN)
+    cells |= _make_vote_cells(cast, values)
     ballots = sorted({ballot for ballot, _ in cells})
     note = "" if agreed else _describe_majorities(chosen)
     return grid("ballot", ballots, ["value", *acceptors, "status"], cells, note, extras=["status"])
 
 
 CHOSEN = Cell("chosen", "good")
+
+
+def _group_by_ballot(proposals: Iterable[tuple[Any, Value]]) -> dict[Any, list[str]]:
+    values: dict[Any, list[str]] = {}
+    for ballot, value in sorted(proposals, key=repr):
+        values.setdefault(ballot, []).append(str(value))
+    return values
+
+
+def _make_value_cell(values: list[str], is_chosen: bool) -> str | Cell:
+    """Show a ballot's value, or mark that it has several."""
+    if len(values) > 1:
+        return Cell(f"{'+'.join(values)} ✗", "bad")
+    return f"{values[0]} ✓" if is_chosen else values[0]
+
+
+def _make_vote_cells(
+    votes: Iterable[tuple[Pid, tuple[Any, Value]]], values: Mapping[Any, list[str]]
+) -> dict[tuple[Any, Pid], Cell]:
+    """Show each acceptor's vote in each ballot, with its value if the ballot has several."""
+    accepted: dict[tuple[Any, Pid], list[str]] = {}
+    for pid, (ballot, value) in votes:
+        accepted.setdefault((ballot, pid), []).append(str(value))
+    cells = {}
+    for (ballot, pid), own_values in accepted.items():
+        is_ambiguous = len(values[ballot]) > 1
+        label = f"{'+'.join(own_values)} accepted" if is_ambiguous else "accepted"
+        cells[ballot, pid] = Cell(label, "good")
+    return cells
 
 
 def _tally_promises(promised: list[Any], n: int, leading: Container[Any]) -> dict[Any, Cell]:
@@ -165,8 +190,8 @@ def _find_chosen(
 def _describe_majorities(chosen: Mapping[tuple[Any, Value], list[Pid]]) -> Cell:
     """Name the first majority that chose each value: "a1,a2 chose A, but a2,a3 chose B"."""
     first: dict[Value, list[Pid]] = {}
-    for (_, value), pids in sorted(chosen.items(), key=lambda entry: entry[0][0]):
-        first.setdefault(value, pids)
+    for ballot, value in sorted(chosen, key=itemgetter(0)):  # by ballot
+        first.setdefault(value, chosen[ballot, value])
     majorities = (f"{','.join(pids)} chose {value}" for value, pids in first.items())
     return Cell(", but ".join(majorities), "bad")
 
@@ -176,8 +201,8 @@ def termination(*roles: type[Role]) -> Property:
 
     @eventually(sees=[decisions], lasting=False, label="Termination")
     def decided(system: System) -> Verdict:
-        told = {pid for pid, _ in system.seen(decisions)}
-        return all(node.pid in told for role in roles for node in system.up(role))
+        deciders = {pid for pid, _ in system.seen(decisions)}
+        return all(node.pid in deciders for role in roles for node in system.up(role))
 
     names = " and ".join(role.__name__.lower() for role in roles)
     return replace(decided, doc=f"Every {names} that is up has decided.")

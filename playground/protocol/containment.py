@@ -1,4 +1,9 @@
-"""Limits the execution of protocol code, which a forged value may make raise or loop forever."""
+"""Limits the execution of protocol code, which a forged value may make raise or loop forever, and
+describes its exceptions.
+
+`bounded` counts the lines that run in a protocol's files with a tracer, and raises `Overrun` from
+the tracer once there are too many. The same input thus fails at the same line on every machine.
+"""
 
 from __future__ import annotations
 
@@ -28,6 +33,7 @@ still be scanned.
 """
 
 _LARGE_NUMBER = re.compile(r"\b\d{4,}\b")
+"""A number in the printed input of a call that may be the bound of a long loop."""
 
 
 class Overrun(Exception):
@@ -61,7 +67,8 @@ def is_accident(error: BaseException | None) -> bool:
 def bounded(run: Callable[[], T], inputs: object = None) -> T:
     """Call the pure function `run` with a limit on the number of lines that it may execute.
 
-    Raises Overrun if it exceeds the limit. The function's own exceptions propagate.
+    Raises Overrun if it exceeds the limit. The function's own exceptions propagate. `inputs` are
+    the values that it works on; see FRAME_LINES.
     """
     outer = sys.gettrace()
     if outer is None:
@@ -71,7 +78,8 @@ def bounded(run: Callable[[], T], inputs: object = None) -> T:
             return run()  # a property calls another, within its own limit
         finally:
             sys.settrace(outer)  # an Overrun removes it
-    # Python has one tracer per thread, so the code trace or a debugger sees a second call.
+    # Python has one tracer per thread. So a first call checks the limit, and a second one runs
+    # under the outer tracer, which belongs to the code trace or a debugger.
     try:
         _run_with_limit(run, inputs)
     except Overrun:
@@ -85,19 +93,21 @@ def bounded(run: Callable[[], T], inputs: object = None) -> T:
 
 def _run_with_limit(run: Callable[[], T], inputs: object) -> T:
     total = 0
-    frame_limit = 0
+    frame_limit = 0  # 0 until a function runs long enough to need it
 
     def enter(frame: FrameType, _event: str, _arg: Any) -> Any:
-        if not is_protocol_module(str(frame.f_globals.get("__name__"))):  # saves a call
+        """Return the tracer for the lines of one function call, if it is protocol code."""
+        if not is_protocol_module(str(frame.f_globals.get("__name__"))):
             return None
         lines = 0
 
         def count(counted: FrameType, _event: str, _arg: Any) -> Any:
             nonlocal total, lines, frame_limit
-            total, lines = total + 1, lines + 1
+            total += 1
+            lines += 1
             if lines > FRAME_LINES and not frame_limit:  # printing is slow, and rarely needed
                 frame_limit = _frame_limit(repr(inputs))
-            if total > MAX_LINES or lines > frame_limit > 0:
+            if total > MAX_LINES or (frame_limit and lines > frame_limit):
                 raise Overrun("it would take too long")
             return counted.f_trace
 
@@ -111,6 +121,7 @@ def _run_with_limit(run: Callable[[], T], inputs: object) -> T:
 
 
 def _frame_limit(printed: str) -> int:
+    """Return the lines that one function call may execute, given the printed input."""
     # A number below the size of the input, such as the length of a long log, explains no overrun.
     large = any(float(number) > len(printed) for number in _LARGE_NUMBER.findall(printed))
     return FRAME_LINES + len(printed) if large else MAX_LINES
@@ -151,7 +162,7 @@ def find_line(error: BaseException) -> tuple[str, int]:
 def location(error: BaseException) -> str:
     """Return the result of `find_line` as "file:line", or ""."""
     file, line = find_line(error)
-    return file and f"{file}:{line}"
+    return f"{file}:{line}" if file else ""
 
 
 def name_exception(error: BaseException) -> str:
@@ -174,6 +185,7 @@ def in_plain_words(error: BaseException) -> str:
 
 def _describe_error(error: BaseException) -> str:
     problem = " ".join(str(error).split())
+    # Python raises ValueError for many things, which only its messages tell apart.
     match error:
         case KeyError(args=[key]):
             return f"there is no entry for {text(key)}"

@@ -64,8 +64,9 @@ def needed(value: Any, auth: Auth, keys: Set[Pid]) -> frozenset[Signed]:
         if proof.by in keys:
             continue
         if isinstance(proof, Tagged):
-            codes = {Tagged(proof.body, proof.by, frozenset({pid})) for pid in proof.good - keys}
-            found |= codes if auth in ("mac", "sig") else set()
+            if auth in ("mac", "sig"):
+                readers = proof.good - keys
+                found |= {Tagged(proof.body, proof.by, frozenset({pid})) for pid in readers}
         elif auth == "sig":
             found.add(proof)
     return frozenset(found)

@@ -132,11 +132,12 @@ def accuracy(before: System, after: System) -> Verdict:
 def freshness(before: System, after: System) -> Verdict:
     """Only a new heartbeat counts as evidence that a process is alive; a duplicate does not."""
     for old, new in zip(before.all(Detector), after.all(Detector), strict=True):
-        for who, sign in old.last.items():
-            was = who in old.suspected
-            now = who in new.suspected
-            heard = new.last.get(who)
-            if heard is not None and (heard < sign or (was and not now and heard == sign)):
+        for who, previous in old.last.items():
+            latest = new.last.get(who)
+            if latest is None:
+                continue
+            is_trusted_again = who in old.suspected and who not in new.suspected
+            if latest < previous or (is_trusted_again and latest == previous):
                 return Clash(f"{new.pid} accepts a stale heartbeat from {who}")
     return True
 
@@ -227,7 +228,8 @@ def misled(system: System) -> Verdict:
 @showpiece()
 def two_leaders(system: System) -> Verdict:
     """Two processes consider themselves leader at the same time."""
-    return sum(process.leader == process.pid for process in system.up(Detector)) > 1
+    leaders = [process for process in system.up(Detector) if process.leader == process.pid]
+    return len(leaders) > 1
 
 
 # ---- detector classes that are consistent with a run

@@ -24,7 +24,8 @@ class _StateHistory(Trace[Any]):
 
     def longer(self, told: Told, news: Iterable[tuple[Pid, Any]]) -> Told:
         for pid, entry in news:
-            if entry != next((last for who, last in reversed(told) if who == pid), None):
+            previous = next((last for who, last in reversed(told) if who == pid), None)
+            if entry != previous:
                 told = (*told, (pid, entry))
         return told
 

@@ -71,8 +71,10 @@ def elected(system: System) -> Verdict:
 def followers(system: System) -> Table:
     """The leader that each process follows."""
     leads = Cell("itself", "good") if one_leader(system) else Cell("itself ✗", "bad")
-    cells = {
-        (p.pid, "its leader"): leads if p.leader == p.pid else p.leader or Cell("none", "dim")
-        for p in system.up(Candidate)
-    }
+    cells: dict[tuple[Pid, str], Cell | Pid] = {}
+    for process in system.up(Candidate):
+        if process.leader == process.pid:
+            cells[process.pid, "its leader"] = leads
+        else:
+            cells[process.pid, "its leader"] = process.leader or Cell("none", "dim")
     return of_nodes(system, grid("", [p.pid for p in system.all(Candidate)], ["its leader"], cells))

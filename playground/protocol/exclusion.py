@@ -20,6 +20,7 @@ from playground.protocol.pictures import Bar, Timeline, periods, picture
 from playground.protocol.properties import Clash, System, Verdict, always, eventually
 from playground.protocol.replies import answers
 from playground.protocol.roles import Role
+from playground.values import replace
 
 Phase = Literal["out", "waiting", "inside"]
 
@@ -98,7 +99,7 @@ def _build_bars(pid: Pid, events: Told, shared: set[int]) -> list[Bar]:
     bars: list[Bar] = []
     for start, end, event in periods(events, pid):
         if isinstance(event, Enter) and bars and bars[-1].end == start:  # asking again is ignored
-            bars[-1] = Bar(bars[-1].start, end, bars[-1].text, bars[-1].mark)
+            bars[-1] = replace(bars[-1], end=end)
         elif isinstance(event, Enter):
             bars.append(Bar(start, end, "waits", "dim"))
         elif isinstance(event, Entered):

@@ -1,5 +1,9 @@
 """The machinery that runs a role's handlers: copying nodes, finding their layers, and applying
 disk writes and crashes. `roles` builds on this module, and has what a protocol's author uses.
+
+A handler assigns fields as in ordinary Python, and yet nodes are values that many worlds share. So
+a handler runs on a *thawed* copy, whose slot `_effects` holds the list that collects what it does.
+Afterwards the slot is set to None, which *freezes* the copy: `Role` then refuses every change.
 """
 
 from __future__ import annotations
@@ -53,6 +57,7 @@ class RoleBase:
             dataclass(eq=True, unsafe_hash=True)(cls)
 
 
+# Setting a slot through its descriptor bypasses `Role.__setattr__`, which accepts only fields.
 _dict_slot: Any = vars(RoleBase)["__dict__"]
 effects_slot: Any = vars(RoleBase)["_effects"]
 _hash_slot: Any = vars(RoleBase)["_hash"]
@@ -119,8 +124,9 @@ def run_on_copy(
         _clock_slot.__set__(copy, clock)
     if original is not None:
         _original_slot.__set__(copy, original)
-    plain = UNFIXED_TYPES.isdisjoint(map(type, given))
-    getattr(copy, handler)(*(given if plain else map(fixed, given)))
+    if not UNFIXED_TYPES.isdisjoint(map(type, given)):  # a handler may iterate over a set in there
+        given = tuple(map(fixed, given))
+    getattr(copy, handler)(*given)
     effects_slot.__set__(copy, None)  # freezes the copy
     return copy, effects
 
@@ -149,9 +155,14 @@ def below(node: Role) -> list[tuple[Path, Role]]:
 def stack(node: Role) -> Iterator[tuple[Path, Role]]:
     """Yield the node and all its layers from the top down, each with its path."""
     yield (), node
-    for place, lower in below(node) if node.layers else ():
-        for path, part in stack(lower) if lower.layers else [((), lower)]:
-            yield (*place, *path), part
+    if not node.layers:
+        return
+    for place, lower in below(node):
+        if lower.layers:
+            for path, part in stack(lower):
+                yield (*place, *path), part
+        else:  # saves a generator
+            yield place, lower
 
 
 def pair_layers(before: Role, after: Role) -> Iterator[tuple[Role, Role]]:
@@ -159,8 +170,9 @@ def pair_layers(before: Role, after: Role) -> Iterator[tuple[Role, Role]]:
     its initial state.
     """
     yield before, after
-    for path, part in islice(stack(after), 1, None) if after.layers else ():
-        yield layer_at(before, path) or part, part
+    if after.layers:
+        for path, part in islice(stack(after), 1, None):
+            yield layer_at(before, path) or part, part
 
 
 def find_handling_layer(node: Role, event: type[Event]) -> Path | None:
@@ -186,14 +198,19 @@ def place_of(node: Role, path: Path) -> tuple[Path, Path]:
 def layer_at(node: Role, path: Path, making: bool = True, remote: bool = False) -> Role | None:
     """Return the layer at `path`, creating it if necessary, or None if it does not exist.
 
-    `remote` looks the layer up for a message, which may not create every kind of instance.
+    Without `making`, no instance is created. `remote` looks the layer up for a message, which does
+    not create an instance that is declared with `on_message=False`.
     """
     while path:
         (name, *key), path = place_of(node, path)
         held = getattr(node, name)
         if key:
-            known = key[0] in held or not making or (remote and name in node._requested)
-            held = held.get(key[0]) if known else node._makers[name](node, key[0])
+            [instance] = key
+            may_create = making and not (remote and name in node._requested)
+            if may_create and instance not in held:
+                held = node._makers[name](node, instance)
+            else:
+                held = held.get(instance)
             if held is None:
                 return None
             if not isinstance(held, RoleBase):
@@ -226,7 +243,8 @@ def part_of(node: Role, path: Path) -> Role:
 def with_layer(node: R, place: Path, layer: Role) -> R:
     """Return a copy of `node` in which the direct sublayer at the path `place` is `layer`."""
     name, *key = place
-    return with_fields(node, {name: getattr(node, name) | {key[0]: layer} if key else layer})
+    held = getattr(node, name) | {key[0]: layer} if key else layer
+    return with_fields(node, {name: held})
 
 
 @keyword_alias("values", "write")
@@ -244,29 +262,29 @@ def apply_write(node: R, write: Write | Mapping[str, Any], after: Role | None = 
     if not write.path:
         return with_fields(node, write.values)
     place, rest = place_of(node, write.path)
-    made = layer_at(node if after is None else after, place)
-    if made is None:  # created and discarded in the same step
+    layer_after = layer_at(node if after is None else after, place)
+    if layer_after is None:  # created and discarded in the same step
         return node
-    held = dict(below(node)).get(place) or reset_all(made)
-    return with_layer(node, place, apply_write(held, Write(write.values, rest), made))
+    layer = dict(below(node)).get(place) or reset_all(layer_after)  # a new one starts blank
+    return with_layer(node, place, apply_write(layer, Write(write.values, rest), layer_after))
 
 
 def reset_volatile(node: R) -> R:
     """Return the node after a crash, with its volatile fields reset."""
     for place, lower in below(node):
         node = with_layer(node, place, reset_volatile(lower))
-    left = with_fields(node, {})
-    reset_fields(left, [name for name in node._first_values if name not in node.stable_fields])
-    return left
+    copy = with_fields(node, {})
+    reset_fields(copy, [name for name in node._first_values if name not in node.stable_fields])
+    return copy
 
 
 def reset_all(node: R) -> R:
     """Return the node after a crash that also loses stable storage."""
-    left = with_fields(node, dict.fromkeys(node._makers, Map()))
-    for place, lower in below(left):
-        left = with_layer(left, place, reset_all(lower))
-    reset_fields(left, node._first_values)
-    return left
+    copy = with_fields(node, dict.fromkeys(node._makers, Map()))  # without instances of layers
+    for place, lower in below(copy):
+        copy = with_layer(copy, place, reset_all(lower))
+    reset_fields(copy, node._first_values)
+    return copy
 
 
 def with_strategy(node: Role, strategy: type[R]) -> R:

@@ -89,8 +89,9 @@ def assigned_in(body: Mapping[str, object]) -> set[str]:
     methods = [method for name, method in body.items() if not name.startswith("__")]
     found: set[str] = set()
     for code in [method.__code__ for method in methods if isinstance(method, FunctionType)]:
-        steps = zip(code.co_code[::2], code.co_code[1::2], strict=True)
-        found |= {code.co_names[at] for step, at in steps if step == _STORE_OPCODE}
+        # An instruction is two bytes: the opcode, and here the index of the attribute's name.
+        instructions = zip(code.co_code[::2], code.co_code[1::2], strict=True)
+        found |= {code.co_names[index] for opcode, index in instructions if opcode == _STORE_OPCODE}
     return found
 
 

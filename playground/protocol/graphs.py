@@ -46,7 +46,7 @@ def star(pids: Sequence[Pid]) -> Graph:
 def hypercube(pids: Sequence[Pid]) -> Graph:
     """Return a hypercube, which links nodes whose indices differ in one bit. Needs 2^k nodes."""
     n = len(pids)
-    if n & (n - 1):
+    if n.bit_count() > 1:
         raise ValueError(f"a hypercube needs 2, 4, 8, 16, ... nodes, not {n}")
     bits = [1 << k for k in range(n.bit_length() - 1)]
     return Map((p, tuple(pids[i ^ bit] for bit in bits)) for i, p in enumerate(pids))
@@ -56,37 +56,50 @@ def mesh(pids: Sequence[Pid], wraps: bool = False) -> Graph:
     """Return a grid that is as square as possible, or a torus if `wraps` is true."""
     n = len(pids)
     rows = max(k for k in range(1, isqrt(n) + 1) if n % k == 0)
-    lines = [range(i, i + n // rows) for i in range(0, n, n // rows)]
-    lines += [range(i, n, n // rows) for i in range(n // rows)]
+    width = n // rows
+    nodes = list(pids)
+    across = [nodes[start : start + width] for start in range(0, n, width)]
+    down = [nodes[start::width] for start in range(width)]
     shape = ring if wraps else line
-    graphs = [shape([pids[i] for i in places]) for places in lines if len(places) > 1]
-    return Map((p, tuple(dict.fromkeys(q for g in graphs for q in g.get(p, ())))) for p in pids)
+    graphs = [shape(members) for members in across + down if len(members) > 1]
+
+    def list_neighbours(pid: Pid) -> tuple[Pid, ...]:
+        return tuple(dict.fromkeys(other for graph in graphs for other in graph.get(pid, ())))
+
+    return Map((pid, list_neighbours(pid)) for pid in pids)
 
 
 def tree(pids: Sequence[Pid]) -> Graph:
     """Return a binary tree with the nodes in level order."""
-    n = len(pids)
-    near = [[k for k in ((i - 1) // 2, 2 * i + 1, 2 * i + 2) if 0 <= k < n] for i in range(n)]
-    return Map((p, tuple(pids[k] for k in places)) for p, places in zip(pids, near, strict=True))
+
+    def list_neighbours(index: int) -> tuple[Pid, ...]:
+        parent = (index - 1) // 2
+        children = (2 * index + 1, 2 * index + 2)
+        return tuple(pids[other] for other in (parent, *children) if 0 <= other < len(pids))
+
+    return Map((pid, list_neighbours(index)) for index, pid in enumerate(pids))
 
 
 def without(graph: Graph, broken: Container[Edge]) -> Graph:
     """Return the graph without the `broken` links."""
-    return Map((p, tuple(q for q in near if (p, q) not in broken)) for p, near in graph.items())
+    return Map(
+        (src, tuple(dst for dst in neighbours if (src, dst) not in broken))
+        for src, neighbours in graph.items()
+    )
 
 
 def way(graph: Graph, src: Pid, dst: Pid) -> tuple[Pid, ...] | None:
     """Return a shortest path from `src` to `dst`, excluding `src`, or None if there is none. Ties
     go to the neighbours listed first.
     """
-    ways: dict[Pid, tuple[Pid, ...]] = {src: ()}
+    paths: dict[Pid, tuple[Pid, ...]] = {src: ()}
     reached = [src]
-    for pid in reached:  # the list grows during the loop
-        for near in graph.get(pid, ()):
-            if near not in ways:
-                ways[near] = (*ways[pid], near)
-                reached.append(near)
-    return ways.get(dst)
+    for pid in reached:  # breadth first: the list grows during the loop
+        for neighbour in graph.get(pid, ()):
+            if neighbour not in paths:
+                paths[neighbour] = (*paths[pid], neighbour)
+                reached.append(neighbour)
+    return paths.get(dst)
 
 
 def cycle(waits: Mapping[T, T]) -> list[T]:

@@ -69,16 +69,18 @@ class Stay(NamedTuple):
 def stays(system: System) -> Iterator[tuple[Pid, list[Stay]]]:
     """Yield each process with the views that it installed, in order, and its deliveries in each."""
     found: dict[Pid, list[Stay]] = {}
-    heard = Counter[object]()
+    deliveries = Counter[object]()  # numbers the equal messages of a process in a view
     for pid, event in system.told(history):
         mine = found.setdefault(pid, [])
         if isinstance(event, Installed):
-            mine[-1:] = [stay._replace(over=True) for stay in mine[-1:]]
+            if mine:
+                mine[-1] = mine[-1]._replace(over=True)
             mine.append(Stay(event, (), over=False))
         elif mine:
-            heard[pid, mine[-1].view, event] += 1
-            copy = Copy(event.sender, event.m, heard[pid, mine[-1].view, event])
-            mine[-1] = mine[-1]._replace(delivered=(*mine[-1].delivered, copy))
+            stay = mine[-1]
+            deliveries[pid, stay.view, event] += 1
+            copy = Copy(event.sender, event.m, deliveries[pid, stay.view, event])
+            mine[-1] = stay._replace(delivered=(*stay.delivered, copy))
     yield from found.items()
 
 
@@ -156,7 +158,8 @@ def same_messages(system: System) -> Verdict:
                 done.setdefault(before.view.vid, []).append((pid, frozenset(before.delivered)))
     for vid, all_sets in done.items():
         for (p, one), (q, other) in combinations(all_sets, 2):
-            for copy in sorted(one ^ other, key=repr):
+            if one != other:
+                copy = min(one ^ other, key=repr)
                 has, lacks = (p, q) if copy in one else (q, p)
                 return Clash(f"{has} delivered {copy} in view {vid}, but {lacks} did not")
     return True
@@ -168,13 +171,18 @@ def same_view(system: System) -> Verdict:
     A payload that a process delivers twice is ignored, because it may belong to two messages.
     """
     first: dict[tuple[Pid, object], tuple[Pid, Vid]] = {}
-    heard = [(pid, s.view.vid, d) for pid, mine in stays(system) for s in mine for d in s.delivered]
-    often = Counter((pid, d.sender, d.m) for pid, _, d in heard)
-    twice = {(sender, m) for (_, sender, m), count in often.items() if count > 1}
-    for pid, vid, (sender, m, _) in heard:
-        other, there = first.setdefault((sender, m), (pid, vid))
-        if vid != there and (sender, m) not in twice:
-            return Clash(f"{other} delivered {m} in view {there}, but {pid} in view {vid}")
+    deliveries = [
+        (pid, stay.view.vid, copy)
+        for pid, mine in stays(system)
+        for stay in mine
+        for copy in stay.delivered
+    ]
+    counts = Counter((pid, copy.sender, copy.m) for pid, _, copy in deliveries)
+    repeated = {(sender, m) for (_, sender, m), count in counts.items() if count > 1}
+    for pid, vid, (sender, m, _) in deliveries:
+        other, other_vid = first.setdefault((sender, m), (pid, vid))
+        if vid != other_vid and (sender, m) not in repeated:
+            return Clash(f"{other} delivered {m} in view {other_vid}, but {pid} in view {vid}")
     return True
 
 
@@ -186,9 +194,9 @@ def causal_order(system: System) -> Verdict:
     logs = {(pid, s.view.vid): s.delivered for pid, mine in stays(system) for s in mine}
     for (pid, vid), delivered in logs.items():
         for at, copy in enumerate(delivered):
-            own = logs.get((copy.sender, vid), ())
-            known = own[: own.index(copy)] if copy in own else ()
-            if missed := [c for c in known if c not in delivered[:at]]:
+            at_sender = logs.get((copy.sender, vid), ())
+            predecessors = at_sender[: at_sender.index(copy)] if copy in at_sender else ()
+            if missed := [each for each in predecessors if each not in delivered[:at]]:
                 return Clash(f"{pid} delivered {copy} before its predecessor {missed[0]}")
     return True
 

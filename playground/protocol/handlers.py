@@ -52,18 +52,17 @@ def own_handlers(role: type[Any], many: Collection[str] = ()) -> dict[Heard, str
     """Return the handlers that the class itself defines. `many` lists its `layers()` fields."""
     own: dict[Heard, str] = {}
     for name, handler in vars(role).items():
-        for heard in getattr(handler, "__upon__", ()):
-            of, event = heard
-            if heard in own:
-                raise point_at(
-                    TypeError(f"{role.__name__} handles {event.__name__} twice"), handler
-                )
+        for layer, event in getattr(handler, "__upon__", ()):
+            if (layer, event) in own:
+                problem = f"{role.__name__} handles {event.__name__} twice"
+                raise point_at(TypeError(problem), handler)
             given = list(signature(unwrap(handler)).parameters)
-            expected = _parameters(event, given[1:2] if of in many else [])
+            key = given[1:2] if layer in many else []  # the instance's key may have any name
+            expected = _parameters(event, key)
             if given != expected:
                 problem = f"{role.__name__}.{name} must take ({', '.join(expected)})"
                 raise point_at(TypeError(problem), handler)
-            own[heard] = name
+            own[layer, event] = name
     return own
 
 

@@ -56,16 +56,16 @@ def _find_missed_op(culprit: Operation, others: list[Operation], judge: Judge) -
     before that operation ended.
     """
     earlier = [op for op in others if op.before(culprit)]
-    earlier.sort(key=lambda op: -(op.responded or 0))
+    earlier.sort(key=lambda op: -(op.responded or 0))  # latest first
     spaced = [*map(_double_positions, others)]
 
-    def excuses(op: Operation) -> bool:
-        moved = replace(
-            _double_positions(culprit), process=None, invoked=2 * (op.responded or 0) - 1
-        )
+    def holds_if_overlapping(op: Operation) -> bool:
+        just_before_end = 2 * (op.responded or 0) - 1
+        moved = replace(_double_positions(culprit), process=None, invoked=just_before_end)
         return bool(judge(sorted([*spaced, moved], key=lambda each: each.invoked)))
 
-    at = bisect_left(earlier, True, key=excuses)
+    # An earlier invocation only allows more orders, so bisection finds the first that suffices.
+    at = bisect_left(earlier, True, key=holds_if_overlapping)
     return earlier[at] if at < len(earlier) else None
 
 
@@ -80,9 +80,10 @@ def _describe_order(order: Sequence[Operation]) -> str:
     same = [op for op in order if op.key == key]
     if not any(a.concurrent(b) for a, b in pairwise(same[-RECENT:])):
         return ""
-    shown = same if len(same) <= RECENT + 1 else same[-RECENT:]  # "…" is not worth it for one
+    is_shortened = len(same) > RECENT + 1  # "…" is not worth it for one
+    shown = same[-RECENT:] if is_shortened else same
     listed = ", ".join(f"{op.process} {_format_briefly(op)}" for op in shown)
-    return f"possible order: {listed}" if shown is same else f"possible order: …, {listed}"
+    return f"possible order: …, {listed}" if is_shortened else f"possible order: {listed}"
 
 
 def _format_with_process(op: Operation) -> str:

@@ -2,6 +2,9 @@
 
 Labels are for display only: they may omit detail, so they are never parsed or compared by a
 protocol.  Protocol files import these names from `playground.protocol.display`.
+
+A value's `depth` says how far it is nested in the one being described. The deeper it is, the less
+is shown: below the top a record loses its field names, and beyond MAX_DEPTH a value its contents.
 """
 
 from __future__ import annotations
@@ -35,6 +38,9 @@ INLINE_ITEMS = 7
 MAX_DEPTH = 3
 """Values nested deeper than this are only counted or named."""
 
+_PHRASE_SEPARATOR = ", "
+"""The separator of entries that contain spaces themselves."""
+
 _EMPTY_PART = re.compile(r"(?<= )-(?= ·|$)")
 """The notation's dash for a missing value, at the end of a part of a label."""
 
@@ -52,10 +58,10 @@ class Listing(Record):
 
     items: tuple[str, ...]
     total: int
-    keep_end: bool = False
+    keep_end: bool = False  # shortening drops the first entries, as for a log
     separator: str = " "
-    brackets: str = ""
-    whole: _Pairs | None = None
+    brackets: str = ""  # the opening and the closing one
+    whole: _Pairs | None = None  # for a map of which `items` holds only a part
 
     def changed_since(self, old: Listing) -> Listing:
         """Return a listing of the changed entries if a long map has any, or else this listing."""
@@ -71,10 +77,12 @@ class Listing(Record):
         count = min(count, len(self.items))
         if self.total and not count:
             return format_count(self.total, "entry", "entries")
-        kept = self.items[len(self.items) - count :] if self.keep_end else self.items[:count]
         omitted = [f"+{self.total - count}"] if count < self.total else []
-        inner = self.separator.join([*omitted, *kept] if self.keep_end else [*kept, *omitted])
-        return f"{self.brackets[:1]}{inner}{self.brackets[1:]}" or "-"
+        if self.keep_end:
+            parts = [*omitted, *self.items[len(self.items) - count :]]
+        else:
+            parts = [*self.items[:count], *omitted]
+        return f"{self.brackets[:1]}{self.separator.join(parts)}{self.brackets[1:]}" or "-"
 
     def __str__(self) -> str:
         return self.shortened(INLINE_ITEMS)
@@ -97,7 +105,7 @@ def label_as(kind: type[T], label: str | Callable[[T], str]) -> None:
                 raise TypeError(f"{kind.__name__} has no field {used!r}; {choices}")
     elif not callable(label):
         raise TypeError(f"the label of {kind.__name__} must be a template or a function")
-    kind.__label__ = names, label  # type: ignore[attr-defined]
+    given.__label__ = names, label
 
 
 _STRING_LABELS: dict[re.Pattern[str], Callable[[str], str]] = {}
@@ -121,6 +129,8 @@ def _find_string_label(value: Any) -> str | None:
 
 
 class _Templates(Formatter):
+    """Fills in a label's template with the descriptions of the fields."""
+
     def format_field(self, value: Any, format_spec: str) -> str:
         return format(value, format_spec) if format_spec else _describe(value, 1)
 
@@ -156,13 +166,14 @@ def describe_in_full(value: Any, gap: str = " ", depth: int = 0) -> str:
     def show(part: Any) -> str:
         return describe_in_full(part, gap, depth + 1)
 
+    comma = f",{gap}"
     if isinstance(value, tuple):
-        return f"({f',{gap}'.join(map(show, value))})"
+        return "(" + comma.join(map(show, value)) + ")"
     if isinstance(value, Map):
         parts = [_pair(show(key), show(value[key]), gap) for key in naturally(value)]
     else:
         parts = [show(part) for part in naturally(value)]
-    return f"{{{f',{gap}'.join(parts)}}}"
+    return "{" + comma.join(parts) + "}"
 
 
 def describe_distinctly(values: Collection[Any]) -> list[str]:
@@ -207,7 +218,8 @@ def _describe_entry(value: Any) -> str:
 
 def _make_listing(texts: Iterable[str], total: int, keep_end: bool) -> Listing:
     items = tuple(texts)
-    return Listing(items, total, keep_end, ", " if any(" " in item for item in items) else " ")
+    has_phrases = any(" " in item for item in items)
+    return Listing(items, total, keep_end, _PHRASE_SEPARATOR if has_phrases else " ")
 
 
 def listing_of(value: Any, depth: int = 0) -> Listing | None:
@@ -217,24 +229,36 @@ def listing_of(value: Any, depth: int = 0) -> Listing | None:
     if not _is_collection(value) or _is_certificate(value):
         return None
     if value == (0, ""):  # the usual first timestamp or ballot, which no node has chosen
-        return Listing(("0", "none"), 2, False, ",", "()")
-    is_map = isinstance(value, Mapping)
-    # Sequences and maps keyed by slot number are usually logs.
-    keep_end = isinstance(value, tuple | list) or (is_map and type(next(iter(value), "")) is int)
-    every = naturally(value) if type(value) in (set, frozenset) else list(value)
-    shown = every[-MAX_ITEMS:] if keep_end else every[:MAX_ITEMS]
-    held = [value[key] for key in shown] if is_map else []
-    flat = all(map(_is_scalar, (*shown, *held)))
+        return Listing(("0", "none"), total=2, separator=",", brackets="()")
+    keep_end = _resembles_log(value)
+    shown = _select_entries(value, keep_end)  # of a map, its keys
+    map_values = [value[key] for key in shown] if isinstance(value, Mapping) else []
     items = [_describe(entry, depth + 1) for entry in shown]
     whole = None
-    if any(entry is not None for entry in held):
-        items = [_pair(k, _describe(v, depth + 1)) for k, v in zip(items, held, strict=True)]
+    if any(held is not None for held in map_values):  # otherwise a map only stands for its keys
+        pairs = zip(items, map_values, strict=True)
+        items = [_pair(key, _describe(held, depth + 1)) for key, held in pairs]
         if len(value) > MAX_ITEMS and not keep_end:
             whole = _Pairs(value, lambda key: f"{_describe(key, 1)}:{_describe(value[key], 1)}")
-    if flat:
+    if all(map(_is_scalar, (*shown, *map_values))):  # only a flat collection gets brackets
         brackets = "()" if isinstance(value, tuple | list) else "{}"
         return Listing(tuple(items), len(value), keep_end, ",", brackets, whole)
     return replace(_make_listing(items, len(value), keep_end), whole=whole)
+
+
+def _resembles_log(collection: Any) -> bool:
+    """Return whether a collection is a sequence or a map keyed by slot number, as logs are."""
+    if isinstance(collection, Mapping):
+        first_key = next(iter(collection), None)
+        return type(first_key) is int
+    return isinstance(collection, tuple | list)
+
+
+def _select_entries(collection: Any, keep_end: bool) -> list[Any]:
+    """Return the entries at one end of a collection, as many as a pane can show."""
+    is_unordered = type(collection) in (set, frozenset)
+    entries = naturally(collection) if is_unordered else list(collection)
+    return entries[-MAX_ITEMS:] if keep_end else entries[:MAX_ITEMS]
 
 
 def _pair(key: str, value: str, gap: str = "") -> str:
@@ -252,15 +276,19 @@ def _describe(value: Any, depth: int) -> str:
         return _EMPTY_PART.sub("none", label) if isinstance(value, Event) else label
     if string_label := _find_string_label(value):
         return string_label
-    if not _is_collection(value):
-        return text(round(value, 2) if isinstance(value, Fraction) else value)
+    if _is_collection(value):
+        return _describe_collection(value, depth)
+    return text(round(value, 2) if isinstance(value, Fraction) else value)
+
+
+def _describe_collection(value: Any, depth: int) -> str:
     if value and depth > MAX_DEPTH:
         return format_count(len(value), "entry", "entries")
     listing = listing_of(value, depth)
     if listing is None:
         return _describe_certificate(value, depth)
     # A list of phrases inside another value would have no visible beginning or end.
-    ambiguous = depth > 0 and listing.separator == ", " and len(value) > 2
+    ambiguous = depth > 0 and listing.separator == _PHRASE_SEPARATOR and len(value) > 2
     return format_count(len(value), "entry", "entries") if ambiguous else str(listing)
 
 
@@ -308,6 +336,7 @@ def _describe_certificate(proofs: Collection[Signed], depth: int) -> str:
 
 
 def _is_certificate(value: Any) -> bool:
+    """Return whether a value is a non-empty set of signatures."""
     is_set = isinstance(value, frozenset) and bool(value)
     return is_set and all(isinstance(member, Signed) for member in value)
 

@@ -121,7 +121,9 @@ def no_gaps(system: System) -> Verdict:
     for pid, commit in system.seen(commits):
         slots.setdefault(pid, set()).add(commit.slot)
     for pid, known in sorted(slots.items()):
-        if missing := set(range(1, min(max(known), len(known) + 1))) - known:
+        # With k slots, the first gap is at most at k. A forged slot may be too high to count up to.
+        candidates = range(1, min(max(known), len(known) + 1))
+        if missing := set(candidates) - known:
             return Clash(f"{pid} commits slot {max(known)}, but not slot {min(missing)}")
     for pid, (early, late) in sorted(seen_if_listed(system, _inversions)):
         return Clash(f"{pid} commits slot {early} before slot {late}")
@@ -178,20 +180,26 @@ def by_slot(
     question mark, unless the table `is_bare`; committed entries that conflict between servers are
     marked. `waiting` has the server and slot of each entry that is decided, but behind a gap.
     """
-    gap = "" if is_bare else " "
     slots = _with_gaps({slot for log in entries.values() for slot in log} or {1})
     cells: dict[tuple[str, str], Cell] = {}
     for slot in slots:
         held = {pid: log[slot] for pid, log in entries.items() if slot in log}
-        clash = len({command for pid, command in held.items() if slot <= done[pid]}) > 1
+        committed = {command for pid, command in held.items() if slot <= done[pid]}
         for pid, command in held.items():
             label = command_label(command)
-            final = Cell(f"{label}{gap}✗", "bad") if clash else Cell(f"{label}{gap}✓", "")
-            tentative = Cell(label, "") if is_bare else Cell(f"{label} ?", "dim")
-            if (pid, slot) in waiting:
-                tentative = Cell(f"{label} waits", "warn")
-            cells[pid, str(slot)] = final if slot <= done[pid] else tentative
+            if slot <= done[pid]:
+                cell = _mark_committed(label, is_conflict=len(committed) > 1, is_bare=is_bare)
+            elif (pid, slot) in waiting:
+                cell = Cell(f"{label} waits", "warn")
+            else:
+                cell = Cell(label, "") if is_bare else Cell(f"{label} ?", "dim")
+            cells[pid, str(slot)] = cell
     return grid("slot", entries, map(str, slots), cells)
+
+
+def _mark_committed(label: str, is_conflict: bool, is_bare: bool) -> Cell:
+    gap = "" if is_bare else " "
+    return Cell(f"{label}{gap}✗", "bad") if is_conflict else Cell(f"{label}{gap}✓", "")
 
 
 def _with_gaps(used: set[Slot]) -> list[Slot]:
@@ -214,15 +222,14 @@ def progress(*roles: type[Role], caught_up: Callable[[Any, Slot], bool] | None =
 
     @eventually(sees=[commits], lasting=False, label="Progress")
     def committed(system: System) -> Verdict:
-        known = {commit for _, commit in system.seen(commits)}
+        facts = system.seen(commits)
+        log = {commit for _, commit in facts}
         up = [node for role in roles for node in system.up(role)]
-        last = max((commit.slot for commit in known), default=0)
-        if caught_up and not all(caught_up(node, last) for node in up):
+        last_slot = max((commit.slot for commit in log), default=0)
+        if caught_up and not all(caught_up(node, last_slot) for node in up):
             return False
-        told = system.seen(commits)
-        return any(c.command is not None for c in known) and told >= {
-            (node.pid, commit) for node in up for commit in known
-        }
+        has_command = any(commit.command is not None for commit in log)
+        return has_command and all((node.pid, commit) in facts for node in up for commit in log)
 
     names = " and ".join(role.__name__.lower() for role in roles)
     also = " and has no pending command" if caught_up else ""

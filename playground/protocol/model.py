@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from fractions import Fraction
 from typing import Any, Literal, NamedTuple, get_args
@@ -28,10 +28,10 @@ Assumption = Literal[
 ]
 """An assumption that an action can violate, named as in a scenario's `outside = ["auth"]`."""
 
-LINKS: tuple[Link, ...] = Link.__args__  # type: ignore[attr-defined]
+LINKS: tuple[Link, ...] = get_args(Link)
 """All values of `Link`."""
 
-AUTHS: tuple[Auth, ...] = Auth.__args__  # type: ignore[attr-defined]
+AUTHS: tuple[Auth, ...] = get_args(Auth)
 """All values of `Auth`, from weakest to strongest."""
 
 
@@ -50,7 +50,7 @@ LOCK_STEP: frozenset[Assumption] = TRUST | {
 absence of messages.
 """
 
-EVERYTHING: frozenset[Assumption] = frozenset(Assumption.__args__)  # type: ignore[attr-defined]
+EVERYTHING: frozenset[Assumption] = frozenset(get_args(Assumption))
 """All assumptions, which is what a goal needs by default."""
 
 
@@ -136,10 +136,23 @@ class Model:
     clock_error: Instant | None = None
 
     def __post_init__(self) -> None:
+        self._check_choices()
+        self._check_network()
+        self._check_clocks()
+        # A model is hashed, so its mappings are replaced by immutable ones.
+        offsets = Map((pid, Instant(offset)) for pid, offset in self.offsets.items())
+        object.__setattr__(self, "offsets", offsets)
+        self._check_fault_bounds()
+        if isinstance(self.groups, Mapping):
+            object.__setattr__(self, "groups", Map(self.groups) or None)
+
+    def _check_choices(self) -> None:
         for name, kind in (("timing", Timing), ("auth", Auth), ("partitions", Partitions)):
             if getattr(self, name) not in get_args(kind):
                 known = ", ".join(get_args(kind))
                 raise ValueError(f"{name} must be one of {known}, not {getattr(self, name)!r}")
+
+    def _check_network(self) -> None:
         if self.capacity is not None and (self.capacity < 1 or self.timing == "rounds"):
             raise ValueError("capacity must be at least 1, and cannot be combined with rounds")
         if not set(LINKS).issuperset(self.links):
@@ -147,21 +160,23 @@ class Model:
         if not set(PROVIDED).issuperset(self.provides):
             known = ", ".join(PROVIDED)
             raise ValueError(f'provides must be a tuple of {known}, as in ("fifo",)')
+
+    def _check_clocks(self) -> None:
         if self.offsets and self.timing != "timed":
             raise ValueError('offsets need clocks; add timing="timed"')
         if self.clock_error is not None and (self.timing != "timed" or self.clock_error < 0):
             raise ValueError('clock_error must be at least 0, and needs timing="timed"')
-        offsets = Map((pid, Instant(offset)) for pid, offset in self.offsets.items())
-        object.__setattr__(self, "offsets", offsets)  # a model is hashed
+
+    def _check_fault_bounds(self) -> None:
         for name in ("crashes", "byzantine"):
             if isinstance(getattr(self, name), Mapping):
                 raise ValueError(
                     f"{name} must be a number; write groups={{Server: 1}} for crashes per role, "
                     "and among=Server for the role that may be Byzantine"
                 )
-        if isinstance(self.groups, Mapping) and all(map(_is_bound, self.groups.items())):
-            object.__setattr__(self, "groups", Map(self.groups) or None)  # a model is hashed
-        elif not (self.groups is None or callable(self.groups)):
+        groups = self.groups
+        is_table = isinstance(groups, Mapping) and all(map(_is_bound, groups.items()))
+        if not (is_table or groups is None or callable(groups)):
             raise ValueError(
                 'groups must map roles or node names to numbers, as in {Server: 1, "disk": 0}, '
                 "or be a function"
@@ -188,44 +203,44 @@ class Model:
         """
         if {self.timing, below.timing} == {"rounds", "timed"}:
             raise ValueError("cannot combine a layer that uses rounds with one that uses clocks")
-        timed = [m for m in (self, below) if m.timing == "timed"]
-        errors = [m.clock_error for m in timed if m.clock_error is not None]
-        synchronous = [m.partitionable for m in (self, below) if m.makes("synchrony")]
-        links: set[Link] = {*self.links} & {*below.links}
-        if self.fifo or below.fifo:
-            links = links - {"reordering"} | {"fifo"}
+        both = (self, below)
+        timed = [model for model in both if model.timing == "timed"]
         return replace(
             self,
             timing=self.timing if self.timing != "async" else below.timing,
-            links=tuple(link for link in LINKS if link in links),
+            links=_merge_links(self, below),
             crashes=min(self.crashes, below.crashes),
             byzantine=min(self.byzantine, below.byzantine),
             auth=max(self.auth, below.auth, key=AUTHS.index),
             recovery=self.recovery and below.recovery,
-            delay=min((m.delay for m in timed if m.delay is not None), default=None),
-            drift=min((m.drift for m in timed), default=Fraction(0)),
+            delay=min((model.delay for model in timed if model.delay is not None), default=None),
+            drift=min((model.drift for model in timed), default=Fraction(0)),
             resilience=max(self.resilience, below.resilience),
-            provides=tuple(a for a in PROVIDED if a in self.provides + below.provides),
+            provides=tuple(each for each in PROVIDED if each in self.provides + below.provides),
             among=self.among if self.among is below.among else None,
-            capacity=min((m.capacity for m in (self, below) if m.capacity), default=None),
+            capacity=min((model.capacity for model in both if model.capacity), default=None),
             graph=self.graph or below.graph,
-            groups=self.groups if callable(self.groups) else _merge_groups(self, below),
-            partitionable=any(synchronous) and all(synchronous),
+            groups=self.groups if callable(self.groups) else _merge_groups(both),
+            partitionable=_is_partitionable(both),
             fail_stop=self.fail_stop or below.fail_stop,
             offsets={**below.offsets, **self.offsets},
-            clock_error=min(errors, default=None) if len(errors) == len(timed) else None,
+            clock_error=_merge_clock_errors(timed),
         )
 
     def carried(self, transport: Model) -> Model:
         """Return the model of this protocol when it runs over `transport`: the network no longer
         needs to satisfy the assumptions that the transport provides, such as FIFO order.
         """
-        spared = {link for link, a in CARRIED.items() if a in transport.provides}
-        links = {*self.links, *spared} - ({"fifo"} if "fifo" in transport.provides else set())
-        left = replace(self, links=tuple(link for link in LINKS if link in links))
+        masked = {
+            fault for fault, assumption in CARRIED.items() if assumption in transport.provides
+        }
+        links = {*self.links, *masked}
+        if "fifo" in transport.provides:
+            links.discard("fifo")
+        weaker = replace(self, links=_sort_links(links))
         if self.timing == "rounds" and "synchrony" in transport.provides:
-            return replace(left, timing="async", recovery=transport.recovery)
-        return left
+            return replace(weaker, timing="async", recovery=transport.recovery)
+        return weaker
 
     def makes(self, assumption: Assumption) -> bool:
         """Return whether the model makes this assumption.
@@ -253,16 +268,47 @@ class Model:
 
 
 def _is_bound(entry: tuple[Any, Any]) -> bool:
+    """Return whether an entry of `groups` maps a role, node or several nodes to a number."""
     nodes, most = entry
     names = nodes if isinstance(nodes, tuple | frozenset) else [nodes]
     named = isinstance(nodes, type) or all(isinstance(name, str) for name in names)
     return named and type(most) is int and most >= 0
 
 
-def _merge_groups(*models: Model) -> dict[Any, int]:
-    """Return the groups of all models, each with the lowest bound that any of them gives it."""
-    return {
-        nodes: min(m.fixed_groups.get(nodes, most if m.fixed_groups else m.crashes) for m in models)
-        for model in models
-        for nodes, most in model.fixed_groups.items()
-    }
+def _sort_links(links: Collection[Link]) -> tuple[Link, ...]:
+    return tuple(link for link in LINKS if link in links)
+
+
+def _merge_links(upper: Model, lower: Model) -> tuple[Link, ...]:
+    """Return the link faults that both models tolerate, and "fifo" if either needs it."""
+    links = set(upper.links) & set(lower.links)
+    if upper.fifo or lower.fifo:
+        links.discard("reordering")
+        links.add("fifo")
+    return _sort_links(links)
+
+
+def _is_partitionable(models: Sequence[Model]) -> bool:
+    """Return whether some of the models assume synchrony, and all of those allow partitions."""
+    synchronous = [model for model in models if model.makes("synchrony")]
+    return bool(synchronous) and all(model.partitionable for model in synchronous)
+
+
+def _merge_clock_errors(timed: Sequence[Model]) -> Instant | None:
+    """Return the lowest bound on the error of clocks, if all the models have one. Such a bound lets
+    clocks jump, which a model without one does not tolerate.
+    """
+    errors = [model.clock_error for model in timed if model.clock_error is not None]
+    return min(errors, default=None) if len(errors) == len(timed) else None
+
+
+def _merge_groups(models: Sequence[Model]) -> dict[Any, int]:
+    """Return the groups of all models, each with the lowest bound that any of them gives it. A
+    model without groups gives every group its `crashes`.
+    """
+    ungrouped = [model.crashes for model in models if not model.fixed_groups]
+    merged: dict[Any, int] = {}
+    for model in models:
+        for nodes, bound in model.fixed_groups.items():
+            merged[nodes] = min(bound, merged.get(nodes, bound), *ungrouped)
+    return merged

@@ -16,16 +16,16 @@ def check_defaults(role: type[Any]) -> None:
     for name, annotation in role.__annotations__.items():
         declared = vars(role).get(name)
         value = _default_value(declared)
-        if not isinstance(value, Hashable) and "ClassVar" not in str(annotation):
-            on_disk = isinstance(declared, Field) and "stable" in declared.metadata
-            problem = f"{role.__name__}.{name} can't hold a mutable {type(value).__name__}"
-            refuse = partial(
-                _refuse, f"{problem}; {_suggest_replacement(name, annotation, value, on_disk)}"
-            )
-            if isinstance(declared, Field) and declared.default_factory is not MISSING:
-                declared.default_factory = refuse  # harmless as long as setup() passes a value
-            else:
-                refuse()
+        if isinstance(value, Hashable) or "ClassVar" in str(annotation):
+            continue
+        on_disk = isinstance(declared, Field) and "stable" in declared.metadata
+        problem = f"{role.__name__}.{name} can't hold a mutable {type(value).__name__}"
+        message = f"{problem}; {_suggest_replacement(name, annotation, value, on_disk)}"
+        if isinstance(declared, Field) and declared.default_factory is not MISSING:
+            # A factory is harmless as long as setup() passes a value, so it fails only when used.
+            declared.default_factory = partial(_refuse, message)
+        else:
+            _refuse(message)
 
 
 def _refuse(message: str) -> NoReturn:
@@ -41,9 +41,7 @@ def _default_value(declared: object) -> Any:
 
 def _suggest_replacement(name: str, annotation: Any, value: object, on_disk: bool) -> str:
     """Explain how to declare and update an immutable field that starts with this value."""
-    inner = get_args(annotation)
-    known = inner and all(isinstance(k, type) and issubclass(k, Hashable) for k in inner)
-    items = ", ".join(k.__name__ for k in inner) if known else ""
+    items = _format_item_types(annotation)
     if isinstance(value, bytearray):
         kind = "bytes"
         update = "+= data"
@@ -59,8 +57,16 @@ def _suggest_replacement(name: str, annotation: Any, value: object, on_disk: boo
     else:
         return f"make {type(value).__name__} a Record, and assign a new one to change it"
     default = f"stable({_format_literal(value)})" if on_disk else _format_literal(value)
-    source = " (import Map from playground.protocol)" if "Map(" in default else ""
+    source = " (import Map from playground.protocol)" if _contains_mapping(value) else ""
     return f"declare `{name}: {kind} = {default}` and update it with `self.{name} {update}`{source}"
+
+
+def _format_item_types(annotation: Any) -> str:
+    """Return "str, int" for `dict[str, int]`, or "" unless all are plain, immutable classes."""
+    kinds = get_args(annotation)
+    if all(isinstance(kind, type) and issubclass(kind, Hashable) for kind in kinds):
+        return ", ".join(kind.__name__ for kind in kinds)
+    return ""
 
 
 def _format_literal(value: object) -> str:
@@ -75,3 +81,10 @@ def _format_literal(value: object) -> str:
     if isinstance(value, Sequence) and not isinstance(value, str):
         return f"({', '.join(map(_format_literal, value))}{',' if len(value) == 1 else ''})"
     return repr(value)
+
+
+def _contains_mapping(value: object) -> bool:
+    """Return whether the value's immutable equivalent is written with a `Map`."""
+    if isinstance(value, Sequence) and not isinstance(value, str):
+        return any(map(_contains_mapping, value))
+    return isinstance(value, Mapping)

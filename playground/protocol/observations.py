@@ -88,15 +88,20 @@ class _Between(Observation[F]):
     of: str = ""
 
     def asked(self, node_step: NodeStep) -> list[Any]:
+        """Return the node's event or, with `of`, the inputs that the layer got in this step."""
         event = node_step.event
         if not self.of:
             return [event]
-        path = isinstance(event, Input) and find_handling_layer(node_step.before, type(event))
-        found = [_add_key(path[1:], event)] if path and path[0] == self.of else []  # by the user
-        requests = [e for e in node_step.effects if type(e) is Request]
-        return found + [_add_key(e.key, e.input) for e in requests if e.layer == self.of]
+        found = []
+        if isinstance(event, Input):  # the user's input goes to the highest layer that handles it
+            path = find_handling_layer(node_step.before, type(event))
+            if path and path[0] == self.of:
+                found.append(_add_key(path[1:], event))
+        requests = [e for e in node_step.effects if type(e) is Request and e.layer == self.of]
+        return found + [_add_key(request.key, request.input) for request in requests]
 
     def told(self, node_step: NodeStep) -> list[Any]:
+        """Return the outputs of the node or, with `of`, of the layer in this step."""
         if not self.of:
             return [e.output for e in node_step.effects if type(e) is Emit]
         found = []
@@ -108,6 +113,7 @@ class _Between(Observation[F]):
         return found
 
     def fits(self, fact: Any) -> bool:
+        """Return whether an event, which may be paired with a key, is of the observed kind."""
         return isinstance(fact[-1] if type(fact) is tuple else fact, self.kind)
 
 
@@ -122,10 +128,10 @@ class Trace(_Between[F]):
 
     @_accepts_happening
     def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, F]]:
-        heard = [*self.asked(node_step), *self.told(node_step)]
-        if self.of and type(node_step.event) is Crashed:
-            heard.append(node_step.event)
-        return [(node_step.pid, e) for e in heard if self.fits(e)]
+        events = [*self.asked(node_step), *self.told(node_step)]
+        if self.of and type(node_step.event) is Crashed:  # a layer crashes with its node
+            events.append(node_step.event)
+        return [(node_step.pid, event) for event in events if self.fits(event)]
 
     @_accepts_happening
     def grow(self, facts: Any, node_step: NodeStep) -> Any:
@@ -179,11 +185,11 @@ class _Ever(Observation[F]):
 
     @_accepts_happening
     def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, F]]:
-        look: Any = attrgetter(*self.fields)
+        read: Any = attrgetter(*self.fields)
         return [
-            (node_step.pid, look(now))
+            (node_step.pid, read(now))
             for was, now in pair_layers(node_step.before, node_step.after)
-            if isinstance(now, self.kind) and look(now) != look(was)
+            if isinstance(now, self.kind) and read(now) != read(was)
             # A crash leaves new values on disk beside old ones in memory, which never met.
             if not node_step.interrupted or set(self.fields).issubset(now.stable_fields)
         ]

@@ -129,8 +129,10 @@ class Property:
         from difflib import get_close_matches  # imported late to keep start-up fast
 
         for unknown in sorted(self.needs - EVERYTHING):
-            near = get_close_matches(unknown, EVERYTHING, 1) or [", ".join(sorted(EVERYTHING))]
-            warn(f"{self.name} needs unknown assumption {unknown!r}; use {near[0]}", stacklevel=4)
+            similar = get_close_matches(unknown, EVERYTHING, n=1)
+            advice = similar[0] if similar else ", ".join(sorted(EVERYTHING))
+            # The levels are this method, `__init__`, the decorator, and the protocol's file.
+            warn(f"{self.name} needs unknown assumption {unknown!r}; use {advice}", stacklevel=4)
 
     def known_as(
         self, *ids: str, needs: Iterable[Assumption] | None = None, label: str = ""
@@ -217,6 +219,7 @@ def _zip_nodes(role: type[Role], systems: Sequence[System]) -> Iterable[tuple[Ro
 
 
 def _whole_nodes(system: System) -> Iterator[Role]:
+    """Yield the nodes without their layers, which follow each node in `system.all`."""
     parts = system.all(Role)
     at = 0
     while at < len(parts):
@@ -261,6 +264,8 @@ def _find_return_line(check: Callable[..., object], arguments: Sequence[Any]) ->
 def _decorator(
     kind: Kind, default: frozenset[Assumption]
 ) -> Callable[..., Callable[[Callable[..., Verdict]], Property]]:
+    """Build the decorator for a kind of property, which by default needs these assumptions."""
+
     def decorator(
         *ids: str,
         sees: Sequence[Observation[Any]] = (),
@@ -361,9 +366,12 @@ def at_most_one_per(thing: str, verb: str, facts: Iterable[tuple[Any, Pid, Any]]
 
     For example, `at_most_one_per("slot", "commits", ...)` takes (slot, pid, command) triples.
     """
-    about: dict[Any, list[tuple[Pid, Any]]] = {}
-    for one, pid, value in facts:
-        about.setdefault(one, []).append((pid, value))
-    verdicts = [(one, at_most_one(verb, pairs)) for one, pairs in about.items()]
-    clashes = [f"{thing} {describe_in_full(one)}: {why}" for one, why in verdicts if not why]
+    by_key: dict[Any, list[tuple[Pid, Any]]] = {}
+    for key, pid, value in facts:
+        by_key.setdefault(key, []).append((pid, value))
+    clashes = []
+    for key, pairs in by_key.items():
+        verdict = at_most_one(verb, pairs)
+        if not verdict:
+            clashes.append(f"{thing} {describe_in_full(key)}: {verdict}")
     return Clash(min(clashes)) if clashes else True

@@ -73,7 +73,7 @@ def each_result(
         def find_wrong(system: System) -> Verdict:
             facts = system.seen(wrong)
             for _, fact in facts:
-                if type(fact) is tuple:
+                if type(fact) is tuple:  # the check raised on these arguments, and does so again
                     wrong.run_check(*fact)
             outputs = (f"{pid} output {describe_in_full(output)}" for pid, output in facts)
             clashes = [f"{output}, which contradicts its state" for output in outputs]

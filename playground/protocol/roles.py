@@ -6,11 +6,10 @@ The machinery that runs them is in `execution`, whose released names can be impo
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from dataclasses import MISSING, fields
+from dataclasses import fields
 from typing import TYPE_CHECKING, Any, ClassVar, TypeVar, overload
-from warnings import warn
 
-from playground.protocol.aliases import find_handler_name
+from playground.protocol import declarations
 from playground.protocol.crypto import Signed, Tagged
 from playground.protocol.events import (
     CancelTimer,
@@ -60,7 +59,7 @@ from playground.protocol.execution import thaw as thaw
 from playground.protocol.execution import with_fields as with_fields
 from playground.protocol.execution import with_layer as with_layer
 from playground.protocol.execution import with_strategy as with_strategy
-from playground.protocol.fields import GIVEN, First, assigned_in, first_value, is_given
+from playground.protocol.fields import GIVEN, First
 from playground.protocol.fields import layer as layer
 from playground.protocol.fields import stable as stable
 from playground.protocol.handlers import Heard, check_runnable, own_handlers
@@ -88,6 +87,10 @@ R = TypeVar("R", bound="Role")
 B = TypeVar("B")
 Needs = str | Callable[..., str]
 
+# Up to this many receivers are sorted as plain strings. Natural order is slow, and differs only if
+# a name has a number of several digits.
+_MAX_PLAINLY_SORTED = 8
+
 
 class Role(RoleBase):
     """The base class of every kind of process.
@@ -106,7 +109,7 @@ class Role(RoleBase):
     layers: ClassVar[tuple[str, ...]] = ()
     __hidden__: ClassVar[frozenset[str]] = frozenset()  # fields that are never shown or saved
     __client__: ClassVar[bool | None] = None  # None unless the class or a base declares it
-    _first_values: ClassVar[dict[str, First]] = {}
+    _first_values: ClassVar[dict[str, First]] = {}  # computes the initial value of each variable
     _assigned: ClassVar[frozenset[str]] = frozenset()  # fields that methods assign
     _given: ClassVar[tuple[str, ...]] = ()  # variables that setup() initialises
     _makers: ClassVar[dict[str, Callable[[Any, Any], Any]]] = {}  # factories of `layers()` fields
@@ -121,45 +124,21 @@ class Role(RoleBase):
             if type(client) is not bool:
                 raise TypeError(f"{cls.__name__} has client={client!r}; write True or False")
             cls.__client__ = client
-        cls.stable_fields = frozenset(f.name for f in fields(cls) if "stable" in f.metadata)
-        declared = fields(cls)
-        cls.volatile_fields = {
-            f.name: f.default
-            for f in declared
-            if f.default is not MISSING and f.name not in cls.stable_fields
-        }
-        own = assigned_in(vars(cls))
-        cls._assigned |= own
-        cls._given = tuple(f.name for f in declared if is_given(f, cls._assigned))
-        for f in declared:
-            if f.name in own and f.name in cls._given and "given" not in f.metadata:
-                problem = f"{cls.__name__}.{f.name} is assigned, so it is not a constant: declare"
-                warn(f"{problem} {f.name}: ... = from_setup(), or give it a default", stacklevel=2)
-        firsts = {f.name: first_value(f, f.name in cls._given) for f in declared}
-        cls._first_values = {name: first for name, first in firsts.items() if first}
-        below = {f.name: f.metadata for f in fields(cls) if "layer" in f.metadata}
-        cls.layers = tuple(below)
-        cls._makers = {name: how["layer"] for name, how in below.items() if how["layer"]}
-        cls._requested = frozenset(n for n in cls._makers if not below[n]["on_message"])
-        cls._over = {name: how["over"] for name, how in below.items() if how["over"]}
-        hears: dict[Heard, str] = {}
-        for base in reversed(cls.__mro__):
-            for heard, name in own_handlers(base, cls._makers).items():
-                hears[heard] = find_handler_name(cls, base, name)
-        cls.handlers = {event: name for (of, event), name in hears.items() if not of}
-        cls._hears = {heard: name for heard, name in hears.items() if heard[0]}
+        declarations.record_storage(cls)
+        declarations.record_variables(cls)
+        declarations.record_layers(cls)
+        declarations.record_handlers(cls)
         cls._check_names()
         check_runnable(cls)
-        cls.__hash__ = hash_role  # type: ignore[method-assign, assignment]
+        cls.__hash__ = hash_role  # type: ignore[method-assign, assignment]  # a cached hash
 
     @classmethod
     def _check_names(cls) -> None:
         """Raise TypeError for a name that shadows a Role method or refers to an unknown layer."""
         for name in (*cls.names(), *own_handlers(cls, cls._makers).values()):
+            # A handler that is called `start`, for example, would run without its event.
             if name not in OVERRIDABLE_NAMES and callable(getattr(Role, name, None)):
-                problem = (
-                    f"needs another name: every Role has a {name}()"  # `start` would run unasked
-                )
+                problem = f"needs another name: every Role has a {name}()"
                 raise TypeError(f"{cls.__name__}.{name} {problem}")
         for name in (*cls._over.values(), *(of for of, _ in cls._hears)):
             if name not in cls.layers:
@@ -195,7 +174,7 @@ class Role(RoleBase):
             effects.append(Send(to, message))
         else:
             pids = sorted(to)
-            if len(pids) > 8:  # natural order is slow, and rarely differs for fewer nodes
+            if len(pids) > _MAX_PLAINLY_SORTED:
                 pids = naturally(pids)
             effects.extend([Send(pid, message) for pid in pids])
 
@@ -210,13 +189,13 @@ class Role(RoleBase):
         ends its round.
         """
         *key, event = given if asked is None else (*given, asked)
-        effects = (
-            self._require_handler()
-            if isinstance(event, Tick)
-            else self._require_handler(Input, event)
-        )
-        if layer not in self.layers or len(key) != (layer in self._makers):
-            with_key = "key, " if layer in self._makers else ""
+        if isinstance(event, Tick):
+            effects = self._require_handler()
+        else:
+            effects = self._require_handler(Input, event)
+        key_count = 1 if layer in self._makers else 0
+        if layer not in self.layers or len(key) != key_count:
+            with_key = "key, " if key_count else ""
             like = f"({layer!r}, {with_key}{type(event).__name__}(...))"
             known = ", ".join(self.layers) or "none"
             raise TypeError(f"the layers are {known}; call self.request{like}")
@@ -283,6 +262,7 @@ class Role(RoleBase):
         return Tagged(body, self.pid, frozenset(to))
 
     def _require_handler(self, kind: type[Any] = object, given: object = None) -> list[Effect]:
+        """Return the effects of the running handler, after checking that `given` is a `kind`."""
         if self._effects is None:
             raise AttributeError(f"{self.pid} can only act inside its own handlers")
         if not isinstance(given, kind):
@@ -290,6 +270,7 @@ class Role(RoleBase):
         return self._effects
 
     def __post_init__(self) -> None:
+        """Freeze the new node, and initialise the fields that its constructor does not take."""
         effects_slot.__set__(self, None)
         state = self.__dict__
         if given := Map((name, state[name]) for name in self._given):
@@ -306,6 +287,7 @@ class Role(RoleBase):
         effects_slot.__set__(self, None)
 
     def __setattr__(self, name: str, value: Any) -> None:
+        """Assign a field inside a handler, and record a change of a stable field as an effect."""
         state = self.__dict__
         if type(value) in UNFIXED_TYPES:
             value = fixed(value)
@@ -318,7 +300,9 @@ class Role(RoleBase):
             if effects is None:
                 raise AttributeError(f"{self.pid} can only change inside its own handlers")
             if name in self.stable_fields and state[name] != value:
-                if effects and type(effects[-1]) is Write:
+                if (
+                    effects and type(effects[-1]) is Write
+                ):  # consecutive writes are one atomic write
                     effects[-1].values[name] = value
                 else:
                     effects.append(Write({name: value}))
@@ -401,10 +385,12 @@ def breaks(
         raise TypeError('@breaks needs the names of properties, as in @breaks("agreement")')
 
     def mark(cls: type[R]) -> type[R]:
-        cls.__breaks__ = properties  # type: ignore[attr-defined]
-        cls.__found_by__, cls.__needs__ = search, needs  # type: ignore[attr-defined]
+        bug: Any = cls  # only a known bug has these attributes, so Role does not declare them
+        bug.__breaks__ = properties
+        bug.__found_by__ = search
+        bug.__needs__ = needs
         if byzantine:  # subclasses inherit it
-            cls.__byzantine__ = True  # type: ignore[attr-defined]
+            bug.__byzantine__ = True
         return cls
 
     return mark

@@ -34,37 +34,52 @@ def with_layers(
     """
     parameters = signature(setup).parameters
     hints = get_type_hints(setup, include_extras=True)
-    mine = {name: parameter.default for name, parameter in parameters.items()} | dict(given)
-    found = dict(given)
-    for name in (name for name in parameters if hints.get(name) is Layers):
-        below = find(mine[name])
-        known = {n: v for n, v in mine.items() if v is not Parameter.empty and str(v) != below.name}
-        shared = {n: v for n, v in known.items() if n in below.parameters}
-        found[name] = mine[name] = Layers(below.name, below.nodes(shared))
-    return found
+    values = {name: parameter.default for name, parameter in parameters.items()} | dict(given)
+    arguments = dict(given)
+    for name in parameters:
+        if hints.get(name) is Layers:
+            below = find(values[name])
+            layers = Layers(below.name, below.nodes(_select_shared(values, below)))
+            arguments[name] = layers
+            values[name] = layers  # the protocol of a later parameter may share it
+    return arguments
+
+
+def _select_shared(values: Mapping[str, Any], below: Below) -> dict[str, Any]:
+    """Return the values that a lower protocol takes too, except one that names that protocol."""
+    return {
+        name: value
+        for name, value in values.items()
+        if name in below.parameters and value is not Parameter.empty and str(value) != below.name
+    }
 
 
 def assumed(module: ModuleType, nodes: Nodes) -> Model:
-    """Return the combined model of a protocol and the protocols that it uses as layers."""
+    """Return the combined model of a protocol and the protocols that it uses as layers.
+
+    It makes the assumptions of all of them, apart from those that a transport provides.
+    """
     model: Model = supervise(module, module.model, nodes)
-    carriers = {name: carrier for node in nodes for name, carrier in _transport_pairs(node)}
+    transports = {name: transport for node in nodes for name, transport in _transport_pairs(node)}
     layers = _layers_by_field(nodes)
-    below = {
-        name: _layer_model(module, _sibling_layers(parts, layers)) for name, parts in layers.items()
-    }
-    for name, theirs in below.items():
-        if theirs is None:
+    siblings = {name: _sibling_layers(parts, layers) for name, parts in layers.items()}
+    lower_models = {name: _layer_model(module, parts) for name, parts in siblings.items()}
+    for name, lower in lower_models.items():
+        if lower is None:
             continue
-        if name in carriers:
-            theirs = theirs.carried(below.get(carriers[name]) or model)
-        if theirs.among is None and _is_only_in(nodes, name, model.among):
-            theirs = replace(theirs, among=model.among)
-        if theirs.crashes >= len(_sibling_layers(layers[name], layers)):  # all may crash: no bound
-            theirs = replace(theirs, crashes=model.crashes, among=model.among)
-            theirs = replace(theirs, groups=theirs.groups or model.fixed_groups)
+        if name in transports:
+            # A transport without a model of its own belongs to this protocol.
+            lower = lower.carried(lower_models.get(transports[name]) or model)
+        if lower.among is None and _is_only_in(nodes, name, model.among):
+            lower = replace(lower, among=model.among)
+        # A model that lets all its nodes crash has no bound. `over` would take the number for one,
+        # so such a model first adopts the bound of the other.
+        if lower.crashes >= len(siblings[name]):
+            groups = lower.groups or model.fixed_groups
+            lower = replace(lower, crashes=model.crashes, among=model.among, groups=groups)
         elif model.crashes >= len(nodes):
-            model = replace(model, crashes=theirs.crashes, among=theirs.among, groups=theirs.groups)
-        model = model.over(theirs)
+            model = replace(model, crashes=lower.crashes, among=lower.among, groups=lower.groups)
+        model = model.over(lower)
     return model
 
 
@@ -77,9 +92,11 @@ def _transport_pairs(node: Role) -> Iterator[tuple[str, str]]:
     """Yield a pair of field names for each layer declared with `over=`: the layer and its
     transport. A `layers()` field is represented by the fields that may hold its template.
     """
-    for name, carrier in node._over.items():
-        made_of = [n for n in node.names() if n not in node.layers] if name in node._makers else []
-        yield from ((each, carrier) for each in made_of or [name])
+    other_fields = [name for name in node.names() if name not in node.layers]
+    for layer, transport in node._over.items():
+        templates = other_fields if layer in node._makers else []
+        for name in templates or [layer]:
+            yield name, transport
 
 
 def _layers_by_field(nodes: Nodes) -> dict[str, list[Role]]:
@@ -109,7 +126,7 @@ def _defining_module(layer: Role) -> ModuleType | None:
     """Return the module that defines the layer's model."""
     role = getattr(layer, "_unchanged", type(layer))  # a change keeps the layer's model
     homes = (sys.modules[base.__module__] for base in role.__mro__)
-    return next((h for h in homes if callable(getattr(h, "model", None))), None)
+    return next((home for home in homes if callable(getattr(home, "model", None))), None)
 
 
 def _layer_model(module: ModuleType, layers: Nodes) -> Model | None:

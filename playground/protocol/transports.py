@@ -29,9 +29,11 @@ def streams(system: System) -> dict[tuple[Pid, Pid], Stream]:
     found: dict[tuple[Pid, Pid], Stream] = {}
     for pid, event in system.told(handed):
         if isinstance(event, Transmit):
-            found.setdefault((pid, event.to), ([], []))[0].append(event.body)
+            sent, _ = found.setdefault((pid, event.to), ([], []))
+            sent.append(event.body)
         elif isinstance(event, Arrived):
-            found.setdefault((event.src, pid), ([], []))[1].append(event.body)
+            _, arrived = found.setdefault((event.src, pid), ([], []))
+            arrived.append(event.body)
     return found
 
 
@@ -64,8 +66,11 @@ def genuine(system: System) -> Verdict:
 def delivered(system: System) -> Verdict:
     """Every message between two running nodes arrives."""
     up = {node.pid for node in system.up(Role)}
-    alive = [bodies for link, bodies in streams(system).items() if up.issuperset(link)]
-    return not any(Counter(map(str, s)) - Counter(map(str, arrived)) for s, arrived in alive)
+    return all(
+        Counter(map(str, sent)) <= Counter(map(str, arrived))
+        for link, (sent, arrived) in streams(system).items()
+        if up.issuperset(link)
+    )
 
 
 @picture(sees=[handed])

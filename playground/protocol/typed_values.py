@@ -77,7 +77,7 @@ def list_parts(value: Any, kind: Any, keys: bool = False) -> Iterator[tuple[Any,
     args = get_args(strip_type(value, kind))
     match value:
         case tuple():
-            kinds = args[:1] * len(value) if Ellipsis in args else args
+            kinds = args[:1] * len(value) if Ellipsis in args else args  # as in tuple[int, ...]
             yield from zip(range(len(value)), value, kinds, strict=False)
         case frozenset() if args:
             yield from ((member, member, args[0]) for member in value)

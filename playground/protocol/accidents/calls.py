@@ -1,4 +1,9 @@
-"""The way in which the playground calls a protocol's code."""
+"""The way in which the playground calls a protocol's code.
+
+Every call is watched for a loop that does not end (`watchdog`). If the protocol's files import a
+source of random numbers or of the time, the call also runs under a profiler that notices their use
+(`chance`).
+"""
 
 from __future__ import annotations
 
@@ -15,8 +20,13 @@ from playground.protocol.containment import EndlessLoop, find_line
 
 T = TypeVar("T")
 
+FULL_SHARE = 1
+"""The share of a loop's time limit that a call at full speed gets: all of it."""
+
 TRACED_SHARE = 0.2
-"""The share of a loop's time limit after which a traced call is repeated at full speed."""
+"""The share of a loop's time limit after which a traced call is repeated at full speed. A lower one
+reports an endless loop sooner, and repeats more calls that are only slow.
+"""
 
 _endless_displays: dict[Hashable, EndlessLoop] = {}
 
@@ -30,7 +40,7 @@ def supervise(owner: Hashable | type, function: Callable[..., T], *arguments: An
     if files := _prepare(owner):
         return _call_slowed(files, function, arguments)
     if sys.gettrace() is None:
-        return call_watched(1, function, arguments)
+        return call_watched(FULL_SHARE, function, arguments)
     return _call_slowed(None, function, arguments)
 
 
@@ -46,7 +56,7 @@ def _call_slowed(
     files: frozenset[str] | None, function: Callable[..., T], arguments: tuple[Any, ...]
 ) -> T:
     """Make a call under a tracer or profiler, which may slow a loop down a hundredfold. So only a
-    call without them can show that it takes too long.
+    call without them can show that it takes too long. `files` are those to check for chance.
     """
     tracer = sys.gettrace()
     try:
@@ -55,10 +65,11 @@ def _call_slowed(
         return call_checked(files, partial(call_watched, TRACED_SHARE, function, arguments))
     except ShareUsed:
         sys.settrace(None)
-        call_watched(1, function, arguments)
+        call_watched(FULL_SHARE, function, arguments)  # raises if the loop really is endless
     finally:
         if sys.gettrace() is not tracer:  # an exception inside a tracer removes it, too
             sys.settrace(tracer)
+    # The call is now known to end, so the tracer or profiler may take as long as it needs.
     again = partial(call_watched, float("inf"), function, arguments)
     return call_checked(files, again) if files else again()
 
@@ -68,7 +79,7 @@ def supervise_import(file: str, execute: Callable[[], None]) -> None:
     watchdog.start()
     read_file(file)
     files = frozenset({file})
-    watched = partial(call_watched, 1, execute, ())
+    watched = partial(call_watched, FULL_SHARE, execute, ())
     if may_use_chance(files):
         call_checked(files, watched)
     else:
@@ -82,7 +93,7 @@ def supervise_display(function: Callable[..., T], *arguments: Any) -> T:
     if error := _endless_displays.get(function):
         raise error.with_traceback(None)
     try:
-        return call_watched(1, function, arguments)
+        return call_watched(FULL_SHARE, function, arguments)
     except EndlessLoop as endless:
         _endless_displays[function] = endless
         file, line = find_line(endless)

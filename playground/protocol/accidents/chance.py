@@ -14,7 +14,7 @@ from collections.abc import Callable
 from functools import lru_cache
 from itertools import islice
 from types import CodeType, FrameType
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, Literal, NamedTuple, TypeVar
 from warnings import warn_explicit
 
 from playground.protocol.accidents import sources
@@ -36,7 +36,10 @@ _CLOCK = re.compile(r"(time|monotonic|perf_counter|process_time|thread_time|cloc
 _TIME_POSITIONS = {"localtime": 0, "gmtime": 0, "ctime": 0, "asctime": 0, "strftime": 1}
 """The functions that read the clock unless they are given a time as this argument."""
 
-_NAMES = frozenset({"random", "getrandbits", "urandom", "getrandom", "now", "utcnow", "today"})
+_SOURCE_NAMES = frozenset(
+    {"random", "getrandbits", "urandom", "getrandom", "now", "utcnow", "today"}
+)
+"""The names of the built-in functions, outside the module `time`, that may be such a source."""
 
 
 class Use(NamedTuple):
@@ -44,7 +47,7 @@ class Use(NamedTuple):
 
     code: CodeType
     file: str  # equal code may be in several files
-    offset: int
+    offset: int  # of the call's instruction, in bytes
     is_clock: bool
 
 
@@ -78,16 +81,20 @@ def call_checked(files: frozenset[str], call: Callable[[], T]) -> T:
 
 
 def _make_profiler(files: frozenset[str], uses: dict[Use, None]) -> Callable[..., None]:
-    seeded: list[object] = []  # the generators that this call has given a seed or state
+    """Return a profiler that adds to `uses`, an ordered set. A generator that the call itself has
+    seeded is repeatable, so its numbers do not count.
+    """
+    seeded: list[object] = []
 
     def note(frame: FrameType, event: str, function: Any) -> None:
         if event != "c_call":
             return
         name = function.__name__
         if name in ("seed", "setstate") and frame.f_globals.get("__name__") == "random":
+            # `a` is the parameter of `Random.seed`. Without it, the seed is itself random.
             if name == "setstate" or frame.f_locals.get("a") is not None:
                 seeded.append(function.__self__)
-        elif name in _NAMES or function.__module__ == "time":
+        elif name in _SOURCE_NAMES or function.__module__ == "time":
             if any(function.__self__ is generator for generator in seeded):
                 return
             source = _classify(function)
@@ -98,19 +105,19 @@ def _make_profiler(files: frozenset[str], uses: dict[Use, None]) -> Callable[...
     return note
 
 
-def _classify(function: Any) -> str:
-    """Return "random" or "clock" for a built-in function that is such a source, and else ""."""
+def _classify(function: Any) -> Literal["random", "clock"] | None:
+    """Return which kind of source a built-in function is, if any."""
     name = function.__name__
     owner = function.__self__
     if function.__module__ == "time":
-        return "clock" if _CLOCK.fullmatch(name) or name in _TIME_POSITIONS else ""
+        return "clock" if _CLOCK.fullmatch(name) or name in _TIME_POSITIONS else None
     if name in ("urandom", "getrandom"):
         return "random"
     kind = owner if isinstance(owner, type) else type(owner)
     modules = {base.__module__ for base in kind.__mro__}
     if "_random" in modules:
         return "random"
-    return "clock" if "datetime" in modules else ""
+    return "clock" if "datetime" in modules else None
 
 
 def _find_call_site(frame: FrameType | None, files: frozenset[str]) -> FrameType | None:
@@ -130,9 +137,11 @@ def _review(use: Use, files: frozenset[str]) -> tuple[str, str, int] | None:
 
 @lru_cache(maxsize=1024)
 def _review_trees(use: Use, trees: tuple[ast.Module, ...]) -> tuple[str, str, int] | None:
-    line, end_line, _, end_column = next(islice(use.code.co_positions(), use.offset // 2, None))
+    """Do the work of `_review`, once for each use and version of the files."""
+    instruction = use.offset // 2  # each takes two bytes
+    line, end_line, _, end_column = next(islice(use.code.co_positions(), instruction, None))
     call = _find_call(sources.parse_file(use.file), end_line, end_column)
-    if call and len(call.args) > _TIME_POSITIONS.get(sources.name_callee(call), sys.maxsize):
+    if call and _is_given_time(call):
         return None
     name = f"{ast.unparse(call.func)}()" if call else use.code.co_name
     action = "reads the wall clock" if use.is_clock else "draws a random value"
@@ -145,7 +154,14 @@ def _review_trees(use: Use, trees: tuple[ast.Module, ...]) -> tuple[str, str, in
     return None
 
 
+def _is_given_time(call: ast.Call) -> bool:
+    """Return whether a call such as `gmtime(0)` only converts the time that it is given."""
+    position = _TIME_POSITIONS.get(sources.name_callee(call))
+    return position is not None and len(call.args) > position
+
+
 def _find_call(tree: ast.Module, end_line: int | None, end_column: int | None) -> ast.Call | None:
+    """Return the call that ends at this place. Its start is ambiguous, as in `f().g()`."""
     calls = (node for node in ast.walk(tree) if isinstance(node, ast.Call))
     end = (end_line, end_column)
     return next((call for call in calls if (call.end_lineno, call.end_col_offset) == end), None)

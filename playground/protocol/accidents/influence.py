@@ -5,6 +5,11 @@ into the expressions around it, the variables that it is assigned to, the functi
 passed to or returned from, and the statements that run only under a condition on it. It affects a
 node if it reaches a field, a field's default, a method such as `send`, or a jump past one.
 The order of statements is ignored, and functions and attributes are matched by name.
+
+This is taint analysis with a work list. The list holds pieces of syntax: expressions whose value
+may vary, and statements that may or may not run. For `x = random()` and `if x > 0.5: self.send(m)`,
+the call leads to the read of `x`, that to the comparison, and that to the statement which sends.
+Each piece is followed once, so the analysis ends.
 """
 
 from __future__ import annotations
@@ -19,7 +24,10 @@ _Function = ast.FunctionDef | ast.Lambda
 
 _Definition = _Function | ast.ClassDef
 
+_Assignment = ast.Assign | ast.AugAssign | ast.AnnAssign | ast.NamedExpr
+
 _PRINTERS = frozenset({"print", "pprint", "debug", "info", "warning", "error", "sleep"})
+"""The functions and methods from which an argument does not come back into the program."""
 
 
 def affects_node(call: ast.Call, trees: Iterable[ast.Module]) -> bool:
@@ -37,7 +45,9 @@ def affects_node(call: ast.Call, trees: Iterable[ast.Module]) -> bool:
 
 
 class _Flow:
-    """The `follow` methods yield what depends on a node, and note if that is part of a role."""
+    """The dependencies in a protocol's files. Each `follow` method yields the syntax that depends
+    directly on its argument, and sets `is_node_affected` if that is a role's state or effect.
+    """
 
     def __init__(self, trees: Iterable[ast.Module]) -> None:
         self.is_node_affected = False
@@ -73,16 +83,21 @@ class _Flow:
                 yield parent
 
     def _list_branches(self, choice: ast.AST) -> list[ast.AST]:
+        """Return the statements in all branches of an `if`, `while`, `match` or `case`."""
         cases = getattr(choice, "cases", [choice])
         return [part for case in cases for part in (*case.body, *getattr(case, "orelse", ()))]
 
     def _follow_captures(self, choice: ast.AST) -> Iterator[ast.AST]:
+        """Follow the subject of a `match` into the variables that its patterns bind."""
         patterns = [case.pattern for case in getattr(choice, "cases", ())]
         names = {getattr(part, "name", None) for each in patterns for part in ast.walk(each)}
         function = self._find_enclosing(choice, _Function) or choice
         return (node for node in ast.walk(function) if _name_read(node) in names)
 
     def _follow_conditional_calls(self, choice: ast.expr, condition: ast.AST) -> Iterator[ast.AST]:
+        """Follow the calls that a condition guards in an `and`, `or` or conditional expression that
+        stands as a statement.
+        """
         parts = [*ast.iter_child_nodes(choice)]
         is_condition = isinstance(choice, ast.BoolOp) or condition is parts[0]
         if is_condition and isinstance(self.parents[choice], ast.Expr):
@@ -90,6 +105,7 @@ class _Flow:
                 yield from self._follow_effect(part)
 
     def _follow_statement(self, statement: ast.stmt) -> Iterator[ast.AST]:
+        """Follow a statement that may or may not run."""
         match statement:
             case ast.Assign() | ast.AugAssign() | ast.AnnAssign():
                 yield from self._follow_assignment(statement)
@@ -141,16 +157,18 @@ class _Flow:
         return (node for node in ast.walk(function) if _name_read(node) in names)
 
     def _follow_result(self, statement: ast.AST) -> Iterator[ast.AST]:
+        """Follow what a statement returns to every use of its function."""
         if name := getattr(self._find_enclosing(statement, _Function), "name", None):
             yield from self._list_reads(name)
 
-    def _follow_assignment(self, assignment: ast.AST) -> Iterator[ast.AST]:
+    def _follow_assignment(self, assignment: _Assignment) -> Iterator[ast.AST]:
         if isinstance(assignment, ast.NamedExpr):
             yield assignment
         holder = self.parents[assignment]
-        if isinstance(assignment, ast.AnnAssign) and _has_fields(holder):
+        if isinstance(assignment, ast.AnnAssign) and _has_fields(holder):  # a field's default
             self.is_node_affected |= "ClassVar" not in ast.unparse(assignment.annotation)
-        for target in vars(assignment).get("targets") or [vars(assignment)["target"]]:
+        targets = assignment.targets if isinstance(assignment, ast.Assign) else [assignment.target]
+        for target in targets:
             yield from self.follow_store(target)
 
     def follow_store(self, target: ast.AST) -> Iterator[ast.AST]:
@@ -158,6 +176,7 @@ class _Flow:
         match target:
             case ast.Name(id=name):
                 reads = self._list_reads(name, self._find_scope(target, name))
+                # `self.x` reads this `x` only if it is assigned in the body of a class.
                 is_member = isinstance(self._find_enclosing(target, _Definition), ast.ClassDef)
                 yield from (read for read in reads if is_member or not _is_own_attribute(read))
             case ast.Attribute(value=owner) if self._is_role(owner):
@@ -174,7 +193,9 @@ class _Flow:
         for node in ast.walk(scope) if scope else self._nodes:
             if _name_read(node) == name and self._find_scope(node, name) is scope:
                 yield node
-            match None if scope else node:
+            if scope:  # a local variable is no attribute, and cannot be imported
+                continue
+            match node:
                 case ast.Attribute(attr=attribute, ctx=ast.Load()) if attribute == name:
                     yield node
                 case ast.alias(name=imported, asname=str(alias)) if imported == name:
@@ -193,7 +214,7 @@ class _Flow:
 
     def _find_functions(self, call: ast.Call) -> list[ast.FunctionDef]:
         """Return the functions that a call may mean: methods only if it is made on `self`."""
-        is_method = isinstance(call.func, ast.Attribute) and _is_self(call.func.value)
+        is_method = _is_own_attribute(call.func)
         name = name_callee(call)
         named = [n for n in self._nodes if isinstance(n, ast.FunctionDef) and n.name == name]
         return [f for f in named if isinstance(self.parents[f], ast.ClassDef) == is_method]
@@ -216,13 +237,14 @@ def _match_parameters(function: ast.FunctionDef, call: ast.Call, given: ast.AST)
     if isinstance(given, ast.keyword):
         return [parameter for parameter in every if parameter.arg == given.arg] or every
     position = next(k for k, argument in enumerate(call.args) if argument is given)
-    is_method = isinstance(call.func, ast.Attribute) and _is_self(call.func.value)
     is_static = any(_name_read(each) == "staticmethod" for each in function.decorator_list)
-    positional = function.args.args[1:] if is_method and not is_static else function.args.args
+    takes_self = _is_own_attribute(call.func) and not is_static
+    positional = function.args.args[1:] if takes_self else function.args.args
     return positional[position : position + 1] or every
 
 
 def _has_fields(holder: ast.AST) -> bool:
+    """Return whether this is a class that may be a role or a record: one with a base."""
     return isinstance(holder, ast.ClassDef) and bool(holder.bases)
 
 
@@ -235,10 +257,12 @@ def _is_own_attribute(node: ast.AST) -> bool:
 
 
 def _name_read(node: ast.AST) -> str:
+    """Return the variable that a node reads, or ""."""
     return node.id if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Load) else ""
 
 
 def _name_bound(node: ast.AST) -> str:
+    """Return the variable or parameter that a node binds, or ""."""
     if isinstance(node, ast.arg):
         return node.arg
     return node.id if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store) else ""

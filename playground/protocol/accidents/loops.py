@@ -2,6 +2,10 @@
 
 A loop is *suspect* if it is a `while`, a `for` over a list that its body extends, or if it consumes
 something that is built from an endless iterator. Any other `for` or comprehension most likely ends.
+
+The watchdog uses both to tell a slow loop from an endless one. The *distance* of `while i < n` is
+the difference between `i` and `n`, and that of `while queue` is the queue's length. It is read from
+the running function's variables, without executing any of the protocol's code.
 """
 
 from __future__ import annotations
@@ -84,7 +88,9 @@ def _may_not_end(node: ast.AST, endless: set[str]) -> bool:
 
 
 def _name_endless(tree: ast.Module) -> set[str]:
-    """Return the names in a file that stand for endless iterators, or for functions of them."""
+    """Return the names in a file that stand for endless iterators, or for functions of them. One
+    may be defined by another, so names are added until no more are found.
+    """
     endless = set(_name_imported_sources(tree))
     bindings = [binding for node in ast.walk(tree) for binding in _list_bindings(node)]
     while more := {name for name, value in bindings if _is_endless(value, endless)} - endless:
@@ -113,21 +119,22 @@ def _list_bindings(node: ast.AST) -> Iterator[tuple[str, ast.expr]]:
 
 
 def _is_endless(value: ast.expr, endless: set[str]) -> bool:
+    """Return whether an expression may be an endless iterator, given the names of such."""
     if isinstance(value, ast.Name | ast.Attribute):
         return ast.unparse(value) in endless
     if isinstance(value, ast.GeneratorExp):
         return _may_not_end(value, endless)
     if not isinstance(value, ast.Call):
         return False
-    passed = [_is_endless(argument, endless) for argument in value.args]
-    match name_callee(value), passed:
-        case "iter", [_, _]:
+    endless_arguments = [_is_endless(argument, endless) for argument in value.args]
+    match name_callee(value), len(value.args):
+        case "iter", 2:  # calls a function until it returns a sentinel
             return True
-        case ("next" | "islice", _) | ("repeat", [_, _]):
+        case ("next" | "islice", _) | ("repeat", 2):  # take only some items
             return False
-        case "zip", [_, *_]:
-            return all(passed)
-    return _is_endless(value.func, endless) or any(passed)
+        case "zip", count if count > 0:  # ends with its shortest argument
+            return all(endless_arguments)
+    return _is_endless(value.func, endless) or any(endless_arguments)
 
 
 def _extends_its_list(loop: ast.For) -> bool:

@@ -104,4 +104,6 @@ def name_place(file: str, line: int) -> str:
 def name_callee(node: ast.AST) -> str:
     """Return the name of the function, method or class that a node calls, or ""."""
     callee = node.func if isinstance(node, ast.Call) else None
-    return str(getattr(callee, "id", getattr(callee, "attr", "")))
+    if isinstance(callee, ast.Name):
+        return callee.id
+    return callee.attr if isinstance(callee, ast.Attribute) else ""
