@@ -32,7 +32,8 @@ def make_command(module: str, function: str = "serve") -> list[str]:
         f"import {module} as m; m.{function}()"
     )
     # A notebook imports its user's modules through the entry "", which must shadow nothing.
-    folders = [str(Path(entry).absolute()) for entry in sorted(sys.path, key=lambda e: not e)]
+    entries = sorted(sys.path, key=lambda entry: entry == "")  # puts it last
+    folders = [str(Path(entry).absolute()) for entry in entries]
     return [sys.executable, "-P", "-c", code, *folders]
 
 
@@ -47,7 +48,7 @@ class Channel:
     def __init__(self, incoming: IO[bytes], outgoing: IO[bytes], at_end: Callable[[], Any]) -> None:
         self._outgoing = outgoing
         self._at_end = at_end
-        self._frames: SimpleQueue[bytes] = SimpleQueue()
+        self._frames: SimpleQueue[bytes] = SimpleQueue()  # an empty frame marks the end
         # Windows can't poll pipes.
         threading.Thread(target=self._read, args=(incoming,), daemon=True).start()
 
@@ -75,7 +76,7 @@ class Channel:
         """Return the next message. Raises EOFError, or queue.Empty after the timeout."""
         if frame := self._frames.get(timeout=timeout):
             return pickle.loads(frame)
-        self._frames.put(b"")
+        self._frames.put(b"")  # later calls must find the end too
         raise EOFError
 
 

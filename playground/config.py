@@ -40,8 +40,9 @@ class Config(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
         """
         found: dict[str, Any] = {}
         for name, keys in self.keys.items():
-            inner = keys if isinstance(keys, dict) else {"": keys}
-            found |= {f"{name}.{last}" if last else name: each for last, each in inner.items()}
+            nested = keys if isinstance(keys, dict) else {"": keys}
+            for suffix, binding in nested.items():
+                found[f"{name}.{suffix}" if suffix else name] = binding
         return found
 
     def place_of(self, name: str) -> tuple[str, ...]:

@@ -116,7 +116,7 @@ def replay(
     session.mask.warn()
     refused = None
     lines = read_lines(lines)
-    named = set(re.findall(r"\w+", " ".join(lines)))
+    named = set(re.findall(r"\w+", " ".join(lines)))  # includes the kinds of message and timer
     for line in lines:
         try:
             if adapt:
@@ -141,29 +141,34 @@ def _add_new_steps(session: Session, line: str, named: set[str]) -> None:
     """
     if not isinstance(command := parse(line), MessageCommand) or command.which.id:
         return
-
-    def deliver_new() -> bool:
-        for _ in range(MAX_ADDED_STEPS):
-            flights = session.state.in_flight()
-            world = session.world
-            if any(session.resolver.means(command.which, f.envelope) for f in flights):
-                return True
-            new = (f for f in flights if type(f.envelope.message).__name__ not in named)
-            free = (f for f in new if not (f.held or why_undeliverable(world, f.envelope)))
-            if (flight := next(free, None)) is None:
-                break
-            session.say(f"deliver {flight.name}")
-        return False
-
-    if deliver_new():
+    if _deliver_until_sent(session, command, named):
         return
     start = session.state
     for pid, timer in enabled_timers(start):
         if type(timer.bare).__name__ not in named:
             session.say(spell(start, Fire(pid, timer)))
-            if deliver_new():
+            if _deliver_until_sent(session, command, named):
                 return
             session.say(f"undo {session.state.step - start.step}")
+
+
+def _deliver_until_sent(session: Session, command: MessageCommand, named: set[str]) -> bool:
+    """Deliver messages of kinds that are not `named` until the command's message is in flight.
+    Return whether it is.
+    """
+    for _ in range(MAX_ADDED_STEPS):
+        flights = session.state.in_flight()
+        if any(session.resolver.means(command.which, flight.envelope) for flight in flights):
+            return True
+        new = (each for each in flights if type(each.envelope.message).__name__ not in named)
+        not_held = (each for each in new if not each.held)
+        world = session.world
+        deliverable = (each for each in not_held if not why_undeliverable(world, each.envelope))
+        ready = next(deliverable, None)
+        if ready is None:
+            break
+        session.say(f"deliver {ready.name}")
+    return False
 
 
 def _is_impossible_now(session: Session, line: str, error: BadInput) -> bool:

@@ -1,4 +1,10 @@
-"""Immutable, hashable values for the fields of nodes and messages."""
+"""Immutable, hashable values for the fields of nodes and messages, and their text.
+
+Runs must be the same in every process, but Python iterates over a set in an order that depends on
+hashes, and over a dict in the order of insertion. So a `Map` and a `FixedSet` iterate in sorted
+order, and `fixed` turns a plain frozenset into the latter. Items that cannot be compared are sorted
+by their `text`, which is also how the notation writes them.
+"""
 
 from __future__ import annotations
 
@@ -88,20 +94,22 @@ class Map(dict[K, V]):
 
     __setitem__ = __delitem__ = clear = pop = popitem = setdefault = update = _refuse
 
-    def __or__(self, other: Mapping[K, V]) -> Map[K, V]:  # type: ignore[override]
+    def __or__(self, other: Mapping[K, V]) -> Map[K, V]:  # type: ignore[override]  # keeps K and V
         result: Map[K, V] = dict.__new__(Map)
         dict.update(result, self)
         dict.update(result, _fix_values(other))
-        ordered = result if len(result) == len(self) else _ordered(result)
+        if len(result) == len(self):  # there is no new key, so the order still holds
+            return result
+        ordered = _ordered(result)
         return result if ordered is result else _map(ordered)
 
-    __ior__ = __or__  # type: ignore[assignment]
+    __ior__ = __or__  # type: ignore[assignment]  # unlike a dict's, it returns a new map
 
     def without(self, *keys: K) -> Map[K, V]:
         """Return the map without `keys`. Missing keys are ignored."""
         return _map({k: v for k, v in self.items() if k not in keys})
 
-    def __hash__(self) -> int:  # type: ignore[override]
+    def __hash__(self) -> int:  # type: ignore[override]  # a dict has no hash
         try:
             return self._hash
         except AttributeError:
@@ -123,6 +131,7 @@ def _map(items: dict[K, V]) -> Map[K, V]:
 
 
 def _ordered(items: dict[K, V]) -> dict[K, V]:
+    """Return the items sorted by key: the same dict if they already are."""
     keys = _in_order(items)
     return items if keys == [*items] else {key: items[key] for key in keys}
 
@@ -134,12 +143,17 @@ def _fix_values(items: Mapping[K, V]) -> dict[K, V]:
 
 
 def _in_order(items: Collection[V]) -> list[V]:
+    """Sort items by `<` where that is a total order, and otherwise by their text."""
     by_text = not _SCALAR_TYPES.issuperset(map(type, items)) and any(map(_holds_sets, items))
+    key: Any = text if by_text else None
     try:
-        return sorted(items, key=text if by_text else None)  # type: ignore[type-var, arg-type]
+        return sorted(items, key=key)
     except (TypeError, AttributeError):  # items of different types are not comparable
         return sorted(items, key=_sort_key)
 
+
+_MAX_SORT_KEYS = 10_000
+"""The size at which the cache is emptied, because it keeps its items alive."""
 
 _sort_keys = dict[int, tuple[object, str]]()
 
@@ -152,7 +166,7 @@ def _sort_key(item: object) -> str:
     """
     known = _sort_keys.get(id(item))
     if known is None:
-        if len(_sort_keys) > 10_000:
+        if len(_sort_keys) > _MAX_SORT_KEYS:
             _sort_keys.clear()
         known = _sort_keys[id(item)] = item, text(item)  # the item keeps its id from being reused
     return known[1]
@@ -182,6 +196,7 @@ class FixedSet(frozenset[V]):
 
 
 def _as_fixed(name: str) -> Callable[..., Any]:
+    """Wrap an operation of frozenset, whose result would be a plain frozenset again."""
     operation = getattr(frozenset, name)
 
     def fixed_operation(*sets: Any) -> Any:
@@ -208,6 +223,7 @@ def fixed(value: Any) -> Any:
     return value
 
 
+# A string needs no quotes if it is one such word, unless that word means another value.
 _BARE = re.compile(r"[A-Za-z_][A-Za-z0-9_.?!]*")
 _RESERVED = {"true", "false", "None"}
 
@@ -232,8 +248,7 @@ def text(value: Any) -> str:
         case frozenset():
             return "{" + ", ".join(sorted(map(text, value), key=_natural)) + "}"
         case Map():
-            pairs = sorted(((text(k), text(v)) for k, v in value.items()), key=_by_key)
-            return "{" + ", ".join(f"{k}: {v}" for k, v in pairs) + "}"
+            return _format_map(value)
         case Flag():
             return text(value.name or 0)  # a combination is "A|B"; the empty flag has no name
         case Enum():
@@ -248,19 +263,34 @@ def text(value: Any) -> str:
             return repr(value)
 
 
+def _format_map(entries: Map[Any, Any]) -> str:
+    pairs = sorted(((text(key), text(value)) for key, value in entries.items()), key=_by_key)
+    return "{" + ", ".join(f"{key}: {value}" for key, value in pairs) + "}"
+
+
 def quoted(words: str) -> str:
     """Quote a string, escaping only quotes, backslashes and invisible characters."""
     line = json.dumps(words, ensure_ascii=False)
     if line.isprintable():
         return line
-    return "".join(c if is_legible(line, at) else json.dumps(c)[1:-1] for at, c in enumerate(line))
+    return "".join(char if is_legible(line, at) else _escape(char) for at, char in enumerate(line))
 
+
+def _escape(char: str) -> str:
+    return json.dumps(char)[1:-1]  # without the quotes
+
+
+_SOFT_HYPHEN = "\xad"
+_JOINERS = "\u200c\u200d"  # the zero-width non-joiner and joiner
 
 _PICTOGRAPH = "[\u2190-\u2bff\U0001f000-\U0001faff]"
 _REGION = "(?<=\U0001f3f4)[\U000e0030-\U000e007a]{3,6}\U000e007f"
 _VARIANT = f"(?:[\ufe0f\U0001f3fb-\U0001f3ff]|{_REGION})"
 _EMOJI = f"{_PICTOGRAPH}{_VARIANT}?(?:\u200d{_PICTOGRAPH}{_VARIANT}?)*"
 """The pattern of one emoji, with its skin tone or region and those that are joined to it."""
+
+_EMOJI_REACH = 8
+"""How far from a character to look for its emoji. A region's flag has up to this many parts."""
 
 
 def is_legible(line: str, at: int) -> bool:
@@ -270,13 +300,18 @@ def is_legible(line: str, at: int) -> bool:
     char = line[at]
     if char.isprintable() or "\U0001f000" <= char <= "\U0001faff":  # may be newer than Python
         return True
-    beside = line[at - 1 : at] + line[at + 1 : at + 2]
-    if char == "\xad":
-        return any(map(str.isalpha, beside))
-    if char in "\u200c\u200d" and sum(category(c)[0] in "LM" and c > "~" for c in beside) == 2:
+    neighbours = line[at - 1 : at] + line[at + 1 : at + 2]
+    if char == _SOFT_HYPHEN:
+        return any(map(str.isalpha, neighbours))
+    if char in _JOINERS and len(neighbours) == 2 and all(map(_is_joinable, neighbours)):
         return True
-    near = re.compile(_EMOJI).finditer(line, max(at - 8, 0), at + 8)
-    return any(emoji.start() < at < emoji.end() for emoji in near)
+    emojis = re.compile(_EMOJI).finditer(line, max(at - _EMOJI_REACH, 0), at + _EMOJI_REACH)
+    return any(emoji.start() < at < emoji.end() for emoji in emojis)
+
+
+def _is_joinable(char: str) -> bool:
+    """Return whether a character is a letter or a combining mark outside ASCII."""
+    return category(char)[0] in "LM" and not char.isascii()
 
 
 def _by_key(pair: tuple[str, str]) -> list[tuple[int, int, str]]:
@@ -284,13 +319,13 @@ def _by_key(pair: tuple[str, str]) -> list[tuple[int, int, str]]:
 
 
 def _decimal(number: Fraction) -> str:
-    """Format a number as 3 or 2.5, or as 10/3 if it has no exact decimal form."""
+    """Format a number as 3 or 2.5, or as 10/3 if nine decimal places do not give it exactly."""
     if number.denominator == 1 or abs(number) > 2**53:  # beyond that, floats have no fraction
         return str(number)
-    exact = Fraction(f"{float(number):.9f}")
-    if number != exact:
+    rounded = f"{float(number):.9f}"
+    if number != Fraction(rounded):
         return str(number)
-    return f"{float(number):.9f}".rstrip("0").rstrip(".")
+    return rounded.rstrip("0").rstrip(".")
 
 
 def naturally(values: Iterable[V]) -> list[V]:
@@ -299,7 +334,9 @@ def naturally(values: Iterable[V]) -> list[V]:
 
 
 def _natural(word: str) -> list[tuple[int, int, str]]:
-    """Return a sort key that puts a2 before a10, and (c,) before (c, a2)."""
+    """Return a sort key that puts a2 before a10, and (c,) before (c, a2). It has one entry for each
+    run of digits or of other characters: which of the two it is, its number, and its text.
+    """
     parts = re.split(r"(\d+)", word.rstrip(",)"))
     return [(1, int(p), "") if p.isdecimal() else (0, 0, p) for p in parts]
 
