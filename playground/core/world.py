@@ -28,6 +28,7 @@ class FixedGroup(Record):
 
     @property
     def never_fails(self) -> bool:
+        """Whether the model names these nodes with a bound of 0, which also rules out traitors."""
         return bool(self.name) and not self.crashes
 
 
@@ -70,6 +71,8 @@ def in_flight_indices(observed: Iterable[Observation[Any]]) -> list[int]:
 
 
 class World(SystemView, Record, cache_hash=True):
+    """The state of a run. It is also the `System` that properties read."""
+
     rules: Rules
     nodes: Map[Pid, Role]
     network: Network
@@ -80,7 +83,7 @@ class World(SystemView, Record, cache_hash=True):
     ghosts: tuple[Any, ...] = ()  # the value of each observation in rules.observed
     corrupt: frozenset[Pid] = frozenset()
     time: Time | None = None  # in timed worlds only
-    spoken: frozenset[Signed] = frozenset()  # signatures that were ever sent, if auth is "sig"
+    spoken: frozenset[Signed] = frozenset()  # the signatures and MACs that were ever sent
     choosing: frozenset[Pid] = frozenset()  # nodes with a pending choice
     programs: Map[Pid, ClientProgram] = Map()
     tampered: bool = False  # a message was forged or edited, or a node runs a Byzantine strategy

@@ -105,10 +105,11 @@ class Log(NamedTuple):
 
 @lru_cache(maxsize=10_000)
 def _build_log(pid: Pid, events: tuple[Event, ...]) -> Log:
+    """Build a process's log. The nth delivery of a sender's payload matches its nth broadcast."""
     broadcasts = Counter[tuple[Pid, Payload]]()
     receipts = Counter[tuple[Pid, Payload]]()
     delivered = list[Copy]()
-    known = dict[Copy, None]()
+    known = dict[Copy, None]()  # an ordered set of all that it has broadcast or delivered
     knew: dict[Copy, tuple[Copy, ...]] = {}
     for event in events:
         if isinstance(event, Delivered):
@@ -134,7 +135,7 @@ def read(system: System) -> dict[Pid, Log]:
 @picture(sees=[history])
 def deliveries(system: System) -> Table:
     """The messages that each process has delivered, in order."""
-    places: dict[str, set[Copy]] = {}
+    places: dict[str, set[Copy]] = {}  # by position, the messages that any process delivered there
     cells: dict[tuple[Pid, str], Copy] = {}
     for pid, log in read(system).items():
         for place, copy in enumerate(log.delivered, start=1):
@@ -153,13 +154,13 @@ def deliveries(system: System) -> Table:
 @always(sees=[history], needs=CRASH_STOP, label="Integrity")
 def integrity(system: System) -> Verdict:
     """Every process delivers a message at most once, and only if its sender has broadcast it."""
-    every = read(system)
-    broadcast = {copy for log in every.values() for copy in log.knew}
-    for pid, log in every.items():
+    logs = read(system)
+    broadcast = {copy for log in logs.values() for copy in log.knew}
+    for pid, log in logs.items():
         for copy in log.delivered:
             if copy not in broadcast:
-                often = "again" if copy.nth > 1 else f"which {copy.sender} never broadcast"
-                return Clash(f"{pid} delivered {copy.label}, {often}")
+                fault = "again" if copy.nth > 1 else f"which {copy.sender} never broadcast"
+                return Clash(f"{pid} delivered {copy.label}, {fault}")
     return True
 
 
@@ -177,17 +178,17 @@ def causal(system: System) -> Verdict:
     return _check_order(system, lambda before, m: True)
 
 
-def _check_order(system: System, counts: Callable[[Copy, Copy], bool]) -> Verdict:
-    """Check that every message is delivered after those predecessors that `counts` selects."""
-    every = read(system)
-    causes = {m: known for log in every.values() for m, known in log.knew.items()}
-    for pid, log in every.items():
-        done = set[Copy]()
+def _check_order(system: System, must_precede: Callable[[Copy, Copy], bool]) -> Verdict:
+    """Check that each message is delivered after its predecessors that `must_precede` selects."""
+    logs = read(system)
+    predecessors = {m: known for log in logs.values() for m, known in log.knew.items()}
+    for pid, log in logs.items():
+        delivered = set[Copy]()
         for m in log.delivered:
-            missed = [c for c in causes.get(m, ()) if counts(c, m) and c not in done]
-            if missed:
-                return Clash(f"{pid} delivered {m} before its predecessor {missed[0]}")
-            done.add(m)
+            for earlier in predecessors.get(m, ()):
+                if must_precede(earlier, m) and earlier not in delivered:
+                    return Clash(f"{pid} delivered {m} before its predecessor {earlier}")
+            delivered.add(m)
     return True
 
 
@@ -220,9 +221,9 @@ def uniform_total_order(system: System) -> Verdict:
 @eventually(sees=[history], lasting=False, label="Validity")
 def validity(system: System) -> Verdict:
     """Every process that is up has delivered its own broadcasts."""
-    every = read(system)
-    up = [every[p.pid] for p in system.up(Role) if p.pid in every]
-    return bool(every) and all({*log.knew} <= {*log.delivered} for log in up)
+    logs = read(system)
+    up = [logs[p.pid] for p in system.up(Role) if p.pid in logs]
+    return bool(logs) and all({*log.knew} <= {*log.delivered} for log in up)
 
 
 @eventually(sees=[history], lasting=False, label="Agreement")
@@ -239,7 +240,7 @@ def uniform_agreement(system: System) -> Verdict:
 
 def _have_all_delivered(system: System, counted: set[Pid]) -> bool:
     """Return whether all running processes have delivered what any process in `counted` has."""
-    every = read(system)
-    required = {copy for pid, log in every.items() if pid in counted for copy in log.delivered}
-    up = [every.get(p.pid, Log()) for p in system.up(Role)]
-    return bool(every) and all(required <= {*log.delivered} for log in up)
+    logs = read(system)
+    required = {copy for pid, log in logs.items() if pid in counted for copy in log.delivered}
+    up = [logs.get(p.pid, Log()) for p in system.up(Role)]
+    return bool(logs) and all(required <= {*log.delivered} for log in up)

@@ -138,9 +138,9 @@ def unanimity(system: System) -> Verdict:
 @between("AC.S4", sees=[decisions, grants, votes], label="Isolation")
 def isolation(before: System, after: System) -> Verdict:
     """A resource manager holds its locks from its "yes" vote until its decision."""
-    bound = _voters(before, "yes") - {p for p, _ in after.seen(decisions)}
+    undecided = _voters(before, "yes") - {p for p, _ in after.seen(decisions)}
     for pid, granted in sorted(after.seen(grants) - before.seen(grants), key=repr):
-        if pid in bound:
+        if pid in undecided:
             return Clash(f"{pid} released its locks to {granted.tx} while undecided")
     return True
 

@@ -317,7 +317,7 @@ class Opinions:
         self._clients |= scene.clients
         self.up = scene.up
         down = self.all - scene.up
-        for pid in down:
+        for pid in down:  # a crash erases a process's opinions
             self.leaders.pop(pid, None)
             self.suspected -= {(p, q) for p, q in self.suspected if p == pid}
         for pid in self.all:
@@ -326,6 +326,7 @@ class Opinions:
             self._note(pid, output)
 
     def _note(self, pid: Pid, output: Output) -> None:
+        """Record one output. To suspect a process that has crashed and recovered is no mistake."""
         crashed = self._crashed.setdefault(pid, set())
         match output:
             case Suspect(who):

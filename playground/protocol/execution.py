@@ -191,8 +191,8 @@ def place_of(node: Role, path: Path) -> tuple[Path, Path]:
     """Split a layer path into its first hop and the rest. The first hop is a field name, followed
     by an instance key if the field is declared with `layers()`.
     """
-    steps = 2 if path[0] in node._makers else 1
-    return path[:steps], path[steps:]
+    hop_length = 2 if path[0] in node._makers else 1
+    return path[:hop_length], path[hop_length:]
 
 
 def layer_at(node: Role, path: Path, making: bool = True, remote: bool = False) -> Role | None:

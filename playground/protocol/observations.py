@@ -36,7 +36,7 @@ I = TypeVar("I", bound=Input)
 O = TypeVar("O", bound=Output)
 M = TypeVar("M", bound=Message)
 F = TypeVar("F")
-Told = tuple[tuple[Pid, Any], ...]
+Told = tuple[tuple[Pid, Any], ...]  # the value of a trace: its events in order, each with its node
 
 
 class NodeStep(Record):
@@ -55,6 +55,7 @@ Happening = NodeStep
 """The name of NodeStep in version 0.1."""
 
 _accepts_happening = keyword_alias("happening", "node_step")
+"""Lets a method's parameter `node_step` also be passed by its name in version 0.1."""
 
 
 @dataclass(frozen=True)
@@ -144,6 +145,8 @@ class Trace(_Between[F]):
 
 
 class _Traces(Trace[F]):
+    """A trace that is sorted by node, so that it forgets the order between nodes."""
+
     def longer(self, told: Told, news: Iterable[tuple[Pid, Any]]) -> Told:
         return tuple(sorted((*told, *news), key=itemgetter(0)))  # keeps the order of each node
 

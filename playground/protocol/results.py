@@ -39,6 +39,7 @@ class _WrongResults(OfOutputs[Any]):
         return [(node.pid, fact) for fact in found]
 
     def run_check(self, node: Role, output: Output) -> Verdict:
+        """Call the check as that of a property, so that it is supervised and its result checked."""
         return Property(self.check.__name__, "always", self.check).run_check(node, output)
 
     def __getstate__(self) -> dict[str, Any]:
@@ -75,8 +76,10 @@ def each_result(
             for _, fact in facts:
                 if type(fact) is tuple:  # the check raised on these arguments, and does so again
                     wrong.run_check(*fact)
-            outputs = (f"{pid} output {describe_in_full(output)}" for pid, output in facts)
-            clashes = [f"{output}, which contradicts its state" for output in outputs]
+            clashes = [
+                f"{pid} output {describe_in_full(output)}, which contradicts its state"
+                for pid, output in facts
+            ]
             return not clashes or Clash(min(clashes))
 
         doc = cleandoc(check.__doc__ or "")

@@ -18,7 +18,7 @@ from playground.protocol.pictures import Cell, Table, grid, picture
 from playground.protocol.properties import Clash, System, Verdict, always, eventually
 from playground.protocol.roles import Role
 
-Stream = tuple[list[Any], list[Any]]
+Stream = tuple[list[Any], list[Any]]  # the payloads that were sent on a link, and that arrived
 
 handed = trace(Transmit, Arrived)
 """The payloads that were sent and that arrived, in order."""

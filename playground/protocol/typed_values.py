@@ -1,4 +1,9 @@
-"""Takes values apart by their declared types, to find marked numbers or to forge one part."""
+"""Takes values apart by their declared types, to find marked numbers or to forge one part.
+
+A value alone does not show that an int is a ballot: only the annotation of the field that holds it
+does. So these functions pass a value's declared type, its `kind`, along with it, and derive the
+kind of each part from the kind of the whole.
+"""
 
 from __future__ import annotations
 

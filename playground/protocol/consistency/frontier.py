@@ -89,7 +89,7 @@ Node = Configuration
 
 @dataclass(frozen=True)
 class Ordering:
-    """The result of a search.
+    """The result of a search, which is `possible` if the history is linearizable.
 
     path     a linearization, if there is one
     reached  otherwise, the position of the furthest response that any configuration reached;
@@ -150,6 +150,7 @@ class Frontier:
     @property
     def least(self) -> int:
         """The number of operations that a search examines if it never backtracks."""
+        # As `search` counts: 2 for looking a configuration up, and 1 for each possible successor.
         return sum(2 + len(stage.changers) + len(self.indeterminate) for stage in self.stages)
 
     def search(self, most: int | None = None) -> Ordering:

@@ -46,7 +46,7 @@ EXPLANATION_EFFORT = 30_000
 """The effort to spend on explaining a violation, in addition to a few passes over the history."""
 
 PRUNED_EXPLANATION_EFFORT = 5 * EXPLANATION_EFFORT
-"""The same for a search with lookahead. More effort gives more explanations, but later ones."""
+"""The effort for an explanation that searches with lookahead. More explains more, but later."""
 
 MAX_RECHECKED_OPERATIONS = 250_000
 """The operations to check again, over all values that an offending read might have returned."""
