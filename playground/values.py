@@ -346,10 +346,13 @@ def pause_gc() -> Iterator[None]:
     """Pause the garbage collector. It takes most of a run's time and finds nothing, because
     immutable values form no cycles.
     """
-    was_on = gc.isenabled()
+    if not gc.isenabled():
+        # Another pause is in charge, perhaps in another thread. If that one ended just now, to
+        # disable the collector here would leave it off for good.
+        yield
+        return
     gc.disable()
     try:
         yield
     finally:
-        if was_on:
-            gc.enable()
+        gc.enable()

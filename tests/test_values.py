@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import copy
+import gc
 import pickle
 import subprocess
 import sys
@@ -14,7 +15,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from playground.values import Map, Record, replace, text
+from playground.values import Map, Record, pause_gc, replace, text
 
 KEYS = st.one_of(
     st.text(max_size=3),
@@ -188,3 +189,20 @@ def test_replace_makes_another_record() -> None:
 )
 def test_values_print_in_the_notation(value: object, printed: str) -> None:
     assert text(value) == printed
+
+
+def test_a_pause_of_the_collector_that_ends_during_another_one_leaves_it_on(monkeypatch) -> None:
+    """Another thread's pause ends just after this one has found the collector off."""
+
+    def find_off() -> bool:
+        gc.enable()
+        return False
+
+    try:
+        with monkeypatch.context() as patch:
+            patch.setattr(gc, "isenabled", find_off)
+            with pause_gc():
+                pass
+        assert gc.isenabled()
+    finally:
+        gc.enable()
