@@ -27,6 +27,7 @@ from playground.core.actions import (
 )
 from playground.core.crash_bounds import counted_nodes as counted_nodes
 from playground.core.crash_bounds import current_groups
+from playground.core.faults import is_dropped_by_partition
 from playground.core.network import Envelope
 from playground.core.step import Step
 from playground.core.world import FixedGroup, World
@@ -396,9 +397,7 @@ def _describe_loss(before: World, action: Action, after: Step) -> str | None:
     """Describe a message loss, if any. A message is not lost if its receiver is down, or if its
     sender need not have sent it, being Byzantine or having crashed in this round.
     """
-    if after.lost and not isinstance(
-        action, Tick | Elapse
-    ):  # these drop what awaits a crashed node
+    if after.lost and _is_loss_at_partition(before, action, after):
         return "loss on reliable links across a partition"
     if not isinstance(action, Drop):
         return None
@@ -407,3 +406,12 @@ def _describe_loss(before: World, action: Action, after: Step) -> str | None:
     if envelope.dst in before.down or is_sender_faulty:
         return None
     return "drop on a reliable link"
+
+
+def _is_loss_at_partition(before: World, action: Action, after: Step) -> bool:
+    """Return whether a step that has lost messages has lost any at a partition. The end of a round
+    and the passing of time also discard those that wait for a crashed node.
+    """
+    if isinstance(action, Tick | Elapse):
+        return any(is_dropped_by_partition(before, envelope) for envelope in after.sent)
+    return True

@@ -190,3 +190,13 @@ def test_a_traitor_may_duplicate_its_messages() -> None:
     world = after(started(), Corrupt("p1"), Tick())
     assert left(world, Duplicate(hello("p1", "p2"))) == []
     assert left(world, Duplicate(hello("p2", "p1"))) != []
+
+
+def test_a_partition_that_drops_the_messages_of_a_round_violates_reliable_links() -> None:
+    dropping = replace(ROUNDS, partitions="drop")
+    cut = Cut(frozenset({("p1", "p2")}))
+    lost = "reliable links: loss on reliable links across a partition"
+    assert left(after(started(dropping), cut), Tick()) == [lost]
+    assert left(after(started(replace(dropping, links=("lossy",))), cut), Tick()) == []
+    waiting_for_p3 = delivered(after(started(dropping), Crash("p3"), Tick()))
+    assert left(waiting_for_p3, Tick()) == []
