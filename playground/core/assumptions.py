@@ -1,4 +1,8 @@
-"""Detects which assumptions of the model an action violates."""
+"""Detects which assumptions of the model an action violates.
+
+`step` takes any action that is possible, and `find_breaches` judges it afterwards in three ways: by
+the messages that it lost, by its kind, and by the number of faulty nodes that it left.
+"""
 
 from __future__ import annotations
 
@@ -95,6 +99,9 @@ def find_breaches(
     found += _check_action(before, action, after.world)
     found += _check_fault_bounds(before, after.world, rebooted)
     return found
+
+
+# ---- the kinds of action
 
 
 def _check_action(before: World, action: Action, after: World) -> list[Breach]:
@@ -206,6 +213,9 @@ def _check_access(world: World, envelope: Envelope, fault: str, noun: str) -> Br
     return Breach("stable memory", f"{fault} {target}", f"{noun} {target}")
 
 
+# ---- the bounds on faulty nodes
+
+
 def _check_fault_bounds(before: World, after: World, rebooted: frozenset[Pid]) -> list[Breach]:
     """Report a fault bound that the step has exceeded, or exceeded further."""
     may_regroup = after.rules.grouped and after.down  # any step may change the membership
@@ -296,6 +306,9 @@ def tolerated_traitors(world: World) -> int:
     if not model.resilience:
         return model.byzantine
     return min(model.byzantine, (len(counted_nodes(world)) - 1) // model.resilience)
+
+
+# ---- rounds, delays and clocks
 
 
 def count_late(world: World) -> int:
@@ -391,6 +404,9 @@ def _find_late(before: World, after: World) -> list[Breach]:
             noun = f"a late {name} timer at {pid}"
             late.append(Breach("synchrony", f"{name} of {pid} is late", noun))
     return late
+
+
+# ---- lost messages
 
 
 def _describe_loss(before: World, action: Action, after: Step) -> str | None:

@@ -1,9 +1,9 @@
 """The step function: `step(world, action)` defines the semantics of every action.
 
 A fault only edits the world. An event at a node (a message, timer or input) takes two phases:
-`run_handlers` computes the node's new state and a list of effects, and `_apply` carries those out
-on the network, the timers and the observations. Worlds are immutable, so a step that raises in
-either phase changes nothing.
+`run_handlers` computes the node's new state and a list of effects, and `apply_effects` applies
+those to the network, the timers and the observations. Worlds are immutable, so a step that raises
+in either phase changes nothing.
 """
 
 from __future__ import annotations
@@ -33,16 +33,13 @@ from playground.core.actions import (
     Tick,
 )
 from playground.core.adversary import corrupt_node, find_traitors, forge_envelope
-from playground.core.capacity import require_capacity
-from playground.core.choices import (
-    ONE_CHOICE_MESSAGE,
-    layer_options,
-    require_decided,
-    resolve_choice,
-)
-from playground.core.client_programs import record_answer, record_ask
-from playground.core.clocks import Time, start_clocks
+from playground.core.choices import require_decided, resolve_choice
+from playground.core.client_programs import record_ask
+from playground.core.clocks import start_clocks
 from playground.core.crash_bounds import is_refined_by_groups, resolve_groups
+from playground.core.effects import apply_effects
+from playground.core.effects import observe as observe  # TEMPORARY
+from playground.core.effects import sent_signatures as sent_signatures  # TEMPORARY
 from playground.core.errors import DiscardedStep, HandlerFailed, NotEnabled
 from playground.core.faults import (
     crash_node,
@@ -51,71 +48,24 @@ from playground.core.faults import (
     require_known,
     require_up,
     time_of,
-    unknown_node_error,
     why_blocked,
     without_timer,
 )
 from playground.core.handling import run_handlers
 from playground.core.layers import RECOVER, START, LayerCall, call_for
 from playground.core.network import Bag, Envelope, Fifo
+from playground.core.results import Step as Step
 from playground.core.world import Rules, World
 from playground.nouns import add_article
-from playground.protocol import (
-    Choice,
-    Event,
-    Input,
-    Instant,
-    Message,
-    Model,
-    Pid,
-    Role,
-    Signed,
-    Timer,
-)
-from playground.protocol.channels import said
-from playground.protocol.containment import NotDeterministic, bounded, in_plain_words, point_at
-from playground.protocol.crypto import needed, unproved
-from playground.protocol.events import (
-    CancelTimer,
-    Choose,
-    Crashed,
-    Emit,
-    Path,
-    Send,
-    SetTimer,
-    Write,
-)
+from playground.protocol import Choice, Event, Input, Instant, Model, Pid, Role, Timer
+from playground.protocol.containment import NotDeterministic, bounded, in_plain_words
+from playground.protocol.crypto import unproved
+from playground.protocol.events import Crashed, Path, Write
 from playground.protocol.events import Tick as TickEvent
-from playground.protocol.execution import apply_write, find_handling_layer, part_of, reset_all
+from playground.protocol.execution import apply_write, find_handling_layer, reset_all
 from playground.protocol.memory import Memory
-from playground.protocol.model import Auth
 from playground.protocol.observations import NodeStep, Observation
-from playground.values import Map, Record, replace
-
-_Timers = frozenset[tuple[Pid, Timer]]
-_TIMER_EFFECTS = (SetTimer, CancelTimer, Choose)
-
-
-class Step(Record):
-    """The result of an action: the new world, and a record of what happened."""
-
-    world: World
-    node_steps: tuple[NodeStep, ...] = ()
-    sent: tuple[Envelope, ...] = ()  # in order, including those that were lost immediately
-    lost: tuple[Envelope, ...] = ()  # dropped by a partition, or addressed to a crashed node
-    rejected: Envelope | None = None  # failed authentication at the receiver
-    discarded: tuple[DiscardedStep, ...] = ()
-
-    def has_effect(self, before: World, pid: Pid) -> bool:
-        """Return whether a node has changed, sent or output anything in this step."""
-        return (
-            bool(self.sent)
-            or pid in self.world.down
-            # Tuples compare by identity first, which is quick for what has not changed.
-            or (before.nodes[pid], before.timers) != (self.world.nodes[pid], self.world.timers)
-            or any(done.restarted for done in self.node_steps)
-            or any(type(effect) is Emit for done in self.node_steps for effect in done.effects)
-        )
+from playground.values import Map, replace
 
 
 def begin(
@@ -293,12 +243,12 @@ def _run(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
     clock = world.time.local(pid) if world.time else None
     if not world.tampered:
         node_steps = run_handlers(before, event, call, clock)
-        return _apply(world, pid, node_steps[-1].after, node_steps)
+        return apply_effects(world, pid, node_steps[-1].after, node_steps)
     # Papers do not validate messages, so a forged value may break any handler, now or much later.
     # The event is used up and the step has no effect, as in a server that catches the exception.
     try:
         node_steps = bounded(partial(run_handlers, before, event, call, clock), (before, event))
-        return _apply(world, pid, node_steps[-1].after, node_steps)
+        return apply_effects(world, pid, node_steps[-1].after, node_steps)
     except NotEnabled:
         raise
     except Exception as error:
@@ -315,132 +265,6 @@ def _input_path(node: Role, asked: Input) -> Path:
         return path
     role = add_article(type(node).__name__.lower())
     raise NotEnabled(f"{node.pid} is {role}, which does not accept {type(asked).__name__}")
-
-
-def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> Step:
-    """Give the node its state `after` the step, apply the effects in order, and update the
-    observations. Disk writes, outputs and events between layers change nothing outside the node.
-    """
-    network = world.network
-    timers = world.timers
-    time = world.time
-    choosing = world.choosing
-    graph = world.rules.model.graph
-    sent = []
-    lost = []
-    now = time.now if time else None
-    for node_step in node_steps:
-        for effect in node_step.effects:
-            if isinstance(effect, Send):
-                to = effect.to
-                if to == pid:  # a later one of these node steps has handled it
-                    continue
-                if to not in world.nodes:
-                    world = _add_standby(world, after, to, node_step)
-                if graph is not None and to not in graph.get(pid, ()):
-                    raise _refuse_effect(node_step, ValueError(f"no link {pid}>{to}"))
-                envelope = Envelope(pid, to, effect.message, at=now, path=effect.path)
-                sent.append(envelope)
-                if world.cuts and is_dropped_by_partition(world, envelope):
-                    lost.append(envelope)
-                else:
-                    try:
-                        network = network.put(envelope)
-                    except TypeError as error:  # the message holds a mutable value
-                        raise _refuse_effect(node_step, error) from error
-            elif isinstance(effect, _TIMER_EFFECTS):
-                timers, time = _apply_to_timers(effect, node_step, timers, time)
-                if type(effect) is Choose:
-                    choosing |= {pid}
-    if world.rules.model.capacity is not None:
-        require_capacity(world, sent)
-    spoken = world.spoken
-    if (auth := world.rules.model.auth) in ("mac", "sig"):
-        spoken |= sent_signatures(node_steps, auth)
-    world = replace(
-        world,
-        nodes=world.nodes | {pid: after},
-        network=network,
-        timers=timers,
-        ghosts=observe(world, node_steps),
-        spoken=spoken,
-        time=time,
-        choosing=choosing,
-        programs=record_answer(world, pid, node_steps) if world.programs else world.programs,
-    )
-    return Step(world, tuple(node_steps), tuple(sent), tuple(lost))
-
-
-def _apply_to_timers(
-    effect: SetTimer | CancelTimer | Choose, node_step: NodeStep, timers: _Timers, time: Time | None
-) -> tuple[_Timers, Time | None]:
-    """Return the timers after an effect and, in a timed model, the time with their due times."""
-    pid = node_step.pid
-    if isinstance(effect, SetTimer):
-        return timers | {(pid, effect.timer)}, time and time.set(pid, effect)
-    if isinstance(effect, CancelTimer):
-        return timers - {(pid, effect.timer)}, time and time.unset(pid, effect.timer)
-    if layer_options(effect.options[0].path, pid, timers):
-        raise _refuse_effect(node_step, ValueError(ONE_CHOICE_MESSAGE))
-    for option in effect.options:  # each is a timer that is due at once
-        time = time and time.set(pid, SetTimer(option))
-    return timers | {(pid, option) for option in effect.options}, time
-
-
-def _refuse_effect(node_step: NodeStep, error: Exception) -> HandlerFailed:
-    """Return the failure for an invalid effect, located at the handler, which has returned."""
-    node = node_step.after
-    event = node_step.event
-    if event is not None and (path := find_handling_layer(node, type(event))) is not None:
-        part = part_of(node, path)
-        point_at(error, getattr(part, part.handlers[type(event)]))
-    return HandlerFailed(node.pid, event, error)
-
-
-def _add_standby(world: World, sender: Role, pid: Pid, node_step: NodeStep) -> World:
-    """Add the node that the sender's `__standby__` provides for a receiver that does not exist yet.
-
-    Only the services of a real program join like this, since nobody knows in advance which ones it
-    will use. Such a node is passive, so it is not started.
-    """
-    provide = getattr(sender, "__standby__", None)
-    node = None if provide is None else provide(pid)
-    if node is None:
-        raise _refuse_effect(node_step, ValueError(unknown_node_error(world, pid)))
-    rules = replace(world.rules, pids=(*world.rules.pids, pid))
-    return replace(world, rules=rules, nodes=world.nodes | {pid: node})
-
-
-def sent_signatures(node_steps: list[NodeStep], auth: Auth) -> frozenset[Signed]:
-    """Return the signatures and MACs that these steps sent, which the adversary can now copy. They
-    include those in message fields and those on whole signed messages.
-    """
-    sends = [
-        (node_step.pid, message)
-        for node_step in node_steps
-        for message in map(said, node_step.effects)
-        if message is not None
-    ]
-    # A broadcast sends one object to all receivers, which is searched only once.
-    distinct = {id(message): message for _, message in sends}.values()
-    proofs = {proof for message in distinct for proof in needed(message, auth, keys=frozenset())}
-    if auth == "sig":
-        for pid, message in sends:
-            if isinstance(message, Message) and type(message).signed:
-                proofs.add(Signed(message, pid))
-    return frozenset(proofs)
-
-
-def observe(world: World, node_steps: list[NodeStep]) -> tuple[Any, ...]:
-    """Return the observations after these steps; the identical tuple if none has changed."""
-    ghosts = world.ghosts
-    for i, observation in enumerate(world.rules.observed):
-        facts = ghosts[i]
-        for node_step in node_steps:
-            facts = observation.grow(facts, node_step)
-        if facts is not ghosts[i]:
-            ghosts = (*ghosts[:i], facts, *ghosts[i + 1 :])
-    return ghosts
 
 
 def _run_until_crash(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
@@ -463,7 +287,7 @@ def _run_until_crash(world: World, pid: Pid, event: Event | None, call: LayerCal
         remaining -= len(effects)
         if not remaining:
             break
-    cut_short = _apply(world, pid, node, node_steps)
+    cut_short = apply_effects(world, pid, node, node_steps)
     return replace(cut_short, world=_crash(cut_short.world, pid, node), discarded=trial.discarded)
 
 

@@ -300,9 +300,8 @@ class Role(RoleBase):
             if effects is None:
                 raise AttributeError(f"{self.pid} can only change inside its own handlers")
             if name in self.stable_fields and state[name] != value:
-                if (
-                    effects and type(effects[-1]) is Write
-                ):  # consecutive writes are one atomic write
+                # Writes with no other effect between them are one atomic write.
+                if effects and type(effects[-1]) is Write:
                     effects[-1].values[name] = value
                 else:
                     effects.append(Write({name: value}))

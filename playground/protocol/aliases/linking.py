@@ -98,10 +98,8 @@ def _expose_mixin_members(role: type, taken: dict[str, type]) -> None:
         nearest = next((base for base in role.__mro__ if name in vars(base)), mixin)
         is_hidden = name not in _IS_OWN[nearest]
         if is_hidden and name in vars(mixin) and name not in vars(role):
-            member = vars(mixin)[name]
-            setattr(
-                role, name, getattr(member, "__wrapped__", member)
-            )  # it may be a homonym by now
+            member = vars(mixin)[name]  # another role may have wrapped it in a homonym
+            setattr(role, name, getattr(member, "__wrapped__", member))
             _IS_OWN[role][name] = True
 
 
