@@ -20,8 +20,10 @@ from playground.values import Instant, Record, text
 Mark = Literal["", "good", "bad", "warn", "dim", "strong"]
 
 LEADS = " leads"
+"""The suffix that marks a node's name as leader."""
+
 DOWN = " down"
-"""The suffixes that mark a node's name as leader or as crashed."""
+"""The suffix that marks a node's name as crashed."""
 
 
 class Cell(Record):
