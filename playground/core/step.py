@@ -1,4 +1,10 @@
-"""The step function: `step(world, action)` defines the semantics of every action."""
+"""The step function: `step(world, action)` defines the semantics of every action.
+
+A fault only edits the world. An event at a node (a message, timer or input) takes two phases:
+`run_handlers` computes the node's new state and a list of effects, and `apply_effects` applies
+those to the network, the timers and the observations. Worlds are immutable, so a step that raises
+in either phase changes nothing.
+"""
 
 from __future__ import annotations
 
@@ -27,16 +33,13 @@ from playground.core.actions import (
     Tick,
 )
 from playground.core.adversary import corrupt_node, find_traitors, forge_envelope
-from playground.core.capacity import require_capacity
-from playground.core.choices import (
-    ONE_CHOICE_MESSAGE,
-    layer_options,
-    require_decided,
-    resolve_choice,
-)
-from playground.core.client_programs import record_answer, record_ask
+from playground.core.choices import require_decided, resolve_choice
+from playground.core.client_programs import record_ask
 from playground.core.clocks import start_clocks
 from playground.core.crash_bounds import is_refined_by_groups, resolve_groups
+from playground.core.effects import apply_effects
+from playground.core.effects import observe as observe  # TEMPORARY
+from playground.core.effects import sent_signatures as sent_signatures  # TEMPORARY
 from playground.core.errors import DiscardedStep, HandlerFailed, NotEnabled
 from playground.core.faults import (
     crash_node,
@@ -45,56 +48,24 @@ from playground.core.faults import (
     require_known,
     require_up,
     time_of,
-    unknown_node_error,
     why_blocked,
     without_timer,
 )
 from playground.core.handling import run_handlers
 from playground.core.layers import RECOVER, START, LayerCall, call_for
 from playground.core.network import Bag, Envelope, Fifo
+from playground.core.results import Step as Step
 from playground.core.world import Rules, World
 from playground.nouns import add_article
-from playground.protocol import Choice, Event, Input, Instant, Message, Model, Pid, Role, Signed
-from playground.protocol.channels import said
-from playground.protocol.containment import NotDeterministic, bounded, in_plain_words, point_at
-from playground.protocol.crypto import needed, unproved
-from playground.protocol.events import (
-    CancelTimer,
-    Choose,
-    Crashed,
-    Emit,
-    Path,
-    Send,
-    SetTimer,
-    Write,
-)
+from playground.protocol import Choice, Event, Input, Instant, Model, Pid, Role, Timer
+from playground.protocol.containment import NotDeterministic, bounded, in_plain_words
+from playground.protocol.crypto import unproved
+from playground.protocol.events import Crashed, Path, Write
 from playground.protocol.events import Tick as TickEvent
-from playground.protocol.execution import apply_write, find_handling_layer, part_of, reset_all
+from playground.protocol.execution import apply_write, find_handling_layer, reset_all
 from playground.protocol.memory import Memory
-from playground.protocol.model import Auth
 from playground.protocol.observations import NodeStep, Observation
-from playground.values import Map, Record, replace
-
-
-class Step(Record):
-    """The result of an action: the new world, and a record of what happened."""
-
-    world: World
-    node_steps: tuple[NodeStep, ...] = ()
-    sent: tuple[Envelope, ...] = ()  # in order, including those that were lost immediately
-    lost: tuple[Envelope, ...] = ()  # dropped by a partition, or addressed to a crashed node
-    rejected: Envelope | None = None  # failed authentication at the receiver
-    discarded: tuple[DiscardedStep, ...] = ()
-
-    def has_effect(self, before: World, pid: Pid) -> bool:
-        """Return whether a node has changed, sent or output anything in this step."""
-        return (
-            bool(self.sent)
-            or pid in self.world.down
-            or (before.nodes[pid], before.timers) != (self.world.nodes[pid], self.world.timers)
-            or any(done.restarted for done in self.node_steps)
-            or any(type(effect) is Emit for done in self.node_steps for effect in done.effects)
-        )
+from playground.values import Map, replace
 
 
 def begin(
@@ -125,6 +96,7 @@ def start_nodes(nodes: Sequence[Role], model: Model, observed: Iterable[Observat
         done = _run(world, node.pid, None, START)
         world = done.world
         node_steps += done.node_steps
+    # A model's groups may depend on the nodes' state, so they are known only after the start.
     rules = replace(rules, grouped=is_refined_by_groups(world), groups=resolve_groups(world))
     return Step(replace(world, rules=rules), tuple(node_steps))
 
@@ -140,33 +112,22 @@ def perform(world: World, action: Action) -> Step:
         case Deliver(envelope):
             return _deliver(world, envelope)
         case Fire(pid, timer):
-            if (pid, timer) not in world.timers:
-                raise NotEnabled(f"{pid} has not set {timer}")
-            if isinstance(timer.bare, Choice):
-                return _react(resolve_choice(world, pid, timer), pid, timer.bare, path=timer.path)
-            require_decided(world, pid)
-            return _react(without_timer(world, pid, timer), pid, timer.bare, path=timer.path)
-        case Ask(pid, what):
-            require_up(world, pid)
-            require_decided(world, pid)
-            path = _input_path(world.nodes[pid], what)
-            done = _react(record_ask(world, action), pid, what, path=path)
-            if pid in done.world.programs and not done.has_effect(world, pid):
-                programs = record_ask(world, action, ignored=True).programs
-                return replace(done, world=replace(done.world, programs=programs))
-            return done
+            return _fire(world, pid, timer)
+        case Ask():
+            return _ask(world, action)
         case Drop(envelope, position):
             return Step(replace(world, network=world.network.swap(envelope, position, ())))
         case Duplicate(envelope):
-            world.network.take(envelope)
+            _require_in_flight(world, envelope)
             return _put_in_flight(world, envelope)
         case Replay(envelope):
             return _put_in_flight(world, envelope)
         case Forge(envelope):
             require_known(world, envelope.dst)
-            return _put_in_flight(*forge_envelope(world, envelope))
+            world, forgery = forge_envelope(world, envelope)
+            return _put_in_flight(world, forgery)
         case Edit(envelope, message, position):
-            world.network.take(envelope)
+            _require_in_flight(world, envelope)
             world, edited = forge_envelope(world, replace(envelope, message=message))
             network = world.network.swap(envelope, position, (edited,))
             return Step(replace(world, network=network), sent=(edited,))
@@ -197,6 +158,31 @@ def perform(world: World, action: Action) -> Step:
             assert_never(action)
 
 
+def _fire(world: World, pid: Pid, timer: Timer) -> Step:
+    """Fire a timer, or pick an option of a pending choice, which is stored as a timer."""
+    if (pid, timer) not in world.timers:
+        raise NotEnabled(f"{pid} has not set {timer}")
+    if isinstance(timer.bare, Choice):
+        world = resolve_choice(world, pid, timer)
+    else:
+        require_decided(world, pid)
+        world = without_timer(world, pid, timer)
+    return _react(world, pid, timer.bare, path=timer.path)
+
+
+def _ask(world: World, ask: Ask) -> Step:
+    pid = ask.pid
+    require_up(world, pid)
+    require_decided(world, pid)
+    path = _input_path(world.nodes[pid], ask.input)
+    result = _react(record_ask(world, ask), pid, ask.input, path=path)
+    if pid in result.world.programs and not result.has_effect(world, pid):
+        # The node has ignored the input, so its client may have no answer to wait for.
+        programs = record_ask(world, ask, ignored=True).programs
+        return replace(result, world=replace(result.world, programs=programs))
+    return result
+
+
 def _tick(world: World) -> Step:
     """End the round at every running node. Messages to crashed nodes are lost; any other message
     still in flight is late.
@@ -225,9 +211,9 @@ def _elapse(world: World, by: Instant) -> Step:
     require_decided(world, *world.rules.pids)
     lost: tuple[Envelope, ...] = ()
     if delay is not None and world.down:
-        old = time.now - delay
+        overdue_before = time.now - delay
         waiting = [e for e in world.network if e.dst in world.down]
-        lost = tuple(e for e in waiting if e.at is not None and e.at < old)
+        lost = tuple(e for e in waiting if e.at is not None and e.at < overdue_before)
     return Step(replace(remove_envelopes(world, lost), time=time), lost=lost)
 
 
@@ -242,6 +228,7 @@ def _deliver(world: World, envelope: Envelope) -> Step:
 
 
 def _react(world: World, pid: Pid, event: Event, *src: Pid, path: Path = ()) -> Step:
+    """Let the layer at `path` of a node handle an event. Only a message has a sender, `src`."""
     call = call_for(world.nodes[pid], event, *src, path=path)
     if call is None:  # the role has no handler for this event
         return Step(world)
@@ -256,12 +243,12 @@ def _run(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
     clock = world.time.local(pid) if world.time else None
     if not world.tampered:
         node_steps = run_handlers(before, event, call, clock)
-        return _apply(world, pid, node_steps[-1].after, node_steps)
+        return apply_effects(world, pid, node_steps[-1].after, node_steps)
     # Papers do not validate messages, so a forged value may break any handler, now or much later.
     # The event is used up and the step has no effect, as in a server that catches the exception.
     try:
         node_steps = bounded(partial(run_handlers, before, event, call, clock), (before, event))
-        return _apply(world, pid, node_steps[-1].after, node_steps)
+        return apply_effects(world, pid, node_steps[-1].after, node_steps)
     except NotEnabled:
         raise
     except Exception as error:
@@ -280,131 +267,28 @@ def _input_path(node: Role, asked: Input) -> Path:
     raise NotEnabled(f"{node.pid} is {role}, which does not accept {type(asked).__name__}")
 
 
-def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> Step:
-    """Apply the effects in order, and update the observations."""
-    network = world.network
-    timers = world.timers
-    time = world.time
-    choosing = world.choosing
-    graph = world.rules.model.graph
-    sent = []
-    lost = []
-    now = time.now if time else None
-    for node_step in node_steps:
-        for effect in node_step.effects:
-            if isinstance(effect, Send):
-                to = effect.to
-                if to == pid:
-                    continue
-                if to not in world.nodes:
-                    world = _add_standby(world, after, to, node_step)
-                if graph is not None and to not in graph.get(pid, ()):
-                    raise _refuse_effect(node_step, ValueError(f"no link {pid}>{to}"))
-                envelope = Envelope(pid, to, effect.message, at=now, path=effect.path)
-                sent.append(envelope)
-                if world.cuts and is_dropped_by_partition(world, envelope):
-                    lost.append(envelope)
-                else:
-                    try:
-                        network = network.put(envelope)
-                    except TypeError as error:  # the message holds a mutable value
-                        raise _refuse_effect(node_step, error) from error
-            elif isinstance(effect, SetTimer):
-                timers |= {(pid, effect.timer)}
-                time = time and time.set(pid, effect)
-            elif isinstance(effect, CancelTimer):
-                timers -= {(pid, effect.timer)}
-                time = time and time.unset(pid, effect.timer)
-            elif isinstance(effect, Choose):
-                if layer_options(effect.options[0].path, pid, timers):
-                    raise _refuse_effect(node_step, ValueError(ONE_CHOICE_MESSAGE))
-                choosing |= {pid}
-                timers |= {(pid, option) for option in effect.options}
-                for option in effect.options:
-                    time = time and time.set(pid, SetTimer(option))
-    if world.rules.model.capacity is not None:
-        require_capacity(world, sent)
-    spoken = world.spoken
-    if (auth := world.rules.model.auth) in ("mac", "sig"):
-        spoken |= sent_signatures(node_steps, auth)
-    world = replace(
-        world,
-        nodes=world.nodes | {pid: after},
-        network=network,
-        timers=timers,
-        ghosts=observe(world, node_steps),
-        spoken=spoken,
-        time=time,
-        choosing=choosing,
-        programs=record_answer(world, pid, node_steps) if world.programs else world.programs,
-    )
-    return Step(world, tuple(node_steps), tuple(sent), tuple(lost))
-
-
-def _refuse_effect(node_step: NodeStep, error: Exception) -> HandlerFailed:
-    """Return the failure for an invalid effect, located at the handler, which has returned."""
-    node = node_step.after
-    event = node_step.event
-    if event is not None and (path := find_handling_layer(node, type(event))) is not None:
-        part = part_of(node, path)
-        point_at(error, getattr(part, part.handlers[type(event)]))
-    return HandlerFailed(node.pid, event, error)
-
-
-def _add_standby(world: World, sender: Role, pid: Pid, node_step: NodeStep) -> World:
-    """Add the node that the sender's `__standby__` provides for a receiver that does not exist yet.
-
-    Only the services of a real program join like this, since nobody knows in advance which ones it
-    will use. Such a node is passive, so it is not started.
-    """
-    provide = getattr(sender, "__standby__", None)
-    if (node := provide and provide(pid)) is None:
-        raise _refuse_effect(node_step, ValueError(unknown_node_error(world, pid)))
-    rules = replace(world.rules, pids=(*world.rules.pids, pid))
-    return replace(world, rules=rules, nodes=world.nodes | {pid: node})
-
-
-def sent_signatures(node_steps: list[NodeStep], auth: Auth) -> frozenset[Signed]:
-    """Return the signatures and MACs that these steps sent, which the adversary can now copy. They
-    include those in message fields and those on whole signed messages.
-    """
-    sends = [(h.pid, m) for h in node_steps for e in h.effects if (m := said(e)) is not None]
-    different = {id(message): message for _, message in sends}.values()  # one for all receivers
-    inside = {s for message in different for s in needed(message, auth, frozenset())}
-    signed = [Signed(m, pid) for pid, m in sends if isinstance(m, Message) and type(m).signed]
-    return frozenset(inside.union(signed if auth == "sig" else ()))
-
-
-def observe(world: World, node_steps: list[NodeStep]) -> tuple[Any, ...]:
-    """Return the observations after these steps; the identical tuple if none has changed."""
-    ghosts = world.ghosts
-    for i, observation in enumerate(world.rules.observed):
-        facts = ghosts[i]
-        for node_step in node_steps:
-            facts = observation.grow(facts, node_step)
-        if facts is not ghosts[i]:
-            ghosts = (*ghosts[:i], facts, *ghosts[i + 1 :])
-    return ghosts
-
-
 def _run_until_crash(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
-    """Run a step up to the node's crash point, then crash the node."""
-    left = world.crash_points[pid]
-    cleared = replace(world, crash_points=world.crash_points.without(pid))
-    whole = _run(cleared, pid, event, call)
-    done: list[NodeStep] = []
-    disk = world.nodes[pid]
-    for node_step in whole.node_steps:
-        effects = list(node_step.effects)[:left]
+    """Run a step up to the node's crash point, then crash the node.
+
+    A handler cannot be stopped midway. So the whole step runs on trial, and only its first effects
+    are applied, to a node that has changed by nothing but their disk writes.
+    """
+    remaining = world.crash_points[pid]
+    world = replace(world, crash_points=world.crash_points.without(pid))
+    trial = _run(world, pid, event, call)
+    node = world.nodes[pid]
+    node_steps: list[NodeStep] = []
+    for node_step in trial.node_steps:
+        effects = list(node_step.effects)[:remaining]
         for effect in effects:
             if type(effect) is Write:
-                disk = apply_write(disk, effect, node_step.after)
-        done.append(replace(node_step, after=disk, effects=effects, interrupted=True))
-        left -= len(effects)
-        if not left:
+                node = apply_write(node, effect, node_step.after)
+        node_steps.append(replace(node_step, after=node, effects=effects, interrupted=True))
+        remaining -= len(effects)
+        if not remaining:
             break
-    cut_short = _apply(cleared, pid, disk, done)
-    return replace(cut_short, world=_crash(cut_short.world, pid, disk), discarded=whole.discarded)
+    cut_short = apply_effects(world, pid, node, node_steps)
+    return replace(cut_short, world=_crash(cut_short.world, pid, node), discarded=trial.discarded)
 
 
 def _crash(world: World, pid: Pid, node: Role) -> World:
@@ -429,6 +313,10 @@ def _cut_links(world: World, links: frozenset[tuple[Pid, Pid]]) -> Step:
     world = replace(world, cuts=world.cuts | links)
     lost = tuple(e for e in world.network if is_dropped_by_partition(world, e))
     return Step(remove_envelopes(world, lost), lost=lost)
+
+
+def _require_in_flight(world: World, envelope: Envelope) -> None:
+    world.network.take(envelope)  # raises NotEnabled; the network without it is not needed
 
 
 def _put_in_flight(world: World, envelope: Envelope) -> Step:

@@ -1,4 +1,9 @@
-"""Takes values apart by their declared types, to find marked numbers or to forge one part."""
+"""Takes values apart by their declared types, to find marked numbers or to forge one part.
+
+A value alone does not show that an int is a ballot: only the annotation of the field that holds it
+does. So these functions pass a value's declared type, its `kind`, along with it, and derive the
+kind of each part from the kind of the whole.
+"""
 
 from __future__ import annotations
 
@@ -77,7 +82,7 @@ def list_parts(value: Any, kind: Any, keys: bool = False) -> Iterator[tuple[Any,
     args = get_args(strip_type(value, kind))
     match value:
         case tuple():
-            kinds = args[:1] * len(value) if Ellipsis in args else args
+            kinds = args[:1] * len(value) if Ellipsis in args else args  # as in tuple[int, ...]
             yield from zip(range(len(value)), value, kinds, strict=False)
         case frozenset() if args:
             yield from ((member, member, args[0]) for member in value)
