@@ -47,14 +47,18 @@ class Attempt:
         if self._file.scenario.challenge is not None:
             return Task(self._file)
         installed = scenarios.installed_files().get(self._file.solves)
-        name = self._file.solves
-        nearby = self._file.path.parent / Path(name).name, *self._others
-        for path in [installed] if installed else (p for p in nearby if p.name == Path(name).name):
+        for path in [installed] if installed else self._list_namesakes():
             with suppress(BadInput):
                 found = scenario.load(path)
                 if installed or self._runs_same_code(found):
                     return Task(found)
         return None
+
+    def _list_namesakes(self) -> list[Path]:
+        """Return the paths at hand that have the file name of the saved run's challenge."""
+        name = Path(self._file.solves).name
+        nearby = self._file.path.parent / name, *self._others
+        return [path for path in nearby if path.name == name]
 
     def _runs_same_code(self, challenge: ScenarioFile) -> bool:
         """Check that opening a challenge runs no Python file that this session does not run."""
@@ -143,7 +147,10 @@ class Attempt:
     def _solves(self, task: Task, branch: Branch, step: int) -> bool:
         """Grade the run that ends at this step of a branch, unless it has failed before."""
         step = min(step, task.start.step + MAX_WATCHED_STEPS)
-        if step <= task.start.step or (end := (branch.owner(step), step)) in self._graded:
+        if step <= task.start.step:
+            return False
+        end = branch.owner(step), step  # branches that share the step share its grade
+        if end in self._graded:
             return False
         self._graded.add(end)
         history = self._session.history

@@ -12,10 +12,9 @@ from __future__ import annotations
 
 import dataclasses
 import sys
-from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from functools import cached_property
-from itertools import chain, islice
+from itertools import islice
 from typing import NamedTuple
 
 from playground.catalog.scenario import Challenge, ScenarioFile
@@ -29,45 +28,27 @@ from playground.search.request import Limits, default_limits, format_limit, read
 from playground.session.long_run import run_in_slices
 from playground.session.playback.conditions import read as read_condition
 from playground.session.playback.playback import Playback
-from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import CrashInStep
+from playground.session.verbs import StepVerb, find_verb
+from playground.teaching.grading.budgets import (
+    LIMIT_NOUNS,
+    check_budgets,
+    find_unfunded_verbs,
+    spell_step,
+)
 from playground.teaching.grading.counting import (
-    count_late_crashes,
-    find_free_treason,
+    count_moves,
     find_unsent,
-    is_move,
 )
 from playground.teaching.grading.decidable import list_gaps, require_complete, require_decidable
 from playground.teaching.grading.goal_text import describe_goal, describe_missing
 from playground.teaching.grading.own_inputs import InputRule
-from playground.teaching.grading.strategy_forgeries import count_forgeries
-from playground.text.commands import RunCommand
+from playground.text.commands import Command, RunCommand
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
-from playground.text.notation import name_text
 from playground.values import Map, replace
-
-FREE_VERBS = ("deliver", "tick", "advance", "choose", "ask", "hold", "release", "heal")
-"""The commands that are always allowed."""
-
-BUDGET_OF_VERB = {
-    "crash": "crashes",
-    "recover": "recoveries",
-    "fire": "timers",
-    "drop": "drops",
-    "duplicate": "copies",
-    "replay": "copies",
-    "corrupt": "traitors",
-    "forge": "forgeries",
-    "edit": "forgeries",
-    "clock": "drifts",
-}
-"""The search bound that limits each command."""
-
-LIMIT_NOUNS = {"copies": "duplicates", "horizon": "time units"}
-"""What a student reads for the bounds whose names only a search uses."""
 
 BUDGETED_ASSUMPTIONS = {
     "reliable links",
@@ -123,6 +104,11 @@ class Task:
                 self.input_rules.append(InputRule(begun, entry))
             except BadInput as error:
                 raise error.at(file.place("challenge", "inputs", at)) from None
+        self._check_question()
+
+    def _check_question(self) -> None:
+        """Raise BadInput for a mistake in the keys that ask whether the goal is possible."""
+        file = self.file
         if file.scenario.impossible:
             sentence = "this is a solution's claim; a challenge has impossible under [challenge]"
             raise BadInput(sentence, file.place("impossible"))
@@ -131,7 +117,7 @@ class Task:
             raise BadInput(sentence, file.place("challenge", "feedback"))
         if self.challenge.asks_if_possible:
             try:
-                require_decidable(begun, self.challenge, self.request, self.limits)
+                require_decidable(self._begun, self.challenge, self.request, self.limits)
             except BadInput as error:
                 raise error.at(file.place("challenge", "goal")) from None
 
@@ -149,7 +135,8 @@ class Task:
         """The allowed moves, faults and inputs, with their limits, in words."""
         model = self.start.world.rules.model
         moves = ["FIFO deliveries" if "fifo" in model.links else "deliveries"]
-        moves += ["ticks"] if model.timing == "rounds" else []
+        if model.timing == "rounds":
+            moves.append("ticks")
         moves += map(self._describe_limit, self.list_budgets())
         means = f"{', '.join(moves)}; {self._describe_inputs()}"
         return f"{means}; no old messages" if self.forbids_old_messages else means
@@ -172,20 +159,19 @@ class Task:
             return "due timers"
         return f"{LIMIT_NOUNS.get(name, name)} {format_limit(limit)}"
 
-    def find_forbidden(self, world: World, selected: Envelope | None) -> frozenset[str]:
+    def find_forbidden(self, world: World, selected: Envelope | None) -> frozenset[StepVerb]:
         """Return the commands that no solution may use in this world, on the selected message."""
-        verbs = {verb for verb, name in BUDGET_OF_VERB.items() if self.limits.get(name, 0) == 0}
-        verbs.add("cut")
+        verbs = find_unfunded_verbs(self.limits) | {StepVerb.CUT}
         if not (self.input_rules or self.start.world.programs):
-            verbs.add("ask")
-        if world.corrupt:
-            verbs.discard("corrupt")
+            verbs.add(StepVerb.ASK)
+        if world.corrupt:  # a traitor may change its strategy
+            verbs.discard(StepVerb.CORRUPT)
         if selected is not None and (
             selected.src in world.corrupt or may_be_unsent(world, selected)
-        ):
-            verbs.discard("drop")
-        if count_late(world):
-            verbs.add("tick")
+        ):  # the loss is part of its sender's fault
+            verbs.discard(StepVerb.DROP)
+        if count_late(world):  # the round's messages must arrive first
+            verbs.add(StepVerb.TICK)
         return frozenset(verbs)
 
     def suggest_input(self, session: Session) -> Ask | None:
@@ -220,18 +206,15 @@ class Task:
         return self.grade_session(session)
 
     def _reaches_goal(self, session: Session, line: str, last: int) -> bool:
-        """Execute a line. If it reaches the goal, leave the session at the step that did."""
-        command = parse(line)
+        """Execute a line. If it reaches the goal, leave the session at the step that did.
+
+        A `run` stops one step after `last`, so that the caller sees that it took too many.
+        """
         checked = session.state.step
-        parts: Iterable[object]
-        if isinstance(command, RunCommand):
-            steps = min(command.steps, last + 1 - checked)
-            parts = chain(run_in_slices(session, replace(command, steps=steps)), [None])
-        else:
-            parts = [session.do(command)]
-        for _ in parts:
-            if session.state.step > max(checked, self.start.step):
-                reached = self._first_goal_step(session, max(checked, self.start.step))
+        for _ in _execute_in_slices(session, parse(line), most_steps=last + 1 - checked):
+            since = max(checked, self.start.step)
+            if session.state.step > since:
+                reached = self._first_goal_step(session, since)
                 if reached is not None:
                     session.history.go(max(reached, self.start.step))
                     return True
@@ -247,18 +230,10 @@ class Task:
         reached = self._find_goal_step(session)
         if reached is not None and reached <= first:
             return Grade(0, par, "the goal already holds before the first move", reached=True)
-        done = script_lines(session)[first:reached]
-        moves = sum(map(is_move, done)) + count_late_crashes(session, first, first + len(done))
-        forged = count_forgeries(session.history, first, first + len(done))
-        unsent = {} if self.limits["drops"] else find_unsent(session, first, first + len(done))
-        moves -= sum(f"crash {name_text(pid)}" in done for pid in {*unsent.values()})
-        free = unsent.keys() | find_free_treason(session, first, first + len(done))
-        faults = [line for step, line in enumerate(done, first + 1) if step not in free]
-        wrong = next(self._check_inputs(session, done), "")
-        wrong = wrong or next(self._check_budgets(faults, forged), "")
-        wrong = wrong or next(self._check_rules(session, reached), "")
-        if self._exceeds_horizon(session, reached):
-            wrong = f"it takes longer than the {self.limits['horizon']} time units that are allowed"
+        last = session.state.step if reached is None else reached
+        unsent = {} if self.limits["drops"] else find_unsent(session, first, last)
+        moves = count_moves(session, first, last, unsent_by=unsent.values())
+        wrong = next(self._list_objections(session, last, unsent), "")
         if reached is None and not wrong:
             missing = self.find_missing(session)
             return Grade(moves, par, f"the goal is not reached: {missing}", unfinished=True)
@@ -326,21 +301,32 @@ class Task:
         named = {self._property(name).name for name in self.request.what.split()}
         return named or {p.name for p in session.properties if p.kind != "eventually"}
 
-    def _exceeds_horizon(self, session: Session, reached: int | None) -> bool:
+    def _list_objections(
+        self, session: Session, last: int, unsent: Collection[int]
+    ) -> Iterator[str]:
+        """Yield the reasons why the run up to step `last` does not count. A grade has the first."""
+        if self._exceeds_horizon(session, last):
+            yield f"it takes longer than the {self.limits['horizon']} time units that are allowed"
+        yield from self._check_inputs(session, last)
+        yield from check_budgets(session, self.limits, self.start.step, last, unsent)
+        yield from self._check_rules(session, last)
+
+    def _exceeds_horizon(self, session: Session, last: int) -> bool:
         """Check whether the run exceeded the time horizon, in models with clocks."""
         begun = self.start.world.time
-        end = session.history.at(session.state.step if reached is None else reached).world.time
+        end = session.history.at(last).world.time
         horizon = self.limits.get("horizon")
         if begun is None or end is None or horizon is None:
             return False
         return bool(end.now - begun.now > horizon)
 
-    def _check_inputs(self, session: Session, lines: Sequence[str]) -> Iterator[str]:
+    def _check_inputs(self, session: Session, last: int) -> Iterator[str]:
         """Yield a reason for each input that the challenge neither scripts nor allows."""
-        for step, line in enumerate(lines, start=self.start.step + 1):
-            if line.startswith("ask ") and not self._may_ask(session, step):
+        for step in range(self.start.step + 1, last + 1):
+            is_input = find_verb(session.history.action(step)) is StepVerb.ASK
+            if is_input and not self._may_ask(session, step):
                 rule = f"this challenge allows {self._describe_inputs()}"
-                yield f"additional inputs are not allowed: {line}; {rule}"
+                yield f"additional inputs are not allowed: {spell_step(session, step)}; {rule}"
 
     def _may_ask(self, session: Session, step: int) -> bool:
         """Check whether a step submits allowed inputs, or the next one of a client's sequence."""
@@ -352,24 +338,7 @@ class Task:
             for each in (ask.input, *ask.then)
         )
 
-    def _check_budgets(self, lines: Sequence[str], forged: int) -> Iterator[str]:
-        """Yield a reason for each fault that is not allowed or exceeds its limit."""
-        faults = [line for line in lines if line.split()[0] not in FREE_VERBS]
-        budgets = [_budget_name(line) for line in faults]
-        used = Counter(budgets) + Counter(forgeries=forged)
-        for line, budget in zip(faults, budgets, strict=True):
-            limit = self.limits.get(budget, 0)
-            noun = LIMIT_NOUNS.get(budget, budget)
-            if limit == 0:
-                verb = line.split()[0]
-                kind = noun or ("partitions" if verb == "cut" else f"`{verb}`")
-                yield f"not allowed: {line}; this challenge allows no {kind}"
-            elif limit is not None and used[budget] > limit:
-                yield f"it uses {used[budget]} {noun}, and the limit is {limit}"
-        if forged > (limit := self.limits["forgeries"] or 0):
-            yield f"its strategies forge {forged} of their messages, and the limit is {limit}"
-
-    def _check_rules(self, session: Session, reached: int | None) -> Iterator[str]:
+    def _check_rules(self, session: Session, last: int) -> Iterator[str]:
         """Yield an error for each step that the rules of a challenge forbid.
 
         A solution may take only steps that the search could take. For example, it may not end a
@@ -377,15 +346,15 @@ class Task:
         """
         traitors = self.limits["traitors"] or self.start.world.corrupt
         allowed = BUDGETED_ASSUMPTIONS if traitors else BUDGETED_ASSUMPTIONS | {"auth"}
-        last = session.state.step if reached is None else reached
         if self.challenge.asks_if_possible and last > self.start.step:
             first_move = session.history.action(self.start.step + 1)
             if isinstance(first_move, CrashInStep):
                 yield "its first crash interrupts the challenge's own last event"
-        for left in session.state.outside:
-            if self.start.step < left.step <= last and left.breach.assumption not in allowed:
-                rule = f"breaks the assumption '{left.breach.assumption}'"
-                yield f"event {left.step} {rule}, so it is outside the model: {left.breach.what}"
+        for outside in session.state.outside:
+            breach = outside.breach
+            if self.start.step < outside.step <= last and breach.assumption not in allowed:
+                rule = f"breaks the assumption '{breach.assumption}'"
+                yield f"event {outside.step} {rule}, so it is outside the model: {breach.what}"
 
 
 def _open_session(file: ScenarioFile, script: bool = True) -> Session:
@@ -402,10 +371,13 @@ def _walk_states(session: Session, since: int) -> Iterator[State]:
         yield result.state
 
 
-def _budget_name(line: str) -> str:
-    """Return the name of the fault budget that a command counts against, or "".
-
-    Replaying a message to a different receiver counts as a forgery.
+def _execute_in_slices(session: Session, command: Command, most_steps: int) -> Iterator[None]:
+    """Execute a command, and yield when it is done. A `run` also yields after each of its slices,
+    so that it need not go on long after it has reached the goal.
     """
-    verb = line.split()[0]
-    return "forgeries" if verb == "replay" and " to=" in line else BUDGET_OF_VERB.get(verb, "")
+    if isinstance(command, RunCommand):
+        for _ in run_in_slices(session, replace(command, steps=min(command.steps, most_steps))):
+            yield
+    else:
+        session.do(command)
+    yield

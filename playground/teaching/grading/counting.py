@@ -1,23 +1,52 @@
-"""Which steps of a solution count as moves, and which faults count against no budget."""
+"""Which steps of a solution count as moves, and which faults count against no budget.
+
+Each function looks at the steps after `first`, up to and including `last`.
+"""
 
 from __future__ import annotations
 
-from playground.core import Corrupt, Drop, Envelope
+from collections.abc import Iterable
+from typing import assert_never
+
+from playground.core import Corrupt, Crash, Drop, Envelope
 from playground.core.assumptions import may_be_unsent
 from playground.core.step import Step, perform
 from playground.session.session import Session
-from playground.session.transitions import CrashInStep
+from playground.session.transitions import CrashInStep, SessionAction
+from playground.session.verbs import StepVerb, find_verb
 from playground.values import Map, replace
 
-MOVE_VERBS = ("deliver", "fire", "tick", "crash", "recover", "choose", "ask")
 
+def count_moves(session: Session, first: int, last: int, unsent_by: Iterable[str]) -> int:
+    """Return the length of a solution, as a search would count it.
 
-def is_move(line: str) -> bool:
-    """Check whether a command counts towards the length of a solution.
-
-    A crash in the middle of a step does not count separately from that step.
+    `unsent_by` are the nodes that `find_unsent` names. The crash of each, with its lost messages,
+    stands for a crash in the middle of a step, which is no move of its own.
     """
-    return line.split()[0] in MOVE_VERBS and not (line.startswith("crash") and " after=" in line)
+    actions = [session.history.action(step) for step in range(first + 1, last + 1)]
+    moves = sum(1 for action in actions if _is_move(action))
+    mid_round_crashes = sum(1 for pid in set(unsent_by) if Crash(pid) in actions)
+    return moves + _count_late_crashes(session, first, last) - mid_round_crashes
+
+
+def _is_move(action: SessionAction) -> bool:
+    verb = find_verb(action)
+    match verb:
+        case StepVerb.DELIVER | StepVerb.FIRE | StepVerb.CHOOSE | StepVerb.ASK:
+            return True
+        case StepVerb.TICK | StepVerb.RECOVER:
+            return True
+        case StepVerb.CRASH:  # one in the middle of a step is part of that step
+            return isinstance(action, Crash) and action.after is None
+        case (
+            StepVerb.DROP | StepVerb.DUPLICATE | StepVerb.HOLD | StepVerb.RELEASE
+            | StepVerb.EDIT | StepVerb.REPLAY | StepVerb.FORGE | StepVerb.CORRUPT
+            | StepVerb.SUSPECT | StepVerb.TRUST | StepVerb.LEADER
+            | StepVerb.CUT | StepVerb.HEAL | StepVerb.ADVANCE | StepVerb.CLOCK
+        ):  # fmt: skip
+            return False
+        case _:
+            assert_never(verb)
 
 
 def find_unsent(session: Session, first: int, last: int) -> dict[int, str]:
@@ -48,22 +77,22 @@ def find_free_treason(session: Session, first: int, last: int) -> set[int]:
     return free
 
 
-def count_late_crashes(session: Session, first: int, last: int) -> int:
-    """Count the mid-step crashes after step `first` that let the handler perform all its effects.
+def _count_late_crashes(session: Session, first: int, last: int) -> int:
+    """Count the mid-step crashes that let the handler perform all its effects.
 
     Such a crash equals an ordinary crash after the step, so it counts as a separate move.
     """
     history = session.history
     count = 0
     for step, result in history.walk(first + 1, last):
-        again = isinstance(history.action(step), CrashInStep)
-        before = history.at(step - 2 if again else step - 1).world
-        interrupted = again or any(
-            each.pid in before.crash_points for each in result.step.node_steps
-        )
-        if interrupted and result.action is not None:
-            whole = perform(replace(before, crash_points=Map()), result.action)
-            count += _count_effects(whole) == _count_effects(result.step)
+        # A `CrashInStep` takes the previous step again, from the state before that one.
+        is_redone = isinstance(history.action(step), CrashInStep)
+        before = history.at(step - 2 if is_redone else step - 1).world
+        hits_crash_point = any(each.pid in before.crash_points for each in result.step.node_steps)
+        if (is_redone or hits_crash_point) and result.action is not None:
+            uninterrupted = perform(replace(before, crash_points=Map()), result.action)
+            if _count_effects(uninterrupted) == _count_effects(result.step):
+                count += 1
     return count
 
 

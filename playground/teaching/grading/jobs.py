@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from playground.teaching.grading.challenge import Grade, Task
 
 MAX_BYTES = 4_000_000
+"""The largest submission. A bigger file is refused before it is parsed."""
 
 CLAIM_HINT = "to claim that it is impossible, make impossible = true the file's first line"
 
@@ -30,6 +31,7 @@ SIGNATURES = {
     b"\x89PNG": "an image",
     b"\xff\xd8\xff": "an image",
 }
+"""The first bytes of the other files that students hand in by mistake."""
 
 
 class Contents(NamedTuple):
@@ -149,15 +151,17 @@ def _report_run(task: Task, grade: Grade) -> JobResult:
 def prove(challenge: ChallengeRef) -> JobResult:
     """Search for a shortest solution and compare the result with the stated par and answer."""
     task = _load_task(challenge)
-    if task.challenge.asks_if_possible:
-        with _permissions(challenge):
-            return check_answer(task)
-    if task.challenge.lacks_par:
-        with _permissions(challenge):
-            return _supply_par(task)
     with _permissions(challenge):
-        grade = task.prove()
-        par = task.challenge.par
+        if task.challenge.asks_if_possible:
+            return check_answer(task)
+        if task.challenge.lacks_par:
+            return _supply_par(task)
+        return _check_par(task)
+
+
+def _check_par(task: Task) -> JobResult:
+    grade = task.prove()
+    par = task.challenge.par
     if grade is None:
         return JobResult(None, par, "the search finds no solution")
     differs = "" if grade.moves == par else f"a shortest solution takes {grade.moves} moves"

@@ -12,7 +12,7 @@ from playground.session.session import Session
 from playground.text.commands import AskCommand, format_input
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
-from playground.text.notation import ANY_NODE
+from playground.text.notation import ANY_NODE, name_text
 from playground.values import replace
 
 
@@ -28,21 +28,24 @@ class InputRule:
         self._session = session
         self._command = command
         self._kinds = session.resolver.event_patterns(Input, command.input, command.fields)
-        named = command.pid == ANY_NODE or session.resolver.node(command.pid)
-        self._pids = [
-            pid
-            for pid, node in session.world.nodes.items()
-            if named in (True, pid)
-            and any(kind in part.handlers for _, part in stack(node) for kind in self._kinds)
-        ]
+        """The classes of input that the entry allows, each with the fields that it fixes."""
+        named = None if command.pid == ANY_NODE else session.resolver.node(command.pid)
+        candidates = session.world.nodes if named is None else [named]
+        self._pids = [pid for pid in candidates if self._is_handled_by(pid)]
         if not self._pids:
-            who = "no node takes" if named is True else f"{named} does not take"
+            who = "no node takes" if named is None else f"{named} does not take"
             raise BadInput(
                 f"{who} the input {command.input}; `playground explain` lists the inputs"
             )
 
+    def _is_handled_by(self, pid: str) -> bool:
+        node = self._session.world.nodes.get(pid)
+        if node is None:
+            return False
+        return any(kind in layer.handlers for _, layer in stack(node) for kind in self._kinds)
+
     def __str__(self) -> str:
-        return str(self._command).removeprefix("ask ")
+        return f"{name_text(self.pid)} {self.request}"
 
     @property
     def pid(self) -> str:

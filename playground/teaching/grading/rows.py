@@ -74,13 +74,19 @@ def as_csv(rows: Sequence[Row]) -> bytes:
     writer.writerow([*columns, "student_id"])  # last, since users' sheets count the columns
     for row in rows:
         names = map(_escape_cell, (row.file, student_name(row.file), row.judged_by))
-        point = None if row.kind == "ungraded" else int(row.solved and row.kind == "solution")
-        cells = [*names, row.verdict, point, row.moves, row.par, _escape_cell(row.why)]
+        cells = [*names, row.verdict, _award_point(row), row.moves, row.par, _escape_cell(row.why)]
         if has_claims:
             cells.append(row.claim)
         writer.writerow([*cells, _escape_id(find_student_id(row.file))])
     text = out.getvalue()
     return text.encode("utf-8" if text.isascii() else "utf-8-sig")
+
+
+def _award_point(row: Row) -> int | None:
+    """Return 1 for a valid solution, else 0. An ungraded file gets an empty cell."""
+    if row.kind == "ungraded":
+        return None
+    return 1 if row.solved and row.kind == "solution" else 0
 
 
 def _escape_id(digits: str) -> str:
@@ -89,6 +95,7 @@ def _escape_id(digits: str) -> str:
 
 
 def _escape_cell(cell: str) -> str:
+    """Add an apostrophe wherever a spreadsheet would not show a student's text as text."""
     # In many locales, a spreadsheet also begins a new cell after a semicolon.
     cell = re.sub(r';(?=[\s"]*[=+\-@])', ";'", make_visible(cell))
     return f"'{cell}" if _NON_TEXT_PATTERN.fullmatch(cell) else cell

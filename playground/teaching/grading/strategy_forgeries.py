@@ -19,29 +19,29 @@ from playground.values import Map, replace
 
 def count_forgeries(history: History, first: int, last: int) -> int:
     """Count the messages forged after step `first` by Byzantine strategies assigned since then."""
-    honest: dict[Pid, Role] = {}
-    forged: dict[int, int] = {}
+    honest_copies: dict[Pid, Role] = {}
+    forged_in_step: dict[int, int] = {}
     world = history.at(first).world
-    before = world
+    honest_world = world  # before the step, with the honest copies in place of the traitors
     for step, result in history.walk(first + 1, last):
         action = result.action
         if isinstance(history.action(step), CrashInStep):  # repeats the previous step, cut short
-            forged.pop(step - 1, None)
+            forged_in_step.pop(step - 1, None)
         else:
-            before = replace(world, nodes=world.nodes | honest, crash_points=Map())
+            honest_world = replace(world, nodes=world.nodes | honest_copies, crash_points=Map())
         world = result.state.world
         if isinstance(action, Corrupt):
             if action.strategy is not None:
-                honest.setdefault(action.pid, before.nodes[action.pid])
-        elif honest and action is not None:
-            sent = Counter(envelope for envelope in result.step.sent if envelope.src in honest)
+                honest_copies.setdefault(action.pid, honest_world.nodes[action.pid])
+        elif honest_copies and action is not None:
+            sent = Counter(each for each in result.step.sent if each.src in honest_copies)
             try:
-                expected = perform(before, action)
+                expected = perform(honest_world, action)
             except CannotStep:  # the honest code has no such step
-                forged[step] = sent.total()
+                forged_in_step[step] = sent.total()
                 continue
-            forged[step] = (sent - Counter(expected.sent)).total()
-            for pid in honest:
+            forged_in_step[step] = (sent - Counter(expected.sent)).total()
+            for pid in honest_copies:
                 node = expected.world.nodes[pid]
-                honest[pid] = reset_volatile(node) if pid in world.down else node
-    return sum(forged.values())
+                honest_copies[pid] = reset_volatile(node) if pid in world.down else node
+    return sum(forged_in_step.values())
