@@ -36,7 +36,10 @@ from playground.session.transitions import (
 
 
 class StepVerb(StrEnum):
-    """The first word of the command that performs a step. JSON has it under the key `action`."""
+    """The first word of the command that performs a step. JSON has it under the key `action`.
+
+    The overview of a long run lists its counts in this order.
+    """
 
     DELIVER = "deliver"
     DROP = "drop"
@@ -44,14 +47,14 @@ class StepVerb(StrEnum):
     HOLD = "hold"
     RELEASE = "release"
     EDIT = "edit"
-    REPLAY = "replay"
     FORGE = "forge"
-    FIRE = "fire"
-    CHOOSE = "choose"
+    REPLAY = "replay"
     ASK = "ask"
     SUSPECT = "suspect"
     TRUST = "trust"
     LEADER = "leader"
+    FIRE = "fire"
+    CHOOSE = "choose"
     CRASH = "crash"
     RECOVER = "recover"
     CORRUPT = "corrupt"
@@ -117,7 +120,7 @@ class VerbForms(NamedTuple):
 
     present  for narration and explanations, as in "p1 crashes"
     past     for the caption of a step that was just taken, as in "p1 crashed"
-    label    one word for a mark or a list
+    label    for a mark or a count, as in "3 lost". Verbs that are counted together share it.
     """
 
     present: str
@@ -146,13 +149,13 @@ def inflect(verb: StepVerb) -> VerbForms:
         case StepVerb.FIRE:
             return VerbForms("fires the timer", "fired the timer", "fired")
         case StepVerb.CHOOSE:
-            return VerbForms("chooses", "chose", "chosen")
+            return VerbForms("chooses", "chose", "fired")
         case StepVerb.ASK:
             return VerbForms("gets the request", "got the request", "asked")
         case StepVerb.SUSPECT | StepVerb.TRUST | StepVerb.LEADER:
             order = "follow" if verb is StepVerb.LEADER else verb.value
             told = f"told by the failure detector to {order}"
-            return VerbForms(f"is {told}", f"was {told}", "reported")
+            return VerbForms(f"is {told}", f"was {told}", "asked")
         case StepVerb.CRASH:
             return VerbForms("crashes", "crashed", "crashed")
         case StepVerb.RECOVER:
@@ -160,7 +163,7 @@ def inflect(verb: StepVerb) -> VerbForms:
         case StepVerb.CORRUPT:
             return VerbForms("becomes Byzantine", "became Byzantine", "corrupted")
         case StepVerb.CUT:
-            return _make_passive("partitioned")
+            return VerbForms("is partitioned", "was partitioned", "cut")
         case StepVerb.HEAL:
             return _make_passive("healed")
         case StepVerb.TICK:
@@ -168,7 +171,7 @@ def inflect(verb: StepVerb) -> VerbForms:
         case StepVerb.ADVANCE:
             return VerbForms("passes", "passed", "advanced")
         case StepVerb.CLOCK:
-            return _make_passive("set")
+            return VerbForms("is set", "was set", "set clocks")
         case _:
             assert_never(verb)
 

@@ -1,97 +1,48 @@
-"""The lanes of the space-time diagram, and a row on which symbols and arrows are drawn."""
+"""The lanes of the space-time diagram, and a row on which symbols and arrows are drawn.
+
+A row has the step's number, a lane for each node, and a note. The lanes are evenly spaced, and
+compete with the note for the width: `Lanes.fit` settles that once, so that all rows line up.
+
+A `Canvas` is the lanes' part of one row. It starts with the bare lanes, and later characters cover
+earlier ones. Each character takes one column, so text with wide characters becomes an ellipsis.
+
+    ├───Prepare─▶●      a delivery
+    ├──Prepare─× │      a loss, which stops short of the receiver
+"""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from typing import NamedTuple, assert_never
 
-from playground.core import (
-    Ask,
-    Corrupt,
-    Crash,
-    Cut,
-    Elapse,
-    Fire,
-    Forge,
-    Heal,
-    Recover,
-    SetClock,
-    Tick,
-)
 from playground.protocol import Pid
 from playground.protocol.detector import Oracle
 from playground.session.events import StepRecord
-from playground.session.transitions import CrashInStep, EditInFlight, MessageAction, ReplayMessage
+from playground.session.verbs import StepVerb
 from playground.text.elision import elide
 from playground.text.styled_text import Cell, Line, clip, line, merge_cells, pad, width
 from playground.values import Record
+from playground.views.event_text import event_text
 from playground.views.message_labels import Label
-from playground.views.view import event_text
 
+MIN_DIGITS = 4
+"""The columns that step numbers get from the start, so that the lanes seldom move."""
 
-class Lanes(Record):
-    """The positions of the lanes: `pitch` columns apart, to the right of the step numbers.
+MARGIN_SIGNS = 3
+"""The columns around a step's number: the cursor, the causal order and the partition's gutter."""
 
-    Notes start in a fixed column or, if the layout is `tight`, right after a row's last symbol.
-    Arrows carry the labels of messages. With `ids`, the notes also give their ids.
-    """
-
-    pids: tuple[Pid, ...]
-    pitch: int
-    digits: int = 4
-    tight: bool = False
-    ids: bool = True
-
-    @classmethod
-    def fit(cls, pids: Sequence[Pid], columns: int, last: int = 0, ids: bool = True) -> Lanes:
-        """Choose a readable pitch for a diagram whose last step is `last`.
-
-        With `ids`, notes get at least a third of the width, unless there are very many nodes.
-        Without, the lanes come first, so that the names fit on their arrows.
-        """
-        digits = max(len(str(last)), 4)
-        room = columns - digits - 3
-        pitch = min(max((room * 2 // 3) // max(len(pids), 1), PREFERRED_PITCH), 14)
-        if pitch * len(pids) + MIN_NOTE_COLUMNS > room:
-            pitch = min(pitch, max((room - MIN_NOTE_COLUMNS) // len(pids), MIN_PITCH))
-        if not ids:
-            pitch = max(
-                pitch, min((room - LAST_LANE_COLUMNS) // max(len(pids) - 1, 1), NAMED_PITCH)
-            )
-            pitch = max(pitch, min((room - PREFERRED_NOTE_COLUMNS) // len(pids), VALUED_PITCH))
-        tight = room - pitch * len(pids) < PREFERRED_NOTE_COLUMNS
-        return cls(tuple(pids), pitch, digits, tight, ids)
-
-    @property
-    def left(self) -> int:
-        """The number of columns before the first lane."""
-        return self.digits + 3
-
-    def x(self, pid: Pid) -> int:
-        return self.pids.index(pid) * self.pitch + 1
-
-    @property
-    def columns(self) -> int:
-        return len(self.pids) * self.pitch
-
-    @property
-    def narrow(self) -> bool:
-        """Whether the lanes are too close for words to fit between them."""
-        return self.pitch < 10
-
-    def can_fit(self, word: str) -> bool:
-        """Return whether a word fits beside a lane or on an arrow."""
-        return width(word) <= self.pitch - 3
-
-    def head(self) -> Line:
-        """Return the header row, with each node's name above its lane."""
-        names = "".join(pad(pad(pid, self.pitch - 1), self.pitch) for pid in self.pids)
-        return line(" " * self.left, (names.rstrip(), "name"))
-
+LANE_FRAME = 3
+"""The columns from one lane to the next that hold no text: the lane, and one beside each lane."""
 
 MIN_PITCH = 4
 PREFERRED_PITCH = 6
 """The minimum distance between lanes, and the distance at which a message id fits."""
+
+WORD_PITCH = 10
+"""The distance below which most words would be cut, so a mark has its text only if that fits."""
+
+MAX_PITCH_WITH_IDS = 14
+"""The widest pitch if the notes name the messages. Beyond it, columns serve the notes better."""
 
 NAMED_PITCH = 17
 LAST_LANE_COLUMNS = 4
@@ -105,6 +56,73 @@ VALUED_PITCH = 26
 MIN_NOTE_COLUMNS = 24
 PREFERRED_NOTE_COLUMNS = 32
 """The minimum width of the notes, and a width that is enough for most notes."""
+
+
+class Lanes(Record):
+    """The positions of the lanes: `pitch` columns apart, to the right of the step numbers.
+
+    Notes start in a fixed column or, if the layout is `tight`, right after a row's last symbol.
+    Arrows carry the labels of messages. With `ids`, the notes also give their ids.
+    """
+
+    pids: tuple[Pid, ...]
+    pitch: int
+    digits: int = MIN_DIGITS
+    tight: bool = False
+    ids: bool = True
+
+    @classmethod
+    def fit(cls, pids: Sequence[Pid], columns: int, last: int = 0, ids: bool = True) -> Lanes:
+        """Choose a readable pitch for a diagram whose last step is `last`.
+
+        With `ids`, notes get at least a third of the width, unless there are very many nodes.
+        Without, the lanes come first, so that the names fit on their arrows.
+        """
+        count = len(pids)
+        digits = max(len(str(last)), MIN_DIGITS)
+        room = columns - digits - MARGIN_SIGNS
+        even_share = (room * 2 // 3) // max(count, 1)
+        pitch = min(max(even_share, PREFERRED_PITCH), MAX_PITCH_WITH_IDS)
+        if pitch * count + MIN_NOTE_COLUMNS > room:
+            pitch = min(pitch, max((room - MIN_NOTE_COLUMNS) // count, MIN_PITCH))
+        if not ids:
+            # Names may take the notes' columns, but values only those that the notes can spare.
+            for_names = min((room - LAST_LANE_COLUMNS) // max(count - 1, 1), NAMED_PITCH)
+            for_values = min((room - PREFERRED_NOTE_COLUMNS) // count, VALUED_PITCH)
+            pitch = max(pitch, for_names, for_values)
+        tight = room - pitch * count < PREFERRED_NOTE_COLUMNS
+        return cls(tuple(pids), pitch, digits, tight, ids)
+
+    @property
+    def left(self) -> int:
+        """The number of columns before the first lane."""
+        return self.digits + MARGIN_SIGNS
+
+    def x(self, pid: Pid) -> int:
+        return self.pids.index(pid) * self.pitch + 1
+
+    @property
+    def columns(self) -> int:
+        return len(self.pids) * self.pitch
+
+    @property
+    def narrow(self) -> bool:
+        """Whether the lanes are too close for words to fit between them."""
+        return self.pitch < WORD_PITCH
+
+    @property
+    def text_columns(self) -> int:
+        """The room for text between two neighbouring lanes."""
+        return self.pitch - LANE_FRAME
+
+    def can_fit(self, word: str) -> bool:
+        """Return whether a word fits beside a lane or on an arrow."""
+        return width(word) <= self.text_columns
+
+    def head(self) -> Line:
+        """Return the header row, with each node's name above its lane."""
+        names = "".join(pad(pad(pid, self.pitch - 1), self.pitch) for pid in self.pids)
+        return line(" " * self.left, (names.rstrip(), "name"))
 
 
 class ArrowLabel(NamedTuple):
@@ -124,9 +142,15 @@ class ArrowLabel(NamedTuple):
     def fit(self, columns: int) -> str:
         """Return what fits. A row has one column for each character."""
         name, content = self.label.fit(columns - len(self._sign))
-        content = content if width(content) == len(content) else "…"
-        text = f"{name} {content}".rstrip()
-        return f"{self._sign}{text if columns > MIN_PITCH or '…' not in text else ''}".rstrip()
+        text = f"{name} {_replace_if_wide(content)}".rstrip()
+        if columns <= MIN_PITCH and "…" in text:  # so short a stump says nothing
+            text = ""
+        return f"{self._sign}{text}".rstrip()
+
+
+def _replace_if_wide(text: str) -> str:
+    """Return an ellipsis for text whose characters do not take one column each."""
+    return text if width(text) == len(text) else "…"
 
 
 class Canvas:
@@ -137,49 +161,67 @@ class Canvas:
         self._down = down
         self.chars = [" "] * lanes.columns
         self.tags = [""] * lanes.columns
+        self._lane_columns = range(1, lanes.columns, lanes.pitch)
         for pid in lanes.pids:
-            self.put(lanes.x(pid), "┊" if pid in down else "│", "dim")
+            self._draw_lane(pid)
+
+    def _draw_lane(self, pid: Pid) -> None:
+        self.put(self.lanes.x(pid), "┊" if pid in self._down else "│", "dim")
 
     def draw(
         self, event: StepRecord, tag: str, shaft: str = "─", label: ArrowLabel | None = None
     ) -> None:
         """Draw a step. A message's arrow has the `label`, and the character `shaft`."""
+        verb = event.action
+        pid = event.pid or ""
         src = event.src or ""
-        dst = event.dst or ""
-        what = event.what
-        match event.done:
-            case MessageAction("deliver") if label:
-                head = self._step_symbol(dst, "○" if event.unheard else "●")
-                how = "bad" if event.rejected or event.discarded else tag
-                self._draw_arrow(src, dst, label, head, how, shaft)
-            case MessageAction("drop") if label:
-                self._draw_arrow(src, dst, label, "×", "bad")
-            case MessageAction("hold" | "release"):
-                self._draw_mark(src, "", event.action, "dim")
-            case MessageAction() | Forge() | ReplayMessage() | EditInFlight():
-                sign = {"forge": "!", "replay": "‶", "duplicate": "‶", "edit": "~"}[event.action]
-                self._draw_mark(src, sign, event.kind or "", "warn")
-            case Ask(pid, Oracle()) | SetClock(pid):
-                self._draw_mark(pid, "◌", event.action, "warn")
-            case Ask(pid) | Fire(pid):
-                assert what is not None
-                self._draw_mark(pid, self._step_symbol(pid, "●"), event_text(what), tag)
-            case Crash(pid) | CrashInStep(pid):  # a node that is up crashes in its next step
-                self._draw_mark(pid, self._step_symbol(pid, "✂"), "crash", "bad")
-            case Corrupt(pid):
-                self._draw_mark(pid, "☠", "corrupt", "bad")
-            case Recover(pid):
-                self._draw_mark(pid, "▲", "recover", "good")
-            case Cut() | Heal():
-                char = "═" if isinstance(event.done, Cut) else "─"
-                if src:
-                    self._draw_link(src, dst, char)
-                else:
-                    self._draw_band(char, "warn")
-            case Tick() | Elapse():
-                self._draw_band("┄", tag)
+        match verb:
+            case StepVerb.DELIVER | StepVerb.DROP:
+                assert label is not None
+                self._draw_message(event, label, tag, shaft)
+            case StepVerb.HOLD | StepVerb.RELEASE:
+                self._draw_mark(src, "", verb, "dim")
+            case StepVerb.DUPLICATE | StepVerb.REPLAY:
+                self._draw_mark(src, "‶", event.kind or "", "warn")
+            case StepVerb.FORGE:
+                self._draw_mark(src, "!", event.kind or "", "warn")
+            case StepVerb.EDIT:
+                self._draw_mark(src, "~", event.kind or "", "warn")
+            case StepVerb.ASK | StepVerb.FIRE | StepVerb.CHOOSE:
+                self._draw_local_event(pid, event, tag)
+            case StepVerb.SUSPECT | StepVerb.TRUST | StepVerb.LEADER | StepVerb.CLOCK:
+                self._draw_mark(pid, "◌", verb, "warn")
+            case StepVerb.CRASH:  # a node that is still up crashes in its next step
+                self._draw_mark(pid, self._step_symbol(pid, "✂"), verb, "bad")
+            case StepVerb.CORRUPT:
+                self._draw_mark(pid, "☠", verb, "bad")
+            case StepVerb.RECOVER:
+                self._draw_mark(pid, "▲", verb, "good")
+            case StepVerb.CUT | StepVerb.HEAL:
+                self._draw_network_change(event)
+            case StepVerb.TICK | StepVerb.ADVANCE:
+                self._draw_band("┄", "┄", tag)
             case _:
-                assert_never(event.done)
+                assert_never(verb)
+
+    def _draw_local_event(self, pid: Pid, event: StepRecord, tag: str) -> None:
+        """Draw an input, a timeout or a choice."""
+        assert event.what is not None
+        if isinstance(event.what, Oracle):  # a protocol's own kind of report
+            self._draw_mark(pid, "◌", event.action, "warn")
+        else:
+            self._draw_mark(pid, self._step_symbol(pid, "●"), event_text(event.what), tag)
+
+    def _draw_network_change(self, event: StepRecord) -> None:
+        """Draw a cut or a heal: along its link if it has only one, or else across all lanes."""
+        is_cut = event.action is StepVerb.CUT
+        if event.src and event.dst:
+            stroke, crossing = ("═", "╪") if is_cut else ("─", "┼")
+            self._draw_link(event.src, event.dst, stroke, crossing)
+        elif is_cut:
+            self._draw_band("═", "╪", "warn")
+        else:
+            self._draw_band("─", "─", "warn")
 
     def _step_symbol(self, pid: Pid, sign: str) -> str:
         """Return `sign` for a node that took a step, or the crash symbol if it crashed in it."""
@@ -206,40 +248,51 @@ class Canvas:
         x = self.lanes.x(pid)
         self.put(x, sign, tag)
         if not self.lanes.narrow or self.lanes.can_fit(text):
-            room = self.lanes.pitch - 3
-            text = elide(text, room).removesuffix("…").rstrip() or clip(text, room)
-            self.put(x + 2, text if width(text) == len(text) else "…", tag)
+            room = self.lanes.text_columns
+            whole_words = elide(text, room).removesuffix("…").rstrip()
+            self.put(x + 2, _replace_if_wide(whole_words or clip(text, room)), tag)
 
-    def _draw_arrow(
-        self, src: Pid, dst: Pid, label: ArrowLabel, head: str, tag: str, shaft: str = "─"
-    ) -> None:
-        """Draw an arrow between two lanes. The arrow of a lost message stops short."""
-        a = self.lanes.x(src)
-        b = self.lanes.x(dst)
-        if a == b:
-            self._draw_mark(dst, head, label.fit(self.lanes.pitch - 3), tag)
+    def _draw_message(self, event: StepRecord, label: ArrowLabel, tag: str, shaft: str) -> None:
+        """Draw a delivery or a loss as an arrow, or as a mark if a node has sent it to itself."""
+        src = event.src or ""
+        dst = event.dst or ""
+        is_lost = event.action is StepVerb.DROP
+        if is_lost or event.rejected or event.discarded:
+            tag = "bad"
+        head = "×" if is_lost else self._step_symbol(dst, "○" if event.unheard else "●")
+        if src == dst:
+            self._draw_mark(dst, head, label.fit(self.lanes.text_columns), tag)
             return
-        right = a < b
-        lane = self.chars[b]
-        lost = head == "×"
-        low, high = (a, b) if right else (b, a)
-        for x in range(low, high + 1):
-            self.put(x, "┼" if self.chars[x] in "│┊" else shaft, tag)
-        self.put(a, "├" if right else "┤", tag)
-        if lost:
-            step = 1 if right else -1
-            end = b - 2 * step
-            self.put(end, "×", tag)
-            self.put(end + step, " ", "")
-            self.put(b, lane, "dim")
+        start = self.lanes.x(src)
+        end = self.lanes.x(dst)
+        direction = 1 if start < end else -1
+        columns = range(start, end + direction, direction)
+        self._draw_line(columns, "─" if is_lost else shaft, "┼", tag)
+        self.put(start, "├" if start < end else "┤", tag)
+        if is_lost:
+            self.put(end - 2 * direction, head, tag)
+            self.put(end - direction, " ", "")
+            self._draw_lane(dst)
         else:
-            self.put(b, head, tag)
-            self.put(b - 1 if right else b + 1, "▶" if right else "◀", tag)
-        room = high - low - 3 - lost
-        if label.least_columns <= room or not self._write_beside(label, low, high, tag):
-            text = label.fit(room)
-            gap = 2 + lost + (len(text) < room - 1)
-            self.put(b - gap - len(text) if right else b + gap, text, tag)
+            self.put(end - direction, "▶" if start < end else "◀", tag)
+            self.put(end, head, tag)
+        self._write_label(label, start, end, tag, head_columns=3 if is_lost else 2)
+
+    def _write_label(
+        self, label: ArrowLabel, start: int, end: int, tag: str, head_columns: int
+    ) -> None:
+        """Write a label on its arrow, next to the head, which takes `head_columns` up to `end`.
+
+        A label that would have to be cut there goes beside the arrow if it can.
+        """
+        low, high = sorted((start, end))
+        room = high - low - head_columns - 1
+        if label.least_columns > room and self._write_beside(label, low, high, tag):
+            return
+        text = label.fit(room)
+        has_spare_columns = len(text) < room - 1
+        distance = head_columns + 1 if has_spare_columns else head_columns
+        self.put(end - distance - len(text) if start < end else end + distance, text, tag)
 
     def _write_beside(self, label: ArrowLabel, low: int, high: int, tag: str) -> bool:
         """Write a label after or before its arrow. Return False if it fits on neither side."""
@@ -253,15 +306,20 @@ class Canvas:
             return False
         return True
 
-    def _draw_link(self, src: Pid, dst: Pid, char: str) -> None:
-        """Draw a directed link as a band with an arrowhead."""
-        a = self.lanes.x(src)
-        b = self.lanes.x(dst)
-        for x in range(min(a, b) + 1, max(a, b)):
-            crossing = "╪" if char == "═" else "┼"
-            self.put(x, crossing if self.chars[x] in "│┊" else char, "warn")
-        self.put(*((b - 1, "▶") if a < b else (b + 1, "◀")), "warn")
+    def _draw_link(self, src: Pid, dst: Pid, stroke: str, crossing: str) -> None:
+        """Draw a directed link as a line with an arrowhead."""
+        start = self.lanes.x(src)
+        end = self.lanes.x(dst)
+        self._draw_line(range(min(start, end) + 1, max(start, end)), stroke, crossing, "warn")
+        if start < end:
+            self.put(end - 1, "▶", "warn")
+        else:
+            self.put(end + 1, "◀", "warn")
 
-    def _draw_band(self, char: str, tag: str) -> None:
-        for x in range(len(self.chars) - self.lanes.pitch + 2):
-            self.put(x, "╪" if self.chars[x] in "│┊" and char == "═" else char, tag)
+    def _draw_band(self, stroke: str, crossing: str, tag: str) -> None:
+        """Draw a line from the left edge to the last lane."""
+        self._draw_line(range(self._lane_columns[-1] + 1), stroke, crossing, tag)
+
+    def _draw_line(self, columns: range, stroke: str, crossing: str, tag: str) -> None:
+        for x in columns:
+            self.put(x, crossing if x in self._lane_columns else stroke, tag)

@@ -16,16 +16,18 @@ A message's arrow is drawn on the row of its delivery. The row of the sending st
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from typing import assert_never
 
 from playground.session.causality import Order, Vector
 from playground.session.events import StepRecord
-from playground.session.verbs import INJECTING_VERBS, StepVerb
+from playground.session.verbs import INJECTING_VERBS, PARTITION_VERBS, StepVerb, inflect
 from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, clip_line, line, line_width, width
 from playground.views.canvas import MIN_NOTE_COLUMNS, ArrowLabel, Canvas, Lanes
+from playground.views.event_text import event_text, is_refusal
+from playground.views.grouping import list_nodes_by_fact
 from playground.views.message_labels import Labels, Payload
 from playground.views.step_log import DiagramStep
-from playground.views.view import event_text, group_by_fact, is_refusal
 
 
 def list_payloads(moments: Iterable[DiagramStep]) -> Iterator[Payload]:
@@ -49,6 +51,9 @@ ORDER_SYMBOLS: dict[Order, tuple[str, str]] = {
 
 NOW_MARKER: Cell = ("  ◀ now", "now")
 
+MIN_CUT_NOTE_COLUMNS = MIN_NOTE_COLUMNS // 2
+"""Without ids, the width below which a note is left out: its start only repeats the arrow."""
+
 
 def diagram_line(
     lanes: Lanes,
@@ -67,37 +72,64 @@ def diagram_line(
     step's part in the explanation of a failure. `labels` are those of the rows in view.
     """
     event = moment.event
-    here = event.n == now
-    future = event.n > now
-    sign = "▸" if here else "»" if mark else " "
-    number = line(
-        (f"{sign}{event.n:>{lanes.digits}}", "now" if here else mark[1] if mark else "dim"),
+    is_now = event.n == now
+    is_dimmed = event.n > now or order == "concurrent"
+    arrow_tag, note_tag = _choose_tags(event, is_now, is_dimmed)
+    canvas = _draw_step(lanes, moment, arrow_tag, labels)
+    picture = line(
+        _draw_number(event.n, lanes.digits, is_now, mark),
         ORDER_SYMBOLS[order],
-        _gutter(moment),
+        _draw_gutter(moment),
+        *canvas.cells(is_dimmed, canvas.drawn if lanes.tight else lanes.columns),
     )
-    future = future or order == "concurrent"
-    refusal = event.what is not None and is_refusal(event.what)
-    tag = "now" if here else "refusal" if refusal else "arrow"
-    canvas = _draw_step(lanes, moment, "dim" if future else tag, labels)
-    late: Cell = (f"late, sent at event {moment.cause} · " if moment.late else "", "warn")
-    alarms = [
-        *(f"✗ {n}" for n, _ in event.alarms),
-        *(f"outside the model: {w}" for w in event.outside),
-    ]
-    alarm: list[Cell] = [(" · ".join(alarms), "bad"), (" · ", "dim")] if alarms else []
-    alarm = [mark, (" · ", "dim"), *alarm] if mark else alarm
-    shown = clock is not None and any(clock)
-    vector: Cell = (f"[{' '.join(map(str, clock or ()))}] " if shown else "", "code")
-    drawn = canvas.cells(future, canvas.drawn if lanes.tight else lanes.columns)
-    head = line(*number, *drawn, " ", vector, *alarm, late)
-    if not lanes.ids and columns - line_width(head) < MIN_NOTE_COLUMNS // 2:
-        # The start of a note would only repeat what the arrow shows.
-        return clip_line(line(*number, *drawn, *([(" ", ""), *alarm] if alarm else ())), columns)
-    note = _write_note(event, lanes, columns - line_width(head))
-    whole = line(*head, (note, "dim" if future else "refusal" if refusal else ""))
-    if here and line_width((*whole, NOW_MARKER)) <= columns:
+    warnings = _list_warnings(event, mark)
+    lateness = f"late, sent at event {moment.cause} · " if moment.late else ""
+    head = line(*picture, " ", (_format_clock(clock), "code"), *warnings, (lateness, "warn"))
+    room = columns - line_width(head)
+    if not lanes.ids and room < MIN_CUT_NOTE_COLUMNS:
+        return clip_line(line(*picture, " ", *warnings) if warnings else picture, columns)
+    whole = line(*head, (_write_note(event, lanes, room), note_tag))
+    if is_now and line_width((*whole, NOW_MARKER)) <= columns:
         return *whole, NOW_MARKER
-    return elide_line(whole, columns) if line_width((*number, *drawn)) + 1 < columns else whole
+    if line_width(picture) + 1 >= columns:  # an ellipsis would cover the lanes
+        return whole
+    return elide_line(whole, columns)
+
+
+def _choose_tags(event: StepRecord, is_now: bool, is_dimmed: bool) -> tuple[str, str]:
+    """Return the tags of a step's arrow and of its note."""
+    if is_dimmed:
+        return "dim", "dim"
+    note_tag = "refusal" if event.what is not None and is_refusal(event.what) else ""
+    if is_now:
+        return "now", note_tag
+    return note_tag or "arrow", note_tag
+
+
+def _draw_number(step: int, digits: int, is_now: bool, mark: Cell | None) -> Cell:
+    number = f"{step:>{digits}}"
+    if is_now:
+        return f"▸{number}", "now"
+    if mark:
+        _, tag = mark
+        return f"»{number}", tag
+    return f" {number}", "dim"
+
+
+def _format_clock(clock: Vector | None) -> str:
+    if clock is None or not any(clock):
+        return ""
+    return f"[{' '.join(map(str, clock))}] "
+
+
+def _list_warnings(event: StepRecord, mark: Cell | None) -> list[Cell]:
+    """Return the mark, and the properties and assumptions that a step violates, with separators."""
+    cells: list[Cell] = [mark, (" · ", "dim")] if mark else []
+    alarms = [f"✗ {caption}" for caption, _ in event.alarms]
+    alarms += [f"outside the model: {what}" for what in event.outside]
+    if alarms:
+        cells += [(" · ".join(alarms), "bad"), (" · ", "dim")]
+    return cells
 
 
 def _draw_step(lanes: Lanes, moment: DiagramStep, tag: str, labels: Labels | None) -> Canvas:
@@ -110,12 +142,12 @@ def _draw_step(lanes: Lanes, moment: DiagramStep, tag: str, labels: Labels | Non
     return canvas
 
 
-def _gutter(moment: DiagramStep) -> Cell:
+def _draw_gutter(moment: DiagramStep) -> Cell:
     """Return a row's piece of the vertical line in the margin that shows a partition's duration."""
-    action = moment.event.action
+    verb = moment.event.action
     if moment.cut:
-        return "╠" if action in ("cut", "heal") else "║", "warn"
-    return ("╚", "warn") if action == "heal" else (" ", "")
+        return "╠" if verb in PARTITION_VERBS else "║", "warn"
+    return ("╚", "warn") if verb is StepVerb.HEAL else (" ", "")
 
 
 def _write_note(event: StepRecord, lanes: Lanes, columns: int) -> str:
@@ -124,23 +156,53 @@ def _write_note(event: StepRecord, lanes: Lanes, columns: int) -> str:
     The sent messages come last, and are left out if the note would exceed `columns`.
     """
     prefix = f"{event.id} " if event.src and event.id and lanes.ids else ""
-    parts = [event.note] if event.note else []
-    if event.what is not None and event.src is not None:
-        parts.insert(1 if event.discarded else 0, event_text(event.what))
-    if event.action is StepVerb.FORGE:
-        parts[:0] = [] if event.outside else ["forged"]  # else the broken assumption shows it
-    elif event.action in (StepVerb.ASK, StepVerb.FIRE, StepVerb.CHOOSE):
-        missing = event.what is not None and not lanes.can_fit(event_text(event.what))
-        parts = [event.command, *parts] if missing else parts
-    elif event.action not in (StepVerb.DELIVER, StepVerb.DROP):
-        parts.insert(0, event.action if event.id and not lanes.ids else event.command)
-    for who, output_text in group_by_fact((pid, event_text(output)) for pid, output in event.told):
-        own = who == event.pid  # the lane identifies the node
-        verb = "output" if "," in who else "outputs"
-        parts.append(f"★ {output_text}" if own else f"{who} {verb} {output_text}")
+    message = event_text(event.what) if event.what is not None and event.src is not None else ""
+    # A failed handler matters more than its message, so a narrow row must still show it.
+    details = [event.note, message] if event.discarded else [message, event.note]
+    parts = [*filter(None, [_name_action(event, lanes), *details]), *_describe_outputs(event)]
     if event.sent and event.action not in INJECTING_VERBS:
-        kinds = dict.fromkeys(type(flight.envelope.message).__name__ for flight in event.sent)
-        sends = event.sends if lanes.ids else f"sends {', '.join(kinds)}"
+        sends = _describe_sends(event, lanes.ids)
         if not parts or width(prefix + " · ".join([*parts, sends])) <= columns:
             parts.append(sends)
     return prefix + " · ".join(parts)
+
+
+def _name_action(event: StepRecord, lanes: Lanes) -> str:
+    """Return the command or the verb of a step, or "" if the rest of its row shows it."""
+    verb = event.action
+    match verb:
+        case StepVerb.DELIVER | StepVerb.DROP:
+            return ""
+        case StepVerb.FORGE:  # a broken assumption already says that it is forged
+            return "" if event.outside else inflect(verb).label
+        case StepVerb.ASK | StepVerb.FIRE | StepVerb.CHOOSE:
+            is_on_lane = event.what is None or lanes.can_fit(event_text(event.what))
+            return "" if is_on_lane else event.command
+        case (
+            StepVerb.HOLD | StepVerb.RELEASE | StepVerb.DUPLICATE | StepVerb.EDIT | StepVerb.REPLAY
+        ):
+            return verb if event.id and not lanes.ids else event.command  # which names an id
+        case (
+            StepVerb.CRASH | StepVerb.RECOVER | StepVerb.CORRUPT | StepVerb.CUT | StepVerb.HEAL
+            | StepVerb.SUSPECT | StepVerb.TRUST | StepVerb.LEADER
+            | StepVerb.TICK | StepVerb.ADVANCE | StepVerb.CLOCK
+        ):  # fmt: skip
+            return event.command
+        case _:
+            assert_never(verb)
+
+
+def _describe_outputs(event: StepRecord) -> Iterator[str]:
+    outputs = ((pid, event_text(output)) for pid, output in event.told)
+    for text, pids in list_nodes_by_fact(outputs).items():
+        if pids == [event.pid]:  # the lane identifies the node
+            yield f"★ {text}"
+        else:
+            yield f"{','.join(pids)} {'outputs' if len(pids) == 1 else 'output'} {text}"
+
+
+def _describe_sends(event: StepRecord, by_id: bool) -> str:
+    if by_id:
+        return event.sends
+    kinds = dict.fromkeys(type(flight.envelope.message).__name__ for flight in event.sent)
+    return f"sends {', '.join(kinds)}"

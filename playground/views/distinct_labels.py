@@ -11,7 +11,7 @@ from playground.protocol.labels import SEPARATOR, describe
 from playground.session.state import State
 from playground.text.signatures import format_compact
 from playground.text.styled_text import Line, format_short, line, make_visible
-from playground.views.view import event_text, is_refusal
+from playground.views.event_text import event_text, is_refusal
 
 
 class DistinctLabels:
@@ -34,14 +34,19 @@ class DistinctLabels:
         if key not in self._labels:
             layer = one_of_many(state.world.nodes[pid], path) if state else ""
             label = event_text(event) + make_visible(f" for {layer}" if layer else "")
-            extra = ""
-            if (first := self._owners.setdefault(label, key)) != key:
-                for extra in _describe_differences(key, first):
-                    if self._owners.setdefault(label + extra, key) == key:
-                        break
             tag = "refusal" if is_refusal(event) else "strong"
-            self._labels[key] = line((label, tag), extra)
+            self._labels[key] = line((label, tag), self._claim(label, key))
         return self._labels[key]
+
+    def _claim(self, label: str, key: tuple[Event, Path]) -> str:
+        """Reserve a label for an event, and return what it must add if another has that label."""
+        first = self._owners.setdefault(label, key)
+        extra = ""
+        if first != key:
+            for extra in _describe_differences(key, first):
+                if self._owners.setdefault(label + extra, key) == key:
+                    break
+        return extra
 
 
 def _describe_differences(new: tuple[Event, Path], first: tuple[Event, Path]) -> Iterator[str]:
@@ -53,7 +58,7 @@ def _describe_differences(new: tuple[Event, Path], first: tuple[Event, Path]) ->
     differing = [name for name in values if values[name] != getattr(other, name, ...)]
     for show in (describe, format_compact, format_short):
         fields = [f"{name} {show(values[name])}" for name in differing]
-        if show is format_short or all(
-            show(values[name]) != show(getattr(other, name, ...)) for name in differing
-        ):
+        look_alike = (show(values[name]) == show(getattr(other, name, ...)) for name in differing)
+        is_last_resort = show is format_short
+        if is_last_resort or not any(look_alike):
             yield make_visible(SEPARATOR + (SEPARATOR.join([*fields, *layer]) or "another kind"))

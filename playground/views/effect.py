@@ -1,8 +1,14 @@
-"""One sentence that says what a delivery or a timer would do, in the words of the node's card."""
+"""One sentence that says what a delivery or a timer would do, in the words of the node's card.
+
+The step is tried and discarded. Its effects become clauses, the most important first: the changes
+of state, the sent messages, an output and a crash. To fit a line, the sentence first loses detail
+and then whole clauses from its end.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
 from playground.core import Ask, CannotStep, Fire, NotEnabled
 from playground.protocol import Pid
@@ -15,15 +21,32 @@ from playground.session.transitions import MessageAction, advance
 from playground.text.elision import elide, elide_line
 from playground.text.styled_text import Line, line, line_width, make_visible
 from playground.values import Record
+from playground.views.event_text import event_text, is_refusal
+from playground.views.grouping import group_by
 from playground.views.node_rows import VariableRow, fit_value
+from playground.views.node_view import node_view
 from playground.views.partitions import node_list
-from playground.views.view import event_text, group_by, is_refusal, node_view
 
 VALUE_COLUMNS = 28
 """The most columns that one value takes in a sentence."""
 
-DETAIL_LEVELS = ((4, True), (2, True), (2, False), (1, False))
-"""From long to short: how many changed fields a sentence names, and whether it spells messages."""
+
+class Detail(NamedTuple):
+    """How many changed fields a sentence names, and whether it gives the content of messages."""
+
+    fields: int
+    spelt: bool
+
+
+DETAIL_LEVELS = (Detail(4, True), Detail(2, True), Detail(2, False), Detail(1, False))
+"""The forms of a sentence, from long to short."""
+
+
+class Clause(NamedTuple):
+    """A part of a sentence. One that `is_list`, as in "set a and b", needs a comma after it."""
+
+    cells: Line
+    is_list: bool = False
 
 
 class TriedStep(Record):
@@ -89,15 +112,19 @@ def describe_trial(session: Session, trial: TriedStep, columns: int) -> Line:
     alarm = _describe_alarm(trial.step, trial.caveat)
     room = columns - line_width(alarm)
     subject = line((trial.pid, "name"), " would ")
-    for fields, spelt in DETAIL_LEVELS:
-        clauses = [*_list_clauses(trial, trial.step, fields, spelt)]
-        if line_width(sentence := line(*subject, *_join_clauses(clauses), ".")) <= room:
+    for detail in DETAIL_LEVELS:
+        clauses = _list_clauses(trial, trial.step, detail)
+        sentence = line(*subject, *_join_clauses(clauses), ".")
+        if line_width(sentence) <= room:
             return sentence + alarm
     for count in range(len(clauses) - 1, 0, -1):  # half a clause could say something false
         sentence = line(*subject, *_join_clauses(clauses[:count]), (" …", "dim"))
         if line_width(sentence) <= room:
             return sentence + alarm
-    return elide_line(line((alarm[0][0].lstrip(), alarm[0][1])) if alarm else sentence, columns)
+    if alarm:
+        [(text, tag)] = alarm
+        return elide_line(line((text.lstrip(), tag)), columns)
+    return elide_line(sentence, columns)
 
 
 def _describe_alarm(step: StepRecord, caveat: str) -> Line:
@@ -109,41 +136,60 @@ def _describe_alarm(step: StepRecord, caveat: str) -> Line:
     return line((" This breaks an assumption.", "warn")) if step.outside else ()
 
 
-def _list_clauses(trial: TriedStep, step: StepRecord, fields: int, spelt: bool) -> Iterator[Line]:
+def _list_clauses(trial: TriedStep, step: StepRecord, detail: Detail) -> list[Clause]:
     if step.rejected:
-        yield line(("reject it", "refusal"), ": its tag does not verify")
-        return
+        return [Clause(line(("reject it", "refusal"), ": its tag does not verify"))]
     if step.discarded:
-        yield line(("discard it", "refusal"), ": its handler fails")
-        return
-    clauses = [*_describe_changes(trial, step, fields), *_describe_sends(step, spelt)]
-    clauses += [line("report ", (event_text(output), "good")) for _, output in step.told[:1]]
+        return [Clause(line(("discard it", "refusal"), ": its handler fails"))]
+    clauses = _describe_changes(trial, step, detail.fields)
+    clauses += map(Clause, _describe_sends(step, detail.spelt))
+    if step.told:
+        _, output = step.told[0]
+        clauses.append(Clause(line("report ", (event_text(output), "good"))))
     if trial.pid in trial.after.world.down - trial.before.world.down:
-        clauses.append(line(("crash", "bad")))
-    if step.note and not clauses and not step.unheard:  # a program's own account of the step
-        clauses.append(line("take a step: ", make_visible(step.note)))
-    yield from clauses or _describe_timers(trial, step)
+        clauses.append(Clause(line(("crash", "bad"))))
+    if clauses:
+        return clauses
+    if step.note and not step.unheard:  # a program's own account of the step
+        return [Clause(line("take a step: ", make_visible(step.note)))]
+    return [Clause(line(_describe_timers(trial, step)))]
 
 
-def _describe_changes(trial: TriedStep, step: StepRecord, most: int) -> Iterator[Line]:
-    """Name the changes that the card shows, or else the first one that it hides."""
+def _describe_changes(trial: TriedStep, step: StepRecord, most: int) -> list[Clause]:
+    """Name the changes that the card shows, or else the first one that it hides.
+
+    Of the fields, at most `most` are named.
+    """
     view = node_view(trial.pid, trial.before, trial.after)
-    changed = [row for row in view.rows if row.was is not None] if view.up else []
-    becomes = _describe_status(node_view(trial.pid, None, trial.before).status, view.status)
-    yield from [becomes] if becomes else []
+    if not view.up:  # the crash has reset its card
+        return []
+    clauses = []
+    if becomes := _describe_status(node_view(trial.pid, None, trial.before).status, view.status):
+        clauses.append(Clause(becomes))
+    changed = [row for row in view.rows if row.was is not None]
     grown = [row for row in changed[:most] if row.grew]
-    for row in grown:
-        assert row.listing and row.entry
-        entry = elide(make_visible(row.listing.items[row.entry[0]]), VALUE_COLUMNS)
-        yield line("add ", (entry, "strong"), f" to {row.name.replace('_', ' ')}")
-    changed, most = [row for row in changed if row not in grown], most - len(grown)
-    if changed and most:
-        settings = [_describe_setting(row) for row in changed[:most]]
-        if len(changed) > most:
-            settings[-1] += line((" etc.", "dim"))
-        yield line("set ", *_join_clauses(settings))
-    elif step.changes and not (becomes or grown) and view.up:
-        yield line(f"update {make_visible(step.changes[0].field)}")
+    clauses += map(_describe_addition, grown)
+    others = [row for row in changed if row not in grown]
+    if others and len(grown) < most:
+        clauses.append(_describe_settings(others, most - len(grown)))
+    if step.changes and not clauses:
+        clauses.append(Clause(line(f"update {make_visible(step.changes[0].field)}")))
+    return clauses
+
+
+def _describe_addition(row: VariableRow) -> Clause:
+    assert row.listing and row.entry
+    index, _ = row.entry
+    entry = elide(make_visible(row.listing.items[index]), VALUE_COLUMNS)
+    return Clause(line("add ", (entry, "strong"), f" to {row.name.replace('_', ' ')}"))
+
+
+def _describe_settings(rows: Sequence[VariableRow], most: int) -> Clause:
+    settings = [_describe_setting(row) for row in rows[:most]]
+    if len(rows) > most:
+        settings[-1] += line((" etc.", "dim"))
+    cells = line("set ", *_join_clauses([*map(Clause, settings)]))
+    return Clause(cells, is_list=len(settings) > 1)
 
 
 def _describe_status(old: str, new: str) -> Line:
@@ -174,22 +220,24 @@ def _describe_sends(step: StepRecord, spelt: bool) -> Iterator[Line]:
         yield line(*verb, (text, "strong"), f" to {receivers}")
 
 
-def _describe_timers(trial: TriedStep, step: StepRecord) -> Iterator[Line]:
+def _describe_timers(trial: TriedStep, step: StepRecord) -> str:
     """Describe a step that leaves no trace on the card but, perhaps, in the timers."""
     old, new = trial.before, trial.after
     if isinstance(step.done, Fire):
-        again = (trial.pid, step.done.timer) in new.world.timers
-        yield line("only set the timer again" if again else "change nothing")
-    elif old.world.timers != new.world.timers or old.clock.running != new.clock.running:
-        yield line("only update its timers")
-    else:
-        yield line("ignore it" if step.unheard else "change nothing")
+        is_set_again = (trial.pid, step.done.timer) in new.world.timers
+        return "only set the timer again" if is_set_again else "change nothing"
+    if old.world.timers != new.world.timers or old.clock.running != new.clock.running:
+        return "only update its timers"
+    return "ignore it" if step.unheard else "change nothing"
 
 
-def _join_clauses(clauses: Sequence[Line]) -> Line:
-    """Join lines as in "a, b and c"."""
-    nested = any(text == " and " for clause in clauses[:-1] for text, _ in clause)
-    gaps = ["", *[", "] * (len(clauses) - 2), ", and " if nested else " and "]
-    return line(
-        *(cell for gap, clause in zip(gaps, clauses, strict=False) for cell in ((gap, ""), *clause))
-    )
+def _join_clauses(clauses: Sequence[Clause]) -> Line:
+    """Join one or more clauses as in "a, b and c"."""
+    *earlier, last = clauses
+    if not earlier:
+        return last.cells
+    cells = earlier[0].cells
+    for clause in earlier[1:]:
+        cells += line(", ", *clause.cells)
+    conjunction = ", and " if any(clause.is_list for clause in earlier) else " and "
+    return cells + line(conjunction, *last.cells)

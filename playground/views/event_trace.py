@@ -14,9 +14,21 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import takewhile
-from typing import NamedTuple
+from typing import NamedTuple, assert_never
 
-from playground.core import Ask, Corrupt, Crash, Fire, Forge, Recover, SetClock, Tick
+from playground.core import (
+    Ask,
+    Corrupt,
+    Crash,
+    Cut,
+    Elapse,
+    Fire,
+    Forge,
+    Heal,
+    Recover,
+    SetClock,
+    Tick,
+)
 from playground.protocol import Pid
 from playground.protocol.detector import Oracle
 from playground.session.events import StepRecord, step_record
@@ -30,16 +42,28 @@ from playground.session.transitions import (
     is_choice,
     is_fault,
 )
-from playground.session.verbs import INJECTING_VERBS, inflect
+from playground.session.verbs import INJECTING_VERBS, StepVerb, inflect
 from playground.text.delta import change_label
 from playground.text.property_names import quote_title
-from playground.text.styled_text import Line, line, make_visible, plain_text, width
+from playground.text.styled_text import (
+    Cell,
+    Line,
+    line,
+    line_width,
+    make_visible,
+    plain_text,
+    width,
+)
 from playground.views.distinct_labels import DistinctLabels
-from playground.views.narration import describe_action, describe_node_action
-from playground.views.view import group_by, group_by_fact, has_bad_tag
+from playground.views.grouping import group_by, group_by_fact
+from playground.views.narration import describe_node_action, phrase_action
+from playground.views.queue_rows import has_bad_tag
 
 FAULT_MARK = "!"
 VIOLATION_MARK = "✗"
+
+MIN_NUMBER_COLUMNS = 3
+"""The width of event numbers from the start, so that short runs and their sequels line up."""
 
 MAX_NODE_COLUMNS = 8
 """The widest that the column of nodes gets. A longer name shifts the rest of its own line."""
@@ -65,12 +89,12 @@ class EventTrace:
         self._session = session
         self._labels = DistinctLabels()
         self._node_columns = min(max(map(width, session.world.rules.pids)), MAX_NODE_COLUMNS)
-        self._number_columns = 3
+        self._number_columns = MIN_NUMBER_COLUMNS
 
     @property
     def indent(self) -> int:
         """The column at which the descriptions of events begin."""
-        return self._number_columns + self._node_columns + 3
+        return line_width(self._format_margin(""))
 
     def format_steps(self, steps: range) -> Iterator[tuple[StepRecord, list[TraceRow]]]:
         """Yield the record and the rows of each of these steps of the current branch."""
@@ -111,26 +135,27 @@ class EventTrace:
             alarm = line((make_visible(verdict), "bad"))
             yield TraceRow(self._format_margin(""), [alarm])
 
-    def _format_margin(self, who: str, mark: str = " ", number: str = "") -> Line:
-        tag = {FAULT_MARK: "warn", VIOLATION_MARK: "bad"}.get(mark, "dim" if number else "")
+    def _format_margin(self, who: str, mark: Cell = (" ", ""), number: str = "") -> Line:
+        """Return the columns before a row's facts. The number has the colour of the `mark`."""
+        sign, tag = mark
         name = make_visible(who)
         padding = " " * max(self._node_columns - width(name), 0)
-        counter = f"{mark}{number:>{self._number_columns}}"
+        counter = f"{sign}{number:>{self._number_columns}}"
         return line((counter, tag), " ", (name, "name"), f"{padding} ")
 
     def _describe_event(self, step: StepRecord, before: State, after: State) -> tuple[str, Line]:
         """Return the node that acts, or "" for the network, and what happens."""
+        tag = "warn" if is_harmful(step) else ""
         match step.done:
             case MessageAction("deliver", key):
                 flight = before.flights[key]
-                label = self._label_message(flight, before)
-                sender = line(("← ", "arrow"), (make_visible(flight.envelope.src), "name"))
-                padding = " " * max(self._node_columns - width(flight.envelope.src), 0)
-                origin = (f" ({flight.origin})" if flight.origin else "", "warn")
-                cells = line(*sender, f"{padding} ", (f"{flight.name} ", "dim"), *label, origin)
-                return flight.envelope.dst, cells
-            case MessageAction() | EditInFlight() | Forge() | ReplayMessage():
-                return "", self._describe_interference(step, before, after)
+                return flight.envelope.dst, self._describe_delivery(flight, before)
+            case MessageAction(_, key) | EditInFlight(key):
+                words, label = self._describe_interference(step, before.flights[key], before, after)
+                return "", line((f"{words}: ", tag), *label)
+            case Forge() | ReplayMessage():
+                words, label = self._describe_injection(step, after)
+                return "", line((f"{words}: ", tag), *label)
             case Fire(pid, timer) as fire:
                 verb = "chooses " if is_choice(fire) else "timer "
                 return pid, line(verb, *self._labels.format(timer.bare, after, pid, timer.path))
@@ -139,40 +164,57 @@ class EventTrace:
             case Ask(pid, first, then):
                 requests = (self._labels.format(each) for each in (first, *then))
                 return pid, line("request ", *_join_lines(requests, ", then "))
+            case CrashInStep(pid) | Crash(pid) | Recover(pid) | Corrupt(pid):
+                return pid, line((make_visible(describe_node_action(step)), tag))
             case Tick():
                 return "", line((f"round {after.ticks} begins", "strong"))
-        done = step.done
-        tag = "warn" if is_harmful(step) else ""
-        if isinstance(done, CrashInStep | Crash | Recover | Corrupt):
-            return done.pid, line((make_visible(describe_node_action(step)), tag))
-        sentence = make_visible(describe_action(step)).removesuffix(".")
-        return "", line((sentence[0].lower() + sentence[1:], tag))
+            case Cut() | Heal() | Elapse() | SetClock():
+                phrase = make_visible(phrase_action(step))
+                return "", line((phrase[0].lower() + phrase[1:], tag))
+            case _:
+                assert_never(step.done)
 
-    def _describe_interference(self, step: StepRecord, before: State, after: State) -> Line:
-        """Describe an action on a message other than its delivery."""
-        done = step.done
-        link = make_visible(f"from {step.src} to {step.dst}")
-        old = before.flights[done.key] if isinstance(done, MessageAction | EditInFlight) else None
-        new = step.sent[-1] if step.sent else None
-        if old is not None:  # first, so that an edit which its label omits is named
-            self._label_message(old, before)
-        if old is not None and step.action not in INJECTING_VERBS:
-            words = f"{old.name} {link} {inflect(step.action).present}"
-        elif old is not None:
-            verb = "edited" if isinstance(done, EditInFlight) else "duplicated"
-            words = f"{old.name} {link} is {verb}" + (f" as {new.name}" if new else "")
-        else:
-            origin = f"a {new.origin}" if new else "replayed"
-            verb = "forged" if isinstance(done, Forge) else origin
-            words = f"{new.name if new else 'a message'} {link} is {verb}"
-        if new is not None:
-            label = self._label_message(new, after)
-        elif old is not None and not isinstance(done, EditInFlight):
-            label = self._label_message(old, before)
-        else:  # a partition has swallowed it at once
-            assert step.what is not None
-            label = self._labels.format(step.what)
-        return line((f"{words}: ", "warn" if is_harmful(step) else ""), *label)
+    def _describe_delivery(self, flight: InFlightMessage, before: State) -> Line:
+        src = flight.envelope.src
+        padding = " " * max(self._node_columns - width(src), 0)
+        return line(
+            ("← ", "arrow"),
+            (make_visible(src), "name"),
+            f"{padding} ",
+            (f"{flight.name} ", "dim"),
+            *self._label_message(flight, before),
+            (f" ({flight.origin})" if flight.origin else "", "warn"),
+        )
+
+    def _describe_interference(
+        self, step: StepRecord, original: InFlightMessage, before: State, after: State
+    ) -> tuple[str, Line]:
+        """Say what happens to a message in flight, other than its delivery, and give a label."""
+        # The original is labelled first, so that an edit which its label omits is named.
+        label = self._label_message(original, before)
+        words = f"{original.name} {_describe_link(step)} is {inflect(step.action).label}"
+        if step.action in INJECTING_VERBS and step.sent:
+            words += f" as {step.sent[-1].name}"
+        if step.sent or step.action is StepVerb.EDIT:
+            label = self._label_injected(step, after)
+        return words, label
+
+    def _describe_injection(self, step: StepRecord, after: State) -> tuple[str, Line]:
+        """Say that a message is forged or replayed, and give its label."""
+        name = "a message"
+        how = inflect(step.action).label
+        if step.sent:
+            name = step.sent[-1].name
+            if step.action is StepVerb.REPLAY:
+                how = f"a {step.sent[-1].origin}"
+        return f"{name} {_describe_link(step)} is {how}", self._label_injected(step, after)
+
+    def _label_injected(self, step: StepRecord, after: State) -> Line:
+        """Label the message that a step has made, even if a partition has swallowed it at once."""
+        if step.sent:
+            return self._label_message(step.sent[-1], after)
+        assert step.what is not None
+        return self._labels.format(step.what)
 
     def _label_message(self, flight: InFlightMessage, state: State) -> Line:
         envelope = flight.envelope
@@ -184,11 +226,9 @@ class EventTrace:
     ) -> dict[str, list[Line]]:
         """Return the changes, sent messages and outputs of a step, by the nodes that share them."""
         effects: dict[str, list[Line]] = defaultdict(list)
-        changes = (
-            (c.pid, f"{c.field} {change_label(c.old, c.new, brief=True)}") for c in step.changes
-        )
-        for who, change in group_by_fact(changes):
-            effects[who].append(_style_change(make_visible(change)))
+        changes = ((c.pid, (c.field, change_label(c.old, c.new, brief=True))) for c in step.changes)
+        for who, (field, change) in group_by_fact(changes):
+            effects[who].append(_style_change(make_visible(field), make_visible(change)))
         if step.action not in INJECTING_VERBS:
             for pid, send in self._list_sends(step.sent, after, upcoming):
                 effects[pid].append(send)
@@ -196,13 +236,14 @@ class EventTrace:
         for pid, output in step.told:
             outputs[pid].append(plain_text(self._labels.format(output)))
         # Nodes share their outputs only as a whole, because the order matters.
-        for who, labels in group_by_fact((pid, "\n".join(each)) for pid, each in outputs.items()):
-            effects[who] += [line("outputs ", (label, "good")) for label in labels.split("\n")]
+        for who, labels in group_by_fact((pid, tuple(each)) for pid, each in outputs.items()):
+            effects[who] += [line("outputs ", (label, "good")) for label in labels]
         return effects
 
     def _list_sends(
         self, sent: Sequence[InFlightMessage], after: State, upcoming: set[int]
     ) -> Iterator[tuple[Pid, Line]]:
+        """Yield one fact for each broadcast. It omits the content of `upcoming` messages."""
         groups = group_by(lambda f: (f.envelope.src, self._label_message(f, after)), sent)
         for (src, whole), flights in groups.items():
             receivers = make_visible(",".join(flight.envelope.dst for flight in flights))
@@ -210,7 +251,8 @@ class EventTrace:
             kind = type(flights[0].envelope.message).__name__
             label = whole
             if plain_text(whole) != kind and any(flight.key in upcoming for flight in flights):
-                label = line((kind, whole[0][1]), ("…", "dim"))
+                _, tag = whole[0]
+                label = line((kind, tag), ("…", "dim"))
             yield src, line("sends ", ids, f" to {receivers}: ", *label)
 
 
@@ -231,22 +273,28 @@ def _is_mishap(step: StepRecord) -> bool:
     return step.mishap not in (None, "ignored")
 
 
-def _choose_mark(step: StepRecord) -> str:
+def _choose_mark(step: StepRecord) -> Cell:
     if step.alarms:
-        return VIOLATION_MARK
-    return FAULT_MARK if is_harmful(step) or step.outside or _is_mishap(step) else " "
+        return VIOLATION_MARK, "bad"
+    if is_harmful(step) or step.outside or _is_mishap(step):
+        return FAULT_MARK, "warn"
+    return " ", "dim"
 
 
-def _style_change(change: str) -> Line:
-    """Highlight the new value in "term 0 → 1", or the difference in "votes +{p1}"."""
-    field, _, values = change.partition(" ")
-    old, arrow, new = values.rpartition(" → ")
+def _describe_link(step: StepRecord) -> str:
+    return make_visible(f"from {step.src} to {step.dst}")
+
+
+def _style_change(field: str, change: str) -> Line:
+    """Highlight what follows a change's last arrow, as in "0 → 1", or all of "+{p1}"."""
+    old, arrow, new = change.rpartition(" → ")
     return line(f"{field} ", (old + arrow, "dim"), (new, "now"))
 
 
 def _format_ids(flights: Sequence[InFlightMessage]) -> str:
     first, last = flights[0], flights[-1]
-    if MAX_LISTED_IDS < len(flights) == last.number - first.number + 1:
+    are_consecutive = len(flights) == last.number - first.number + 1
+    if are_consecutive and len(flights) > MAX_LISTED_IDS:
         return f"{first.name}…{last.name}"
     return ",".join(flight.name for flight in flights)
 

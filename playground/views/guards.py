@@ -1,4 +1,9 @@
-"""Explains the conditions of a handler with their values: "(1,p1) >= (1,p2) is false"."""
+"""Explains the conditions of a handler with their values: "(1,p1) >= (1,p2) is false".
+
+A tracer sees which line runs next, but not the values in it. So each condition is compiled again
+from its source, and evaluated just before its line runs, on a copy of the frame's variables, so
+that the run is not affected. Of `a and b` or `a or b`, only the operands that decide are explained.
+"""
 
 from __future__ import annotations
 
@@ -30,6 +35,7 @@ MAX_TEXT_LENGTH = 56
 class Guard(Record):
     """A condition, with a template that explains it and the code that fills each placeholder.
 
+    whole    the code of the whole condition
     parts    the operands of `a and b`, `a or b` or `not a`
     rows     the number of source lines
     settles  the value of an operand that short-circuits the rest, if any does
@@ -162,6 +168,7 @@ def _build_guard(test: ast.expr) -> Guard:
             return replace(guard, parts=(_build_guard(part),))
     copied = deepcopy(test)  # the transformer modifies it
     operands = [copied.left, *copied.comparators] if isinstance(copied, ast.Compare) else [copied]
+    # No source text contains a null character, so these placeholders match nothing else.
     places = {id(part): f"\0{index}\0" for index, part in enumerate(operands)}
     values = tuple((places[id(part)], _compile_expression(part)) for part in operands)
     template = ast.unparse(_Placeholders(places).visit(copied))

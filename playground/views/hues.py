@@ -1,4 +1,10 @@
-"""A colour for each proposed or written value, and for the ballots of its proposer."""
+"""A colour for each proposed or written value, and for the ballots of its proposer.
+
+After `ask p1 Propose value=A`, every A on the screen has one colour, and so has a ballot such as
+(1,p1). Values are learnt from commands, because a script's must be known before they are executed.
+They are then found as words in any text, since protocols and lessons format them as they like. A
+value keeps its colour once it has one.
+"""
 
 from __future__ import annotations
 
@@ -38,8 +44,10 @@ class Hues:
     def __init__(self, commands: Iterable[str] = (), nodes: Iterable[str] = ()) -> None:
         self.nodes = frozenset(nodes)
         self._values: dict[str, str] = {}
+        """The colour of each value."""
         self._leaders: dict[str, str] = {}
-        self._exact = self._prose = re.compile("(?!)")
+        """For each node, the colour of the first value that it was asked to propose."""
+        self._exact = self._prose = re.compile(_alternation(()))
         self._paint_line = lru_cache(MAX_CACHED_LINES)(self._paint_cells)
         for command in commands:
             self.learn(command)
@@ -52,6 +60,7 @@ class Hues:
         verb, pid, value = found.groups()
         value = value.strip('"')
         known = len(self._values), len(self._leaders)
+        # Numbers and truth values also stand for other things, such as terms and flags.
         if not (value.isdigit() or value in ("true", "false", "-")):
             self._values.setdefault(value, HUES[len(self._values) % len(HUES)])
             if verb == "ask":
@@ -75,15 +84,17 @@ class Hues:
                 self._compile()
 
     def _compile(self) -> None:
+        """Build the patterns for data and for prose. Each has the groups `leader` and `value`."""
         self._paint_line.cache_clear()
         ballot = rf"\(\d+, ?(?P<leader>{_alternation(self._leaders)})\)"
         words = _alternation(self._values)
+        # A whole word or a log's entry (A₁), but no name as in A.x, A=1, A(1) or A✓.
         alone = rf"(?<![\w.])(?:{words})(?:(?=[₀-₉])|(?![\w.=(✓]))"
         in_digest = rf"(?<=_)(?:{words})(?=\.\w)"
         self._exact = re.compile(rf"{ballot}|(?P<value>{alone}|{in_digest})")
-        words = _alternation(self._values.keys() - ARTICLES)
-        article = r"|(?<=[\w,)] )A" if "A" in self._values else ""  # only in mid-sentence
-        self._prose = re.compile(rf"{ballot}|\b(?P<value>{words}{article})\b")
+        prose_words = _alternation(self._values.keys() - ARTICLES)
+        mid_sentence_a = r"|(?<=[\w,)] )A" if "A" in self._values else ""
+        self._prose = re.compile(rf"{ballot}|\b(?P<value>{prose_words}{mid_sentence_a})\b")
 
     def paint(self, cells: Line, prose: bool = False) -> Line:
         """Colour the values and ballots in a line. In `prose`, "A" may be an article."""

@@ -16,6 +16,9 @@ from playground.protocol.consistency.history import Operation, format_operation
 COLUMNS = 48
 """The maximum width of the bars."""
 
+COLUMNS_PER_EVENT = 4
+"""The width for each invocation or response, so that a short history is not stretched."""
+
 
 def select_operations(prefix: Sequence[Operation], most: int) -> list[Operation]:
     """Select up to `most` operations to draw from a history whose last operation is the conflict.
@@ -25,13 +28,14 @@ def select_operations(prefix: Sequence[Operation], most: int) -> list[Operation]
     invocation order, with the conflicting operation last.
     """
     *others, clash = prefix
-    ended = [op for op in others if op.responded is not None]
-    endless = [op for op in others if op.responded is None]
-    room = max(most // 3, most - 1 - len(ended))
-    endless = sorted(endless, key=lambda op: -op.invoked)[:room]
-    ended.sort(key=lambda op: (not op.concurrent(clash), -(op.responded or 0)))
-    near = [*endless, *ended[: most - 1 - len(endless)]]
-    return [*sorted(near, key=lambda op: op.invoked), clash]
+    places = most - 1
+    completed = [op for op in others if op.responded is not None]
+    completed.sort(key=lambda op: (op.concurrent(clash), op.responded or 0), reverse=True)
+    pending = [op for op in others if op.responded is None]
+    pending.sort(key=lambda op: op.invoked, reverse=True)
+    selected = pending[: max(most // 3, places - len(completed))]
+    selected += completed[: places - len(selected)]
+    return [*sorted(selected, key=lambda op: op.invoked), clash]
 
 
 def draw_operations(
@@ -39,7 +43,7 @@ def draw_operations(
 ) -> list[str]:
     """Return a line per operation. `place` maps a position to its line in the file."""
     times = sorted({t for op in operations for t in (op.invoked, op.responded) if t is not None})
-    columns = min(COLUMNS, 4 * len(times))
+    columns = min(COLUMNS, COLUMNS_PER_EVENT * len(times))
     column = {t: i * (columns - 1) // max(len(times) - 1, 1) for i, t in enumerate(times)}
     width = max((len(format_operation(op)) for op in operations), default=0)
     lines = []

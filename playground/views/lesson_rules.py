@@ -42,6 +42,7 @@ class LessonRules:
     def list_all(self, answered: int, solved: bool = False) -> list[RuleSheet]:
         """Return all rules, for a reader who knows the answers up to position `answered`."""
         is_task = isinstance(self._script, Scenario) and self._script.challenge is not None
+        # A bug's description could give away a challenge's solution, or a later question's answer.
         discreet = not solved if is_task else answered < self._last_question
         if isinstance(self._run, dict):
             return collect_lane_sheets(self._run, discreet)

@@ -7,6 +7,10 @@ from typing import Any
 from playground.protocol.display import describe
 from playground.protocol.pictures import Cell, Mark
 
+NEW_MARKER = "▸"
+"""The prefix of a changed cell, as in a node's pane. The cell's colour may already have a meaning.
+"""
+
 
 def text_of(cell: Any) -> str:
     value = cell.value if isinstance(cell, Cell) else cell

@@ -8,7 +8,8 @@ from playground.core.network import Link
 from playground.protocol import Pid
 from playground.session.schedule import is_unobstructed, why_not_deliverable
 from playground.session.state import InFlightMessage, State
-from playground.views.view import queue_row, spell_event
+from playground.views.event_text import spell_event
+from playground.views.queue_rows import queue_row
 
 
 class MessageFilter:
@@ -22,6 +23,7 @@ class MessageFilter:
         self.words: tuple[str, ...] = ()
         self._pids = frozenset(pid.lower() for pid in pids)
         self._sought: list[str] = []
+        # Both caches are by key. A key may be reused, so an entry holds the message that it is for.
         self._texts: dict[int, tuple[InFlightMessage, str]] = {}
         self._lacking: dict[int, tuple[InFlightMessage, list[str]]] = {}
 
@@ -36,7 +38,7 @@ class MessageFilter:
             self._texts, self._lacking = {}, {}  # most of them have arrived
         flights = state.flights
         lacking = self._lacking
-        stuck = not is_unobstructed(state.world)
+        may_be_blocked = not is_unobstructed(state.world)
         reasons: dict[Link | int, str] = {}
         found = []
         for key in keys:
@@ -44,11 +46,13 @@ class MessageFilter:
             known = lacking.get(key)
             if known is None or known[0] is not flight:
                 known = lacking[key] = flight, self._missing_words(state, flight)
-            if not known[1]:
+            missing = known[1]
+            if not missing:
                 found.append(key)
-            elif stuck:
+            elif may_be_blocked:
                 reason = _blocking_reason(state, flight, reasons)
-                found += [key] if all(word in reason for word in known[1]) else []
+                if all(word in reason for word in missing):
+                    found.append(key)
         return found
 
     def _missing_words(self, state: State, flight: InFlightMessage) -> list[str]:
@@ -77,8 +81,8 @@ def _blocking_reason(state: State, flight: InFlightMessage, known: dict[Link | i
     On a non-FIFO link, all messages that are not held share one cached reason.
     """
     envelope = flight.envelope
-    fifo = flight.held or "fifo" in state.world.rules.model.links
-    key = flight.key if fifo else (envelope.src, envelope.dst)
+    has_own_reason = flight.held or "fifo" in state.world.rules.model.links
+    key = flight.key if has_own_reason else (envelope.src, envelope.dst)
     text = known.get(key)
     if text is None:
         why = why_not_deliverable(state, flight)

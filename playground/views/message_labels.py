@@ -7,6 +7,10 @@ does not fit is the name cut, and only if that is not enough does the label end 
 
 A part is shortened from its end, and never between a number and the words that say what it means,
 nor inside a list. So a shortened label is a length for each part, which this module calls a cut.
+
+The least cut is found greedily: starting from the value alone, add the piece that rules out the
+most siblings, until the text fits none of them. Beside "Prepare view 0 · #3 write A by c1", the
+label above thus needs "#2", but not "view 0".
 """
 
 from __future__ import annotations
@@ -25,8 +29,9 @@ from playground.protocol.labels import SEPARATOR, describe
 from playground.text.elision import count_common, elide
 from playground.text.styled_text import clip, format_short, make_visible, width
 from playground.values import naturally, parts_of
+from playground.views.event_text import event_text
+from playground.views.grouping import group_by
 from playground.views.hues import PAYLOAD_FIELDS
-from playground.views.view import event_text, group_by
 
 Parts = tuple[str, ...]
 
@@ -135,6 +140,7 @@ def _name_layers(paths: list[str]) -> list[str]:
 
 
 def _hash(text: str) -> str:
+    """Return four hexadecimal digits, which fit on a chip and seldom collide among a few labels."""
     return f"h{crc32(text.encode()) % 16**4:04x}"
 
 
@@ -169,7 +175,8 @@ def _find_value(message: Event, parts: Parts) -> Value | None:
         values = [word[0] for word in words if _is_value(word[0], fields, carried)]
         # A log reads as another one without its other entries, such as no-op₁.
         outlines = {*map(_outline, values)} & {LOG_ENTRY}
-        if found := [word for word in words if word[0] in values or _outline(word[0]) in outlines]:
+        found = [word for word in words if word[0] in values or _outline(word[0]) in outlines]
+        if found:
             return Value(index, found[0].start(), found[-1].end())
     return None
 
@@ -177,7 +184,8 @@ def _find_value(message: Event, parts: Parts) -> Value | None:
 def _list_carried(value: object, is_payload: bool = False) -> Iterator[str]:
     """Yield the texts in the fields of a message, or of its parts, that hold what users submit."""
     if isinstance(value, str):
-        yield from [value] if is_payload and not value.isdigit() else []
+        if is_payload and not value.isdigit():
+            yield value
     elif isinstance(value, tuple | frozenset) and parts_of(value) is None:
         for item in naturally(value) if isinstance(value, frozenset) else value:
             yield from _list_carried(item, is_payload)
@@ -239,6 +247,7 @@ class Label:
         self.name = name
         self._parts = parts
         self._value = value
+        # Spaces at the ends let a search for " word " match only whole words.
         self._siblings = [f" {' '.join(sibling)} " for sibling in siblings]
         self._least_name = min(max(MIN_NAME_COLUMNS, shared_letters + len("x…")), width(name))
         self._least = self._separate(value)
@@ -304,22 +313,23 @@ class Label:
         for text in self._list_last_resorts():
             if width(text) <= columns:
                 return text
-        valued = self._join(self._nothing, value)
-        if valued and not self._list_alike(self._nothing, value, self._siblings):
-            return _cut_value(valued, columns)
-        return _cut_value(f"{valued}…", columns) if valued else elide(tight, columns)
+        bare_value = self._join(self._nothing, value)
+        if not bare_value:
+            return elide(tight, columns)
+        is_ambiguous = self._list_alike(self._nothing, value, self._siblings)
+        return _cut_value(f"{bare_value}…" if is_ambiguous else bare_value, columns)
 
     def _list_last_resorts(self) -> Iterator[str]:
         """Yield what still sets the label apart, with an ellipsis for what else it should keep."""
-        valued = self._join(self._nothing, self._value)
+        bare_value = self._join(self._nothing, self._value)
         own = self._list_own_words() if self._siblings else []
-        if valued:
-            yield from (f"{valued} …{word}" for word in own if word not in valued)
+        if bare_value:
+            yield from (f"{bare_value} …{word}" for word in own if word not in bare_value)
         if separating := self._join(self._separate(None), None, tight=True):
             yield f"{separating}…"
         yield from (f"…{word}" for word in own)
-        if valued:
-            yield f"{valued}…"
+        if bare_value:
+            yield f"{bare_value}…"
 
     def _list_own_words(self) -> list[str]:
         """Return the words that no sibling has, except numbers, which mean nothing alone."""
@@ -328,6 +338,7 @@ class Label:
 
     @property
     def _nothing(self) -> Cut:
+        """The cut that shows no part."""
         return (0,) * len(self._parts)
 
     def _list_pieces(self, cut: Cut, value: Value | None) -> list[list[str]]:
@@ -344,6 +355,7 @@ class Label:
         return [each for each in pieces if each]
 
     def _join(self, cut: Cut, value: Value | None, tight: bool = False) -> str:
+        """Return the text of a cut. If `tight`, spaces replace separators where that is clear."""
         texts = [" ".join(pieces) for pieces in self._list_pieces(cut, value)]
         # Without its separator, a number would seem to belong to the part before it.
         is_clear = not any(text[:1].isdigit() for text in texts[1:])
@@ -374,6 +386,7 @@ class Label:
         while alike:
 
             def rate(longer: Cut, alike: list[str] = alike) -> tuple[int, int]:
+                """Prefer the cut that leaves the fewest siblings, and then the shortest."""
                 return len(self._list_alike(longer, value, alike)), sum(longer)
 
             cut = min(self._list_longer(cut), key=rate)
@@ -383,8 +396,13 @@ class Label:
     def _grow(self, cut: Cut, columns: int) -> Cut:
         """Lengthen each part as far as it fits: an outcome such as "rejected", then the value's."""
         parts = self._parts
-        valued = self._value.part if self._value else None
-        for index in sorted(range(len(parts)), key=lambda n: (not parts[n].isalpha(), n != valued)):
+        value_part = self._value.part if self._value else None
+
+        def rank(index: int) -> tuple[bool, bool]:
+            is_outcome = parts[index].isalpha()
+            return not is_outcome, index != value_part
+
+        for index in sorted(range(len(parts)), key=rank):
             for end in _list_ends(parts[index]):
                 longer = *cut[:index], end, *cut[index + 1 :]
                 if end > cut[index] and width(self._join(longer, self._value)) <= columns:

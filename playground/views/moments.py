@@ -12,8 +12,8 @@ from playground.session.state import State
 from playground.text.delta import change_label
 from playground.text.property_names import name_in_sentence
 from playground.text.styled_text import Line, line, make_visible
+from playground.views.event_text import event_text
 from playground.views.timers import timer_views
-from playground.views.view import event_text
 
 MAX_SHOWN_MESSAGES = 12
 """The maximum number of messages to list individually."""
@@ -22,21 +22,30 @@ MAX_SHOWN_MESSAGES = 12
 def branch_lines(history: History) -> list[tuple[Line, str]]:
     """Return a line for each branch, with the `goto` argument that leads to its last step."""
     longest = max(branch.tip for branch in history.branches) or 1
-    found = []
-    for branch in history.branches:
-        here = history.branch.owner(history.step) is branch or history.branch is branch
-        drawn = _draw_branch(history, branch, longest)
-        about = _describe_span(branch.fork + 1, branch.tip)
-        of = f", from event {branch.fork} of branch {branch.parent.number}" if branch.parent else ""
-        mark = "▸" if history.branch is branch else " "
-        cells = line(
-            (f"{mark} branch {branch.number:<3}", "now" if history.branch is branch else "strong"),
-            (drawn, "arrow" if here else "dim"),
-            (f"  {about}{of}", "dim"),
-            (f": {make_visible(branch.given or branch.begun)}" if branch.parent else "", "code"),
-        )
-        found.append((cells, f"b{branch.number}"))
-    return found
+    return [
+        (_describe_branch(history, branch, longest), f"b{branch.number}")
+        for branch in history.branches
+    ]
+
+
+def _describe_branch(history: History, branch: Branch, longest: int) -> Line:
+    is_current = history.branch is branch
+    holds_current_step = history.branch.owner(history.step) is branch
+    name = f"branch {branch.number:<3}"
+    about = _describe_span(branch.fork + 1, branch.tip)
+    command = ""
+    if branch.parent:
+        about += f", from event {branch.fork} of branch {branch.parent.number}"
+        command = f": {make_visible(branch.given or branch.begun)}"
+    return line(
+        (f"▸ {name}", "now") if is_current else (f"  {name}", "strong"),
+        (
+            _draw_branch(history, branch, longest),
+            "arrow" if is_current or holds_current_step else "dim",
+        ),
+        (f"  {about}", "dim"),
+        (command, "code"),
+    )
 
 
 def _describe_span(first: int, last: int) -> str:
@@ -81,12 +90,8 @@ def compare_steps(session: Session, where: str, there: str = "") -> list[Line]:
     history = session.history
     before = state_at(history, *session.moment(where))
     after = state_at(history, *session.moment(there)) if there else session.state
-    return [
-        *compare_states(before, after),
-        *_compare_verdicts(
-            before, after, {p.name: name_in_sentence(p) for p in session.properties}
-        ),
-    ]
+    titles = {p.name: name_in_sentence(p) for p in session.properties}
+    return [*compare_states(before, after), *_compare_verdicts(before, after, titles)]
 
 
 def compare_states(before: State, after: State) -> Iterator[Line]:
@@ -95,17 +100,20 @@ def compare_states(before: State, after: State) -> Iterator[Line]:
         if lines := list(_compare_node(before, after, pid)):
             yield line((pid, "name"))
             yield from lines
-    for title, there, other in (
-        ("no longer in flight", before, after),
-        ("in flight now", after, before),
-    ):
-        known = {(f.name, f.envelope) for f in other.in_flight()}  # ids recur across branches
-        own = [f for f in there.in_flight() if (f.name, f.envelope) not in known]
-        if own:
-            yield line((f"{title}: {len(own)}", "strong"))
-        for flight in own[:MAX_SHOWN_MESSAGES]:
-            e = flight.envelope
-            yield line(f"  {flight.name} {event_text(e.message)} ", (f"{e.src}>{e.dst}", "dim"))
+    yield from _list_own_messages("no longer in flight", before, after)
+    yield from _list_own_messages("in flight now", after, before)
+
+
+def _list_own_messages(title: str, state: State, other: State) -> Iterator[Line]:
+    """List the messages that are in flight in `state`, but not in the `other`."""
+    known = {(f.name, f.envelope) for f in other.in_flight()}  # ids recur across branches
+    own = [f for f in state.in_flight() if (f.name, f.envelope) not in known]
+    if own:
+        yield line((f"{title}: {len(own)}", "strong"))
+    for flight in own[:MAX_SHOWN_MESSAGES]:
+        envelope = flight.envelope
+        link = f"{envelope.src}>{envelope.dst}"
+        yield line(f"  {flight.name} {event_text(envelope.message)} ", (link, "dim"))
 
 
 def _compare_verdicts(before: State, after: State, titles: dict[str, str]) -> Iterator[Line]:
@@ -122,25 +130,32 @@ def _compare_verdicts(before: State, after: State, titles: dict[str, str]) -> It
 
 
 def _compare_node(before: State, after: State, pid: str) -> Iterator[Line]:
-    was = pid in before.world.down
-    now = pid in after.world.down
-    if was != now:
-        yield line("  ", ("✖ down" if now else "▲ recovered", "bad" if now else "good"))
+    was_down = pid in before.world.down
+    is_down = pid in after.world.down
+    if was_down != is_down:
+        yield line("  ", ("✖ down", "bad") if is_down else ("▲ recovered", "good"))
     node = after.world.nodes[pid]
     earlier = {name: value for name, value, _ in variables(before.world.nodes.get(pid, node))}
     for name, value, _ in variables(node):
         if (old := earlier.get(name, value)) != value:
             yield line(f"  {name} ", (make_visible(change_label(old, value)), "now"))
-    timers = timer_views(pid, before, after)
-    for timer in timers:
+    yield from _compare_timers(before, after, pid)
+    yield from _compare_decisions(before, after, pid)
+
+
+def _compare_timers(before: State, after: State, pid: str) -> Iterator[Line]:
+    for timer in timer_views(pid, before, after):
         if timer.new:
             yield line("  ", ("◷ ", "warn"), f"{make_visible(str(timer))} is set")
     for timer in timer_views(pid, before, before):
-        if timer.command not in {t.command for t in timers}:
+        if (pid, timer.fire.timer) not in after.world.timers:
             yield line("  ", ("◷ ", "dim"), f"{make_visible(str(timer))} is no longer set")
-    decided = before.latest.get(pid)
-    decision = after.latest.get(pid)
-    if decision is not None and (decided is None or decided.output != decision.output):
-        yield line("  ", (f"★ {event_text(decision.output)} at event {decision.step}", "good"))
-    elif decided is not None and decision is None:
+
+
+def _compare_decisions(before: State, after: State, pid: str) -> Iterator[Line]:
+    old = before.latest.get(pid)
+    new = after.latest.get(pid)
+    if new is not None and (old is None or old.output != new.output):
+        yield line("  ", (f"★ {event_text(new.output)} at event {new.step}", "good"))
+    elif old is not None and new is None:
         yield line("  ", ("★ has not decided here", "warn"))

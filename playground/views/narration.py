@@ -37,14 +37,15 @@ from playground.session.verbs import StepVerb, inflect
 from playground.text.english import capitalise, format_count, join_words
 from playground.text.signatures import format_abridged
 from playground.values import text
-from playground.views.view import group_by
+from playground.views.grouping import group_by
 
 
 def narrate(step: StepRecord) -> str:
     """Describe a step's action and its effects."""
     sentences = [describe_action(step), *_describe_notes(step)]
     sentences += [f"{c.pid}: {c.field} {_describe_change(c)}." for c in step.changes]
-    sentences += _describe_sends(step.sent) if not isinstance(step.done, _INJECTING_ACTIONS) else []
+    if not isinstance(step.done, _INJECTING_ACTIONS):
+        sentences += _describe_sends(step.sent)
     sentences += [f"{pid} outputs {_describe_event(output)}." for pid, output in step.told]
     sentences += [f"This is outside the model: {what}." for what in step.outside]
     sentences += [f"Property {name} is violated: {why}." for name, why in step.broken]
@@ -55,12 +56,16 @@ MAX_VALUE_LENGTH = 80
 """The length above which a cleared variable's old value is omitted."""
 
 
-def _describe_change(c: VariableChange) -> str:
-    if c.news:
-        return c.news
-    if len(c.was) > MAX_VALUE_LENGTH and c.now in _EMPTY_VALUE_WORDS:
-        return f"is now {spell_out(c.now)}"
-    return f"was {spell_out(c.was)}, is now {spell_out(c.now)}"
+MAX_LISTED_IDS = 3
+"""The most message ids that a sentence lists. Of more, it gives the first and the last."""
+
+
+def _describe_change(change: VariableChange) -> str:
+    if change.news:
+        return change.news
+    if len(change.was) > MAX_VALUE_LENGTH and change.now in _EMPTY_VALUE_WORDS:
+        return f"is now {spell_out(change.now)}"
+    return f"was {spell_out(change.was)}, is now {spell_out(change.now)}"
 
 
 _INJECTING_ACTIONS = (Forge, EditInFlight, ReplayMessage)
@@ -76,34 +81,39 @@ def _describe_notes(step: StepRecord) -> Iterable[str]:
 
 def describe_action(step: StepRecord) -> str:
     """Describe the action of a step, without its effects, in one sentence."""
+    return f"{phrase_action(step)}."
+
+
+def phrase_action(step: StepRecord) -> str:
+    """Return the sentence on a step's action without its full stop, so that it can be continued."""
     does = inflect(step.action).present
     match step.done:
         case MessageAction() | EditInFlight() | Forge() | ReplayMessage():
             return _describe_message_action(step)
         case Fire(pid, timer) if step.action is StepVerb.CHOOSE:
-            return f"{pid} {does} {_describe_event(timer.bare)}."
+            return f"{pid} {does} {_describe_event(timer.bare)}"
         case Fire(pid, timer):
-            return f"{pid}'s timer {_describe_event(timer.bare)} fires."
+            return f"{pid}'s timer {_describe_event(timer.bare)} fires"
         case Ask(pid, Oracle(who)) if step.action is not StepVerb.ASK:
-            return f"{pid} {does} {who}."
+            return f"{pid} {does} {who}"
         case Ask(pid, first, then):
             requests = ", then ".join(map(_describe_event, (first, *then)))
-            return f"{pid} {does} {requests}."
+            return f"{pid} {does} {requests}"
         case CrashInStep(pid) | Crash(pid) | Recover(pid) | Corrupt(pid):
-            return f"{pid} {describe_node_action(step)}."
+            return f"{pid} {describe_node_action(step)}"
         case Cut(links):
-            return f"The network {does}: {_describe_partition(links)}."
+            return f"The network {does}: {_describe_partition(links)}"
         case Heal(links) if links:
             healed = "; ".join(f"{src} reaches {dst}" for src, dst in sorted(links))
-            return f"The network {does}: {healed}."
+            return f"The network {does}: {healed}"
         case Heal():
-            return f"The network {does}."
+            return f"The network {does}"
         case Tick():
-            return f"The round {does} and the next one begins."
+            return f"The round {does} and the next one begins"
         case Elapse(by):
-            return f"Time advances by {text(by)}."
+            return f"Time advances by {text(by)}"
         case SetClock(pid):
-            return f"The clock of {pid} {join_words(_describe_clock(step.done))}."
+            return f"The clock of {pid} {join_words(_describe_clock(step.done))}"
     assert_never(step.done)
 
 
@@ -113,14 +123,14 @@ def _describe_message_action(step: StepRecord) -> str:
     link = f"from {step.src} to {step.dst}"
     match step.action:
         case StepVerb.DELIVER:
-            return f"{step.dst} {forms.present} {step.id} from {step.src}: {what}."
+            return f"{step.dst} {forms.present} {step.id} from {step.src}: {what}"
         case StepVerb.DUPLICATE:
-            return f"The message {link} {forms.present} as {step.id}: {what}."
+            return f"The message {link} {forms.present} as {step.id}: {what}"
         case StepVerb.EDIT:
-            return f"The message {link} is {forms.label} and becomes {step.id}: {what}."
+            return f"The message {link} is {forms.label} and becomes {step.id}: {what}"
         case StepVerb.REPLAY:
-            return f"An earlier message {forms.present} as {step.id} {link}: {what}."
-    return f"Message {step.id} {link} {forms.present}: {what}."
+            return f"An earlier message {forms.present} as {step.id} {link}: {what}"
+    return f"Message {step.id} {link} {forms.present}: {what}"
 
 
 def describe_node_action(step: StepRecord) -> str:
@@ -173,7 +183,7 @@ def _describe_sends(flights: Sequence[InFlightMessage]) -> Iterable[str]:
 
 def _format_ids(flights: Sequence[InFlightMessage]) -> str:
     names = [f.name for f in flights]
-    return join_words(names) if len(names) < 4 else f"{names[0]} to {names[-1]}"
+    return join_words(names) if len(names) <= MAX_LISTED_IDS else f"{names[0]} to {names[-1]}"
 
 
 def _describe_event(event: ProtocolEvent) -> str:

@@ -2,6 +2,15 @@
 
 Nodes are arranged as a line, tree, ring, mesh, cube or torus: the first of these in which every
 link can be drawn and that fits.  Any other graph becomes a list of each node's neighbours.
+
+There is no general graph layout. All shapes but the tree are *grids*, which are built from the
+order of the nodes alone. A grid can show a link only between neighbours in a row or column, or as
+an arc between the ends of its first or last row. Each grid is tried at each `Scale`, the largest
+first, and is rejected if a link has no route or two pieces overlap. So no drawing omits a link.
+
+    p1 ─ p2 ─ p3
+    │         │       the ring grid [[p1, p2, p3], [p6, p5, p4]]
+    p6 ─ p5 ─ p4
 """
 
 from __future__ import annotations
@@ -51,6 +60,10 @@ class Scale(NamedTuple):
 
 LARGE_SCALES = (Scale(1, 22, 4), Scale(1, 14, 2), Scale(1, 6, 2))
 SMALL_SCALES = (Scale(0, 12, 2), Scale(0, 5, 2), Scale(0, 5, 1))
+"""The sizes to try, from roomy to cramped. Large ones, with boxes, come first on a projector."""
+
+BOX_COLUMNS = len("│  │")
+"""The columns that a box adds to a node's label."""
 
 
 def network_lines(
@@ -78,18 +91,18 @@ class Connector(NamedTuple):
 
     def draw_across(self, columns: int = 0, heads: bool = True) -> str:
         """Draw the link horizontally, exceeding `columns` if its labels require it."""
-        stroke, _, west, east, _, _ = self.strokes
+        stroke = self.strokes.across
         labels = dict.fromkeys(f" {text} " for text in (self.back, self.forth) if text)
         middle = stroke.join(labels)
         rest = max(columns - width(middle) - 2, 2 if middle else 1)
-        left = west if heads and self.back is not None else stroke
-        right = east if heads and self.forth is not None else stroke
+        left = self.strokes.west if heads and self.back is not None else stroke
+        right = self.strokes.east if heads and self.forth is not None else stroke
         return f"{left}{stroke * (rest // 2)}{middle}{stroke * (rest - rest // 2)}{right}"
 
     def draw_down(self, rows: int) -> list[str]:
         """Draw the link vertically, with each label beside its arrowhead."""
-        _, stroke, _, _, north, south = self.strokes
-        ends = ((north, self.back), (south, self.forth))
+        stroke = self.strokes.down
+        ends = ((self.strokes.north, self.back), (self.strokes.south, self.forth))
         up, down = ("" if text is None else f"{head} {text}".strip() for head, text in ends)
         if up == down:
             down = ""
@@ -125,13 +138,22 @@ class _Graph:
         if all(both):
             back, forth = back or None, forth or None
         tags = [self.tag(arrow) for arrow in both if arrow]
-        tag = min(tags, key=lambda tag: (tag != "bad", tag != "now", tag == "dim"))
+        tag = min(tags, key=_rank_tag)
         mark = next((arrow.mark for arrow in both if arrow and arrow.mark in STROKES), "")
         return Connector(back, forth, STROKES.get(mark, Strokes()), tag)
 
     def tag(self, arrow: Arrow) -> str:
-        new = arrow != self._old.get((arrow.src, arrow.dst))
-        return arrow.mark or ("dim" if not arrow.text else "now" if new else "")
+        if arrow.mark:
+            return arrow.mark
+        if not arrow.text:
+            return "dim"
+        is_new = arrow != self._old.get((arrow.src, arrow.dst))
+        return "now" if is_new else ""
+
+
+def _rank_tag(tag: str) -> tuple[bool, bool, bool]:
+    """Order tags by how much they stand out: "bad", "now", the others, and "dim"."""
+    return tag != "bad", tag != "now", tag == "dim"
 
 
 def merge_arrows(arrows: Sequence[Arrow]) -> dict[tuple[str, str], Arrow]:
@@ -156,7 +178,7 @@ class _Canvas:
         self._rows.setdefault(y, []).append((x, line((text, tag))))
 
     def node_width(self, label: Line) -> int:
-        return line_width(label) + 4 * self.scale.frame
+        return line_width(label) + BOX_COLUMNS * self.scale.frame
 
     def draw_node(self, x: int, y: int, label: Line) -> None:
         if self.scale.frame:
@@ -190,11 +212,16 @@ def _layouts(graph: _Graph, scales: Sequence[Scale], columns: int) -> Iterator[_
         for canvas in map(_Canvas, scales):
             _draw_tree(canvas, graph, children, graph.names[0], (0, 0))
             yield canvas
-    for grid in ([graph.names], *_candidate_grids(graph.names))[not is_line :]:
-        names = max(width("".join(row)) for row in grid)
-        narrow = [scale for scale in scales if names + scale.across * (len(grid[0]) - 1) <= columns]
-        if narrow and (routes := _route_links(graph, grid)) is not None:
-            yield from (_GridCanvas(scale, graph, grid, routes) for scale in narrow)
+    grids = [*_candidate_grids(graph.names)]
+    if is_line:
+        grids.insert(0, [graph.names])
+    for grid in grids:
+        # Names and links alone rule out many scales, before anything is drawn.
+        name_columns = max(width("".join(row)) for row in grid)
+        gaps = len(grid[0]) - 1
+        fitting = [scale for scale in scales if name_columns + scale.across * gaps <= columns]
+        if fitting and (routes := _route_links(graph, grid)) is not None:
+            yield from (_GridCanvas(scale, graph, grid, routes) for scale in fitting)
 
 
 # ---- trees
@@ -227,10 +254,11 @@ def _draw_tree(
     for child, link, fork in zip(children[name], links, forks, strict=True):
         canvas.put(x, y, fork)
         canvas.put(x + 1, y, link.draw_across(columns), link.tag)
-        top, y = y, _draw_tree(canvas, graph, children, child, (x + columns + 2, y))
-        if fork in "┬├":
-            for between in range(top + 1, y):
+        below = _draw_tree(canvas, graph, children, child, (x + columns + 2, y))
+        if child != children[name][-1]:  # the stem goes on to the next child
+            for between in range(y + 1, below):
                 canvas.put(x, between, "│")
+        y = below
     return y
 
 
@@ -238,6 +266,7 @@ def _draw_tree(
 
 
 def _candidate_grids(names: list[str]) -> Iterator[Grid]:
+    """Yield rings, the widest first, then meshes, a single row, and the meshes again as tori."""
     n = len(names)
     if n > 3:
         yield from (_ring_grid(names, columns) for columns in range((n + 1) // 2, 1, -1))
@@ -259,18 +288,24 @@ def _ring_grid(names: list[str], columns: int) -> Grid:
     """Arrange the nodes clockwise around a rectangle."""
     right = columns - 1
     bottom = (len(names) + 1) // 2 - columns + 1
-    places = [(x, 0) for x in range(right)] + [(right, y) for y in range(bottom)]
-    places += [(x, bottom) for x in range(right, 0, -1)] + [(0, y) for y in range(bottom, 0, -1)]
-    if len(names) % 2:
-        places.remove((1, bottom) if right > 1 else (0, 1))  # a corner cannot stay empty
+    places = [(x, 0) for x in range(right)]
+    places += [(right, y) for y in range(bottom)]
+    places += [(x, bottom) for x in range(right, 0, -1)]
+    places += [(0, y) for y in range(bottom, 0, -1)]
+    if len(names) % 2:  # one place stays empty. It must be no corner, since links do not bend
+        places.remove((1, bottom) if right > 1 else (0, 1))
     at = dict(zip(places, names, strict=True))
     return [[at.get((x, y), "") for x in range(columns)] for y in range(bottom + 1)]
+
+
+ABOVE, STRAIGHT, BELOW = -1, 0, 1
+"""Where a link runs. An arc's value is its direction on the vertical axis."""
 
 
 class Route(NamedTuple):
     """The position of a link in the grid of nodes.
 
-    The link runs straight right or down, or as an `arc` above (-1) or below (1) its row.
+    The link runs straight right or down, or as an `arc` above or below its row.
     """
 
     start: Place
@@ -281,19 +316,27 @@ class Route(NamedTuple):
 
 def _route_links(graph: _Graph, grid: Grid) -> list[Route] | None:
     """Route every link through the grid, or return None if that is impossible."""
-    at = {(x, y): name for y, row in enumerate(grid) for x, name in enumerate(row) if name}
-    rows = [[p for p in at if p[1] == y] for y in range(len(grid))]
-    columns = [[p for p in at if p[0] == x] for x in range(len(grid[0]))]
-    candidates = [(a, b, 0) for places in (*rows, *columns) for a, b in pairwise(places)]
-    ends = ((rows[-1], 1), (rows[0], -1))
-    candidates += [(row[0], row[-1], arc) for row, arc in ends if len(row) > 2]
-    left = {*graph.pairs}
+    name_at = {(x, y): name for y, row in enumerate(grid) for x, name in enumerate(row) if name}
+    unrouted = {*graph.pairs}
     routes = []
-    for a, b, arc in candidates:
-        if (pair := frozenset((at[a], at[b]))) in left:
-            left.remove(pair)
-            routes.append(Route(a, b, graph.link(at[a], at[b]), arc))
-    return None if left else routes
+    for start, end, arc in _list_tracks(grid):
+        ends = name_at[start], name_at[end]
+        if (pair := frozenset(ends)) in unrouted:
+            unrouted.remove(pair)
+            routes.append(Route(start, end, graph.link(*ends), arc))
+    return None if unrouted else routes
+
+
+def _list_tracks(grid: Grid) -> Iterator[tuple[Place, Place, int]]:
+    """Yield the start, end and arc of every route that a grid allows, the straight ones first."""
+    rows = [[(x, y) for x, name in enumerate(row) if name] for y, row in enumerate(grid)]
+    columns = [[(x, y) for y, row in enumerate(grid) if row[x]] for x in range(len(grid[0]))]
+    for places in (*rows, *columns):
+        for start, end in pairwise(places):
+            yield start, end, STRAIGHT
+    for row, arc in ((rows[-1], BELOW), (rows[0], ABOVE)):
+        if len(row) > 2:
+            yield row[0], row[-1], arc
 
 
 class _GridCanvas(_Canvas):
@@ -318,9 +361,9 @@ class _GridCanvas(_Canvas):
         for (x, _), label in self._labels.items():
             widths[x] = max(widths[x], self.node_width(label) + self.scale.across)
         for start, end, link, arc in routes:
-            if arc:
+            if arc:  # it spans the whole row, and widens only the first column
                 needed = width(link.draw_across()) + 1 - sum(widths[1 : end[0]])
-            elif start[0] == end[0]:
+            elif start[0] == end[0]:  # a vertical link has its labels on its right
                 needed = max(map(width, link.draw_down(self.scale.down))) + 2
             else:
                 needed = self.node_width(self._labels[start]) + width(link.draw_across()) + 2
@@ -345,7 +388,7 @@ class _GridCanvas(_Canvas):
         frame = self.scale.frame
         left, right = (self._xs[place[0]] + 2 * frame for place in (start, end))
         y = start[1] * self._pitch + arc * (frame + 1)
-        head, corners = (link.strokes.north, "└┘") if arc > 0 else (link.strokes.south, "┌┐")
+        head, corners = (link.strokes.north, "└┘") if arc == BELOW else (link.strokes.south, "┌┐")
         for x, text in ((left, link.back), (right, link.forth)):
             self.put(x, y, link.strokes.down if text is None else head, link.tag)
         across = link.draw_across(right - left - 1, heads=False)

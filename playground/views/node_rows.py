@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import fields
 from typing import Any
 
@@ -21,6 +21,9 @@ from playground.values import Record, names_of, naturally, replace
 MIN_VALUE_COLUMNS = 6
 SHORT_VALUE_COLUMNS = 8
 """The width below which a long value says too little, and that of a short value."""
+
+NO_VALUE = "-"
+"""How a pane shows None and an empty string. A protocol's own pane may also write it."""
 
 
 class VariableRow(Record):
@@ -56,7 +59,7 @@ class VariableRow(Record):
 
     @property
     def is_empty(self) -> bool:
-        return self.now == "-" or (self.listing is not None and not self.listing.total)
+        return self.now == NO_VALUE or (self.listing is not None and not self.listing.total)
 
 
 def fit_value(row: VariableRow, columns: int) -> str:
@@ -68,6 +71,7 @@ def fit_value(row: VariableRow, columns: int) -> str:
     index, was = row.entry
     usual = fit_listing(row.listing, columns)
     entry = row.listing.items[index]
+    # The usual form shows entries from one end. It will do if they reach the changed one.
     needed = len(row.listing.items) - index if row.listing.keep_end else index + 1
     if width(row.listing.shortened(needed)) <= columns and make_visible(entry) in usual:
         return usual
@@ -81,17 +85,23 @@ def headline_rows(pane: Pane, before: Pane) -> list[VariableRow]:
         row = _headline_row(name, value)
         old = before.rows.get(name, value)
         if old != value:
-            previous = _headline_row(name, old)
-            listing = row.listing
-            if listing and previous.listing:
-                listing = listing.changed_since(previous.listing)
-            entry = _find_change(previous.listing, listing)
-            size = previous.listing.total if previous.listing else 0
-            grew = bool(entry and not entry[1] and listing and listing.total == size + 1)
-            grew &= previous.listing is not None or previous.now == "-"
-            row = replace(row, was=previous.now, listing=listing, entry=entry, grew=grew)
+            row = _mark_change(row, previous=_headline_row(name, old))
         found.append(row)
     return found
+
+
+def _mark_change(row: VariableRow, previous: VariableRow) -> VariableRow:
+    listing = row.listing
+    if listing and previous.listing:
+        listing = listing.changed_since(previous.listing)
+    entry = _find_change(previous.listing, listing)
+    grew = False
+    if entry and listing:
+        _, replaced = entry
+        was_collection = previous.listing is not None or previous.is_empty
+        old_size = previous.listing.total if previous.listing else 0
+        grew = was_collection and not replaced and listing.total == old_size + 1
+    return replace(row, was=previous.now, listing=listing, entry=entry, grew=grew)
 
 
 def _find_change(was: Listing | None, now: Listing | None) -> tuple[int, str] | None:
@@ -108,7 +118,8 @@ def _find_change(was: Listing | None, now: Listing | None) -> tuple[int, str] | 
     if not new:
         return None
     index = new[-1] if now.keep_end else new[0]
-    similar = max(+old, key=lambda item: count_common(item, now.items[index]), default="")
+    removed = (item for item, count in old.items() if count)
+    similar = max(removed, key=lambda item: count_common(item, now.items[index]), default="")
     return index, make_visible(similar)
 
 
@@ -116,30 +127,38 @@ def _headline_row(name: str, value: Any) -> VariableRow:
     stable = isinstance(value, OnDisk)
     value = value.value if stable else value
     listing = listing_of(value)
-    shown = (value or "-") if isinstance(value, str) else describe(listing or value)
+    shown = (value or NO_VALUE) if isinstance(value, str) else describe(listing or value)
     return VariableRow(name, make_visible(shown), stable, listing=listing, table=_tabulate(value))
 
 
 def _tabulate(value: Any) -> tuple[tuple[str, ...], ...]:
-    """Tabulate a map, tuple or set of records of one class that declares no label; else ()."""
+    """Tabulate the last entries of a map, tuple or set of records; () for any other value."""
     if not isinstance(value, Mapping | tuple | frozenset) or not value:
         return ()
-    keyed = isinstance(value, Mapping)
     entries = naturally(value) if isinstance(value, frozenset) else [*value]
-    keys = entries[-MAX_ITEMS:]
-    records = [value[key] for key in keys] if isinstance(value, Mapping) else keys
+    last = entries[-MAX_ITEMS:]
+    records = [value[key] for key in last] if isinstance(value, Mapping) else last
+    names = _list_table_columns(records)
+    if not names:
+        return ()
+    head = [name.replace("_", " ") for name in names]
+    rows = [[getattr(record, name) for name in names] for record in records]
+    if isinstance(value, Mapping):  # its keys are a first column, without a heading
+        head.insert(0, "")
+        rows = [[key, *row] for key, row in zip(last, rows, strict=True)]
+    return tuple(head), *(tuple(make_visible(describe(cell)) for cell in row) for row in rows)
+
+
+def _list_table_columns(records: Sequence[Any]) -> tuple[str, ...]:
+    """Return the fields of records of one class, or () if a table would not suit them.
+
+    It does not if the class has a single field, or its own way of being shown.
+    """
     kind = type(records[0])
     names = names_of(kind) or ()
     if len(names) < 2 or hasattr(kind, "__label__") or kind is Signed:
         return ()
-    if any(type(record) is not kind for record in records):
-        return ()
-    rows = (
-        [*([key] if keyed else ()), *(getattr(record, name) for name in names)]
-        for key, record in zip(keys, records, strict=True)
-    )
-    head = *(("",) if keyed else ()), *(name.replace("_", " ") for name in names)
-    return head, *(tuple(make_visible(describe(cell)) for cell in row) for row in rows)
+    return names if all(type(record) is kind for record in records) else ()
 
 
 def status_of(pane: Pane, role: str) -> str:

@@ -1,6 +1,7 @@
 """The zoomed-out view of a long run: many steps per diagram row, and the whole run as a bar.
 
-It needs no replay, because the history records each step's action and node.
+It needs no replay, because the history records each step's action and node. A *span* is the summary
+of one row's steps. A *landmark* is a step worth finding again, such as a crash or a bookmark.
 """
 
 from __future__ import annotations
@@ -10,17 +11,18 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from playground.core import Corrupt, Forge
+from playground.core import Corrupt, Envelope, Forge
 from playground.protocol import Pid
 from playground.session.branch import ALL_NODES, Branch
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import VERBS
+from playground.session.verbs import StepVerb, find_verb, inflect
 from playground.text.property_names import quote_title
 from playground.text.styled_text import Cell, Line, line, merge_cells
 from playground.values import Record, naturally, replace
 from playground.views.canvas import Canvas, Lanes
-from playground.views.diagram import ORDER_SYMBOLS
+from playground.views.diagram import NOW_MARKER, ORDER_SYMBOLS
 
 ZOOM_LEVELS = (1, 10, 100, 1_000, 10_000)
 """The number of steps per row at each zoom level."""
@@ -29,14 +31,41 @@ MAX_CACHED_SPANS = 5_000
 """The maximum number of cached rows."""
 
 
-class Landmark(NamedTuple):
-    """A notable step in a long run. Where two coincide, the one with more weight is shown."""
+MAX_LISTED_LANDMARKS = 4
+"""The maximum number of landmarks named beside a row."""
 
-    step: int
+MIN_BAR_COLUMNS = 8
+"""The width below which the time bar is a plain line."""
+
+UNCOUNTED_VERBS = (StepVerb.HOLD, StepVerb.RELEASE)
+"""The steps that change nothing for the protocol."""
+
+
+class LandmarkKind(NamedTuple):
+    """How a landmark is drawn. Where two coincide, the one with more weight is shown."""
+
     sign: str
     tag: str
+    weight: int
+
+
+FORK = LandmarkKind("┴", "dim", weight=0)
+CUT = LandmarkKind("═", "warn", weight=1)
+HEAL = LandmarkKind("─", "warn", weight=1)
+RECOVERY = LandmarkKind("▲", "good", weight=2)
+FORGERY = LandmarkKind("!", "bad", weight=2)
+CRASH = LandmarkKind("✖", "bad", weight=3)
+CORRUPTION = LandmarkKind("☠", "bad", weight=3)
+BOOKMARK = LandmarkKind("⚑", "good", weight=4)
+VIOLATION = LandmarkKind("✗", "bad", weight=5)
+
+
+class Landmark(NamedTuple):
+    """A notable step in a long run. `pid` is the node on whose lane it is drawn, if any."""
+
+    step: int
+    kind: LandmarkKind
     what: str
-    weight: int = 0
     pid: Pid | None = None
 
 
@@ -65,9 +94,11 @@ class Overview:
     def __init__(self, session: Session) -> None:
         self._session = session
         self._spans: dict[tuple[Branch, int, int, int], Span] = {}
-        self._noted: dict[Branch, tuple[int, list[Landmark]]] = {}
+        self._scanned: dict[Branch, tuple[int, list[Landmark]]] = {}
+        """For each branch, how many of its steps were scanned for Byzantine faults, and those."""
         self._tip: tuple[Branch, int, State] | None = None
-        self._known: object = None
+        self._landmarks_for: object = None
+        """What `_landmarks` were computed from."""
         self._taken_back = session.history.taken_back
         self._landmarks: list[Landmark] = []
 
@@ -91,39 +122,41 @@ class Overview:
         if self._taken_back != self._session.history.taken_back:
             self._taken_back = self._session.history.taken_back
             self._spans.clear()
-            self._noted.clear()
-            self._tip = self._known = None
+            self._scanned.clear()
+            self._tip = None
+            self._landmarks_for = None
 
     def _summarize(self, first: int, last: int) -> Span:
         history = self._session.history
         pids = self._session.history.pids
         ran = Counter(history.ran(first - 1, last))
         downs = []
-        for since, down in history.branch.downs_until(last):
+        for since, down in history.branch.downs_until(last):  # newest first
             downs.append(down)
             if since < first:
                 break
         return Span(
             first,
             last,
-            tuple(ran[i] + ran[ALL_NODES] for i in range(len(pids))),
-            (),
-            frozenset.intersection(*downs),
-            (history.branch.cut(first - 1), history.branch.cut(last)),
-            tuple(self._count_actions(first, last)),
+            ran=tuple(ran[i] + ran[ALL_NODES] for i in range(len(pids))),
+            marks=(),  # `span` adds them, since bookmarks and forks come later
+            down=frozenset.intersection(*downs),
+            cut=(history.branch.cut(first - 1), history.branch.cut(last)),
+            counts=self._count_actions(first, last),
         )
 
-    def _count_actions(self, first: int, last: int) -> Iterator[tuple[str, int]]:
+    def _count_actions(self, first: int, last: int) -> tuple[tuple[str, int], ...]:
         history = self._session.history
+        # The code of an action on a message is not negative, and its remainder gives the verb.
+        # Counting remainders leaves few codes to decode.
         verbs = len(VERBS)
         codes = Counter(c % verbs if c >= 0 else c for c in history.codes(first - 1, last))
-        counts: Counter[str] = Counter()
+        counts = {inflect(verb).label: 0 for verb in StepVerb}
         for code, times in codes.items():
-            action = VERBS[code] if code >= 0 else type(history.decode(code)).__name__
-            counts[_ACTION_LABELS.get(action, "")] += times
-        for sort in dict.fromkeys(_ACTION_LABELS.values()):
-            if counts[sort]:
-                yield sort, counts[sort]
+            verb = find_verb(history.decode(code))
+            if verb not in UNCOUNTED_VERBS:
+                counts[inflect(verb).label] += times
+        return tuple((label, count) for label, count in counts.items() if count)
 
     # ---- landmarks
 
@@ -131,32 +164,29 @@ class Overview:
         """Return the crashes, partitions, forgeries, violations, bookmarks and forks, in order."""
         self._drop_stale_caches()
         history = self._session.history
-        known = history.branch, len(self), len(history.branches), list(history.bookmarks.items())
-        if self._known != known:
-            self._known, self._landmarks = known, self._find_landmarks()
+        inputs = history.branch, len(self), len(history.branches), list(history.bookmarks.items())
+        if self._landmarks_for != inputs:
+            self._landmarks = self._find_landmarks()
+            self._landmarks_for = inputs
         return self._landmarks
 
     def _find_landmarks(self) -> list[Landmark]:
         history = self._session.history
+        # The current branch and its ancestors, each with the last of its steps that the run has.
         chain = dict(history.branch.chain(len(self)))
-        found = [
-            m for b, last in chain.items() for m in self._branch_landmarks(b) if m.step <= last
-        ]
-        found += [
-            Landmark(b.fork, "┴", "dim", f"{b.name} forks")
-            for b in history.branches
-            if b.parent in chain and b.fork <= chain[b.parent]
-        ]
-        found += [
-            Landmark(step, "⚑", "good", f"bookmark {name}", 4)
-            for name, (b, step) in history.bookmarks.items()
-            if step <= chain.get(b, -1)
-        ]
-        found += [
-            Landmark(broken.step, "✗", "bad", f"violates {quote_title(broken.caption)}", 5)
-            for broken in self._last_state().list_alarms()
-        ]
-        return sorted(found, key=lambda m: (m.step, m.weight))
+        found = []
+        for branch, last in chain.items():
+            found += [mark for mark in self._branch_landmarks(branch) if mark.step <= last]
+        for branch in history.branches:
+            if branch.parent in chain and branch.fork <= chain[branch.parent]:
+                found.append(Landmark(branch.fork, FORK, f"{branch.name} forks"))
+        for name, (branch, step) in history.bookmarks.items():
+            if step <= chain.get(branch, -1):
+                found.append(Landmark(step, BOOKMARK, f"bookmark {name}"))
+        for broken in self._last_state().list_alarms():
+            what = f"violates {quote_title(broken.caption)}"
+            found.append(Landmark(broken.step, VIOLATION, what))
+        return sorted(found, key=lambda mark: (mark.step, mark.kind.weight))
 
     def _last_state(self) -> State:
         """Return the last state of the branch, even if its step has been undone."""
@@ -171,128 +201,118 @@ class Overview:
 
     def _branch_landmarks(self, branch: Branch) -> Iterator[Landmark]:
         """Yield the landmarks among a branch's own steps."""
-        down = next(branch.parent.downs_until(branch.fork))[1] if branch.parent else frozenset()
-        for step, now in branch.downs.items():
-            for pid in naturally(now - down):
-                yield Landmark(step, "✖", "bad", f"{pid} crashes", 3, pid)
-            for pid in naturally(down - now):
-                yield Landmark(step, "▲", "good", f"{pid} recovers", 2, pid)
-            down = now
-        for step, cut in branch.cuts.items():
-            what = "links are cut" if cut else "all links are healed"
-            yield Landmark(step, "═" if cut else "─", "warn", what, 1)
+        was_down: frozenset[Pid] = frozenset()
+        if branch.parent:
+            _, was_down = next(branch.parent.downs_until(branch.fork))
+        for step, down in branch.downs.items():
+            for pid in naturally(down - was_down):
+                yield Landmark(step, CRASH, f"{pid} crashes", pid)
+            for pid in naturally(was_down - down):
+                yield Landmark(step, RECOVERY, f"{pid} recovers", pid)
+            was_down = down
+        for step, is_cut in branch.cuts.items():
+            if is_cut:
+                yield Landmark(step, CUT, "links are cut")
+            else:
+                yield Landmark(step, HEAL, "all links are healed")
         yield from self._byzantine_landmarks(branch)
 
     def _byzantine_landmarks(self, branch: Branch) -> list[Landmark]:
         """Return the corruptions and forgeries on a branch, scanning only new steps."""
-        known, marks = self._noted.get(branch, (0, []))
-        if known < len(branch.codes):
-            fresh = enumerate(branch.codes[known:], branch.fork + known + 1)
-            for step, action in ((n, self._session.history.decode(c)) for n, c in fresh if c < 0):
-                if isinstance(action, Corrupt):
-                    pid = action.pid
-                    marks.append(Landmark(step, "☠", "bad", f"{pid} corrupted", 3, pid))
-                elif isinstance(action, Forge):
-                    src = action.envelope.src
-                    marks.append(Landmark(step, "!", "bad", f"forged from {src}", 2, src))
-            self._noted[branch] = len(branch.codes), marks
+        scanned, marks = self._scanned.get(branch, (0, []))
+        for step, code in enumerate(branch.codes[scanned:], branch.fork + scanned + 1):
+            if code >= 0:  # an action on a message in flight
+                continue
+            match self._session.history.decode(code):
+                case Corrupt(pid):
+                    marks.append(Landmark(step, CORRUPTION, f"{pid} corrupted", pid))
+                case Forge(Envelope(src=src)):
+                    marks.append(Landmark(step, FORGERY, f"forged from {src}", src))
+        self._scanned[branch] = len(branch.codes), marks
         return marks
-
-
-_ACTION_LABELS = {
-    "deliver": "delivered",
-    "drop": "lost",
-    "duplicate": "duplicated",
-    "EditInFlight": "edited",
-    "Forge": "forged",
-    "ReplayMessage": "replayed",
-    "Ask": "asked",
-    "Fire": "fired",
-    "Crash": "crashed",
-    "CrashInStep": "crashed",
-    "Recover": "recovered",
-    "Corrupt": "corrupted",
-    "Cut": "cut",
-    "Heal": "healed",
-    "Tick": "ticked",
-    "Elapse": "advanced",
-    "SetClock": "set clocks",
-}
-"""The category of each action. Actions that are not listed are not counted."""
 
 
 # ---- rendering
 
 BAR_BLOCKS = " ▏▎▍▌▋▊▉█"
+"""A column that is filled by 0 to 8 eighths."""
 
 
 def overview_line(lanes: Lanes, span: Span, size: int, now: int, chosen: bool = False) -> Line:
-    """Return the row for a span of at most `size` steps.
-
-    The bar on each lane shows how many steps the node took. It is full at twice the node's even
-    share.
-    """
-    here = span.first <= now <= span.last
-    future = span.first > now
-    was, cut = span.cut
-    count = sum(m.sign == "═" for m in span.marks)
-    gutter = ("╬" if count else "║") if was and cut else "╔" if cut else "╚" if was else " "
-    gutter = "╬" if count and gutter == " " else gutter
-    head = line(
-        (f"{'▸' if here else ' '}{span.first:>{lanes.digits}}", "now" if here else "dim"),
-        ORDER_SYMBOLS["self" if chosen else "none"],
-        (gutter, "warn"),
-    )
+    """Return the row for a span of at most `size` steps."""
+    is_now = span.first <= now <= span.last
+    is_future = span.first > now
+    number = f"{span.first:>{lanes.digits}}"
     canvas = Canvas(lanes, span.down)
+    _draw_activity(canvas, span, size)
+    for mark in span.marks:
+        if mark.pid in lanes.pids:
+            canvas.put(lanes.x(mark.pid), mark.kind.sign, mark.kind.tag)
+    named: list[Cell] = []
+    for mark in sorted(span.marks, key=lambda mark: -mark.kind.weight)[:MAX_LISTED_LANDMARKS]:
+        named += [(f"{mark.kind.sign} {mark.what}", mark.kind.tag), (" · ", "dim")]
+    counts = " · ".join(f"{count} {label}" for label, count in span.counts)
+    return line(
+        (f"▸{number}", "now") if is_now else (f" {number}", "dim"),
+        ORDER_SYMBOLS["self" if chosen else "none"],
+        (_draw_gutter(span), "warn"),
+        *canvas.cells(is_future),
+        " ",
+        *named,
+        (counts, "dim" if is_future else ""),
+        NOW_MARKER if is_now else "",
+    )
+
+
+def _draw_gutter(span: Span) -> str:
+    """Return a row's piece of the vertical line in the margin that shows a partition's duration."""
+    was_cut, is_cut = span.cut
+    if was_cut != is_cut:
+        return "╔" if is_cut else "╚"
+    if any(mark.kind is CUT for mark in span.marks):  # it has changed, and changed back
+        return "╬"
+    return "║" if is_cut else " "
+
+
+def _draw_activity(canvas: Canvas, span: Span, size: int) -> None:
+    """Draw a bar beside each lane for the steps that its node took.
+
+    A bar is full at twice a node's even share, so that a busy leader stands out.
+    """
+    lanes = canvas.lanes
     full = min(2 * size / max(len(lanes.pids), 1), size)
-    for pid, ran in zip(lanes.pids, span.ran, strict=True):
-        room = lanes.pitch - 2
-        number = f" {ran}" if lanes.pitch >= 10 and ran else ""
-        eighths = min(round(ran * 8 * (room - len(number)) / full), 8 * (room - len(number)))
-        eighths = max(eighths, 1) if ran else 0
+    for pid, steps in zip(lanes.pids, span.ran, strict=True):
+        if not steps:
+            continue
+        number = "" if lanes.narrow else f" {steps}"
+        room = 8 * (lanes.pitch - 2 - len(number))
+        eighths = max(min(round(steps * room / full), room), 1)
         bar = BAR_BLOCKS[8] * (eighths // 8) + BAR_BLOCKS[eighths % 8].strip()
         canvas.put(lanes.x(pid) + 1, bar, "arrow")
         canvas.put(lanes.x(pid) + 1 + len(bar), number, "")
-    for mark in span.marks:
-        if mark.pid in lanes.pids:
-            canvas.put(lanes.x(mark.pid), mark.sign, mark.tag)
-    alarms: list[Cell] = []
-    for mark in sorted(span.marks, key=lambda m: -m.weight)[:MAX_LISTED_LANDMARKS]:
-        alarms += [(f"{mark.sign} {mark.what}", mark.tag), (" · ", "dim")]
-    note = " · ".join(f"{n} {sort}" for sort, n in span.counts)
-    here_is: list[Cell] = [("  ◀ now", "now")] if here else []
-    return line(
-        *head, *canvas.cells(future), " ", *alarms, (note, "dim" if future else ""), *here_is
-    )
-
-
-MAX_LISTED_LANDMARKS = 4
-"""The maximum number of landmarks named beside a row."""
 
 
 def span_lines(span: Span, pids: Sequence[Pid]) -> list[Line]:
     """Describe a span: its landmarks, its actions, and the steps per node."""
-    lines = [line((f"{m.sign} ", m.tag), f"event {m.step}: {m.what}") for m in span.marks]
-    lines += [line((", ".join(f"{n} {sort}" for sort, n in span.counts), "strong"))]
-    busy = sorted(zip(span.ran, pids, strict=True), key=lambda ran: -ran[0])
-    lines += [
-        line(("events per node ", "dim"), ", ".join(f"{pid}: {ran}" for ran, pid in busy if ran))
-    ]
-    return lines
+    marks = [line((f"{m.kind.sign} ", m.kind.tag), f"event {m.step}: {m.what}") for m in span.marks]
+    counts = ", ".join(f"{count} {label}" for label, count in span.counts)
+    busiest = Counter(dict(zip(pids, span.ran, strict=True))).most_common()
+    per_node = ", ".join(f"{pid}: {steps}" for pid, steps in busiest if steps)
+    return [*marks, line((counts, "strong")), line(("events per node ", "dim"), per_node)]
 
 
 def time_bar(overview: Overview, now: int, chosen: int, columns: int) -> Line:
     """Draw the whole branch as a bar, with the current and the selected step and the landmarks."""
     tip = len(overview)
-    if not tip or columns < 8:
+    if not tip or columns < MIN_BAR_COLUMNS:
         return line(("─" * columns, "frame"))
 
     def x(step: int) -> int:
         return round(step * (columns - 1) / tip)
 
     cells: list[Cell] = [("━", "arrow")] * (x(now) + 1) + [("─", "frame")] * (columns - x(now) - 1)
-    for mark in sorted(overview.landmarks(), key=lambda m: m.weight):
-        cells[x(mark.step)] = mark.sign, mark.tag
+    for mark in sorted(overview.landmarks(), key=lambda mark: mark.kind.weight):
+        cells[x(mark.step)] = mark.kind.sign, mark.kind.tag
     if chosen != now:
         cells[x(chosen)] = "◇", "focus"
     cells[x(now)] = "●", "now"

@@ -1,4 +1,12 @@
-"""Groups cut links into the sides of a partition and the remaining single links."""
+"""Groups cut links into the sides of a partition and the remaining single links.
+
+The network stores only directed cuts, but people think in sides. Two nodes are on different sides
+only if the link between them is cut in both directions, and no chain of running servers joins them.
+Every cut is reported exactly once: as part of the wall between two sides, or as a single link.
+
+After `cut {s1} | {s2,s3}`, the sides are s1 and s2,s3, and s1 is "cut off" because its side has
+fewer servers. A client that the command leaves out still reaches both sides, so it is a *bridge*.
+"""
 
 from __future__ import annotations
 
@@ -16,6 +24,9 @@ from playground.values import Map, Record
 CUT_OFF_LABEL = "cut off"
 LINK_CUT_LABEL = "link cut"
 
+MAX_LISTED_NEIGHBOURS = 3
+"""The most consecutive names that are listed. More are written as a range."""
+
 
 class Partition(Record):
     """The connectivity of a cluster.
@@ -24,12 +35,16 @@ class Partition(Record):
     bridges  the clients and crashed servers that have links to several sides, and join none
     links    the other cuts: "p1>p2" in one direction, "p1<>p2" in both
     labels   a word or two for each node that is affected
+    names    "cut off" or "side 2" for each node of a side that has a name (see `name_of`)
+    cut_off  the nodes of the sides that have fewer servers than another
     """
 
     sides: tuple[tuple[Pid, ...], ...]
     bridges: tuple[Pid, ...] = ()
     links: tuple[str, ...] = ()
     labels: Map[Pid, str] = Map()
+    names: Map[Pid, str] = Map()
+    cut_off: frozenset[Pid] = frozenset()
 
     @property
     def split(self) -> bool:
@@ -37,8 +52,7 @@ class Partition(Record):
 
     def name_of(self, side: Sequence[Pid]) -> str:
         """Return "cut off" or "side 2", or "" for the side with the most servers."""
-        label = self.labels.get(side[0], "")
-        return "" if label == LINK_CUT_LABEL else label
+        return self.names.get(side[0], "")
 
 
 _partition_cache: dict[object, Partition] = {}
@@ -65,18 +79,34 @@ def _compute_partition(world: World) -> Partition:
     servers = list_servers(world)
     mutual = {(src, dst) for src, dst in world.cuts if (dst, src) in world.cuts}
     sides, bridges = _divide(pids, mutual, servers - world.down)
+    single_links = {*world.cuts} - _find_walls(sides, mutual)
+    names, cut_off = _name_sides(sides, servers)
+    labels = {pid: LINK_CUT_LABEL for link in single_links for pid in link} | names
+    links = tuple(_format_links(pids, single_links))
+    return Partition(sides, bridges, links, Map(labels), Map(names), frozenset(cut_off))
+
+
+def _find_walls(sides: Sequence[Sequence[Pid]], mutual: set[Link]) -> set[Link]:
+    """Return the cuts that run between two sides. A bridge is on none."""
     side_of = {pid: side for side in sides for pid in side}
-    walls = {(a, b) for a, b in mutual if a in side_of and b in side_of and b not in side_of[a]}
-    rest = {*world.cuts} - walls
-    labels = {pid: LINK_CUT_LABEL for link in rest for pid in link}
+    return {(a, b) for a, b in mutual if a in side_of and b in side_of and b not in side_of[a]}
+
+
+def _name_sides(
+    sides: Sequence[Sequence[Pid]], servers: frozenset[Pid]
+) -> tuple[dict[Pid, str], set[Pid]]:
+    """Return a partition's `names` and `cut_off`. Sides that tie for most servers are numbered."""
     sizes = [len(servers.intersection(side)) for side in sides]
     most = max(sizes)
+    names: dict[Pid, str] = {}
+    cut_off: set[Pid] = set()
     for number, (side, size) in enumerate(zip(sides, sizes, strict=True), 1):
         if size < most:
-            labels |= dict.fromkeys(side, CUT_OFF_LABEL)
+            names |= dict.fromkeys(side, CUT_OFF_LABEL)
+            cut_off.update(side)
         elif sizes.count(most) > 1:
-            labels |= dict.fromkeys(side, f"side {number}")
-    return Partition(sides, bridges, tuple(_format_links(pids, rest)), Map(labels))
+            names |= dict.fromkeys(side, f"side {number}")
+    return names, cut_off
 
 
 def _divide(
@@ -109,9 +139,10 @@ def _divide(
 
 
 def _format_links(pids: Sequence[Pid], cuts: set[Link]) -> Iterator[str]:
+    """Yield "p1<>p2,p3" for a node's cuts in both directions, and "p1>p2" for its others."""
     degree = Counter(src for src, _ in cuts)
     rest = [*pids]
-    for src in sorted(pids, key=lambda pid: -degree[pid]):  # the fewest entries
+    for src in sorted(pids, key=lambda pid: -degree[pid]):  # most cuts first, for few entries
         rest.remove(src)
         if both := [dst for dst in rest if {(src, dst), (dst, src)} <= cuts]:
             yield f"{src}<>{node_list(both)}"
@@ -129,7 +160,9 @@ def node_list(pids: Iterable[Pid]) -> str:
         runs[-1].append(pid)
         numbered = re.fullmatch(r"(.*?)(\d+)", pid)
         successor = f"{numbered[1]}{int(numbered[2]) + 1}" if numbered else None
-    return ",".join(f"{run[0]}-{run[-1]}" if len(run) > 3 else ",".join(run) for run in runs)
+    return ",".join(
+        f"{run[0]}-{run[-1]}" if len(run) > MAX_LISTED_NEIGHBOURS else ",".join(run) for run in runs
+    )
 
 
 def fault_summaries(world: World) -> tuple[str, str]:

@@ -25,11 +25,11 @@ def picture_lines(session: Session, columns: int, plainly: bool = False) -> list
 
 
 def _draw_captioned(session: Session, columns: int, plainly: bool) -> Iterator[Line]:
+    """Yield a blank line, the caption and the lines of each picture."""
     for picture in session.protocol.pictures:
         now = draw_state(picture, session.state)
-        signs = (
-            (ASCII_GRAPH_SYMBOLS if isinstance(now, Network) else ASCII_SYMBOLS) if plainly else {}
-        )
+        ascii_signs = ASCII_GRAPH_SYMBOLS if isinstance(now, Network) else ASCII_SYMBOLS
+        signs = ascii_signs if plainly else {}
         caption = wrap(line((" ".join(picture.doc.split()), "dim")), columns)
         whole = stack_pictures(split_wide_tables([(now, now)], columns), columns)
         for row in ((), *filter(None, caption), *whole):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from playground.core import CannotStep, Envelope, NotEnabled
 from playground.core.monitor import Monitor
@@ -21,7 +21,6 @@ from playground.session.transitions import (
     CrashInStep,
     MessageAction,
     SessionAction,
-    Transition,
     advance,
 )
 from playground.text.delta import change_label
@@ -29,6 +28,9 @@ from playground.text.elision import elide_line
 from playground.text.property_names import full_titles
 from playground.text.styled_text import Line, line, line_width, wrap
 from playground.values import Record
+from playground.views.event_text import event_text, is_refusal
+from playground.views.node_view import crash_step
+from playground.views.step_summary import summarize_step
 from playground.views.trace import (
     NESTING_PREFIX,
     Call,
@@ -37,7 +39,6 @@ from playground.views.trace import (
     parse_source,
     trace_handlers,
 )
-from playground.views.view import crash_step, event_text, is_refusal, summarize_step
 
 COLUMNS = 60
 """The default width of the preview pane."""
@@ -65,10 +66,9 @@ class Preview(Record):
 def preview(session: Session, flight: InFlightMessage) -> Preview:
     """Preview the delivery of a message in flight, without changing the session."""
     state = session.state
-    key = flight.key
     if flight.held:
-        state = advance(state, MessageAction("release", key), session.monitor).state
-        flight = state.flights[key]
+        state = advance(state, MessageAction("release", flight.key), session.monitor).state
+        flight = state.flights[flight.key]
     envelope = flight.envelope
     node = state.world.nodes[envelope.dst]
     role: Any = type(layer_at(node, envelope.path) or node)
@@ -76,45 +76,59 @@ def preview(session: Session, flight: InFlightMessage) -> Preview:
     title = f"{dotted((envelope.dst, *envelope.path))} · {_describe_handler(role, kind)}"
     if instead := session.protocol.no_preview(state.world, envelope):
         return Preview(title, effects=instead)
-    action = MessageAction("deliver", key)
-    why = why_not_deliverable(state, flight)
-    calls: list[Call] = []
-    result: Transition | None = None
-    alarms: list[str] = []
-    try:
-        result, calls = trace_handlers(partial(advance, state, action, session.monitor))
-    except NotEnabled:
-        since = crash_step(session.history, envelope.dst) if why and why.kind == "down" else 0
-        alarms.append(f"cannot be delivered: {why}" + (f" since event {since}" if since else ""))
-    except CannotStep as error:
-        alarms.append(str(error))
-    else:
-        if why:
-            alarms.append(f"out of order: {why}")
-    event = step_record(state, action, result) if result else None
-    effects, news = _describe_outcome(session, event) if event else ((), ())
+    event, calls, alarms = _trace_delivery(session, state, flight)
     if not calls and kind in role.handlers:  # it would not run, but its code is worth reading
         calls = [Call(getattr(role, role.handlers[kind]).__code__)]
     rule = parse_source(calls[0].code).docstring if calls else ""
     code = tuple(list_calls(calls, name_first=False))
-    sent = [each.envelope for each in event.sent] if event else []
+    if event is None:
+        return Preview(title, rule, code, alarms=alarms)
+    sent = (each.envelope for each in event.sent)
     refusals = tuple(_describe_send(each) for each in sent if is_refusal(each.message))
-    return Preview(title, rule, code, effects, (*alarms, *news), refusals)
+    alarms += _list_violations(session, event)
+    return Preview(title, rule, code, _list_effects(event), alarms, refusals)
 
 
-def _describe_outcome(
-    session: Session, event: StepRecord
-) -> tuple[tuple[str, ...], tuple[str, ...]]:
+class _TracedDelivery(NamedTuple):
+    """A delivery's record, or None if it is impossible, with its handlers and any warning."""
+
+    event: StepRecord | None
+    calls: list[Call]
+    alarms: tuple[str, ...]
+
+
+def _trace_delivery(session: Session, state: State, flight: InFlightMessage) -> _TracedDelivery:
+    action = MessageAction("deliver", flight.key)
+    why = why_not_deliverable(state, flight)
+    try:
+        result, calls = trace_handlers(partial(advance, state, action, session.monitor))
+    except NotEnabled:
+        alarm = f"cannot be delivered: {why}"
+        is_down = why is not None and why.kind == "down"
+        if is_down and (since := crash_step(session.history, flight.envelope.dst)):
+            alarm += f" since event {since}"
+        return _TracedDelivery(None, [], (alarm,))
+    except CannotStep as error:
+        return _TracedDelivery(None, [], (str(error),))
+    alarms = (f"out of order: {why}",) if why else ()
+    return _TracedDelivery(step_record(state, action, result), calls, alarms)
+
+
+def _list_effects(event: StepRecord) -> tuple[str, ...]:
     effects = [f"{c.field}: {change_label(c.old, c.new)}" for c in event.changes]
-    effects += [_describe_send(f.envelope) for f in event.sent]
+    effects += [_describe_send(flight.envelope) for flight in event.sent]
     effects += [f"outputs {event_text(output)}" for _, output in event.told]
-    effects += [event.note] if event.note else []
-    if not effects:
-        effects = ["nothing changes"]
+    if event.note:
+        effects.append(event.note)
+    return tuple(effects) or ("nothing changes",)
+
+
+def _list_violations(session: Session, event: StepRecord) -> tuple[str, ...]:
+    """Describe the assumptions and the properties that a step would violate."""
     alarms = [f"outside the model: {what}" for what in event.outside]
     titles = full_titles(session.properties)
     alarms += [f"would violate {titles.get(name, name)}: {why}" for name, why in event.broken]
-    return tuple(effects), tuple(alarms)
+    return tuple(alarms)
 
 
 def _describe_send(envelope: Envelope) -> str:
@@ -141,7 +155,8 @@ def preview_lines(found: Preview, columns: int = COLUMNS, whole: str = "") -> li
     for effect in found.effects:
         tag = "refusal" if effect in found.refusals else ""
         lines.append(line(("→ ", "now"), (effect, tag)))
-    lines += [line(("= ", "dim"), (whole, "strong"))] if whole else []
+    if whole:
+        lines.append(line(("= ", "dim"), (whole, "strong")))
     lines = [part for cells in lines for part in wrap(cells, columns, indent=2)]
     lines += _code_lines(found.code, columns)
     if found.rule:
@@ -157,7 +172,8 @@ def _code_lines(code: Sequence[TraceLine], columns: int) -> Iterator[Line]:
         if not why or line_width(beside) <= columns:
             yield beside
         else:
-            margin = f"  {text.removesuffix(text.lstrip(NESTING_PREFIX))}    "
+            indentation = text.removesuffix(text.lstrip(NESTING_PREFIX))
+            margin = f"  {indentation}    "
             yield cells
             yield from wrap(line((margin, "dim"), (why, "old")), columns, indent=len(margin))
 

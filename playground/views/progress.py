@@ -16,9 +16,10 @@ from playground.session.state import State
 from playground.text.english import join_words
 from playground.text.styled_text import Cell
 from playground.values import replace
+from playground.views.event_text import event_text
 from playground.views.partitions import CUT_OFF_LABEL, list_servers, node_list, partition_of
+from playground.views.property_rows import PropertyRow
 from playground.views.requests import is_refused, request_outcome
-from playground.views.view import PropertyRow, event_text
 
 SERVICE_VERBS = {"Committed": ("commits", "commit"), "Delivered": ("delivers", "deliver")}
 """What one side and several sides do, by the name of their reply. Others answer requests."""
@@ -29,23 +30,24 @@ def qualify_rows(rows: Iterable[PropertyRow], state: State, outlook: Outlook) ->
     found = []
     for row in rows:
         if row.word in STUCK:
-            verdict = _qualify_goal(state, outlook, row.name, row.word)
-            is_news = verdict[1] == "bad" or not describe_service(state)
-            row = replace(row, qualified=verdict, is_news=is_news)
+            text, is_alarming = _qualify_goal(state, outlook, row.name, row.word)
+            is_news = is_alarming or not describe_service(state)
+            row = replace(row, qualified=(text, "bad" if is_alarming else "warn"), is_news=is_news)
         found.append(row)
     return found
 
 
-def _qualify_goal(state: State, outlook: Outlook, name: str, word: str) -> Cell:
+def _qualify_goal(state: State, outlook: Outlook, name: str, word: str) -> tuple[str, bool]:
+    """Return a stuck goal's verdict with its circumstances, and whether it is shown in red."""
     if waiting := list_unanswerable(state, outlook):
-        return f"{word} for {_name_requests(waiting)}", "bad"
-    if name in outlook.partial and name not in outlook.detected:
-        return f"waits only for {node_list(list_cut_off(state))} (cut off)", "warn"
+        return f"{word} for {_name_requests(waiting)}", True
     if name in outlook.detected:
-        return f"{word} until the failure detector reports", "warn"
+        return f"{word} until the failure detector reports", False
+    if name in outlook.partial:
+        return f"waits only for {node_list(list_cut_off(state))} (cut off)", False
     if faults := _describe_faults(state):
-        return f"{word} while {faults}", "warn"
-    return word, "bad"
+        return f"{word} while {faults}", False
+    return word, True
 
 
 def _name_requests(requests: Sequence[ClientRequest]) -> str:
@@ -59,14 +61,16 @@ def list_unanswerable(state: State, outlook: Outlook) -> list[ClientRequest]:
 
     Unless a goal is stuck, a fault must be in a request's way: it may only wait for its turn.
     """
-    waiting = [(each.pid, each.input) for each in outlook.unanswered]
-    stuck = not STUCK.isdisjoint(outlook.words.values())
+    unanswered = [(each.pid, each.input) for each in outlook.unanswered]
+    is_stuck = not STUCK.isdisjoint(outlook.words.values())
     found = []
-    for each in state.requests:
-        if each.pending and (each.pid, each.input) in waiting:
-            outcome = request_outcome(each, state)
-            waits = outcome.sign == "…" or (outcome.sign == "?" and each.pid in state.world.down)
-            found += [each] if waits and (stuck or outcome.obstructed) else []
+    for request in state.requests:
+        if request.pending and (request.pid, request.input) in unanswered:
+            outcome = request_outcome(request, state)
+            awaits_recovery = outcome.fate == "unknown" and request.pid in state.world.down
+            is_waiting = outcome.fate == "pending" or awaits_recovery
+            if is_waiting and (is_stuck or outcome.obstructed):
+                found.append(request)
     return found
 
 
@@ -76,27 +80,34 @@ def list_notes(state: State, outlook: Outlook) -> list[Cell]:
     waiting = list_unanswerable(state, outlook)
     if waiting and STUCK.isdisjoint(outlook.words.values()):
         notes.append((f"⊘ {_name_requests(waiting)} cannot be answered", "bad"))
-    return [*notes, (service, "warn")] if (service := describe_service(state, waiting)) else notes
+    if service := describe_service(state, waiting):
+        notes.append((service, "warn"))
+    return notes
 
 
 def _describe_faults(state: State) -> str:
     world = state.world
-    partition = partition_of(state.world)
-    down = [pid for pid in world.rules.pids if pid in world.down]
-    apart = list_cut_off(state)
-    network = "the network is split" if partition.split else "a link is cut" if world.cuts else ""
-    facts = _state_of(apart, CUT_OFF_LABEL) or network, _state_of(down, "down")
-    return " and ".join(fact for fact in facts if fact)
+    facts = []
+    if cut_off := list_cut_off(state):
+        facts.append(_state_that(cut_off, CUT_OFF_LABEL))
+    elif partition_of(world).split:
+        facts.append("the network is split")
+    elif world.cuts:
+        facts.append("a link is cut")
+    if down := [pid for pid in world.rules.pids if pid in world.down]:
+        facts.append(_state_that(down, "down"))
+    return " and ".join(facts)
 
 
 def list_cut_off(state: State) -> list[Pid]:
+    """Return the running nodes whose side of a partition has fewer servers than another."""
     world = state.world
-    labels = partition_of(state.world).labels
-    return [p for p in world.rules.pids if labels.get(p) == CUT_OFF_LABEL and p not in world.down]
+    cut_off = partition_of(world).cut_off
+    return [pid for pid in world.rules.pids if pid in cut_off and pid not in world.down]
 
 
-def _state_of(pids: Sequence[Pid], words: str) -> str:
-    return f"{node_list(pids)} {'are' if pids[1:] else 'is'} {words}" if pids else ""
+def _state_that(pids: Sequence[Pid], condition: str) -> str:
+    return f"{node_list(pids)} {'is' if len(pids) == 1 else 'are'} {condition}"
 
 
 def describe_service(state: State, unanswerable: Sequence[ClientRequest] = ()) -> str:
@@ -105,48 +116,70 @@ def describe_service(state: State, unanswerable: Sequence[ClientRequest] = ()) -
     This needs no lookahead, so it reads the same while the cluster runs and while it is paused.
     Only a side that can no longer answer the request that it once did is left out.
     """
-    world = state.world
     partition = partition_of(state.world)
-    proofs = {side: found for side in partition.sides if (found := _find_proof(state, side))}
-    proofs = {side: p for side, p in proofs.items() if not _is_outdated(p, unanswerable)}
-    if not partition.split or not proofs:
+    if not partition.split:
         return ""
-    first, *others = proofs
-    one, many = SERVICE_VERBS.get(
-        type(proofs[first].reply).__name__, ("answers requests", "answer requests")
-    )
-    servers = list_servers(world)
-    if others:
-        every = len(proofs) == len(partition.sides) == 2
-        subject = "both sides" if every else join_words(map(node_list, proofs))
-        return f"{subject} {many}"
-    if 2 * len(servers.intersection(first)) > len(servers):
-        serves = f"the majority {one}"
+    answered: dict[tuple[Pid, ...], ClientRequest] = {}
+    for side in partition.sides:
+        request = _find_answered(state, side)
+        if request is not None and not _is_outdated(request, unanswerable):
+            answered[side] = request
+    if not answered:
+        return ""
+    side, request = next(iter(answered.items()))
+    if len(answered) == 1:
+        return _describe_serving_side(state, side, request)
+    subject = "both sides" if len(partition.sides) == 2 else join_words(map(node_list, answered))
+    _, plural = _find_service_verbs(request)
+    return f"{subject} {plural}"
+
+
+def _describe_serving_side(state: State, side: Sequence[Pid], request: ClientRequest) -> str:
+    """Say "the majority commits; p3 is cut off" of the only side that has answered a request."""
+    singular, plural = _find_service_verbs(request)
+    servers = list_servers(state.world)
+    if 2 * len(servers.intersection(side)) > len(servers):
+        serves = f"the majority {singular}"
     else:
-        serves = f"{node_list(first)} {many if first[1:] else one}"
-    apart = [p for p in list_cut_off(state) if p not in first]
-    replies = proofs[first].replies
-    # Only a node that would give the same reply can be behind.
-    roles = {type(world.nodes[pid]) for pid in replies}
-    rule = reply_rule(next(iter(replies.values())).output)
-    behind = rule and rule.anywhere and all(type(world.nodes[pid]) in roles for pid in apart)
-    rest = _state_of(apart, f"{CUT_OFF_LABEL} and behind" if behind else CUT_OFF_LABEL)
-    return f"{serves}; {rest}" if rest else serves
+        serves = f"{node_list(side)} {singular if len(side) == 1 else plural}"
+    others = [pid for pid in list_cut_off(state) if pid not in side]
+    if not others:
+        return serves
+    is_behind = _would_reply_too(state, others, request)
+    condition = f"{CUT_OFF_LABEL} and behind" if is_behind else CUT_OFF_LABEL
+    return f"{serves}; {_state_that(others, condition)}"
 
 
-def _is_outdated(proof: ClientRequest, unanswerable: Sequence[ClientRequest]) -> bool:
-    later = (each for each in unanswerable if each.step > proof.step and each.pid == proof.pid)
-    return any(type(each.input) is type(proof.input) for each in later)
+def _find_service_verbs(request: ClientRequest) -> tuple[str, str]:
+    return SERVICE_VERBS.get(type(request.reply).__name__, ("answers requests", "answer requests"))
 
 
-def _find_proof(state: State, side: Sequence[Pid]) -> ClientRequest | None:
+def _would_reply_too(state: State, pids: Sequence[Pid], request: ClientRequest) -> bool:
+    """Check whether these nodes would give a request's reply as well, if they heard of it."""
+    nodes = state.world.nodes
+    replying_roles = {type(nodes[pid]) for pid in request.replies}
+    rule = reply_rule(next(iter(request.replies.values())).output)
+    return bool(rule and rule.anywhere) and all(type(nodes[pid]) in replying_roles for pid in pids)
+
+
+def _is_outdated(answered: ClientRequest, unanswerable: Sequence[ClientRequest]) -> bool:
+    """Check whether a later request of the same kind to the same node cannot be answered."""
+    later = (each for each in unanswerable if each.step > answered.step)
+    return any(
+        each.pid == answered.pid and type(each.input) is type(answered.input) for each in later
+    )
+
+
+def _find_answered(state: State, side: Sequence[Pid]) -> ClientRequest | None:
     """Return a request that a side has answered by itself, unless it may since have lost that
     ability: a node is down or a link is cut there, or a later request has failed.
     """
-    beyond = {pid for other in partition_of(state.world).sides for pid in other} - {*side}
-    own = (r for r in state.requests[::-1] if r.pid in side and r.apart == beyond and r.reply)
-    last = next(own, None)
-    inner_cut = any(src in side and dst in side for src, dst in state.world.cuts)
-    if last is None or inner_cut or not state.world.down.isdisjoint(side):
+    world = state.world
+    has_inner_cut = any(src in side and dst in side for src, dst in world.cuts)
+    if has_inner_cut or not world.down.isdisjoint(side):
         return None
-    return last if last.reply and not is_refused(last.reply) else None
+    other_sides = {pid for each in partition_of(world).sides for pid in each} - {*side}
+    for request in reversed(state.requests):
+        if request.pid in side and request.apart == other_sides and request.reply:
+            return None if is_refused(request.reply) else request
+    return None

@@ -1,4 +1,9 @@
-"""The outcome of each client request, one line per request."""
+"""The outcome of each client request, one line per request.
+
+A request is discarded, ignored, answered or still unanswered. For an unanswered one, the line also
+says what it waits for. No protocol reports that, so it is inferred from the state: if the request
+has a payload, from the nodes and messages that hold it, and otherwise from whom its node can reach.
+"""
 
 from __future__ import annotations
 
@@ -21,63 +26,120 @@ from playground.session.state import State
 from playground.text.elision import elide, elide_line
 from playground.text.notation import to_snake_case
 from playground.text.signatures import format_labelled
-from playground.text.styled_text import Line, line, make_visible, pad, width
+from playground.text.styled_text import Cell, Line, line, make_visible, pad, width
 from playground.values import naturally, parts_of
+from playground.views.event_text import event_text, is_refusal
+from playground.views.grouping import group_by
 from playground.views.partitions import CUT_OFF_LABEL, node_list, partition_of
 from playground.views.trace import last_condition, parse_source, trace_handlers
-from playground.views.view import event_text, group_by, is_refusal
 from playground.views.violation import find_violation
 
 MAX_SCANNED_MESSAGES = 500
 """The maximum number of messages in flight to scan when checking whether a request was lost."""
 
 
+Fate = Literal["succeeded", "failed", "futile", "unverified", "no reply", "unknown", "pending"]
+"""What became of a request.
+
+futile      it changed nothing, or came after the decision
+unverified  it was answered, but some property is violated
+no reply    none is to be expected
+unknown     its node has crashed or moved on, and it may or may not have taken effect
+"""
+
+FATE_MARKS: dict[Fate, Cell] = {
+    "succeeded": ("✓", "good"),
+    "failed": ("✗", "bad"),
+    "futile": ("–", "warn"),
+    "unverified": ("·", ""),
+    "no reply": ("·", "dim"),
+    "unknown": ("?", "warn"),
+    "pending": ("…", "warn"),
+}
+
+
 class RequestOutcome(NamedTuple):
-    sign: Literal["✓", "✗", "–", "·", "?", "…"]
+    fate: Fate
     text: str
-    tag: str
     obstructed: bool = False  # a crash or a partition is in its way
+
+    @property
+    def sign(self) -> str:
+        return FATE_MARKS[self.fate][0]
+
+    @property
+    def tag(self) -> str:
+        return FATE_MARKS[self.fate][1]
 
 
 def request_outcome(request: ClientRequest, state: State, again_key: str = "") -> RequestOutcome:
     """Describe what became of a request. `again_key` is offered if the protocol runs only once."""
     pid = request.pid
     if request.discarded:
-        return RequestOutcome("✗", f"discarded: {pid} cannot handle it", "bad")
+        return RequestOutcome("failed", f"discarded: {pid} cannot handle it")
     offer = f"; {again_key} starts again" if again_key and _is_over(request, state) else ""
-    earlier = f"already {_format_reply(request.decided)}" if request.decided is not None else ""
-    if request.ignored is not None:
-        why = earlier or _explain_ignored(request.ignored, pid, request.input)
-        if why or not expects_reply(request.input):
-            return RequestOutcome(
-                "–", f"ignored: {why or f'nothing changed at {pid}'}{offer}", "warn"
-            )
-        if request.reply is None:  # if it asked for the default value, it may still be answered
-            return RequestOutcome("–", f"changed nothing at {pid}{offer}", "warn")
+    if futility := _describe_futility(request, state):
+        return RequestOutcome("futile", futility + offer)
     if request.reply is not None:
         return _judge_replies(request, request.reply, state, offer)
-    if earlier and pid in state.decisions:
-        return RequestOutcome("–", f"too late: {earlier}{offer}", "warn")
     if not expects_reply(request.input):
-        return RequestOutcome("·", "no reply expected", "dim")
+        return RequestOutcome("no reply", "no reply expected")
     if not can_be_answered(request, state.world):
-        return RequestOutcome("·", "submitted; this protocol outputs no Decision as a reply", "dim")
+        return RequestOutcome("no reply", "submitted; this protocol outputs no Decision as a reply")
     if request.abandoned:
         why = f"{pid} crashed" if request.crashed else f"{pid} started another request"
-        return RequestOutcome("?", f"outcome unknown: {why}", "warn")
+        return RequestOutcome("unknown", f"outcome unknown: {why}")
+    return _find_obstacle(request, state) or RequestOutcome(
+        "pending", _describe_wait(request, state)
+    )
+
+
+def _describe_futility(request: ClientRequest, state: State) -> str:
+    """Say why a request was ignored or came too late, or return "" if it was not."""
+    pid = request.pid
+    earlier = _describe_earlier_decision(request)
+    if request.ignored is not None:
+        if why := earlier or _explain_ignored(request.ignored, pid, request.input):
+            return f"ignored: {why}"
+        if not expects_reply(request.input):
+            return f"ignored: nothing changed at {pid}"
+        if request.reply is None:  # if it asked for the default value, it may still be answered
+            return f"changed nothing at {pid}"
+    if request.reply is None and earlier and pid in state.decisions:
+        return f"too late: {earlier}"
+    return ""
+
+
+def _describe_earlier_decision(request: ClientRequest) -> str:
+    return "" if request.decided is None else f"already {_format_reply(request.decided)}"
+
+
+def _find_obstacle(request: ClientRequest, state: State) -> RequestOutcome | None:
+    """Return what has stopped an unanswered request, or None if nothing is known to."""
+    pid = request.pid
     field = payload_field(request.input)
-    if field and (stuck := _stuck_outcome(getattr(request.input, field), state)):
-        return stuck
-    if request.crashed and not field:
-        return RequestOutcome("?", f"no reply: {pid} crashed", "warn")
-    if why := _unreachable_nodes(state).get(pid, ""):
-        return RequestOutcome("…", f"pending: {pid} is {why}", "warn", True)
+    if field:
+        if stuck := _locate_payload(getattr(request.input, field), state):
+            return stuck
+    elif request.crashed:
+        return RequestOutcome("unknown", f"no reply: {pid} crashed")
+    if why := _unreachable_nodes(state).get(pid):
+        return _report_obstruction(f"{pid} is {why}")
     if not field and (peers := _unreachable_receivers(pid, state)):
-        return RequestOutcome("…", f"pending: {pid} cannot reach {node_list(peers)}", "warn", True)
-    if earlier:
-        return RequestOutcome("…", f"pending: {earlier} elsewhere", "warn")
-    idle = not (state.flights or state.world.timers or state.world.rules.model.timing == "rounds")
-    return RequestOutcome("…", "pending, and nothing is under way" if idle else "pending", "warn")
+        return _report_obstruction(f"{pid} cannot reach {node_list(peers)}")
+    return None
+
+
+def _report_obstruction(why: str) -> RequestOutcome:
+    return RequestOutcome("pending", f"pending: {why}", obstructed=True)
+
+
+def _describe_wait(request: ClientRequest, state: State) -> str:
+    if earlier := _describe_earlier_decision(request):
+        return f"pending: {earlier} elsewhere"
+    world = state.world
+    is_under_way = state.flights or world.timers or world.rules.model.timing == "rounds"
+    return "pending" if is_under_way else "pending, and nothing is under way"
 
 
 def _judge_replies(
@@ -87,18 +149,18 @@ def _judge_replies(
     rule = reply_rule(first)
     traitors = state.world.corrupt | state.world.rules.traitors
     if rule and rule.final and (split := _describe_split(request, traitors)):
-        return RequestOutcome("✗", f"split: {split}", "bad")
+        return RequestOutcome("failed", f"split: {split}")
     replies = _format_replies(request, traitors)
     violation = find_violation(state)
     if violation and any(request.replies.get(pid) == record for pid, record in violation.results):
         violated = make_visible(violation.caption)
-        return RequestOutcome("✗", f"{replies}, which violates {violated}", "bad")
+        return RequestOutcome("failed", f"{replies}, which violates {violated}")
     if is_refused(first):
-        return RequestOutcome("✗", replies, "bad")
+        return RequestOutcome("failed", replies)
     whose = " (this or an equal request)" if request.shared else ""
     if state.broken:  # a property reports only its first violation, so this reply may be wrong too
-        return RequestOutcome("·", replies + whose + offer, "")
-    return RequestOutcome("✓", replies + whose + offer, "good")
+        return RequestOutcome("unverified", replies + whose + offer)
+    return RequestOutcome("succeeded", replies + whose + offer)
 
 
 def is_refused(reply: Output) -> bool:
@@ -122,13 +184,14 @@ def _is_over(request: ClientRequest, state: State) -> bool:
 
     If no decision is declared final, the node's only one must have answered this kind of request.
     """
-    only = state.decisions.get(request.pid)
-    if request.decided is not None or request.ignored is None or only is None:
-        return request.decided is not None
-    return only == state.latest[request.pid] and any(
-        (old.pid, type(old.input), old.reply) == (request.pid, type(request.input), only.output)
-        for old in state.requests
-        if old is not request
+    if request.decided is not None:
+        return True
+    first = state.decisions.get(request.pid)
+    if request.ignored is None or first is None or first != state.latest[request.pid]:
+        return False
+    others = (old for old in state.requests if old is not request and old.pid == request.pid)
+    return any(
+        type(old.input) is type(request.input) and old.reply == first.output for old in others
     )
 
 
@@ -144,8 +207,9 @@ def request_lines(
     widest = max(map(width, names), default=0)
     lines = []
     for request, name in zip(shown, names, strict=True):
-        sign, text, tag, _ = request_outcome(request, state, again_key)
-        cells = line((f"{sign} ", tag), pad(name, widest + 2), (text, tag))
+        outcome = request_outcome(request, state, again_key)
+        tag = outcome.tag
+        cells = line((f"{outcome.sign} ", tag), pad(name, widest + 2), (outcome.text, tag))
         lines.append((request.pid, elide_line(cells, columns)))
     return lines
 
@@ -159,8 +223,9 @@ def _explain_ignored(world: World, pid: Pid, asked: Input) -> str:
     guards = parse_source(calls[-1].code).guards
     tested = [guards[number].source for number in calls[-1].lines if number in guards][-1]
     names = re.findall(r"\bself\.(\w+)", tested)
+    calls_method = re.search(r"\bself\.[\w.]+\(", tested)
     facts = [f"{n} = {format_labelled(v)}" for n, v, _ in variables(world.nodes[pid]) if n in names]
-    if not facts or len(calls) > 1 or re.search(r"\bself\.[\w.]+\(", tested):
+    if not facts or len(calls) > 1 or calls_method:
         return f"nothing changed at {pid}"  # the reason may lie in a layer or a method
     return make_visible(f"{pid} has {', '.join(facts)}")
 
@@ -198,9 +263,10 @@ def _format_value(output: Output) -> str:
 
 
 def _unreachable_nodes(state: State) -> dict[Pid, str]:
-    labels = partition_of(state.world).labels
-    isolated = {pid: label for pid, label in labels.items() if label == CUT_OFF_LABEL}
-    return isolated | dict.fromkeys(state.world.down, "down")
+    """Return the nodes that are down or cut off, each with the words for that."""
+    world = state.world
+    cut_off = dict.fromkeys(partition_of(world).cut_off, CUT_OFF_LABEL)
+    return cut_off | dict.fromkeys(world.down, "down")
 
 
 def _unreachable_receivers(pid: Pid, state: State) -> list[Pid]:
@@ -212,8 +278,11 @@ def _unreachable_receivers(pid: Pid, state: State) -> list[Pid]:
     return naturally(receivers) if blocked else []
 
 
-def _stuck_outcome(payload: Any, state: State) -> RequestOutcome | None:
-    """Report a command that is stuck on unreachable nodes or in flight, or that has been lost."""
+def _locate_payload(payload: Any, state: State) -> RequestOutcome | None:
+    """Report a command that is stuck on unreachable nodes or in flight, or that has been lost.
+
+    Return None if a reachable node or a timer holds it, or there are too many messages to tell.
+    """
     world = state.world
     unreachable = _unreachable_nodes(state)
     holders = []
@@ -224,23 +293,28 @@ def _stuck_outcome(payload: Any, state: State) -> RequestOutcome | None:
             holders.append(pid)
     if holders:
         why = " or ".join(sorted({unreachable[pid] for pid in holders}))
-        return RequestOutcome("…", f"pending: only at {node_list(holders)} ({why})", "warn", True)
+        return _report_obstruction(f"only at {node_list(holders)} ({why})")
     in_timer = any(_contains(timer, payload) for _, timer in world.timers)
     if in_timer or len(state.flights) > MAX_SCANNED_MESSAGES:
         return None
+    return _locate_in_flight(payload, state)
+
+
+def _locate_in_flight(payload: Any, state: State) -> RequestOutcome:
+    """Report a command that no node holds."""
     carriers = [f for f in state.in_flight() if _contains(f.envelope.message, payload)]
     if not carriers:
-        return RequestOutcome("✗", "lost: no node or message holds it", "bad")
+        return RequestOutcome("failed", "lost: no node or message holds it")
     reasons = [why_not_deliverable(state, flight) for flight in carriers]
     if not all(reasons):
-        return RequestOutcome("…", "pending: only in messages in flight", "warn")
+        return RequestOutcome("pending", "pending: only in messages in flight")
     kind = type(carriers[0].envelope.message).__name__
-    return RequestOutcome("…", f"pending: stuck in {kind}, {reasons[0]}", "warn", True)
+    return _report_obstruction(f"stuck in {kind}, {reasons[0]}")
 
 
 @lru_cache(maxsize=1024)
 def _contains(value: Any, payload: Any) -> bool:
-    """The result is cached, because most steps leave a log unchanged."""
+    """Search a value at any depth. The result is cached, as most steps leave a log unchanged."""
     stack = [value]
     while stack:
         part = stack.pop()

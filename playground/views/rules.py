@@ -1,4 +1,9 @@
-"""The rules that a run follows, and how it departs from them."""
+"""The rules that a run follows, and how it departs from them.
+
+A protocol's docstring may state numbered rules. Each role of a run belongs to one such protocol:
+the run's own, or one that it extends or uses as a layer. That gives a *sheet* for each protocol.
+A *departure* is code that its rules do not describe: a subclass, a known bug or a user's change.
+"""
 
 from __future__ import annotations
 
@@ -20,6 +25,7 @@ from playground.text.styled_text import Line, line, make_visible, style_prose
 from playground.values import text
 
 MAX_NAMED_MEMBERS = 4
+"""The members of a subclass that a sentence names before it counts the others."""
 
 
 class RuleSheet(NamedTuple):
@@ -56,29 +62,38 @@ def collect_sheets(session: Session, discreet: bool, subject: str = "This run") 
 
     A `discreet` sheet names a known bug without describing it, which might answer a question.
     """
-    own = session.protocol.module
-    sheets = []
-    for module, roles in _group_roles(session).items():
-        rules = _read_module_rules(module)
-        assert rules is not None, "roles are grouped by the modules that have rules"
-        ways = [] if module is own else [*_describe_subclasses(roles, module, session.bug)]
-        announcement = ""
-        if session.bug and any(issubclass(role, session.bug.role) for role in roles):
-            ways += _describe_bug(session.bug, discreet)
-            announcement = _announce_bug(session.bug, discreet, subject)
-        elif session.changes:  # a later one of several
-            selected = (c for c in session.changes if any(issubclass(r, c.role) for r in roles))
-            ways += [_describe_overrides(change.own) for change in selected]
-        departures = [add_full_stop(f"{subject} departs from these rules: {way}") for way in ways]
-        briefly = [*departures[:-1], announcement] if announcement else departures
-        settings = []
-        if module is own and (options := _list_unstated_options(session, rules)):
-            listed = join_words(options)
-            settings.append(f"{subject} sets {listed}, which may vary these rules.")
-        title = _read_short_title(module)
-        remarks = map(tuple, (departures, settings, briefly))
-        sheets.append(RuleSheet(name_module(module), title, rules, *remarks))
-    return sheets
+    return [
+        _make_sheet(session, module, roles, discreet, subject)
+        for module, roles in _group_roles(session).items()
+    ]
+
+
+def _make_sheet(
+    session: Session, module: ModuleType, roles: Sequence[type[Role]], discreet: bool, subject: str
+) -> RuleSheet:
+    rules = _read_module_rules(module)
+    assert rules is not None, "roles are grouped by the modules that have rules"
+    is_own = module is session.protocol.module
+
+    def runs(variant: type) -> bool:
+        return any(issubclass(role, variant) for role in roles)
+
+    differences = [] if is_own else [*_describe_subclasses(roles, module, session.bug)]
+    announcement = ""
+    if session.bug and runs(session.bug.role):
+        differences += _describe_bug(session.bug, discreet)
+        announcement = _announce_bug(session.bug, discreet, subject)
+    else:  # `session.bug` has the role of only the first of several changes
+        differences += [_describe_overrides(c.own) for c in session.changes if runs(c.role)]
+    opening = f"{subject} departs from these rules"
+    departures = tuple(add_full_stop(f"{opening}: {each}") for each in differences)
+    # The bug is the last departure, and the announcement takes its place.
+    briefly = (*departures[:-1], announcement) if announcement else departures
+    settings: tuple[str, ...] = ()
+    if is_own and (options := _list_unstated_options(session, rules)):
+        settings = (f"{subject} sets {join_words(options)}, which may vary these rules.",)
+    title = _read_short_title(module)
+    return RuleSheet(name_module(module), title, rules, departures, settings, briefly)
 
 
 def collect_lane_sheets(sessions: dict[str, Session], discreet: bool) -> list[RuleSheet]:

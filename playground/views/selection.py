@@ -11,8 +11,8 @@ from playground.session.live import LiveSchedule
 from playground.session.schedule import why_not_deliverable
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import SessionAction
+from playground.views.grouping import group_by
 from playground.views.message_filter import MessageFilter
-from playground.views.view import group_by
 
 Target = int | Pid | Fire
 """Something that can be selected: a message by its key, a node, or a timer."""
@@ -65,6 +65,7 @@ class Selection:
         self._skip_to_deliverable()
 
     def _skip_to_deliverable(self) -> None:
+        """Move on to a message that can be delivered, wrapping around at the end. Stay if none."""
         count = min(len(self.keys), len(self.passable))
         for index in chain(range(self.index, count), range(min(self.index, count))):
             if why_not_deliverable(self.state, self.state.flights[self.keys[index]]) is None:
@@ -107,8 +108,8 @@ class Selection:
         if here is not None and here in self.state.flights:
             later = (index for index, key in enumerate(self.keys) if key > here)
             self.index = self.keys.index(here) if here in self.keys else next(later, len(self.keys))
-        elif self.index >= len(self.passable) > 0 and here is not None and not self.is_filtered:
-            self.index -= self.index == len(self.passable)  # stay among the deliverable ones
+        elif here is not None and not self.is_filtered and self.index == len(self.passable):
+            self.index -= 1  # the last passable message has gone; do not slip into the blocked ones
         self.index = max(min(self.index, len(self.keys) - 1), 0)
 
     # ---- the current message, node or timer
@@ -125,20 +126,31 @@ class Selection:
     @property
     def action(self) -> SessionAction | None:
         """The step other than a delivery that `enter` takes: the selected timer or the due step."""
-        return self.timer or (None if self.node or self._by_hand or self.marks else self.due)
+        if self.timer:
+            return self.timer
+        has_chosen = self.node or self._by_hand or self.marks
+        return None if has_chosen else self.due
 
     @property
     def target(self) -> Target | None:
         """What `enter` acts on, if the stage draws it."""
         action = self.action
-        return action if isinstance(action, Fire) else None if action else self.node or self.key
+        if action is None:
+            return self.node or self.key
+        return action if isinstance(action, Fire) else None
 
     def select(self, target: Target | None) -> None:
         """Select a node, a timer or a listed message; None returns to the current message."""
-        self.timer = target if isinstance(target, Fire) else None
-        self.node = self.timer.pid if self.timer else target if isinstance(target, str) else None
-        self._by_hand = isinstance(target, int) and target in self.keys
-        if isinstance(target, int) and self._by_hand:
+        self.timer = None
+        self.node = None
+        self._by_hand = False
+        if isinstance(target, Fire):
+            self.timer = target
+            self.node = target.pid
+        elif isinstance(target, str):
+            self.node = target
+        elif target is not None and target in self.keys:
+            self._by_hand = True
             self.index = self.keys.index(target)
 
     def move(self, by: int) -> None:
@@ -208,7 +220,9 @@ def _update_keys(keys: list[int], before: State, now: State) -> list[int]:
     flights = now.flights
     if now.world.rules.model.fifo:  # an edited message has a new key, but keeps its place
         return [flight.key for flight in now.in_flight()]
-    if len(flights) < MAX_SORTED_MESSAGES or not 0 <= now.keys - before.keys <= len(flights) // 4:
+    # Keys are given out in order. After an undo or a long jump, little of the old list is of use.
+    is_adjacent = 0 <= now.keys - before.keys <= len(flights) // 4
+    if len(flights) < MAX_SORTED_MESSAGES or not is_adjacent:
         return sorted(flights)
     new = [key for key in range(before.keys, now.keys) if key in flights]
     if keys and keys[0] not in flights and len(keys) - 1 + len(new) == len(flights):

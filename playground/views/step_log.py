@@ -1,4 +1,9 @@
-"""The steps of a session with the context that diagrams need, replayed and cached on demand."""
+"""The steps of a session with the context that diagrams need, replayed and cached on demand.
+
+A history stores only actions and some states, so a step's record takes a replay. One replay covers
+the neighbouring steps too, since a diagram scrolls. The cache is keyed by the branch that owns a
+step, so branches share their common past, and an undo invalidates nothing.
+"""
 
 from __future__ import annotations
 
@@ -151,6 +156,7 @@ class StepLog:
         return self._states[owner(step), step]
 
     def _is_late(self, step: int, moment: DiagramStep) -> bool:
+        """Check whether a round ended, or a newer message overtook this one, while it travelled."""
         cause = moment.cause
         dst = moment.event.dst
         if cause is None or moment.event.action is not StepVerb.DELIVER:
@@ -214,6 +220,7 @@ class StepLog:
                 flight = before.flights.get(key)
                 return self._sending_step(flight) if flight else None
             case ReplayMessage(number):
+                # Messages are numbered in order, so find the first state that has this many.
                 history = self._session.history
                 return bisect_left(range(before.step), number, key=lambda n: history.at(n).numbers)
         return None
@@ -225,8 +232,8 @@ class StepLog:
         crashed node.
         """
         action = self._session.history.action(flight.step) if flight.step else None
-        cut_short = isinstance(action, CrashInStep) and action.pid != flight.envelope.src
-        return flight.step - cut_short
+        other_has_crashed = isinstance(action, CrashInStep) and action.pid != flight.envelope.src
+        return flight.step - 1 if other_has_crashed else flight.step
 
     def orders(self, here: int, steps: range) -> dict[int, Order]:
         """Return the causal order of each of `steps` relative to step `here`."""
@@ -244,19 +251,18 @@ class StepLog:
             return self[step].cause or None
         history = self._session.history
         before, after = history.at(step - 1), history.at(step)
+        sent_keys = range(before.keys, after.keys)
+        sent_numbers = range(before.numbers + 1, after.numbers + 1)
         for n, code in enumerate(history.codes(step, len(self)), step + 1):
-            if code >= 0:
-                key = history.key(code)
-            else:
-                match history.decode(code):
-                    case EditInFlight(key):
-                        pass
-                    case ReplayMessage(number) if before.numbers < number <= after.numbers:
-                        return n
-                    case _:
-                        continue
-            if before.keys <= key < after.keys:
-                return n
+            if code >= 0:  # a `MessageAction`, the usual case, which needs no decoding
+                if history.key(code) in sent_keys:
+                    return n
+                continue
+            match history.decode(code):
+                case EditInFlight(key) if key in sent_keys:
+                    return n
+                case ReplayMessage(number) if number in sent_numbers:
+                    return n
         return None
 
     def clock(self, step: int) -> Vector | None:

@@ -2,6 +2,10 @@
 
 If it is too wide, an ellipsis replaces the oldest bars. Bars marked "bad" or "warn" are dropped
 last, so that a violation and the operation it contradicts stay visible.
+
+The axis is not to scale: it keeps only the order of the bars' ends. They are placed from left to
+right, each in the first column that is after the previous end and leaves room for its bar's label.
+So bars overlap on the screen if they overlap in the run.
 """
 
 from __future__ import annotations
@@ -18,11 +22,17 @@ from playground.views.marks import add_symbol
 Point = tuple[float, int]
 """An event index and a tie-breaker, so that one bar ends before the next begins."""
 
+ENDS, BEGINS, ENDS_AT_ONCE = range(3)
+"""The tie-breakers. The last is for the end of a bar that began at the same event."""
+
 START_POINT: Point = (-inf, 0)
 END_POINT: Point = (inf, 0)
 
 SHORT_LABEL_LENGTH = 12
 """The width to which labels are clipped before a marked bar is dropped."""
+
+BAR_FRAME = len("├  ")
+"""The columns from a bar's start to its end that are not its label."""
 
 
 class PlacedBar(NamedTuple):
@@ -52,32 +62,37 @@ def timeline_lines(now: Timeline, then: Timeline, columns: int) -> Iterator[Line
 
 
 def _select_bars(lanes: Lanes, columns: int) -> list[list[PlacedBar]]:
-    """Return as many of the most important bars as fit."""
-    bars = [(y, n) for y, lane in enumerate(lanes) for n in range(len(lane))]
-    bars.sort(key=lambda at: _bar_priority(lanes[at[0]][at[1]]), reverse=True)
+    """Return as many of the most important bars as fit.
 
-    def spans(count: int, longest: int) -> list[list[PlacedBar]]:
+    More bars and longer labels never need less room, so both are found by bisection: first the
+    length at which the one or two marked bars fit, and then the number of bars at that length.
+    """
+    ranked = [(y, n) for y, lane in enumerate(lanes) for n in range(len(lane))]
+    ranked.sort(key=lambda at: _bar_priority(lanes[at[0]][at[1]]), reverse=True)
+
+    def place(count: int, longest: int) -> list[list[PlacedBar]]:
         kept: list[list[int]] = [[] for _ in lanes]
-        for y, n in sorted(bars[:count]):
+        for y, n in sorted(ranked[:count]):
             kept[y].append(n)
         return [[*_lane_spans(*each, longest)] for each in zip(lanes, kept, strict=True)]
 
-    def too_wide(count: int, longest: int) -> bool:
-        return max(_assign_columns(spans(count, longest)).values(), default=0) >= columns
+    def is_too_wide(count: int, longest: int) -> bool:
+        return max(_assign_columns(place(count, longest)).values(), default=0) >= columns
 
-    most = min(len(bars), max(columns, 1) * len(lanes))
-    if not too_wide(most, columns):
-        return spans(most, columns)
-    marked = max(sum(lanes[y][n].mark in ("bad", "warn") for y, n in bars[:2]), 1)
+    most = min(len(ranked), max(columns, 1) * len(lanes))
+    if not is_too_wide(most, columns):
+        return place(most, columns)
+    marked = [(y, n) for y, n in ranked[:2] if lanes[y][n].mark in ("bad", "warn")]
+    essential = max(len(marked), 1)
     lengths = range(SHORT_LABEL_LENGTH + 1, columns)
-    longest = SHORT_LABEL_LENGTH + bisect_left(
-        lengths, True, key=lambda each: too_wide(marked, each)
-    )
-    count = 1 + bisect_left(range(2, most), True, key=lambda each: too_wide(each, longest))
-    return spans(count, longest)
+    spare_length = bisect_left(lengths, True, key=lambda each: is_too_wide(essential, each))
+    longest = SHORT_LABEL_LENGTH + spare_length
+    further_bars = bisect_left(range(2, most), True, key=lambda each: is_too_wide(each, longest))
+    return place(1 + further_bars, longest)
 
 
 def _bar_priority(bar: Bar) -> tuple[bool, bool, float, int]:
+    """Rank marked bars highest, and then the bars that end latest."""
     return bar.mark == "bad", bar.mark == "warn", inf if bar.end is None else bar.end, bar.start
 
 
@@ -86,12 +101,13 @@ def _lane_spans(lane: Sequence[Bar], kept: Sequence[int], longest: int) -> Itera
     following = 0
     for n in (*kept, len(lane)):
         if n > following:
-            gap = (lane[following].start, 1) if following else START_POINT
+            gap = (lane[following].start, BEGINS) if following else START_POINT
             yield PlacedBar(gap, gap)
         if n < len(lane):
             bar = lane[n]
-            end = END_POINT if bar.end is None else max((bar.end, 0), (bar.start, 2))
-            yield PlacedBar((bar.start, 1), end, clip(add_symbol(bar.text, bar.mark), longest), bar)
+            end = END_POINT if bar.end is None else max((bar.end, ENDS), (bar.start, ENDS_AT_ONCE))
+            text = clip(add_symbol(bar.text, bar.mark), longest)
+            yield PlacedBar((bar.start, BEGINS), end, text, bar)
         following = n + 1
 
 
@@ -104,12 +120,16 @@ def _assign_columns(lanes: Sequence[Sequence[PlacedBar]]) -> dict[Point, int]:
             if span.bar:
                 ending.setdefault(span.end, []).append(span)
     places: dict[Point, int] = {}
-    x = -2
-    event = None
+    previous: Point | None = None
     for point in sorted(ending):
-        needed = (places[span.start] + width(span.text) + 3 for span in ending[point])
-        x = places[point] = max((x + (1 if point[0] == event else 2), *needed))
-        event = point[0]
+        if previous is None:
+            earliest = 0
+        else:
+            is_same_event = point[0] == previous[0]
+            earliest = places[previous] + (1 if is_same_event else 2)
+        label_ends = (places[span.start] + width(span.text) + BAR_FRAME for span in ending[point])
+        places[point] = max((earliest, *label_ends))
+        previous = point
     return places
 
 
@@ -135,6 +155,6 @@ def _draw_row(
         if bar is None:
             yield "…", "dim"
         else:
-            rest = "─" * (places[end] - places[start] - width(text) - 3)
+            rest = "─" * (places[end] - places[start] - width(text) - BAR_FRAME)
             tag = "now" if bar.mark in ("", "dim") and bar not in old else bar.mark
             yield f"├ {text} {rest}{'…' if bar.end is None else '┤'}", tag

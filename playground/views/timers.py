@@ -56,8 +56,12 @@ def timer_views(pid: Pid, before: State, now: State) -> tuple[TimerView, ...]:
 def timer_view(state: State, pid: Pid, timer: Timer, new: bool = False) -> TimerView:
     text = make_visible(describe(timer.bare))
     time = state.world.time
-    due = _deadline(state, pid, timer)
-    when = "" if time is None else "due" if time.is_due(pid, timer) else f"at {format_short(due)}"
+    if time is None:
+        when = ""
+    elif time.is_due(pid, timer):
+        when = "due"
+    else:
+        when = f"at {format_short(_deadline(state, pid, timer))}"
     fire = Fire(pid, timer)
     bar = _countdown_bar(state, pid, timer)
     return TimerView(fire, text, dotted(timer.path), when, new, spell(state, fire), bar)

@@ -1,4 +1,10 @@
-"""The code trace: which lines a step runs, in its handlers and in the helpers that they call."""
+"""The code trace: which lines a step runs, in its handlers and in the helpers that they call.
+
+The step runs under `sys.settrace`. A *handler* is a protocol's function that the engine calls
+through `run_on_copy`. A *helper* is a function that a traced one calls, if it is a role's method or
+lies in the same folder. Nothing else is traced. The result is a tree of `Call`s, in which a call
+site keeps only its last call, so a loop does not lengthen the listing.
+"""
 
 from __future__ import annotations
 
@@ -81,6 +87,7 @@ class _Tracer:
         self._calls: dict[FrameType, Call] = {}
 
     def enter(self, frame: FrameType, _event: str, _: Any) -> Any:
+        """Python calls this for each new frame. Return the frame's tracer, or None to skip it."""
         if frame not in self._calls:  # else a generator resumes
             call = self._enter_helper(frame) if self._stack else self._enter_handler(frame)
             if call is None:
@@ -159,9 +166,9 @@ def _read_source(code: CodeType, _file: str) -> Source:
         function = next(node for node in ast.walk(tree) if isinstance(node, ast.FunctionDef))
     except (OSError, SyntaxError, StopIteration, TokenError):
         return Source("", {}, {}, {})
-    ast.increment_lineno(function, first - 2)
+    ast.increment_lineno(function, first - 2)  # the source began in line 2 of what was parsed
     docstring = " ".join((ast.get_docstring(function) or "").split())
-    body = function.body[bool(docstring) :]
+    body = function.body[1:] if docstring else function.body
     if not body:
         return Source(docstring, {}, {}, {})
     margin = text[body[0].lineno - first][: body[0].col_offset]
@@ -172,13 +179,20 @@ def _read_source(code: CodeType, _file: str) -> Source:
 
 
 def _statement_spans(body: list[ast.stmt]) -> Iterator[tuple[int, range]]:
+    """Yield each line's number with its span (see `Source`), outer statements first."""
     for statement in body:
         for node in ast.walk(statement):
             if isinstance(node, ast.stmt):
-                end = node.subject if isinstance(node, ast.Match) else node
-                inner = getattr(node, "body", None)
-                span = range(node.lineno, inner[0].lineno if inner else (end.end_lineno or 0) + 1)
+                span = range(node.lineno, _find_end_of_head(node))
                 yield from ((number, span) for number in span)
+
+
+def _find_end_of_head(node: ast.stmt) -> int:
+    """Return the line after a simple statement, or after the head of a block."""
+    if block := getattr(node, "body", None):
+        return int(block[0].lineno)
+    last = node.subject if isinstance(node, ast.Match) else node
+    return (last.end_lineno or 0) + 1
 
 
 def list_calls(calls: Sequence[Call], name_first: bool = True) -> list[TraceLine]:
@@ -196,18 +210,25 @@ def _list_call(call: Call, shown: list[Call], whole: bool = False) -> Iterator[T
     body = parse_source(call.code)
     ran = {n for n in body.lines if not call.lines.keys().isdisjoint(body.spans[n])}
     for number, text in body.lines.items():
-        if whole or number in ran or (text.strip() == "else:" and number + 1 in ran):
+        is_taken_else = text.strip() == "else:" and number + 1 in ran  # it has no code of its own
+        if whole or number in ran or is_taken_else:
             yield TraceLine(text, number in ran, call.lines.get(number, ""))
         span = body.spans[number]
-        for (site, _), helper in call.helpers.items():
-            if number == span[-1] and site in span and helper not in shown:
-                shown.append(helper)
-                times = f" (call {helper.times})" if helper.times > 1 else ""
-                yield TraceLine(f"╭ {helper.name}{times}", False)
-                for each in _list_call(helper, shown):
-                    yield each._replace(text=NESTING_PREFIX + each.text)
+        if number == span[-1]:
+            yield from _list_helpers(call, span, shown)
     if call.truncated:
         yield TraceLine("(further calls are not traced)", False)
+
+
+def _list_helpers(call: Call, statement: range, shown: list[Call]) -> Iterator[TraceLine]:
+    """Yield the helpers that a statement called, unless already `shown`, and add them to that."""
+    for (site, _), helper in call.helpers.items():
+        if site in statement and helper not in shown:
+            shown.append(helper)
+            times = f" (call {helper.times})" if helper.times > 1 else ""
+            yield TraceLine(f"╭ {helper.name}{times}", False)
+            for each in _list_call(helper, shown):
+                yield each._replace(text=NESTING_PREFIX + each.text)
 
 
 def last_condition(call: Call) -> str:
@@ -217,7 +238,10 @@ def last_condition(call: Call) -> str:
     """
     body = parse_source(call.code)
     ran = [n for n in call.lines if body.lines.get(n, "").strip() != "return"]
-    at = next((i for i, n in reversed([*enumerate(ran)]) if call.lines[n]), None)
-    if at is None or any(n >= ran[at] + body.guards[ran[at]].rows for n in ran[at + 1 :]):
+    conditions = [n for n in ran if call.lines[n]]
+    if not conditions:
         return ""
-    return call.lines[ran[at]]
+    last = conditions[-1]
+    after_condition = last + body.guards[last].rows
+    went_on = any(n >= after_condition for n in ran[ran.index(last) + 1 :])
+    return "" if went_on else call.lines[last]

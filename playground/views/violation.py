@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from playground.session.state import BrokenProperty, State
 from playground.values import replace
-from playground.views.view import PropertyRow
+from playground.views.property_rows import PropertyRow
 
 Violation = BrokenProperty
 

@@ -6,7 +6,7 @@ from playground.core import Fire
 from playground.protocol.display import as_log
 from playground.text.styled_text import plain_text, width
 from playground.views.node_rows import VariableRow
-from playground.views.stage.cards import draw_body
+from playground.views.stage.cards import Overflow, draw_body
 from playground.views.timers import TimerView
 from playground.views.view import NodeView
 from tests.helpers import played
@@ -15,11 +15,21 @@ from tests.readability import card, make_scene
 PHASE = VariableRow("phase", "accept", stable=False, was="prepare-to-go")
 
 
-def body(*rows, columns=21, lines=8, detailed=False, up=True, rest="", role="proposer", **more):
+def body(
+    *rows,
+    columns=21,
+    lines=8,
+    detailed=False,
+    up=True,
+    rest="",
+    rest_bug="",
+    role="proposer",
+    **more,
+):
     scene = make_scene(played("consensus/paxos").state, detailed=detailed)
     view = NodeView("p2", role, up, rows, **more)
     scene.views = [view]
-    entries = draw_body(scene, view, rest, columns, lines)
+    entries = draw_body(scene, view, Overflow(rest, rest_bug), columns, lines)
     return [re.sub(" +▾", " ▾", plain_text(entry.cells)) for entry in entries]
 
 
@@ -74,9 +84,11 @@ def test_the_name_of_a_bug_gives_way_to_the_term_and_to_the_fields():
     both = {"rest": "term 2 · bug Forgetful", **buggy}
     assert body(columns=30, **both) == ["term 2", "(bug Forgetful)"]
     assert body(columns=15, lines=1, **both) == ["term 2 ▾1"]
-    assert body(log, rest="bug Forgetful", **buggy) == ["(bug Forgetful)", "log  A"]
-    assert body(log, rest="bug Forgetful", columns=12, **buggy) == ["(bug …)", "log  A"]
-    assert body(log, rest="bug Forgetful", lines=1, status_changed=True, **buggy) == ["log  A ▾1"]
+    assert body(log, rest_bug="bug Forgetful", **buggy) == ["(bug Forgetful)", "log  A"]
+    assert body(log, rest_bug="bug Forgetful", columns=12, **buggy) == ["(bug …)", "log  A"]
+    assert body(log, rest_bug="bug Forgetful", lines=1, status_changed=True, **buggy) == [
+        "log  A ▾1"
+    ]
 
 
 def test_a_small_card_keeps_the_bug_that_is_a_traitors_strategy():

@@ -118,7 +118,7 @@ def test_clients_that_reach_both_sides_do_not_hide_a_partition():
 
 def test_a_refused_request_is_marked():
     session = played("atm_bank", "ask atm Withdraw amount=9999", RUN)
-    assert request_outcome(session.state.requests[0], session.state)[:2] == ("✗", "declined")
+    assert request_outcome(session.state.requests[0], session.state)[:2] == ("failed", "declined")
 
 
 @pytest.mark.parametrize("n", [3, 7, 50])

@@ -70,7 +70,7 @@ def test_edits_are_counted() -> None:
 
 def test_landmarks_are_in_order_and_include_a_new_bookmark(session: Session) -> None:
     overview = Overview(session)
-    told = [(m.sign, m.what) for m in overview.landmarks()]
+    told = [(m.kind.sign, m.what) for m in overview.landmarks()]
     assert told[:6] == [
         ("✖", "a1 crashes"),
         ("═", "links are cut"),
@@ -80,10 +80,10 @@ def test_landmarks_are_in_order_and_include_a_new_bookmark(session: Session) -> 
         ("!", "forged from p2"),
     ]
     session.say("bookmark end")
-    assert ("⚑", "bookmark end") in [(m.sign, m.what) for m in overview.landmarks()]
+    assert ("⚑", "bookmark end") in [(m.kind.sign, m.what) for m in overview.landmarks()]
     session.say("goto 2")
     session.say("crash p1")
-    assert [m.sign for m in overview.landmarks()] == ["┴", "✖"]
+    assert [m.kind.sign for m in overview.landmarks()] == ["┴", "✖"]
 
 
 @pytest.mark.parametrize("size", ZOOM_LEVELS[1:])

@@ -54,7 +54,8 @@ def list_alarms(session):
 
 
 def list_outcomes(session):
-    return [request_outcome(each, session.state)[:2] for each in session.state.requests]
+    found = (request_outcome(each, session.state) for each in session.state.requests)
+    return [(outcome.sign, outcome.text) for outcome in found]
 
 
 def find_banner(session):

@@ -22,12 +22,12 @@ from playground.protocol.accidents.sources import parse_python
 from playground.protocol.model import Assumption
 from playground.session.session import Session
 from playground.session.simulate import Plan, run
-from playground.text.english import join_words
 from playground.text.errors import BadInput
 from playground.text.native import to_json
-from playground.text.notation import describe_type, fields_of, to_snake_case
+from playground.text.notation import describe_type, fields_of
 from playground.text.property_names import short_titles
 from playground.values import text
+from playground.views.explain.model_text import name_group
 
 
 @dataclass(frozen=True)
@@ -123,7 +123,7 @@ class ProtocolPage:
         model = {name: to_json(value) for name, value in vars(self.model).items()}
         among = self.model.among and self.model.among.__name__
         if groups := self.model.fixed_groups:
-            model["groups"] = {_name_group(nodes): most for nodes, most in groups.items()}
+            model["groups"] = {name_group(nodes): most for nodes, most in groups.items()}
         report = asdict(self)
         del report["bug_search"], report["unused"]
         return {**report, "model": {**model, "among": among}, **self.unused.report()}
@@ -219,12 +219,18 @@ def _ordered_events(
     vocabulary = Event.__module__  # the base classes, unless a role handles one
     events = [e for e in protocol.events.values() if e.__module__ != vocabulary or e in handled]
     events = [e for e in events if e not in (Signed, Tagged)]  # wrappers, not events of their own
-    for role, names in senders.items():  # a shared module's outputs need not be imported
-        for name, value in vars(sys.modules[role.__module__]).items():
-            is_output = isinstance(value, type) and issubclass(value, Output)
-            if is_output and name in names and value not in events:
-                events.append(value)
+    for output in _list_created_outputs(senders):  # the file need not import a shared module's
+        if output not in events:
+            events.append(output)
     return sorted(events, key=lambda e: named.index(e) if e in named else len(named))
+
+
+def _list_created_outputs(senders: Mapping[type[Role], set[str]]) -> Iterator[type[Output]]:
+    """Yield the classes of output that roles call by name. `senders` has the names for each."""
+    for role, called in senders.items():
+        for name, value in vars(sys.modules[role.__module__]).items():
+            if name in called and isinstance(value, type) and issubclass(value, Output):
+                yield value
 
 
 def _event_page(event: type[Event], senders: Mapping[type[Role], set[str]]) -> EventPage:
@@ -329,6 +335,7 @@ def _measure_cost(protocol: ProtocolFile, setup: Mapping[str, Any]) -> Cost:
 
 
 def _variations(protocol: ProtocolFile) -> Iterator[tuple[str, list[Any]]]:
+    """Yield each parameter of the set-up with a few values other than its default."""
     hints = get_type_hints(protocol.module.setup)
     for name, p in protocol.parameters.items():
         kind = hints[name]
@@ -349,81 +356,3 @@ def _scenario_titles(name: str) -> dict[str, str]:
         for lesson, path in scenarios.files().items()
         if scenarios.has_pattern(of, path)
     }
-
-
-def _name_group(nodes: Any) -> str:
-    if isinstance(nodes, type):
-        return nodes.__name__
-    return nodes if isinstance(nodes, str) else "/".join(sorted(nodes))
-
-
-def _describe_groups(model: Model) -> str:
-    """Describe the crash bound of each fixed group, and that of the other nodes."""
-    bounds = {_name_group(nodes): most for nodes, most in model.fixed_groups.items()}
-    some = [f"{most} of {name}" for name, most in sorted(bounds.items()) if most]
-    if model.among and model.among not in model.fixed_groups:
-        some.append(f"{model.crashes} of any other {model.among.__name__}")
-    if model.among:
-        some.append("any number of the other nodes")
-    elif model.crashes:
-        some.append(f"{model.crashes} of the other nodes")
-    sentences = [f"{name} never fails." for name, most in sorted(bounds.items()) if not most]
-    sentences += [f"Down at a time: at most {join_words(some)}."] if some else []
-    sentences += [] if model.among or model.crashes else ["No other node crashes."]
-    return " ".join(sentences)
-
-
-def model_sentences(model: Model) -> list[str]:
-    faults = [word for word in ("lossy", "duplicating") if word in model.links]
-    links = " and ".join(faults) if faults else "reliable"
-    order = "keep their order (FIFO)" if model.fifo else "arrive in any order"
-    node = "node" if model.among is None else to_snake_case(model.among.__name__).replace("_", " ")
-    nodes = f"1 {node} is" if model.crashes == 1 else f"{model.crashes} {node}s are"
-    back = "may recover with their stable storage" if model.recovery else "never recover"
-    byzantine = f"1 {node} is" if model.byzantine == 1 else f"{model.byzantine} {node}s are"
-    others = ", and any number of other nodes" if model.among else ""
-    else_down = "A crashed node counts as Byzantine." if model.byzantine else ""
-    bound = f"At most {nodes} down at a time{others}; crashed nodes {back}."
-    if model.fixed_groups:
-        bound = f"{_describe_groups(model)} Crashed nodes {back}."
-    elif model.groups and (grouped := inspect.getdoc(model.groups)):
-        bound = f"{' '.join(grouped.split())} Crashed nodes {back}."
-    elif not model.crashes:
-        only_others = f"No {node} crashes, but any number of other nodes may; they {back}."
-        bound = else_down or (only_others if model.among else "No node crashes.")
-    sentences = [
-        _TIMING_SENTENCES[model.timing],
-        f"Links are {links}; messages {order}.",
-        bound,
-        f"At most {byzantine} Byzantine{others}." if model.byzantine else "No node is Byzantine.",
-        _AUTH_SENTENCES[model.auth],
-    ]
-    if model.capacity:
-        sentences.append(f"A link holds at most {model.capacity} of each message kind.")
-    if model.timing == "timed":
-        delay = "any time" if model.delay is None else f"at most {text(model.delay)}"
-        clocks = f"drift by at most {text(model.drift)}"
-        if model.clock_error is not None:
-            clocks = f"are within {text(model.clock_error)} of real time"
-        sentences.append(f"A message takes {delay}; clocks {clocks}.")
-    if model.partitionable:
-        sentences.append("A partition may hold a message for longer.")
-    if model.fail_stop:
-        sentences.append("No running node is suspected.")
-    if model.provides:
-        provided = ", ".join(model.provides)
-        sentences.append(f"A transport provides these guarantees to the layers above: {provided}.")
-    return sentences
-
-
-_TIMING_SENTENCES = {
-    "async": "Asynchronous: a message or a step may take arbitrarily long.",
-    "rounds": "Synchronous, in rounds: a message arrives in the round in which it is sent.",
-    "timed": "Each node has a clock.",
-}
-_AUTH_SENTENCES = {
-    "none": "A sender may impersonate another node.",
-    "channel": "Channels are authenticated: a receiver knows the sender of each message.",
-    "mac": "Messages carry authentication codes.",
-    "sig": "Messages are signed.",
-}

@@ -9,12 +9,12 @@ from playground.catalog.rules import RULES_LABEL, find_rules_section, read_rules
 from playground.protocol.model import EVERYTHING, TRUST, Model
 from playground.text.english import join_words
 from playground.text.property_names import caption, distinct_label, literature_ids
+from playground.views.explain.model_text import model_sentences
 from playground.views.explain.page import (
     EventPage,
     PropertyPage,
     ProtocolPage,
     RolePage,
-    model_sentences,
 )
 
 
@@ -80,6 +80,7 @@ def split_sections(doc: str) -> Iterator[tuple[str, list[str]]]:
 
 
 def _split_labelled(lines: list[str]) -> Iterator[tuple[str, list[str]]]:
+    """Split a block at each line that has text to the left of the column of the sections' text."""
     column = _find_text_column(lines)
     label = ""
     texts = list[str]()
@@ -90,7 +91,8 @@ def _split_labelled(lines: list[str]) -> Iterator[tuple[str, list[str]]]:
             label = ""
             texts = []
         if column and head and re.fullmatch(r"[A-Z]\w*", head):
-            label, line = head, line[column:]
+            label = head
+            line = line[column:]
         texts.append(line.strip())
     yield label, _fold_lines(texts)
 
@@ -103,13 +105,16 @@ def _find_text_column(lines: list[str]) -> int:
 
 
 def _fold_lines(lines: list[str]) -> list[str]:
-    columns = any(re.search(r"[^\s.:!?]\s{2,}\S", line) for line in lines)
-    return lines if columns else [" ".join(lines)]
+    """Join lines into one, unless they form a table: a wide gap that follows no sentence."""
+    is_table = any(re.search(r"[^\s.:!?]\s{2,}\S", line) for line in lines)
+    return lines if is_table else [" ".join(lines)]
 
 
 _MARKDOWN_SYNTAX = re.compile(
-    r"`[^`]+`|(?<![\w*])(?P<stars>\*{1,3})\w(?:[^*]*[\w.:!?])?(?P=stars)(?![\w*])|(?<= )\*(?= )"
-    r"|(?P<sign>[*<\\])"
+    r"`[^`]+`"  # code
+    r"|(?<![\w*])(?P<stars>\*{1,3})\w(?:[^*]*[\w.:!?])?(?P=stars)(?![\w*])"  # emphasis
+    r"|(?<= )\*(?= )"  # a lone asterisk
+    r"|(?P<sign>[*<\\])"  # any other special character, which needs a backslash
 )
 
 

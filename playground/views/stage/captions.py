@@ -19,11 +19,12 @@ from playground.core import (
     Tick,
 )
 from playground.nouns import format_count
+from playground.protocol import Pid
 from playground.protocol.detector import Oracle
 from playground.protocol.labels import SEPARATOR
 from playground.session.events import StepRecord, spell, spell_links
 from playground.session.session import Session
-from playground.session.state import State
+from playground.session.state import InFlightMessage, State
 from playground.session.transitions import (
     CrashInStep,
     EditInFlight,
@@ -36,12 +37,14 @@ from playground.session.verbs import StepVerb, inflect
 from playground.text.elision import elide_line
 from playground.text.styled_text import Line, format_short, justify, line, line_width, make_visible
 from playground.views.effect import describe_effect, describe_trial, try_at_node
-from playground.views.narration import describe_action, describe_node_action
+from playground.views.event_text import event_text
+from playground.views.narration import describe_node_action, phrase_action
+from playground.views.node_view import crash_step, node_view
+from playground.views.queue_rows import queue_row
 from playground.views.selection import Selection
 from playground.views.stage.outcomes import describe_outcome
 from playground.views.step_log import StepLog
 from playground.views.timers import timer_view
-from playground.views.view import crash_step, event_text, node_view, queue_row
 from playground.views.violation import Violation, find_headline_step, find_violation
 
 NOTHING_IN_FLIGHT = line(("Nothing is in flight.", "dim"))
@@ -83,11 +86,12 @@ def describe_step(
 def _describe_cause(step: StepRecord, spelt: bool) -> Line:
     """Describe the action of a step in the past tense. `spelt` adds the fields of its event."""
     did = inflect(step.action).past
-    what = (event_text(step.what) if step.what and spelt else step.kind or "", "strong")
+    name = step.kind or ""
+    what = (event_text(step.what) if step.what and spelt else name, "strong")
     node = (step.pid or "", "name")
     match step.done:
         case MessageAction("deliver"):
-            return line((step.dst or "", "name"), f" {did} ", what, f" from {step.src}")
+            return line(node, f" {did} ", what, f" from {step.src}")
         case MessageAction() | EditInFlight() | ReplayMessage() | Forge():
             return line(what, f" from {step.src} to {step.dst} {did}")
         case Ask(_, Oracle(who)) if step.action is not StepVerb.ASK:
@@ -107,16 +111,18 @@ def _describe_cause(step: StepRecord, spelt: bool) -> Line:
         case Elapse():
             return line(f"Time {did}")
         case Tick() | SetClock():
-            return line(make_visible(describe_action(step)).removesuffix("."))
+            return line(make_visible(phrase_action(step)))
     assert_never(step.done)
 
 
 def describe_wave(events: Sequence[StepRecord], columns: int) -> list[Line]:
     """Return a line for the first and the last step of a wave, with the number of the others."""
-    first, *rest = events
-    more = line((f" +{len(rest) - 1} more", "dim")) if rest[1:] else ()
-    lines = [_fit_step(first, None, columns - line_width(more)) + more]
-    return lines + [_fit_step(last, None, columns) for last in rest[-1:]]
+    between = len(events) - 2
+    more = line((f" +{between} more", "dim")) if between > 0 else ()
+    lines = [_fit_step(events[0], None, columns - line_width(more)) + more]
+    if len(events) > 1:
+        lines.append(_fit_step(events[-1], None, columns))
+    return lines
 
 
 def describe_selection(
@@ -127,42 +133,67 @@ def describe_selection(
     While a lesson is `asking` a question, the prediction is withheld.
     """
     state = selection.state
-    flight = selection.flight
     if action := selection.action:
         name, effect = _describe_action(session, state, action, columns)
-        count = len(state.flights)
-        stuck = f"{count:,} in flight cannot arrive" if count else "nothing is in flight"
-        place = line((f"{arrows} ", "key"), (stuck, "dim")) if action is selection.due else ()
         name = elide_line(name, columns)
-        name = justify(name, place, columns) if line_width(name + place) < columns else name
+        why = _explain_due_step(state, arrows) if action is selection.due else ()
+        if line_width(name + why) < columns:
+            name = justify(name, why, columns)
         return [name, WITHHELD_LINE if asking else elide_line(effect, columns)]
     if selection.node:
-        view = node_view(selection.node, None, state)
-        since = None if view.up else crash_step(session.history, view.pid)
-        down = "" if view.up else f"down since event {since}" if since else "down"
-        facts = view.full_role, *view.status.split(SEPARATOR), down, view.cut
-        inbox = sum(each.envelope.dst == view.pid for each in state.flights.values())
-        about = line(
-            (f"{view.pid}  ", "key"), SEPARATOR.join({f.lower(): f for f in facts if f}.values())
-        )
-        waiting = f"{inbox:,} messages are" if inbox > 1 else f"{inbox or 'No'} message is"
-        return [elide_line(about, columns), line(f"{waiting} on the way to it.")]
+        about = _describe_node(session, state, selection.node)
+        return [elide_line(about, columns), _describe_inbox(state, selection.node)]
+    flight = selection.flight
     if flight is None:
         return []
-    row = queue_row(state, flight)
-    blocked = f", {len(selection.blocked):,} blocked" if selection.blocked else ""
-    place = line((f"{arrows} ", "key"), (f"{selection.position} in flight{blocked}", "dim"))
+    if selection.marks:
+        effect = _describe_marks(len(selection.marks))
+    elif asking:
+        effect = WITHHELD_LINE
+    else:
+        effect = describe_effect(session, state, flight.key, columns)
+    return [_name_message(selection, flight, columns, arrows), effect]
+
+
+def _explain_due_step(state: State, arrows: str) -> Line:
+    """Say why the selection is no message."""
+    count = len(state.flights)
+    why = f"{count:,} in flight cannot arrive" if count else "nothing is in flight"
+    return line((f"{arrows} ", "key"), (why, "dim"))
+
+
+def _describe_node(session: Session, state: State, pid: Pid) -> Line:
+    view = node_view(pid, None, state)
+    facts = [view.full_role, *view.status.split(SEPARATOR)]
+    if not view.up:
+        since = crash_step(session.history, pid)
+        facts.append(f"down since event {since}" if since else "down")
+    facts.append(view.cut)
+    distinct = {fact.lower(): fact for fact in facts if fact}  # a status may repeat the role
+    return line((f"{pid}  ", "key"), SEPARATOR.join(distinct.values()))
+
+
+def _describe_inbox(state: State, pid: Pid) -> Line:
+    count = sum(1 for flight in state.flights.values() if flight.envelope.dst == pid)
+    subject = f"{count:,} messages are" if count > 1 else f"{count or 'No'} message is"
+    return line(f"{subject} on the way to it.")
+
+
+def _describe_marks(count: int) -> Line:
+    marked = f"{count:,} marked messages" if count > 1 else "marked message"
+    return line((f"Keys act on the {marked} (*) instead; esc clears the marks.", "warn"))
+
+
+def _name_message(selection: Selection, flight: InFlightMessage, columns: int, arrows: str) -> Line:
+    """Name the selected message, with its position in the queue at the right edge."""
+    row = queue_row(selection.state, flight)
     flags = [(f" ({text if kind == 'layer' else kind})", "warn") for kind, text, _ in row.flags]
     name = line((f"{row.src} → {row.dst}  ", "key"), (row.what, "strong"), *flags)
-    if line_width(name + place) >= columns:
-        place = line((selection.position, "dim"))
-    name = elide_line(name, columns - line_width(place) - 1)
-    if marks := len(selection.marks):
-        marked = f"{marks:,} marked messages" if marks > 1 else "marked message"
-        effect = line((f"Keys act on the {marked} (*) instead; esc clears the marks.", "warn"))
-    else:
-        effect = WITHHELD_LINE if asking else describe_effect(session, state, flight.key, columns)
-    return [justify(name, place, columns), effect]
+    blocked = f", {len(selection.blocked):,} blocked" if selection.blocked else ""
+    position = line((f"{arrows} ", "key"), (f"{selection.position} in flight{blocked}", "dim"))
+    if line_width(name + position) >= columns:
+        position = line((selection.position, "dim"))
+    return justify(elide_line(name, columns - line_width(position) - 1), position, columns)
 
 
 def _describe_action(

@@ -1,4 +1,9 @@
-"""The cards side by side, with their lifelines, and walls between a partition's sides."""
+"""The cards side by side, with their lifelines, and walls between a partition's sides.
+
+All cards have the same size and spacing, and the row is centred. The scene orders the nodes by
+their side of a partition, so one wall between two neighbours separates two sides. Row 0 names the
+sides, the cards begin in row 1, and a lifeline hangs from the middle of each.
+"""
 
 from __future__ import annotations
 
@@ -8,14 +13,19 @@ from typing import NamedTuple
 
 from playground.text.elision import elide_line
 from playground.text.styled_text import Line, line, line_width
+from playground.views.grouping import group_by
 from playground.views.selection import Target
-from playground.views.stage.cards import draw_body, draw_header
+from playground.views.stage.cards import Entry, draw_body, draw_header
+from playground.views.stage.peers import OTHER
 from playground.views.stage.scene import Deck, Scene
 from playground.views.stage.surface import Spot, StageDrawing
-from playground.views.view import group_by
 
 MIN_CARD_COLUMNS = 15
 MAX_CARD_COLUMNS = 56
+"""A narrower card has too little room for a name and a value. A wider one is mostly empty."""
+
+NARROW_SCREEN_COLUMNS = 80
+"""Up to this width, the cards also take the first and the last column."""
 
 PADDED_COLUMNS = 17
 """The width from which a card has a blank column on either side."""
@@ -34,8 +44,8 @@ class CardPlaces(NamedTuple):
 
 def arrange_cards(count: int, columns: int, rows: int) -> CardPlaces | None:
     """Spread cards evenly, or return None if they would be too narrow."""
-    room = columns - (2 if columns > 80 else 0)
-    each = min((room - count + 1) // count, MAX_CARD_COLUMNS)
+    room = columns - 2 if columns > NARROW_SCREEN_COLUMNS else columns
+    each = min((room - (count - 1)) // count, MAX_CARD_COLUMNS)  # a gap is at least one column
     gap = min((room - each * count) // max(count - 1, 1), MAX_GAP)
     left = (columns - each * count - gap * (count - 1)) // 2
     lefts = [left + n * (each + gap) for n in range(count)]
@@ -58,6 +68,10 @@ class CardRow:
         self._places = places
         self._drawing = drawing
         self._surface = drawing.surface
+        is_padded = places.columns >= PADDED_COLUMNS
+        # Without colours, only its left edge sets a card off from its neighbour.
+        self._left_margin = 1 if is_padded or scene.look.plain else 0
+        self._right_margin = 1 if is_padded else 0
         self.top = 1 + places.rows
         middles = [left + places.columns // 2 for left in places.lefts]
         self.x = {view.pid: x for x, deck in zip(middles, decks, strict=True) for view in deck}
@@ -72,7 +86,7 @@ class CardRow:
     def draw(self, rows: int) -> None:
         """Draw the cards, and the lifelines and the walls down to row `rows`."""
         drawing = self._drawing
-        timers: list[list[tuple[int, Target]]] = []
+        timers: list[list[tuple[int, Target]]] = []  # row n has the nth timer of each card
         for deck, left in zip(self.decks, self._places.lefts, strict=True):
             first = deck[0]
             x = self.x[deck[0].pid]
@@ -91,43 +105,51 @@ class CardRow:
     def _draw_card(self, deck: Deck, left: int) -> None:
         scene = self._scene
         view = deck[0]
-        _, columns, rows = self._places
-        padded = columns >= PADDED_COLUMNS
-        margin = int(padded or scene.look.plain)
-        inner = columns - margin - padded
+        inner = self._places.columns - self._left_margin - self._right_margin
         header = draw_header(scene, deck, inner)
-        body = draw_body(scene, view, header.rest, inner, rows - 1)
-        meant = scene.traced.envelope.dst if scene.traced else scene.node
-        fill = "target" if any(each.pid == meant for each in deck) else "card"
-        across = range(left, left + columns)
+        body = draw_body(scene, view, header.rest, inner, self._places.rows - 1)
+        body += [Entry((), OTHER)] * (self._places.rows - 1 - len(body))
+        fill = scene.choose_fill(deck)
+        across = range(left, left + self._places.columns)
         self._drawing.spots.append(Spot(across, range(1, self.top), view.pid))
-
-        def put(y: int, cells: Line, frame: str, fill: str) -> None:
-            before, rule, after = list(frame if scene.look.plain else "   ")
-            blank = (rule * (inner - line_width(cells)), "wire")
-            edges = (before if margin else "", "wire"), (after if padded else "", "wire")
-            self._surface.put(left, y, line(edges[0], *cells, blank, edges[1]), fill)
-
-        put(1, header.cells, "┌─┐", header.fill)
-        for y in range(2, self.top):
-            cells, _, timer = body[y - 2] if y - 2 < len(body) else ((), 0, None)
-            picked = timer is not None and timer == scene.timer
-            put(y, cells, "│ │", "pick" if picked else fill)
+        self._surface.put(left, 1, self._frame(header.cells, inner, "┌─┐"), header.fill)
+        for y, (cells, _, timer) in zip(range(2, self.top), body, strict=False):
+            is_picked = timer is not None and timer == scene.timer
+            self._surface.put(
+                left, y, self._frame(cells, inner, "│ │"), "pick" if is_picked else fill
+            )
             if timer is not None:
                 self._drawing.spots.append(Spot(across, range(y, y + 1), timer))
+
+    def _frame(self, cells: Line, inner: int, strokes: str) -> Line:
+        """Fill a card's row. Without colours, `strokes` has its two edges around a filler."""
+        left, filler, right = list(strokes if self._scene.look.plain else "   ")
+        return line(
+            (left * self._left_margin, "wire"),
+            *cells,
+            (filler * (inner - line_width(cells)), "wire"),
+            (right * self._right_margin, "wire"),
+        )
 
     def _label_sides(self) -> None:
         """Name the walls and the sides above the cards, or list the cuts that have no wall."""
         scene = self._scene
         surface = self._surface
+
+        if not self.walls:
+            if note := scene.network_note:
+                surface.put(1, 0, elide_line(note, surface.columns - 2))
+            return
         sides = group_by(lambda view: scene.side[view.pid], scene.views)
-        for side in sides.values() if self.walls else ():
+        for side in sides.values():
             left, right = self.x[side[0].pid], self.x[side[-1].pid]
             surface.centre((left + right) // 2, 0, line((scene.name_side(side[0].pid), "bad")))
-        for x in self.walls:
-            if self.pitch > len("partition cut off") or all(each[1:] for each in sides.values()):
+        # The name of a side with one card is so near the wall that the two words may collide.
+        has_single_card = any(len(side) == 1 for side in sides.values())
+        if self.pitch > len("partition cut off") or not has_single_card:
+            for x in self.walls:
                 surface.centre(x, 0, line(("partition", "bad")))
         if note := scene.network_note:
-            room = surface.columns - (self.walls[-1] + 6 if self.walls else 2)
-            note = elide_line(note, room)
-            surface.put(surface.columns - line_width(note) if self.walls else 1, 0, note)
+            after_last_label = self.walls[-1] + len("partition") // 2 + 2
+            note = elide_line(note, surface.columns - after_last_label)
+            surface.put(surface.columns - line_width(note), 0, note)

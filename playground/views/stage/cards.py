@@ -1,4 +1,12 @@
-"""The text of a node's card: a header with its status, then its state, timers and last result."""
+"""The text of a node's card: a header with its status, then its state, timers and last result.
+
+A card often has more *entries* than rows. Each has a rank (see `peers`), the best ones are shown in
+their usual order, and a mark such as "▾2" counts the others, so nothing is left out silently.
+
+*Peers* are nodes with the same fields. They show the same fields in the same rows, so that their
+values can be compared across the cards. One plan for all of them therefore takes only as many
+fields as the most crowded card has room for. Spare rows unfold long values (see `unfolding`).
+"""
 
 from __future__ import annotations
 
@@ -10,8 +18,9 @@ from playground.core import Fire
 from playground.protocol.labels import MAX_ITEMS, SEPARATOR
 from playground.text.elision import elide, elide_line
 from playground.text.styled_text import Line, clip, dim, justify, line, line_width, pad, width
-from playground.views.node_rows import VariableRow, fit_value
-from playground.views.partitions import CUT_OFF_LABEL, node_list
+from playground.views.node_rows import NO_VALUE, VariableRow, fit_value
+from playground.views.node_view import NodeView
+from playground.views.partitions import node_list
 from playground.views.stage.peers import (
     OTHER,
     RESULT,
@@ -25,7 +34,7 @@ from playground.views.stage.peers import (
 from playground.views.stage.results import draw_result
 from playground.views.stage.scene import Deck, Scene
 from playground.views.stage.unfolding import make_heading, share_spare_rows, unfold_field
-from playground.views.view import NodeView
+from playground.views.timers import TimerView
 
 USUAL_COLUMNS = 30
 """The width for which cards without a declared pane are measured."""
@@ -37,49 +46,80 @@ class Entry(NamedTuple):
     timer: Fire | None = None
 
 
+class Overflow(NamedTuple):
+    """What a header has no room for: the end of the status, and the name of the node's bug."""
+
+    status: str = ""
+    bug: str = ""
+
+
 class Header(NamedTuple):
-    """A card's first row and its background. `rest` is the part of the status that did not fit."""
+    """A card's first row, its background, and the `rest` that did not fit."""
 
     cells: Line
     fill: str
-    rest: str
+    rest: Overflow
+
+
+class _Standing(NamedTuple):
+    """What a header says after the name: a sign and the parts of a status, with their style."""
+
+    sign: str
+    parts: list[str]
+    fill: str
+    tag: str = ""
 
 
 def draw_header(scene: Scene, deck: Deck, columns: int) -> Header:
     view = deck[0]
     pids = [each.pid for each in deck]
-    name = clip(
-        min(node_list(pids), f"{len(pids)} nodes" if pids[1:] else view.pid, key=len), columns
-    )
-    parts = (view.status or view.role).split(SEPARATOR)
-    sign = ""
-    fill = "head"
-    tag = "now" if view.status_changed else ""
-    if not view.up:
-        sign = "✖ "
-        parts = ["crashed"]
-        fill = "card"
-        tag = "dim"
-    elif view.corrupt:
-        # A traitor's role is its strategy.
-        strategy = [] if view.role in map(str.lower, parts) else [view.role]
-        parts = ["TRAITOR ★" if view.leads else "TRAITOR", *parts, *strategy]
-        sign = "☠ "
-        fill = "traitor"
-        tag = ""
-    elif view.leads:
-        sign = "★ "
-        fill = "isolated" if view.cut == CUT_OFF_LABEL else "leader"
-        tag = ""
-    parts = [] if parts == [name] else parts  # as in "bank bank"
-    parts += [view.bug] if view.bug and view.up else []
+    name = clip(_name_deck(pids), columns)
+    sign, parts, fill, tag = _find_standing(view)
+    if parts == [name]:  # as in "bank bank"
+        parts = []
+    if view.bug and view.up:
+        parts = [*parts, view.bug]
     room = columns - width(name) - 1 - len(sign)
     text, used = _fit_status(parts, room, is_role=not (view.status or sign))
     if scene.node in pids:
         fill = "pick"
-    name_tag = "" if fill in ("leader", "isolated", "traitor") else "name" if view.up else "dim"
-    cells = line((name, name_tag), (f" {sign}{text}".rstrip(), tag))
-    return Header(elide_line(cells, columns), fill, SEPARATOR.join(parts[used:]))
+    cells = line((name, _choose_name_tag(view, fill)), (f" {sign}{text}".rstrip(), tag))
+    return Header(elide_line(cells, columns), fill, _make_overflow(view, parts[used:]))
+
+
+def _name_deck(pids: Sequence[str]) -> str:
+    """List the nodes of a card, or count them if that is shorter."""
+    if len(pids) == 1:
+        return pids[0]
+    return min(node_list(pids), f"{len(pids)} nodes", key=len)
+
+
+def _find_standing(view: NodeView) -> _Standing:
+    if not view.up:
+        return _Standing("✖ ", ["crashed"], "card", "dim")
+    parts = (view.status or view.role).split(SEPARATOR)
+    if view.corrupt:
+        # A traitor's role is its strategy.
+        strategy = [] if view.role in map(str.lower, parts) else [view.role]
+        title = "TRAITOR ★" if view.leads else "TRAITOR"
+        return _Standing("☠ ", [title, *parts, *strategy], "traitor")
+    if view.leads:
+        return _Standing("★ ", parts, "isolated" if view.cut_off else "leader")
+    return _Standing("", parts, "head", "now" if view.status_changed else "")
+
+
+def _choose_name_tag(view: NodeView, fill: str) -> str:
+    if fill in ("leader", "isolated", "traitor"):  # these backgrounds set the text's colour
+        return ""
+    return "name" if view.up else "dim"
+
+
+def _make_overflow(view: NodeView, parts: list[str]) -> Overflow:
+    """Sort the parts that a header has left out. A bug's name is always the last."""
+    # A traitor's bug is its strategy, which belongs to its status.
+    if parts and view.bug and view.up and not view.corrupt:
+        return Overflow(SEPARATOR.join(parts[:-1]), view.bug)
+    return Overflow(SEPARATOR.join(parts).removesuffix(SEPARATOR))  # a last part may be empty
 
 
 def _fit_status(parts: list[str], columns: int, is_role: bool) -> tuple[str, int]:
@@ -97,15 +137,24 @@ def count_rows(view: NodeView, columns: int = USUAL_COLUMNS) -> int:
 
     A declared pane is its author's summary. Without one, the card grows with the node's state.
     """
+    header_and_result = 2
     timers = max(len(view.timers), 1) if view.has_timers else 0
-    sign = "☠ TRAITOR" if view.corrupt else "★" if view.leads else ""
-    status = (view.status or view.role).replace(SEPARATOR, " ")
-    header = " ".join(filter(None, [view.pid, sign, status, view.bug]))
-    others = [width(f" {header} ") > columns, view.clock, view.queued, view.crash_after is not None]
-    rows = 2 + len(view.rows) + timers + len([*filter(None, others)])
+    status_overflows = _measure_header(view) > columns
+    optional = [status_overflows, view.clock, view.queued, view.crash_after is not None]
+    rows = header_and_result + len(view.rows) + timers + sum(1 for each in optional if each)
     if hasattr(view.node, "__pane__"):
         return rows + sum(len(row.table) for row in view.rows)
     return rows + sum(len(unfold_field(row, USUAL_COLUMNS, MAX_ITEMS)) for row in view.rows)
+
+
+def _measure_header(view: NodeView) -> int:
+    """Return the width of a card that shows the whole status in its header."""
+    sign = "★" if view.leads else ""
+    if view.corrupt:
+        sign = "☠ TRAITOR"
+    status = (view.status or view.role).replace(SEPARATOR, " ")
+    header = " ".join(filter(None, [view.pid, sign, status, view.bug]))
+    return width(f" {header} ")
 
 
 class _Draft(NamedTuple):
@@ -127,7 +176,7 @@ class _Plan(NamedTuple):
     fields: dict[int, int]
 
 
-def draw_body(scene: Scene, view: NodeView, rest: str, columns: int, rows: int) -> list[Entry]:
+def draw_body(scene: Scene, view: NodeView, rest: Overflow, columns: int, rows: int) -> list[Entry]:
     """Return the most important entries that fit into `rows`, and a mark that counts the others.
 
     Peers show the same fields in the same rows, followed by the entries that each has of its own.
@@ -151,15 +200,21 @@ def draw_body(scene: Scene, view: NodeView, rest: str, columns: int, rows: int) 
 def _plan_peers(
     scene: Scene, names: tuple[str, ...], columns: int, rows: int
 ) -> tuple[dict[str, _Draft], _Plan]:
+    """Return the draft of each node that has these fields, and the plan that they share."""
     peers = [view for view in scene.views if list_field_names(view) == names]
     drafts = [_draft_card(scene, peer, columns) for peer in peers]
     ranks = rank_fields(peers)
     count = min(_count_fields(draft, ranks, rows) for draft in drafts)
     spare = rows - len(ranks) - max(len(draft.status) + len(draft.extras) for draft in drafts)
     status = _count_status_rows(drafts, rows - count)
-    heights = share_spare_rows(list_fields(peers), columns - scene.look.detailed, spare)
+    heights = share_spare_rows(list_fields(peers), _measure_field_room(scene, columns), spare)
     fields = {index: heights[index] for index in _pick_best(ranks, count)}
     return {draft.view.pid: draft for draft in drafts}, _Plan(status, fields)
+
+
+def _measure_field_room(scene: Scene, columns: int) -> int:
+    """Return the columns for a field. A detailed card keeps one to mark those on disk."""
+    return columns - 1 if scene.look.detailed else columns
 
 
 def _draft_card(scene: Scene, view: NodeView, columns: int) -> _Draft:
@@ -170,7 +225,7 @@ def _draft_card(scene: Scene, view: NodeView, columns: int) -> _Draft:
 def _count_fields(draft: _Draft, ranks: Sequence[int], rows: int) -> int:
     """Return how many fields, which have these ranks, are among a card's first `rows` entries."""
     ranked = [*ranks, *(entry.rank for entry in (*draft.status, *draft.extras))]
-    return sum(index < len(ranks) for index in _pick_best(ranked, rows))
+    return sum(1 for index in _pick_best(ranked, rows) if index < len(ranks))
 
 
 def _pick_best(ranks: Sequence[int], count: int) -> list[int]:
@@ -202,10 +257,9 @@ def _draw_fields(scene: Scene, view: NodeView, plan: _Plan, columns: int) -> Ite
     names = max((width(view.rows[index].name) for index in plan.fields), default=0)
     for index, height in plan.fields.items():
         row = view.rows[index]
-        below = unfold_field(row, columns - detailed, height) if height else ()
-        lines = [
-            _draw_field(make_heading(row) if below else row, view.up, detailed, names, columns)
-        ]
+        below = unfold_field(row, _measure_field_room(scene, columns), height) if height else ()
+        heading = make_heading(row) if below else row
+        lines = [_draw_field(heading, view.up, detailed, names, columns)]
         lines += below if view.up else map(dim, below)
         lines += [()] * (height - len(below))
         yield from (Entry(scene.hues.paint(cells), OTHER) for cells in lines)
@@ -222,21 +276,26 @@ def _add_mark(entries: list[Entry], mark: Line, columns: int, rows: int) -> list
     return [*entries[:at], marked, *entries[at + 1 :]]
 
 
-def draw_status(view: NodeView, rest: str, columns: int) -> Iterator[Entry]:
+def draw_status(view: NodeView, rest: Overflow, columns: int) -> Iterator[Entry]:
     """Yield the part of the status that the header had no room for.
 
     A bug's name is the same throughout a run, so it gives way to the node's state.
     """
-    # A traitor's bug is its strategy.
-    bug = view.bug if rest.endswith(view.bug) and not view.corrupt else ""
-    if state := rest.removesuffix(bug).removesuffix(SEPARATOR):
+    if status := rest.status:
         # A term or a view tells leaders apart, and a traitor's header has no room for its role.
-        is_bare = view.corrupt or state[-1].isdigit()
-        text = state if is_bare or width(state) + 2 > columns else f"({state})"
-        tag = "now" if view.status_changed else "strong" if is_bare else ""
-        yield Entry(line((_shorten(text, columns), tag)), RESULT if tag else OTHER)
-    if bug:
-        yield Entry(line(f"({bug})" if width(bug) + 2 <= columns else "(bug …)"), OTHER)
+        is_important = view.corrupt or status[-1].isdigit()
+        if not is_important and width(f"({status})") <= columns:
+            status = f"({status})"
+        text = _shorten(status, columns)
+        if view.status_changed:
+            yield Entry(line((text, "now")), RESULT)
+        elif is_important:
+            yield Entry(line((text, "strong")), RESULT)
+        else:
+            yield Entry(line(text), OTHER)
+    if rest.bug:
+        text = f"({rest.bug})"
+        yield Entry(line(text if width(text) <= columns else "(bug …)"), OTHER)
 
 
 def _shorten(text: str, columns: int) -> str:
@@ -247,24 +306,29 @@ def _shorten(text: str, columns: int) -> str:
 
 @lru_cache(maxsize=512)
 def _draw_field(row: VariableRow, up: bool, detailed: bool, names: int, columns: int) -> Line:
-    """Draw "promised ▸(1,p2)". Values line up, unless one needs more space."""
+    """Draw "promised ▸(1,p2)". Values line up after `names` columns, unless one is too long."""
     changed = row.was is not None and up
     disk = line(("■" if row.stable else " ", "dim")) if detailed else ()
-    columns -= len(disk)
-    name = row.name.replace("_", " ")
-    name = clip(name, max(columns - 1 - row.least_width, columns // 3))
-    value = draw_value(row, up, columns - width(name) - 1)
-    name = pad(name, max(min(names + 1, columns - line_width(value) - 1), width(name)))
-    cells = line(*disk, (f"{name}{'▸' if changed else ' '}", "now" if changed else "dim"), *value)
-    was = line(*cells, (f" ← {row.was}", "old")) if changed and detailed and row.was else cells
-    return was if line_width(was) <= columns + len(disk) else cells
+    room = columns - len(disk)
+    # A long name gives way to the value, but keeps a third of the row.
+    name = clip(row.name.replace("_", " "), max(room - 1 - row.least_width, room // 3))
+    value = draw_value(row, up, room - width(name) - 1)
+    name = pad(name, max(min(names + 1, room - line_width(value) - 1), width(name)))
+    cells = line(*disk, (f"{name}▸", "now") if changed else (f"{name} ", "dim"), *value)
+    if changed and detailed and row.was:
+        with_old_value = line(*cells, (f" ← {row.was}", "old"))
+        if line_width(with_old_value) <= columns:
+            return with_old_value
+    return cells
 
 
 def draw_value(row: VariableRow, up: bool, columns: int) -> Line:
     text = fit_value(row, columns)
-    text = clip(row.now, columns) if text == "…" else text
-    tag = "dim" if not up else "now" if row.was is not None else "dim" if text == "-" else ""
-    return line((text, tag))
+    if text == "…":  # a cut word says more
+        text = clip(row.now, columns)
+    if up and row.was is not None:
+        return line((text, "now"))
+    return line((text, "dim" if not up or text == NO_VALUE else ""))
 
 
 def list_extras(scene: Scene, view: NodeView, columns: int) -> Iterator[Entry]:
@@ -277,12 +341,18 @@ def list_extras(scene: Scene, view: NodeView, columns: int) -> Iterator[Entry]:
         tag, rank = ("warn", RESULT) if view.drifts else ("dim", OTHER)
         yield Entry(line((elide(view.clock, columns), tag)), rank)
     for index, timer in enumerate(view.timers):
-        text = clip(f"◷ {timer.brief}", columns)
-        bar = f" {timer.bar}" if timer.bar and width(text) + 1 + len(timer.bar) <= columns else ""
-        selected = timer.fire == scene.timer
-        cells = line((text, "strong" if selected else "old" if timer.new else "dim"), (bar, "wire"))
-        yield Entry(cells, URGENT if selected else OTHER if index else TIMER, timer.fire)
+        if timer.fire == scene.timer:
+            yield Entry(_draw_timer(timer, "strong", columns), URGENT, timer.fire)
+        else:
+            cells = _draw_timer(timer, "old" if timer.new else "dim", columns)
+            yield Entry(cells, TIMER if index == 0 else OTHER, timer.fire)
     if view.queued:
         yield Entry(elide_line(line(("then ", "dim"), view.queued), columns), OTHER)
     if result := draw_result(scene, view, columns):
         yield Entry(scene.hues.paint(result), RESULT)
+
+
+def _draw_timer(timer: TimerView, tag: str, columns: int) -> Line:
+    text = clip(f"◷ {timer.brief}", columns)
+    has_room_for_bar = timer.bar and width(text) + 1 + len(timer.bar) <= columns
+    return line((text, tag), (f" {timer.bar}" if has_room_for_bar else "", "wire"))

@@ -1,4 +1,8 @@
-"""The text of a message's chip: its name, and as much of its content as tells it from others."""
+"""The text of a message's chip: its name, and as much of its content as tells it from others.
+
+A chip is the box that stands for a message in flight, or for several equal ones. It reads
+"‖ p1: 2× Prepare 7": signs for its state, its senders, its count, and its label.
+"""
 
 from __future__ import annotations
 
@@ -6,14 +10,15 @@ from collections.abc import Iterable, Sequence
 
 from playground.session.schedule import why_not_deliverable
 from playground.session.state import InFlightMessage
-from playground.text.styled_text import Line, clip, dim, line, line_width, width
+from playground.text.styled_text import Cell, Line, clip, dim, line, line_width, width
 from playground.values import naturally
+from playground.views.event_text import is_refusal
+from playground.views.grouping import group_by
 from playground.views.message_labels import Label, Payload
 from playground.views.partitions import node_list
 from playground.views.selection import is_blocked
 from playground.views.stage.scene import Scene, identify_pile
 from playground.views.stage.surface import Chip
-from playground.views.view import group_by, is_refusal
 
 PADDING = 2
 """The columns that a chip has besides its text."""
@@ -41,43 +46,58 @@ class ChipMaker:
     def make(
         self, flights: Sequence[InFlightMessage], columns: int, sender: bool, tall: bool = False
     ) -> Chip:
-        """Make a chip for equal messages, at most `columns` wide. A tall one has two lines."""
+        """Make a chip for equal messages, at most `columns` wide. A `tall` one has two lines.
+
+        With `sender`, it says whom they are from, because it has no wire that shows that.
+        """
         scene = self._scene
-        current = scene.current is not None and any(f.key == scene.current.key for f in flights)
-        flight = scene.current if current and scene.current else flights[0]
-        message = flight.envelope.message
-        head = self._draw_prefix(flight, flights, columns, sender)
-        label = self._find_label(flight)
-        room = columns - PADDING - line_width(head)
-        if tall:
-            name = clip(label.name, room)
-            content = label.fit_content(columns - PADDING)
-        else:
-            name, content = label.fit(room)
-        head += line((name, "refusal" if is_refusal(message) else "strong"))
-        rest = scene.hues.paint(line(content))
-        rows = [head, rest] if tall else [line(*head, " " if rest else "", *rest)]
-        waiting = why_not_deliverable(scene.state, flight) is not None
-        if waiting and not current:
+        flight = flights[0]  # the one that the chip shows, and that a click selects
+        is_current = False
+        if scene.current and any(each.key == scene.current.key for each in flights):
+            flight = scene.current
+            is_current = True
+        prefix = self._draw_prefix(flight, flights, columns, sender)
+        rows = self._draw_text(flight, prefix, columns - PADDING, tall)
+        must_wait = why_not_deliverable(scene.state, flight) is not None
+        if must_wait and not is_current:
             rows = [dim(row) for row in rows]
         keys = (flight.key, *(each.key for each in flights if each is not flight))
-        return self._frame(rows, keys, current, "card" if waiting else "chip")
+        return self._frame(rows, keys, is_current, "card" if must_wait else "chip")
+
+    def _draw_text(
+        self, flight: InFlightMessage, prefix: Line, columns: int, tall: bool
+    ) -> list[Line]:
+        """Draw a label after its prefix. If `tall`, its content has a line of its own."""
+        label = self._find_label(flight)
+        room = columns - line_width(prefix)
+        if tall:
+            name = clip(label.name, room)
+            content = label.fit_content(columns)
+        else:
+            name, content = label.fit(room)
+        head = line(*prefix, (name, "refusal" if is_refusal(flight.envelope.message) else "strong"))
+        rest = self._scene.hues.paint(line(content))
+        if tall:
+            return [head, rest]
+        return [line(*head, " ", *rest) if rest else head]
 
     def make_count(self, keys: Sequence[int], text: str) -> Chip:
         """Make a chip that only counts messages."""
-        key = self._scene.current.key if self._scene.current else None
-        current = key in keys
-        shown = key if current and key is not None else keys[0]
-        return self._frame(
-            [line((text, "strong" if current else "dim"))], (shown,), current, "card"
-        )
+        current = self._scene.current
+        if current and current.key in keys:
+            return self._frame([line((text, "strong"))], (current.key,), True, "card")
+        return self._frame([line((text, "dim"))], (keys[0],), False, "card")
 
-    def _frame(self, rows: list[Line], keys: tuple[int, ...], current: bool, fill: str) -> Chip:
+    def _frame(self, rows: list[Line], keys: tuple[int, ...], is_current: bool, fill: str) -> Chip:
+        """Pad the rows to one width. Without colours, brackets stand for the background."""
         scene = self._scene
+        left = right = " "
+        if scene.look.plain:
+            left, right = ("▶", "◀") if is_current else ("[", "]")
+        if is_current:
+            fill = "pick" if scene.traced else "target"
         widest = max(map(line_width, rows))
-        left, right = ("[]" if not current else "▶◀") if scene.look.plain else "  "
         lines = (line(left, *row, " " * (widest - line_width(row)), right) for row in rows)
-        fill = fill if not current else "pick" if scene.traced else "target"
         return Chip(0, 0, tuple(lines), fill, keys)
 
     def _draw_prefix(
@@ -88,23 +108,38 @@ class ChipMaker:
         sender: bool,
     ) -> Line:
         """Draw the signs before the name, with the senders or the number of messages."""
-        scene = self._scene
-        envelope = flight.envelope
         sources = naturally({each.envelope.src for each in flights})
         senders = node_list(sources)
-        room = columns // 3
-        one_each = len(sources) == len(flights)
-        named = sender and (not sources[1:] or (one_each and len(senders) <= room))
-        signs = line(
-            ("*" if flight.key in scene.selection.marks else "", "now"),
-            ("☠" if flight.made and scene.find_tampering(flight) else "", "bad"),
-            ("‶" if flight.made in ("copy", "replay") else "", "warn"),
-            ("‖" if flight.held else "⊘" if is_blocked(scene.state, flight) else "", "warn"),
-            ("↺" if envelope.src == envelope.dst and not sender else "", "dim"),
+        room = columns // 3  # the rest is for the label
+        is_one_each = len(sources) == len(flights)
+        lists_all = is_one_each and len(senders) <= room
+        is_named = sender and (len(sources) == 1 or lists_all)
+        is_counted = len(flights) > 1 and not (is_named and is_one_each)
+        signs = self._list_signs(flight, sender)
+        return line(
+            *signs,
+            " " if signs else "",
+            (f"{clip(senders, room)}: " if is_named else "", "dim"),
+            (f"{len(flights)}× " if is_counted else "", "strong"),
         )
-        count = f"{len(flights)}× " if flights[1:] and not (named and one_each) else ""
-        who = f"{clip(senders, room)}: " if named else ""
-        return line(*signs, " " if signs else "", (who, "dim"), (count, "strong"))
+
+    def _list_signs(self, flight: InFlightMessage, sender: bool) -> list[Cell]:
+        """Return the signs for marked, tampered, copied, held or blocked, and sent to itself."""
+        scene = self._scene
+        signs: list[Cell] = []
+        if flight.key in scene.selection.marks:
+            signs.append(("*", "now"))
+        if flight.made and scene.find_tampering(flight):
+            signs.append(("☠", "bad"))
+        if flight.made in ("copy", "replay"):
+            signs.append(("‶", "warn"))
+        if flight.held:
+            signs.append(("‖", "warn"))
+        elif is_blocked(scene.state, flight):
+            signs.append(("⊘", "warn"))
+        if flight.envelope.src == flight.envelope.dst and not sender:
+            signs.append(("↺", "dim"))
+        return signs
 
 
 def merge_equal(flights: Iterable[InFlightMessage]) -> list[list[InFlightMessage]]:
@@ -117,3 +152,12 @@ def stack_messages(inbox: Sequence[InFlightMessage], room: int) -> list[list[InF
     """Give repeats one chip and, if that leaves more than `room`, equal messages of all senders."""
     piles = [*group_by(identify_pile, inbox).values()]
     return piles if len(piles) <= room else merge_equal(inbox)
+
+
+def scroll_stack(
+    stack: list[list[InFlightMessage]], current: InFlightMessage | None, count: int
+) -> list[list[InFlightMessage]]:
+    """Return the first `count` chips of an inbox, or those that end with the `current` message."""
+    at = next((n for n, equal in enumerate(stack) if current in equal), 0)
+    first = max(at - count + 1, 0)
+    return stack[first : first + count]

@@ -3,6 +3,9 @@
 An arrow begins at its sender's name and ends in a dot. A row is drawn in order of importance: first
 the symbols on the lifelines, then the label, then the outputs. Each text goes where the earlier
 ones have left room, and covers only bare lines. A text that finds no room gets another line.
+
+A *strip* is one line that knows which of its columns are taken, and a *slot* is a free stretch of
+it. The three shapes of a row are an arrow, a mark on a lifeline, and a rule across all of them.
 """
 
 from __future__ import annotations
@@ -12,9 +15,11 @@ from functools import cached_property, lru_cache
 from itertools import pairwise
 
 from playground.protocol import Pid
+from playground.session.verbs import StepVerb
 from playground.text.elision import elide
 from playground.text.styled_text import Line, line, line_width, width
 from playground.values import naturally
+from playground.views.event_text import is_refusal
 from playground.views.message_labels import Label, Labels, Payload
 from playground.views.partitions import node_list
 from playground.views.stage.lifelines import Lifelines, list_walls, start_row
@@ -22,7 +27,6 @@ from playground.views.stage.outputs import merge_outputs, write_beside, write_on
 from playground.views.stage.past import Output, Row
 from playground.views.stage.strip import LEFT, RIGHT, Slot, Strip, choose_slot
 from playground.views.step_log import Tampering
-from playground.views.view import is_refusal
 
 
 def draw_row(row: Row, lifelines: Lifelines, labels: Labels) -> tuple[Line, ...]:
@@ -97,15 +101,15 @@ class _RowPainter:
 
     def _draw_number(self) -> None:
         row = self._row
-        if row.violates:
+        if row.mark:
+            sign = "»"
+            _, tag = row.mark
+        elif row.violates:
             sign = "✗"
             tag = "bad"
         else:
             sign = " "
             tag = "now" if row.is_latest else "dim"
-        if row.mark:
-            sign = "»"
-            tag = row.mark[1]
         number = str(self._stroke.steps[-1]).rjust(self._lifelines.margin - 2)
         self._strip.write(0, line((sign + number, tag)))
 
@@ -115,11 +119,11 @@ class _RowPainter:
     # ---- the three shapes
 
     def _draw_rule(self) -> None:
-        char = self._pattern.sign
         columns = self._x.values()
-        self._strip.draw_line(min(columns), max(columns) + 1, char, self._tag)
+        self._strip.draw_line(min(columns), max(columns) + 1, self._pattern.sign, self._tag)
+        wall = "╦" if self._pattern.verb is StepVerb.CUT else "║"  # the walls hang from their cut
         for x in list_walls(self._lifelines, self._stroke):
-            self._strip.draw_line(x, x + 1, "╦" if char == "═" else "║", "bad")
+            self._strip.draw_line(x, x + 1, wall, "bad")
 
     def _write_caption(self) -> None:
         """Write what a rule stands for after its end, or else on it."""
@@ -157,7 +161,7 @@ class _RowPainter:
         others = list[Slot]()
         for left, right in pairwise(ends):
             is_headed = (left in senders) != (right in senders)
-            if is_headed and pattern.sign != "×":
+            if is_headed and pattern.verb is not StepVerb.DROP:
                 x, head = (right - 1, "▶") if left in senders else (left + 1, "◀")
                 strip.write(x, line((head, self._tag)))
             gap = self._measure_gap(left, right, from_left=left in senders)
@@ -188,17 +192,20 @@ class _RowPainter:
         pattern = self._pattern
         senders = node_list(naturally(self._stroke.senders))
         receivers = node_list(naturally(self._stroke.receivers))
-        skull = "☠ " if pattern.tampering and pattern.sign != "☠" else ""
+        # The mark of the forgery or the edit itself is already a skull.
+        needs_skull = pattern.tampering and pattern.verb not in (StepVerb.FORGE, StepVerb.EDIT)
+        skull = ("☠ " if needs_skull else "", "bad")
         if pattern.shape == "arrow":
             route = f"{senders} → {receivers}: "
-            before = (skull, "bad"), ("↺ " if senders == receivers else "", "dim")
-            after = ""
+            signs = line(skull, ("↺ " if senders == receivers else "", "dim"))
+            after: Line = ()
         else:
             route = f"{senders}: "
-            before = (f"{pattern.text} " if self._label else "", self._tag), (skull, "bad")
-            after = f" to {receivers}" if receivers else ""
-        named = route if self._lifelines.crowded else ""
-        return line(" ", (named, "dim"), *before), line((after, self._tag))
+            signs = line((f"{pattern.text} " if self._label else "", self._tag), skull)
+            after = line((f" to {receivers}", self._tag)) if receivers else ()
+        if self._lifelines.crowded:  # the lifelines have no names
+            return line(" ", (route, "dim"), *signs), after
+        return line(" ", *signs), after
 
     def _write_remark(self) -> str:
         """Return what is said of a message after its label, such as " (forged, rejected)"."""
@@ -228,7 +235,7 @@ class _RowPainter:
             x = self._x[self._stroke.senders[0]]
             strip.write(x, line(("╰", self._tag)))
             slots = [strip.measure_slot(x + 1, RIGHT), strip.measure_slot(x - 1, LEFT)]
-            if choose_slot(slots, least) is slots[1]:
+            if choose_slot(slots, least).direction == LEFT:
                 strip.write(x, line(("╯", self._tag)))
         if all(slot.columns < least + width(remark) for slot in slots):
             remark = ""
@@ -242,5 +249,7 @@ class _RowPainter:
         if self._label is None or payload is None:
             return line((elide(self._pattern.text, columns), self._tag))
         name, content = self._label.fit(columns)
-        tag = "refusal" if is_refusal(payload.message) else "strong" if self._row.is_latest else ""
+        tag = "strong" if self._row.is_latest else ""
+        if is_refusal(payload.message):
+            tag = "refusal"
         return line((name, tag), f" {content}" if content else "")

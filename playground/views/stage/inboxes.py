@@ -1,23 +1,40 @@
-"""The layout for many nodes: one line for each card, with its inbox to the right."""
+"""The layout for many nodes: one line for each card, with its inbox to the right.
+
+    p1 ★ LEADER   term 2  log A₁ B₂     ◂ p3: Ack 2    p2: Ack 2
+    p2 follower   term 2  log A₁        ◂ p1: Append B₂
+
+Every line has three parts: the header, the entries (see `line_cards`), and the chips of the
+messages to that node. So a message's line shows its receiver, and its chip names its sender. The
+cards start with a fixed share of the width, and take more only if the inboxes do not need it.
+
+Cards and chips that do not fit are counted, and both scroll so that the selection is in view.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from math import ceil
+from fractions import Fraction
+from math import ceil, floor
 
 from playground.protocol import Pid
 from playground.session.state import InFlightMessage
 from playground.text.styled_text import line, line_width
+from playground.views.grouping import group_by
+from playground.views.node_view import NodeView
 from playground.views.selection import Target, is_blocked
 from playground.views.stage.cards import Header, draw_header
-from playground.views.stage.chips import ChipMaker, stack_messages
+from playground.views.stage.chips import ChipMaker, scroll_stack, stack_messages
 from playground.views.stage.line_cards import MIN_EXTRA_COLUMNS, LineCard, PeerTable
 from playground.views.stage.peers import RESULT, list_field_names
-from playground.views.stage.scene import Deck, Scene, identify_pile
+from playground.views.stage.scene import Deck, Scene, identify_pile, index_decks
 from playground.views.stage.surface import Spot, StageDrawing, Surface
-from playground.views.view import NodeView, group_by
 
+CARD_SHARE = Fraction(5, 9)
+"""The cards' share of the width. Just over half: state needs more room than a chip or two."""
+
+HEADER_SHARE = Fraction(1, 4)
 MAX_HEADER_COLUMNS = 24
+"""The headers' share of the width, and their limit, which holds a name with a usual status."""
 
 CHIP_COLUMNS = 14
 """The width below which fewer chips share a line."""
@@ -44,8 +61,12 @@ class InboxLayout:
         self._surface = surface
         self._drawing = StageDrawing(surface)
         self._maker = ChipMaker(scene)
-        self._edge = surface.columns - 1 if scene.look.detailed else surface.columns * 5 // 9
-        self._head = min(MAX_HEADER_COLUMNS, surface.columns // 4)
+        self._has_inboxes = not scene.look.detailed  # else a table lists the messages
+        columns = surface.columns
+        self._edge = floor(columns * CARD_SHARE) if self._has_inboxes else columns - 1
+        """The first column after the cards."""
+        self._head = min(MAX_HEADER_COLUMNS, floor(columns * HEADER_SHARE))
+        """The width of the headers."""
         self._headers: dict[Pid, Header] = {}
         self._tables: dict[Pid, PeerTable] = {}
 
@@ -53,48 +74,63 @@ class InboxLayout:
         """Draw as many cards as fit into `rows`, scrolled to the selection."""
         scene = self._scene
         decks = self._decks
-        drawing = self._drawing
-        home = {view.pid: n for n, deck in enumerate(decks) for view in deck}
+        deck_of = index_decks(decks)
         flights = (flight for send in scene.traffic.sends for flight in send)
-        inboxes = group_by(lambda flight: home[flight.envelope.dst], flights)
-        walls = len(scene.partition.sides) - 1
-        fit = (rows - 1 - walls) // self._step
-        meant = scene.node or (scene.current.envelope.dst if scene.current else None)
-        first = max(home.get(meant or "", 0) - fit + 1, 0)
-        self._arrange_tables(decks[first : first + max(fit, 0)])
+        inboxes = group_by(lambda flight: deck_of[flight.envelope.dst], flights)
+        visible = self._scroll(rows, deck_of)
+        self._arrange_tables([decks[n] for n in visible])
         self._widen_cards(inboxes.values())
         y = 1
-        last = scene.side[decks[first][0].pid]
         for n, deck in enumerate(decks):
             inbox = sorted(inboxes.get(n, ()), key=lambda flight: is_blocked(scene.state, flight))
-            folded = [key for view in deck for key in scene.traffic.folded.get(view.pid, ())]
-            own: list[Target] = [view.pid for view in deck]
-            own += [timer.fire for timer in deck[0].timers]
-            own += [] if scene.look.detailed else scene.pick_stops(inbox)
-            row = [(x if isinstance(each, int) else 0, each) for x, each in enumerate(own)]
-            drawing.grid.append(row)
-            drawing.doors |= {view.pid: (self._edge, min(y, rows - 1)) for view in deck}
-            if not first <= n < first + fit:
-                continue
-            if scene.side[deck[0].pid] != last:
-                last = scene.side[deck[0].pid]
+            if n in visible[1:] and scene.side[deck[0].pid] != scene.side[decks[n - 1][0].pid]:
                 self._draw_wall(y, decks[n - 1], deck)
                 y += 1
-                drawing.doors |= {view.pid: (self._edge, y) for view in deck}
-            self._draw_card(deck, y, idle=not (inbox or folded or scene.look.detailed))
-            if not scene.look.detailed:
-                self._draw_inbox(inbox, folded, y)
-            y += self._step
-        hidden = sum(map(len, decks)) - sum(map(len, decks[first : first + max(fit, 0)]))
-        omitted = scene.traffic.omitted
-        self._surface.put(1, 0, line(
-            *scene.network_note,
-            (f"↕ {hidden} more nodes " if hidden else "", "dim"),
-            (f"↕ {omitted:,} other messages" if omitted and not scene.look.detailed else "", "dim"),
-        ))  # fmt: skip
-        if scene.traced and not scene.look.detailed:
+            # A card that is scrolled away can still be selected, and a path ends at the border.
+            self._add_stops(deck, inbox)
+            self._drawing.doors |= {view.pid: (self._edge, min(y, rows - 1)) for view in deck}
+            if n in visible:
+                self._draw_line(deck, inbox, y)
+                y += self._step
+        self._draw_top_row(visible)
+        if scene.traced and self._has_inboxes:
             self._draw_path(scene.traced)
-        return drawing
+        return self._drawing
+
+    def _scroll(self, rows: int, deck_of: dict[Pid, int]) -> range:
+        """Return the indices of the first cards that fit, or of those that end at the selection."""
+        scene = self._scene
+        walls = len(scene.partition.sides) - 1
+        count = (rows - 1 - walls) // self._step
+        selected = scene.node or (scene.current.envelope.dst if scene.current else "")
+        first = max(deck_of.get(selected, 0) - count + 1, 0)
+        return range(first, min(first + count, len(self._decks)))
+
+    def _add_stops(self, deck: Deck, inbox: list[InFlightMessage]) -> None:
+        """Add a line's targets for the arrow keys. Those on the card share the first column."""
+        row: list[tuple[int, Target]] = [(0, view.pid) for view in deck]
+        row += [(0, timer.fire) for timer in deck[0].timers]
+        if self._has_inboxes:
+            row += enumerate(self._scene.pick_stops(inbox), len(row))
+        self._drawing.grid.append(row)
+
+    def _draw_line(self, deck: Deck, inbox: list[InFlightMessage], y: int) -> None:
+        if not self._has_inboxes:
+            self._draw_card(deck, y, idle=False)
+            return
+        folded = [key for view in deck for key in self._scene.traffic.folded.get(view.pid, ())]
+        self._draw_card(deck, y, idle=not (inbox or folded))
+        self._draw_inbox(inbox, folded, y)
+
+    def _draw_top_row(self, visible: range) -> None:
+        """List the cuts that have no wall, and count the nodes and messages that are not drawn."""
+        cells = self._scene.network_note
+        if hidden := sum(len(deck) for n, deck in enumerate(self._decks) if n not in visible):
+            cells += line((f"↕ {hidden} more nodes ", "dim"))
+        omitted = self._scene.traffic.omitted
+        if omitted and self._has_inboxes:
+            cells += line((f"↕ {omitted:,} other messages", "dim"))
+        self._surface.put(1, 0, cells)
 
     def _draw_wall(self, y: int, above: Deck, below: Deck) -> None:
         names = (self._scene.name_side(deck[0].pid) for deck in (above, below))
@@ -129,7 +165,10 @@ class InboxLayout:
         return PATH_COLUMNS + columns if columns else 0
 
     def _draw_card(self, deck: Deck, y: int, idle: bool) -> None:
-        """Draw the header, the entries that fit, and a mark that counts the others."""
+        """Draw the header, the entries that fit, and a mark that counts the others.
+
+        An `idle` card has an empty inbox, which it may use.
+        """
         scene = self._scene
         view = deck[0]
         surface = self._surface
@@ -140,8 +179,7 @@ class InboxLayout:
         card = self._tables[view.pid].draw(view, room, self._step)
         if idle:
             self._move_result_to_inbox(view, card, y)
-        meant = scene.traced.envelope.dst if scene.traced else scene.node
-        fill = "target" if any(each.pid == meant for each in deck) else "card"
+        fill = scene.choose_fill(deck)
         rows = range(y, y + card.rows)
         background = line("│" if scene.look.plain else " ", " " * (room + 1))
         for row in rows:
@@ -183,27 +221,29 @@ class InboxLayout:
             right -= chip.columns
             self._drawing.add_chip(chip._replace(x=right, y=y))
             self._drawing.grid[-1].append((len(self._drawing.grid[-1]), chip.keys[0]))
-        across = max((right - left) // (CHIP_COLUMNS + 1), 1)
-        fit = across * self._step
-        stack = stack_messages(inbox, fit)
-        at = next((n for n, equal in enumerate(stack) if self._scene.current in equal), 0)
-        shown = stack[max(at - fit + 1, 0) :][:fit]
+        capacity = max((right - left) // (CHIP_COLUMNS + 1), 1) * self._step
+        shown = scroll_stack(stack_messages(inbox, capacity), self._scene.current, capacity)
         if more := len(inbox) - sum(map(len, shown)):
             right -= len(f"+{more}")
             self._surface.text(right, y, f"+{more}", "dim")
-        across = -(-len(shown) // self._step) or 1
-        each = (right - left + 1) // across
+        per_row = max(ceil(len(shown) / self._step), 1)
+        pitch = (right - left + 1) // per_row
         for n, equal in enumerate(shown):
-            chip = self._maker.make(equal, each - 1, sender=True)
-            self._drawing.add_chip(chip._replace(x=left + n % across * each, y=y + n // across))
+            row, place = divmod(n, per_row)
+            chip = self._maker.make(equal, pitch - 1, sender=True)
+            self._drawing.add_chip(chip._replace(x=left + place * pitch, y=y + row))
 
     def _draw_path(self, flight: InFlightMessage) -> None:
+        """Draw the selected message's way from its sender's line to its receiver's."""
         surface = self._surface
         x = self._edge
-        (_, src), (_, dst) = (
-            self._drawing.doors[p] for p in (flight.envelope.src, flight.envelope.dst)
-        )
-        surface.column(x + 2, range(min(src, dst), max(src, dst)), "┃", "focus")
-        surface.text(x, src, "●━┓" if src < dst else "●━┛", "focus")
+        _, start = self._drawing.doors[flight.envelope.src]
+        _, end = self._drawing.doors[flight.envelope.dst]
         head = "⊘" if flight.held or is_blocked(self._scene.state, flight) else "◀"
-        surface.text(x, dst, f"{head}━{'━' if src == dst else '┻' if src < dst else '┳'}━", "focus")
+        if start == end:
+            surface.text(x, end, f"{head}━━━", "focus")
+            return
+        corner, junction = ("┓", "┻") if start < end else ("┛", "┳")
+        surface.column(x + 2, range(min(start, end), max(start, end)), "┃", "focus")
+        surface.text(x, start, f"●━{corner}", "focus")
+        surface.text(x, end, f"{head}━{junction}━", "focus")

@@ -1,17 +1,28 @@
 """Chooses the stage's layout for a screen, measures it and draws it.
 
 The layout and the places of the cards depend only on the screen and the nodes. A change in the
-number of messages therefore never moves a card.
+number of messages therefore never moves a card: at most, the cards give up their last rows.
+
+The first of these arrangements that fits is taken:
+
+1. A card for each node, side by side, with the messages on wires below (`card_row`, `wires`).
+2. A line for each node, with its inbox beside it (`inboxes`).
+3. Nodes that look alike share a card, side by side or else as lines, which scroll if they must.
 
 With a history, time runs down the cards' lifelines: the past, the now line, and the messages in
 flight. The now line starts below the cards and descends as the past grows, until only the usual
 rows for messages remain. More sends push it up again. Where the nodes have no lifelines of their
 own, because each is one line or several share a card, the past is drawn below them instead.
+
+The screen first asks for the stage's `needs`, divides its rows among its panes, and then calls
+`draw` with the stage's share.
 """
 
 from __future__ import annotations
 
+from fractions import Fraction
 from functools import cached_property
+from math import floor
 from typing import NamedTuple
 
 from playground.text.styled_text import Line
@@ -27,9 +38,27 @@ from playground.views.stage.lifelines import (
     spread_lifelines,
 )
 from playground.views.stage.past import Row
-from playground.views.stage.scene import Deck, Scene
+from playground.views.stage.scene import Deck, Look, Scene
 from playground.views.stage.surface import PastLine, StageDrawing, Surface
 from playground.views.stage.wires import Wires, count_wire_rows
+
+TOP_ROW = 1
+"""The row above the cards, which names the sides of a partition."""
+
+NAMES_ROW = 1
+"""The row with the nodes' names on their lifelines: the now line, or the top of the past."""
+
+GAP_ROW = 1
+"""Without a history, the row between the cards and the wires."""
+
+CARD_SHARE = Fraction(3, 8)
+"""Without a history, the cards' share of the rows. The wires and other panes need more."""
+
+CARD_SHARE_WITH_HISTORY = Fraction(1, 2)
+"""With a history, which replaces the diagram's pane, the cards may take more."""
+
+TINY_CARD_ROWS = 3
+"""A header and two entries. On a low screen, cards exceed their share for this, if a wire fits."""
 
 MIN_CARD_ROWS = 4
 """The height to which cards shrink to show more messages."""
@@ -43,7 +72,7 @@ FLIGHT_ROWS = 4
 MIN_PAST_ROWS = 3
 """The rows of the past that remain however many messages are in flight."""
 
-LIFELINE_ROWS = MIN_PAST_ROWS + 1 + FLIGHT_ROWS
+LIFELINE_ROWS = MIN_PAST_ROWS + NAMES_ROW + FLIGHT_ROWS
 """The usual minimum below the cards: the past, the now line and the messages in flight."""
 
 MIN_LIFELINE_ROWS = LIFELINE_ROWS - 2
@@ -51,6 +80,13 @@ MIN_LIFELINE_ROWS = LIFELINE_ROWS - 2
 
 MIN_CROWD_ROWS = 13
 """The height that nodes keep if there are too many for a line each."""
+
+CROWD_SHARE = Fraction(2, 3)
+"""Their share of a taller screen. Not all nodes could be shown anyway, so other panes get rows."""
+
+MAX_INBOX_ROWS = 2
+INBOX_SHARE = Fraction(3, 4)
+"""Each one-line card gets a second row for its inbox if all then stay within this share."""
 
 
 class Needs(NamedTuple):
@@ -64,9 +100,20 @@ class Needs(NamedTuple):
 def count_history_rows(nodes: int, columns: int) -> int:
     """Return the least height at which a stage has room for a history."""
     if arrange_cards(nodes, columns, 1):
-        return 1 + MIN_CARD_ROWS + MIN_LIFELINE_ROWS
-    # The lines have the top row and perhaps a wall; the history has its names.
-    return min(nodes + 2, MIN_CROWD_ROWS) + 1 + MIN_PAST_ROWS
+        return TOP_ROW + MIN_CARD_ROWS + MIN_LIFELINE_ROWS
+    wall = 1  # reserved, so that a partition does not take the history away
+    return min(TOP_ROW + nodes + wall, MIN_CROWD_ROWS) + NAMES_ROW + MIN_PAST_ROWS
+
+
+def _limit_card_rows(look: Look, limit: int) -> int:
+    """Return the most rows that a card may have on a stage of at most `limit` rows."""
+    if look.detailed:  # the stage has only the cards
+        return limit - TOP_ROW
+    if look.history:
+        beside_lifelines = max(limit - TOP_ROW - MIN_LIFELINE_ROWS, MIN_CARD_ROWS)
+        return min(floor(limit * CARD_SHARE_WITH_HISTORY), beside_lifelines)
+    beside_one_wire = limit - TOP_ROW - GAP_ROW - 1
+    return max(floor(limit * CARD_SHARE), min(TINY_CARD_ROWS, beside_one_wire))
 
 
 class StageLayout:
@@ -75,90 +122,100 @@ class StageLayout:
         self._scene = scene
         self._columns = columns
         self._has_history = scene.look.history and not scene.look.detailed
-        if scene.look.detailed:
-            rows = min(card_rows, limit - 1)
-        elif self._has_history:
-            rows = min(card_rows, limit // 2, max(limit - 1 - MIN_LIFELINE_ROWS, MIN_CARD_ROWS))
-        else:
-            rows = min(card_rows, max(limit * 3 // 8, min(limit - 3, 3)))
+        self._present_limit = limit - NAMES_ROW - MIN_PAST_ROWS if self._has_history else limit
+        walls = len(scene.partition.sides) - 1
+        self._fixed_rows = TOP_ROW + walls
+        """The rows that one-line cards need besides their own."""
+        rows = max(min(card_rows, _limit_card_rows(scene.look, limit)), 1)
         self._decks: list[Deck] = scene.make_decks(shared=False)
-        self._cards: CardPlaces | None = arrange_cards(len(self._decks), columns, max(rows, 1))
+        self._cards: CardPlaces | None = arrange_cards(len(self._decks), columns, rows)
+        """The places of the cards, or None if each is a line."""
         self._has_lifelines = self._cards is not None
-        self._limit = limit - 1 - MIN_PAST_ROWS if self._has_history else limit
-        self._fixed = len(scene.partition.sides)  # the top row, and the walls between lines
-        if self._cards is None and len(self._decks) > self._limit - self._fixed:
+        if self._cards is None and self._fixed_rows + len(self._decks) > self._present_limit:
             self._decks = scene.make_decks(shared=True)
-            self._cards = arrange_cards(len(self._decks), columns, max(rows, 1))
-        room = 0 if scene.look.detailed or self._has_history else limit * 3 // 4
-        self._step = max(min(room // len(scene.views), 2), 1)
+            self._cards = arrange_cards(len(self._decks), columns, rows)
+        self._inbox_rows = 1
+        if not (scene.look.detailed or self._has_history):
+            rows_each = floor(limit * INBOX_SHARE) // len(scene.views)
+            self._inbox_rows = max(min(rows_each, MAX_INBOX_ROWS), 1)
 
     @cached_property
     def needs(self) -> Needs:
         """With a history, the needs do not depend on the messages, which push the now line up."""
         if self._has_history and self._cards and self._has_lifelines:
-            top = 1 + self._cards.rows
+            top = TOP_ROW + self._cards.rows
             return Needs(top + MIN_LIFELINE_ROWS, top + LIFELINE_ROWS, top + LIFELINE_ROWS)
         if self._has_history:
-            rows = self._count_crowd_rows() + 1 + MIN_PAST_ROWS
+            rows = self._count_crowd_rows() + NAMES_ROW + MIN_PAST_ROWS
         elif self._cards is None:
             rows = self._count_crowd_rows()
         elif self._scene.look.detailed:
-            rows = 1 + self._cards.rows
+            rows = TOP_ROW + self._cards.rows
         else:
-            top = 1 + self._cards.rows
-            least, wired = count_wire_rows(self._scene, self._decks)
-            return Needs(top + 1 + max(least, 1), top + 1 + max(wired, 1), top + WIRE_ROWS)
+            top = TOP_ROW + self._cards.rows
+            stacked, wired = self._count_message_rows(self._scene)
+            return Needs(top + stacked, top + wired, top + WIRE_ROWS)
         return Needs(rows, rows, rows)
 
+    def _count_message_rows(self, scene: Scene) -> tuple[int, int]:
+        """Return the rows below the cards for the messages in stacks, and for them on wires."""
+        stacked, wired = count_wire_rows(scene, self._decks)
+        return GAP_ROW + max(stacked, 1), GAP_ROW + max(wired, 1)
+
     def _count_crowd_rows(self) -> int:
-        rows = self._fixed + len(self._scene.views) * self._step
-        if rows > self._limit:  # the nodes share cards or scroll, whatever the height
-            return max(self._limit * 2 // 3, min(self._limit, MIN_CROWD_ROWS))
+        """Return the height of the nodes if they are too many for a card each."""
+        limit = self._present_limit
+        rows = self._fixed_rows + len(self._scene.views) * self._inbox_rows
+        if rows > limit:  # the nodes share cards or scroll, whatever the height
+            return max(floor(limit * CROWD_SHARE), min(limit, MIN_CROWD_ROWS))
         return rows
 
     def draw(self, rows: int) -> StageDrawing:
+        """Draw the stage into `rows`. If they are too few for the past, it is left out."""
         surface = Surface(self._columns, rows, self._scene.look.plain)
         if self._has_history and self._cards and self._has_lifelines:
-            if rows > 1 + self._cards.rows + 1 + MIN_PAST_ROWS:
+            if rows > TOP_ROW + self._cards.rows + MIN_PAST_ROWS + NAMES_ROW:
                 return self._draw_one_picture(self._cards, surface)
-        elif self._has_history and rows > self._count_crowd_rows() + 1:
+        elif self._has_history and rows > self._count_crowd_rows() + NAMES_ROW:
             return self._draw_past_below(surface)
         return self._draw_present(self._scene, surface, rows)
 
     def _draw_present(self, scene: Scene, surface: Surface, rows: int) -> StageDrawing:
         """Draw the nodes and the messages. If rows are short, the cards give up some of theirs."""
         if self._cards is None:
-            step = self._step if self.needs.least <= rows else 1
-            return InboxLayout(scene, self._decks, step, surface).draw(rows)
-        tall = self._cards.rows
-        least = 0 if scene.look.detailed else 1 + max(count_wire_rows(scene, self._decks)[0], 1)
-        shortened = min(max(rows - 1 - least, MIN_CARD_ROWS), tall, rows - 1)
+            inbox_rows = self._inbox_rows if self.needs.least <= rows else 1
+            return InboxLayout(scene, self._decks, inbox_rows, surface).draw(rows)
+        room = rows - TOP_ROW
+        stacked = 0 if scene.look.detailed else self._count_message_rows(scene)[0]
+        shortened = min(self._cards.rows, room, max(room - stacked, MIN_CARD_ROWS))
         drawing = StageDrawing(surface)
         cards = CardRow(scene, self._decks, self._cards._replace(rows=max(shortened, 1)), drawing)
         cards.draw(rows)
-        if below := range(cards.top + 1, rows):
+        if below := range(cards.top + GAP_ROW, rows):
             Wires(scene, cards, drawing).draw(below, roomy=True)
         return drawing
 
     def _draw_one_picture(self, places: CardPlaces, surface: Surface) -> StageDrawing:
+        """Draw the cards, and on their lifelines the past, the now line and the messages."""
         drawing = StageDrawing(surface)
         cards = CardRow(self._scene, self._decks, places, drawing)
         cards.draw(surface.rows)
-        room = surface.rows - cards.top - 1
+        room = surface.rows - cards.top - NAMES_ROW
         # The labels depend on the past in view, and the rows of the messages on their labels.
         past = self._scene.list_past(max(room - FLIGHT_ROWS, MIN_PAST_ROWS))
         scene = self._scene.with_past(past)
         wires = Wires(scene, cards, drawing)
-        most = max(room - max(wires.count_rows(room), FLIGHT_ROWS), MIN_PAST_ROWS)
+        flight_rows = max(wires.count_rows(room), FLIGHT_ROWS)
+        past_rows = range(cards.top, cards.top + max(room - flight_rows, MIN_PAST_ROWS))
         lifelines = place_lifelines(scene, cards.x, cards.walls, self._columns)
-        now = _draw_past(scene, past, lifelines, drawing, range(cards.top, cards.top + most))
+        now = _draw_past(scene, past, lifelines, drawing, past_rows)
         surface.put(0, now, draw_names(scene, lifelines, is_now=True))
-        wires.draw(range(now + 1, surface.rows), roomy=False)
+        wires.draw(range(now + NAMES_ROW, surface.rows), roomy=False)
         return drawing
 
     def _draw_past_below(self, surface: Surface) -> StageDrawing:
         top = self._count_crowd_rows()
-        rows = range(top + 1, surface.rows)
+        rows = range(top + NAMES_ROW, surface.rows)
         past = self._scene.list_past(len(rows))
         scene = self._scene.with_past(past)
         drawing = self._draw_present(scene, surface, top)
@@ -172,13 +229,14 @@ def _draw_past(
     scene: Scene, past: list[Row], lifelines: Lifelines, drawing: StageDrawing, rows: range
 ) -> int:
     """Draw the newest lines of the past that fit into `rows`, and return the row after them."""
+    # If the user has scrolled back, the last row counts the later steps.
     later = scene.state.step - past[-1].stroke.steps[-1] if past else 0
     room = len(rows) - 1 if later else len(rows)
     lines: list[tuple[Row, Line]] = []
     for row in past[::-1]:
         own = draw_row(row, lifelines, scene.labels)
         if lines and len(lines) + len(own) > room:  # no row is shown in part
-            rows = rows[room - len(lines) :]
+            rows = rows[room - len(lines) :]  # the unused rows are at the top
             break
         lines[:0] = [(row, cells) for cells in own[:room]]
     for y, (row, cells) in zip(rows, lines, strict=False):

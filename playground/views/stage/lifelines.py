@@ -11,6 +11,7 @@ from playground.core.network import Link
 from playground.nouns import format_count
 from playground.protocol import Pid
 from playground.text.styled_text import Line, clip, line, line_width, pad, width
+from playground.views.node_view import NodeView
 from playground.views.stage.past import Stroke
 from playground.views.stage.scene import Scene
 from playground.views.stage.strip import RIGHT, Strip
@@ -48,7 +49,8 @@ class Lifelines(NamedTuple):
 
     def fit_name(self, pid: Pid, x: int) -> str:
         """Return what fits of a name that is centred on column `x`."""
-        return clip(pid, max(min(self.names, 2 * (x - self.margin) + 1), len("p1")))
+        clear_of_margin = 2 * (x - self.margin) + 1
+        return clip(pid, max(min(self.names, clear_of_margin), len("p1")))
 
 
 def place_lifelines(
@@ -58,7 +60,9 @@ def place_lifelines(
     margin = _measure_margin(scene)
     pitches = [right - left - MIN_SHAFT_COLUMNS for left, right in pairwise(places.values())]
     names = min(pitches, default=columns - 2 * margin)
-    return Lifelines(tuple(places.items()), columns, margin, names, tuple(walls), _sever(scene))
+    return Lifelines(
+        tuple(places.items()), columns, margin, names, tuple(walls), _find_severed(scene)
+    )
 
 
 def spread_lifelines(scene: Scene, columns: int) -> Lifelines:
@@ -76,7 +80,7 @@ def spread_lifelines(scene: Scene, columns: int) -> Lifelines:
         if scene.side[a] != scene.side[b]
     )
     crowded = room // gaps < names + MIN_SHAFT_COLUMNS
-    return Lifelines(places, columns, margin, names, walls, _sever(scene), crowded)
+    return Lifelines(places, columns, margin, names, walls, _find_severed(scene), crowded)
 
 
 def _measure_margin(scene: Scene) -> int:
@@ -84,7 +88,8 @@ def _measure_margin(scene: Scene) -> int:
     return max(len(str(scene.state.step)), MIN_DIGITS) + 2
 
 
-def _sever(scene: Scene) -> frozenset[Link]:
+def _find_severed(scene: Scene) -> frozenset[Link]:
+    """Return the cut links between the sides of the present partition."""
     cuts = scene.state.world.cuts
     return frozenset((src, dst) for src, dst in cuts if scene.side[src] != scene.side[dst])
 
@@ -113,8 +118,13 @@ def draw_empty_row(lifelines: Lifelines, stroke: Stroke) -> Line:
 
 def draw_names(scene: Scene, lifelines: Lifelines, is_now: bool) -> Line:
     """Draw the nodes' names on their lifelines: the now line, or else a plain header."""
-    tags = ("bad" if view.corrupt else "name" if view.up else "dim" for view in scene.views)
-    return _draw_names(lifelines, tuple(tags), is_now)
+    return _draw_names(lifelines, tuple(map(_choose_name_tag, scene.views)), is_now)
+
+
+def _choose_name_tag(view: NodeView) -> str:
+    if view.corrupt:
+        return "bad"
+    return "name" if view.up else "dim"
 
 
 @lru_cache(maxsize=16)

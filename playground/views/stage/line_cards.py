@@ -1,4 +1,10 @@
-"""The entries of one-line cards, arranged as a table in which peers share their columns."""
+"""The entries of one-line cards, arranged as a table in which peers share their columns.
+
+A column is as wide as its widest entry needs, and is at the same place on every peer's card, so the
+cards can be read downwards. Columns get room in the order of their rank (see `peers`), but stand in
+their usual order. Each first gets its usual width, or as much of that as fits; one that would get
+less than its least width is left out and counted. What remains then widens them towards whole.
+"""
 
 from __future__ import annotations
 
@@ -9,10 +15,10 @@ from typing import NamedTuple
 
 from playground.text.styled_text import Line, line, line_width, width
 from playground.views.node_rows import VariableRow
-from playground.views.stage.cards import Entry, draw_status, draw_value, list_extras
+from playground.views.node_view import NodeView
+from playground.views.stage.cards import Entry, Overflow, draw_status, draw_value, list_extras
 from playground.views.stage.peers import draw_hidden_mark, list_fields, rank_fields
 from playground.views.stage.scene import Scene
-from playground.views.view import NodeView
 
 GAP = 2
 """The columns between two entries."""
@@ -24,6 +30,7 @@ VALUE_COLUMNS = 18
 """The width that a long value gets before less important entries have theirs."""
 
 UNLIMITED_COLUMNS = 1000
+"""A width at which entries are drawn whole, to measure them."""
 
 MIN_EXTRA_COLUMNS = 12
 """The width below which a timer or a result says too little."""
@@ -59,7 +66,9 @@ class LineCard(NamedTuple):
 class PeerTable:
     """A column for each field of some peers, then columns for their other entries by rank."""
 
-    def __init__(self, scene: Scene, peers: Sequence[NodeView], rests: Mapping[str, str]) -> None:
+    def __init__(
+        self, scene: Scene, peers: Sequence[NodeView], rests: Mapping[str, Overflow]
+    ) -> None:
         """`rests` has, for each node, the part of its status that its header has no room for."""
         self._scene = scene
         self._rests = rests
@@ -139,8 +148,10 @@ def _fill_lines(table: Sequence[Column], lines: Sequence[int]) -> dict[int, Plac
     widths: dict[int, int] = {}
 
     def widen(index: int, most: int) -> None:
+        """Give a column the greatest width up to `most` at which all chosen ones still fit."""
         for size in range(min(most, max(lines)), table[index].least - 1, -1):
-            if len(dict(_flow(widths | {index: size}, lines))) == len(widths.keys() | {index}):
+            tried = widths | {index: size}
+            if len(dict(_flow(tried, lines))) == len(tried):
                 widths[index] = size
                 return
 

@@ -25,23 +25,33 @@ class Motion:
     def __init__(self, old: StageDrawing, new: StageDrawing, *steps: StepRecord) -> None:
         self._new = new
         self._leaving = [move for step in steps if (move := _find_leaving(old, new, step))]
+        """The chips that are delivered or lost, each with where it goes."""
         first = steps[0].n if steps else 0
         self._covers = [
             Chip(0, line.y, (line.empty,), "", ()) for line in new.past if line.steps.start >= first
         ]
+        """Bare lifelines that hide the wave's rows of the history until its chips arrive."""
         senders = {flight.key: flight.envelope.src for step in steps for flight in step.sent}
         self._starts = {
             chip.keys: new.doors[senders[chip.keys[0]]][0] - chip.columns // 2
             for chip in new.chips
             if senders.keys() >= set(chip.keys)
         }
+        """For the keys of each new chip, the column at its sender from which it slides."""
 
     def __bool__(self) -> bool:
         return bool(self._leaving or self._starts)
 
+    @property
+    def _arrival_share(self) -> float:
+        """The part of the time in which old chips leave. New ones move in the rest."""
+        if not self._leaving:
+            return 0
+        return ARRIVAL_SHARE if self._starts else 1
+
     def draw(self, progress: float) -> list[Line]:
         """Draw the frame at `progress`, from 0 to 1."""
-        share = 0 if not self._leaving else ARRIVAL_SHARE if self._starts else 1
+        share = self._arrival_share
         chips = [chip for chip in self._new.chips if chip.keys not in self._starts]
         if self._leaving and progress < share:
             chips += self._covers
@@ -75,6 +85,6 @@ def _find_leaving(
 
 
 def _move(chip: Chip, start: Point, end: Point, progress: float) -> Chip:
-    eased = 1 - (1 - min(progress, 1)) ** 2
+    eased = 1 - (1 - min(progress, 1)) ** 2  # it slows down as it arrives
     x, y = (round(a + (b - a) * eased) for a, b in zip(start, end, strict=True))
     return chip._replace(x=x, y=y)

@@ -10,8 +10,9 @@ from playground.session.events import StepRecord
 from playground.text.english import join_words
 from playground.text.styled_text import Line, line, make_visible
 from playground.values import naturally
+from playground.views.event_text import event_text, is_refusal
+from playground.views.grouping import group_by, list_nodes_by_fact
 from playground.views.partitions import node_list
-from playground.views.view import event_text, group_by, is_refusal
 from playground.views.violation import Violation
 
 OUTPUT_VERBS = frozenset({"Committed", "Decided", "Delivered", "Executed", "Installed", "Voted"})
@@ -40,8 +41,10 @@ def describe_outcome(step: StepRecord, violation: Violation | None, brief: bool)
     subject = step.pid
     cells: Line = ()
     for clause in clauses[:MAX_CLAUSES]:
-        cells += line(" and ") if cells else ()
-        cells += line((clause.nodes, "name"), " ") if clause.nodes != subject else ()
+        if cells:
+            cells += line(" and ")
+        if clause.nodes != subject:
+            cells += line((clause.nodes, "name"), " ")
         cells += clause.cells
         subject = clause.nodes
     omitted = len(clauses) - MAX_CLAUSES
@@ -51,13 +54,13 @@ def describe_outcome(step: StepRecord, violation: Violation | None, brief: bool)
 def _list_outputs(step: StepRecord, violation: Violation | None) -> list[Clause]:
     """List the outputs: wrong ones first, and then decisions."""
     wrong = [(pid, record.output) for pid, record in violation.results] if violation else []
-    told = sorted(step.told, key=lambda each: not isinstance(each[1], Decision))
-    told.sort(key=lambda each: each not in wrong)
-    alike = group_by(lambda each: each[1], told)
-    return [
-        Clause(_name_nodes(pid for pid, _ in group), _describe_output(output))
-        for output, group in alike.items()
-    ]
+
+    def rank(told: tuple[Pid, Event]) -> tuple[bool, bool]:
+        _, output = told
+        return told not in wrong, not isinstance(output, Decision)
+
+    alike = list_nodes_by_fact(sorted(step.told, key=rank))
+    return [Clause(_name_nodes(pids), _describe_output(output)) for output, pids in alike.items()]
 
 
 def _describe_output(output: Event) -> Line:

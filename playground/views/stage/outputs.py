@@ -6,10 +6,10 @@ from collections.abc import Iterable, Sequence
 
 from playground.protocol.labels import SEPARATOR
 from playground.text.styled_text import clip, line, line_width, width
+from playground.views.grouping import group_by
 from playground.views.stage.lifelines import Lifelines
 from playground.views.stage.past import Output
 from playground.views.stage.strip import LEFT, RIGHT, Slot, Strip, choose_slot
-from playground.views.view import group_by
 
 
 def merge_outputs(outputs: Iterable[Output]) -> list[Output]:
@@ -35,7 +35,7 @@ def write_beside(strip: Strip, lifelines: Lifelines, outputs: Sequence[Output]) 
         cells = line((f" ★ {text} ", tag))
         columns = [x_of[output.pid] for output in equal]
         has_room = any(_find_side(strip, x, line_width(cells)) for x in columns)
-        if tag == "alarm" or lifelines.crowded or not has_room:
+        if equal[0].is_wrong or lifelines.crowded or not has_room:
             unplaced += equal
             continue
         for x in columns:
@@ -47,6 +47,7 @@ def write_beside(strip: Strip, lifelines: Lifelines, outputs: Sequence[Output]) 
 
 
 def _find_side(strip: Strip, x: int, columns: int) -> Slot | None:
+    """Return the room after or else before column `x`, if either has this many `columns`."""
     sides = strip.measure_slot(x + 1, RIGHT), strip.measure_slot(x - 1, LEFT)
     return next((slot for slot in sides if slot.columns >= columns), None)
 
@@ -55,7 +56,7 @@ def write_on_lifelines(strip: Strip, lifelines: Lifelines, outputs: Sequence[Out
     """Put each output's sign on its lifeline, and its text after it, or else before it."""
     x_of = dict(lifelines.places)
     for output in outputs:
-        strip.write(x_of[output.pid], line(("✗" if output.tag == "alarm" else "★", output.tag)))
+        strip.write(x_of[output.pid], line(("✗" if output.is_wrong else "★", output.tag)))
     for output in sorted(outputs, key=lambda output: x_of[output.pid]):
         x = x_of[output.pid]
         who = f"{output.pid}: " if lifelines.crowded else ""

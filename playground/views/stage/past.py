@@ -14,13 +14,7 @@ from typing import Literal, NamedTuple, assert_never
 
 from playground.core import (
     Ask,
-    Corrupt,
-    Crash,
-    Cut,
     Elapse,
-    Fire,
-    Forge,
-    Heal,
     Recover,
     SetClock,
     Tick,
@@ -28,36 +22,22 @@ from playground.core import (
 from playground.core.network import Link
 from playground.protocol import Pid
 from playground.protocol.detector import Oracle
-from playground.session.events import StepRecord
+from playground.session.events import StepRecord, spell_event
 from playground.session.state import State
-from playground.session.transitions import (
-    CrashInStep,
-    EditInFlight,
-    MessageAction,
-    ReplayMessage,
-    is_choice,
-)
-from playground.session.verbs import StepVerb, inflect
+from playground.session.verbs import PARTITION_VERBS, StepVerb, inflect
+from playground.text.notation import name_text
 from playground.text.styled_text import Cell, make_visible
+from playground.values import text as format_value
+from playground.views.event_text import event_text, is_refusal
 from playground.views.message_labels import Payload
 from playground.views.step_log import DiagramStep, StepLog, Tampering
-from playground.views.view import event_text, is_refusal
 from playground.views.violation import find_violation
 
 MAX_SCANNED_STEPS = 200
 """The most steps in view, however well they fold. It bounds the work for one key."""
 
 MAX_CACHED_STROKES = 2_000
-
-MESSAGE_MARKS = {
-    "hold": ("‖", "held", "dim"),
-    "release": ("‖", "released", "dim"),
-    "duplicate": ("‶", "duplicated", "warn"),
-    "replay": ("‶", "replayed", "warn"),
-    "forge": ("☠", "forged", "bad"),
-    "edit": ("☠", "edited", "bad"),
-}
-"""The sign, the word and the tag of each action that leaves a message in flight."""
+"""Ten times the steps in view, so that scrolling back and forth finds them again."""
 
 
 class Pattern(NamedTuple):
@@ -67,6 +47,7 @@ class Pattern(NamedTuple):
     text  the words of a mark, or a remark on an arrow
     """
 
+    verb: StepVerb
     shape: Literal["arrow", "mark", "rule"]
     sign: str
     text: str = ""
@@ -77,9 +58,12 @@ class Pattern(NamedTuple):
 
 
 class Output(NamedTuple):
+    """A node's output in a row. It `is_wrong` if it contradicts the violated property."""
+
     pid: Pid
     text: str
     tag: str
+    is_wrong: bool = False
 
 
 class Stroke(NamedTuple):
@@ -185,11 +169,15 @@ class Past:
 
 def _blame(stroke: Stroke, blamed: set[Pid]) -> Stroke:
     """Mark the outputs that contradict a violated property. The others no longer look good."""
-    outputs = (out._replace(tag="alarm" if out.pid in blamed else "dim") for out in stroke.outputs)
+    outputs = (
+        out._replace(tag="alarm", is_wrong=True) if out.pid in blamed else out._replace(tag="dim")
+        for out in stroke.outputs
+    )
     return stroke._replace(outputs=tuple(outputs), alone=stroke.alone or bool(blamed))
 
 
 def _is_alike(one: Row, other: Row) -> bool:
+    """Check whether two neighbouring steps may share a row, if their nodes allow it."""
     a = one.stroke
     b = other.stroke
     if a.alone or b.alone or one.mark or other.mark:
@@ -231,59 +219,91 @@ def _make_stroke(moment: DiagramStep) -> Stroke:
     if event.src and event.dst and pattern.payload:
         senders = (event.src,)
         receivers = (event.dst,)
-    outputs = []
-    for pid, output in event.told:
-        tag = "dim" if pid in moment.traitors else "refusal" if is_refusal(output) else "good"
-        outputs.append(Output(pid, event_text(output), tag))
-    # Of the rules and of the marks for messages, only those of empty rounds fold.
-    is_event = pattern.shape == "rule" and (outputs or event.mishap or pattern.sign != "┄")
-    is_handling = pattern.shape == "mark" and pattern.payload
     return Stroke(
         range(event.n, event.n + 1),
         pattern,
         senders,
         receivers,
         _write_caption(moment) if pattern.shape == "rule" else "",
-        tuple(outputs),
+        tuple(_list_outputs(moment)),
         moment.down,
         moment.traitors,
         moment.cuts,
-        alone=bool(event.alarms or is_event or is_handling),
+        alone=not _may_fold(event, pattern),
     )
+
+
+def _list_outputs(moment: DiagramStep) -> Iterator[Output]:
+    for pid, output in moment.event.told:
+        tag = "refusal" if is_refusal(output) else "good"
+        yield Output(pid, event_text(output), "dim" if pid in moment.traitors else tag)
+
+
+def _may_fold(event: StepRecord, pattern: Pattern) -> bool:
+    if event.alarms:
+        return False
+    match pattern.shape:
+        case "arrow":
+            return True
+        case "mark":  # each interference with a message is worth its own row
+            return pattern.payload is None
+        case "rule":  # only time in which nothing is output or lost
+            return event.action not in PARTITION_VERBS and not (event.told or event.mishap)
 
 
 def _choose_pattern(moment: DiagramStep) -> Pattern:
     event = moment.event
-    what = event_text(event.what) if event.what else ""
-    match event.done:
-        case MessageAction("deliver" | "drop"):
+    verb = event.action
+    match verb:
+        case StepVerb.DELIVER | StepVerb.DROP:
             return _choose_arrow(moment)
-        case MessageAction() | Forge() | ReplayMessage() | EditInFlight():
-            sign, word, tag = MESSAGE_MARKS[event.action]
-            return Pattern("mark", sign, word, tag, moment.payload, moment.tampering)
-        case Ask(_, Oracle()) | SetClock():
-            return Pattern("mark", "◌", _strip_node(event), "warn")
-        case Ask(pid) | Fire(pid):
-            is_timer = isinstance(event.done, Fire) and not is_choice(event.done)
-            sign = "✖" if pid in moment.down else "◷" if is_timer else "●"
-            return Pattern("mark", sign, what, "bad" if event.mishap == "discarded" else "arrow")
-        case Crash(pid) | CrashInStep(pid) if pid in moment.down:
-            return Pattern("mark", "✖", "crashed", "bad")
-        case Crash() | CrashInStep():
-            return Pattern("mark", "✂", "will crash in its next step", "warn")
-        case Corrupt():
-            return Pattern("mark", "☠", inflect(event.action).past, "bad")
-        case Recover(_, amnesia):
-            text = "recovered without its disk" if amnesia else "recovered"
-            return Pattern("mark", "▲", text, "good")
-        case Cut():
-            return Pattern("rule", "═", tag="bad")
-        case Heal():
-            return Pattern("rule", "─", tag="good")
-        case Tick() | Elapse():
-            return Pattern("rule", "┄", tag="wire")
+        case StepVerb.HOLD | StepVerb.RELEASE:
+            return _mark_message(moment, "‖", "dim")
+        case StepVerb.DUPLICATE | StepVerb.REPLAY:
+            return _mark_message(moment, "‶", "warn")
+        case StepVerb.FORGE | StepVerb.EDIT:
+            return _mark_message(moment, "☠", "bad")
+        case StepVerb.ASK if not isinstance(event.what, Oracle):
+            return _mark_local_event(moment, "●")
+        case StepVerb.CHOOSE:
+            return _mark_local_event(moment, "●")
+        case StepVerb.FIRE:
+            return _mark_local_event(moment, "◷")
+        case StepVerb.ASK | StepVerb.SUSPECT | StepVerb.TRUST | StepVerb.LEADER | StepVerb.CLOCK:
+            command = " ".join([verb, *_list_arguments(event)])
+            return Pattern(verb, "mark", "◌", make_visible(command), "warn")
+        case StepVerb.CRASH if event.pid in moment.down:
+            return Pattern(verb, "mark", "✖", inflect(verb).past, "bad")
+        case StepVerb.CRASH:
+            return Pattern(verb, "mark", "✂", "will crash in its next step", "warn")
+        case StepVerb.CORRUPT:
+            return Pattern(verb, "mark", "☠", inflect(verb).past, "bad")
+        case StepVerb.RECOVER:
+            has_amnesia = isinstance(event.done, Recover) and event.done.amnesia
+            loss = " without its disk" if has_amnesia else ""
+            return Pattern(verb, "mark", "▲", inflect(verb).past + loss, "good")
+        case StepVerb.CUT:
+            return Pattern(verb, "rule", "═", tag="bad")
+        case StepVerb.HEAL:
+            return Pattern(verb, "rule", "─", tag="good")
+        case StepVerb.TICK | StepVerb.ADVANCE:
+            return Pattern(verb, "rule", "┄", tag="wire")
         case _:
-            assert_never(event.done)
+            assert_never(verb)
+
+
+def _mark_message(moment: DiagramStep, sign: str, tag: str) -> Pattern:
+    """Return the mark of a step that leaves its message in flight."""
+    verb = moment.event.action
+    return Pattern(verb, "mark", sign, inflect(verb).label, tag, moment.payload, moment.tampering)
+
+
+def _mark_local_event(moment: DiagramStep, sign: str) -> Pattern:
+    """Return the mark of an input, a timeout or a choice, in which its node may have crashed."""
+    event = moment.event
+    what = event_text(event.what) if event.what else ""
+    tag = "bad" if event.discarded else "arrow"
+    return Pattern(event.action, "mark", "✖" if event.pid in moment.down else sign, what, tag)
 
 
 def _choose_arrow(moment: DiagramStep) -> Pattern:
@@ -300,13 +320,28 @@ def _choose_arrow(moment: DiagramStep) -> Pattern:
         remark = ""
     has_failed = is_lost or event.rejected or event.discarded
     tag = "bad" if has_failed or moment.tampering else "arrow"
-    return Pattern("arrow", head, remark, tag, moment.payload, moment.tampering, moment.late)
+    return Pattern(
+        event.action, "arrow", head, remark, tag, moment.payload, moment.tampering, moment.late
+    )
 
 
-def _strip_node(event: StepRecord) -> str:
-    """Return "suspect p2" for the command "suspect p1 p2", which stands on p1's lifeline."""
-    verb, _, *rest = event.command.split(" ")
-    return make_visible(" ".join([verb, *rest]))
+def _list_arguments(event: StepRecord) -> Iterator[str]:
+    """Yield the arguments of a report's or a clock's command, except its node.
+
+    The mark of "suspect p1 p2" stands on p1's lifeline, so it reads "suspect p2".
+    """
+    match event.done:
+        case Ask(_, Oracle(who)) if event.action is not StepVerb.ASK:
+            yield name_text(who)
+        case Ask(_, first, then):  # a protocol's own kind of report
+            yield " then ".join(map(spell_event, (first, *then)))
+        case SetClock(_, rate, offset, strobe):
+            if rate is not None:
+                yield f"rate={format_value(rate)}"
+            if offset is not None:
+                yield f"offset={format_value(offset)}"
+            if strobe:
+                yield "strobe"
 
 
 def _write_caption(moment: DiagramStep) -> str:

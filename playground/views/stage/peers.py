@@ -6,10 +6,19 @@ from collections.abc import Sequence
 
 from playground.text.styled_text import Line, line
 from playground.views.node_rows import VariableRow
-from playground.views.view import NodeView
+from playground.views.node_view import NodeView
 
 URGENT, LEADING, RESULT, CHANGED, MAIN, TIMER, OTHER, EMPTY = range(8)
-"""The order in which the entries of a card get room."""
+"""The order in which the entries of a card get room.
+
+URGENT   a pending crash, or the selected timer
+LEADING  the field that the protocol is about
+RESULT   a decision or reply, or a status or clock worth noticing
+CHANGED  a field that the last step has changed
+MAIN     one of the first fields
+TIMER    the first timer
+EMPTY    a field that holds nothing
+"""
 
 MAIN_FIELDS = 3
 """The number of fields that come before a timer."""

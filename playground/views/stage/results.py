@@ -7,9 +7,10 @@ from playground.protocol.labels import SEPARATOR
 from playground.session.requests import ClientRequest
 from playground.text.elision import elide
 from playground.text.styled_text import Line, clip, line, width
+from playground.views.event_text import event_text
+from playground.views.node_view import NodeView
 from playground.views.requests import is_refused, request_outcome
 from playground.views.stage.scene import Scene
-from playground.views.view import NodeView, event_text
 from playground.views.violation import Violation, find_last_step, find_violation
 
 
@@ -20,12 +21,13 @@ def draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
         return line((_shorten("✗", event_text(wrong), columns), "alarm"))
     request = scene.requests.get(view.pid)
     if request is not None and request.pending and view.up:
-        sign, _, tag, _ = request_outcome(request, scene.state)  # as in the list of requests
-        asked = event_text(request.input)
-        fate = {"…": "waits", "✗": "is lost"}.get(sign)
-        if fate:
-            whole = f"{sign} {asked} {fate}"
-            return line((whole if width(whole) <= columns else _shorten(sign, asked, columns), tag))
+        outcome = request_outcome(request, scene.state)  # as in the list of requests
+        if outcome.fate in ("pending", "failed"):
+            asked = event_text(request.input)
+            text = f"{outcome.sign} {asked} {'waits' if outcome.fate == 'pending' else 'is lost'}"
+            if width(text) > columns:
+                text = _shorten(outcome.sign, asked, columns)
+            return line((text, outcome.tag))
     return _draw_last_result(view, request, violation, columns)
 
 
@@ -59,7 +61,7 @@ def _find_wrong_result(scene: Scene, violation: Violation, pid: Pid) -> Output |
         return None  # it has given up what was disputed, such as a lease
     request = scene.requests.get(pid)
     if request and request.step > step and request.ignored is None and request.decided is None:
-        return None
+        return None  # it has taken on a new request
     return wrong.output
 
 

@@ -1,4 +1,9 @@
-"""What the stage shows, whatever its size: the nodes in order, and the messages grouped by send."""
+"""What the stage shows, whatever its size: the nodes in order, and the messages grouped by send.
+
+A *deck* is the nodes that share a card. A *send* is one broadcast, which gets one wire. A *pile* is
+a message with its exact repeats, which share one chip. The work for a scene is bounded: of a long
+queue, only a window around the current message is laid out, and the others are counted.
+"""
 
 from __future__ import annotations
 
@@ -12,13 +17,14 @@ from playground.protocol import Pid
 from playground.session.requests import ClientRequest
 from playground.session.state import InFlightMessage
 from playground.text.styled_text import Line, line
+from playground.views.grouping import group_by
 from playground.views.hues import Hues
 from playground.views.message_labels import Labels, Payload
+from playground.views.node_view import NodeView
 from playground.views.partitions import node_list, partition_of
 from playground.views.selection import Selection
 from playground.views.stage.past import Past, Row
 from playground.views.step_log import Tampering
-from playground.views.view import NodeView, group_by
 from playground.views.violation import find_violation
 
 Deck = tuple[NodeView, ...]
@@ -29,6 +35,9 @@ Send = list[InFlightMessage]
 
 MAX_MESSAGES = 160
 """The most messages to lay out. Of a longer queue, those around the current one are taken."""
+
+MAX_BLOCKED_MESSAGES = MAX_MESSAGES // 4
+"""The most blocked messages to lay out. The newest are taken."""
 
 MAX_BLOCKED_SENDS = 3
 """The most sends that are drawn although none of their messages can arrive."""
@@ -96,6 +105,7 @@ class Scene:
         # Clients that still reach every side stand with the largest one.
         largest = max(sides, key=lambda side: (not partition.name_of(side), len(side)))
         self.side = dict.fromkeys(partition.bridges, sides.index(largest))
+        """The number of each node's side."""
         self.side |= {pid: number for number, side in enumerate(sides) for pid in side}
         self.views = sorted(views, key=lambda view: self.side[view.pid])
 
@@ -116,6 +126,11 @@ class Scene:
             (f"{node_list(bridges)} can reach {reach} " if bridges else "", "dim"),
         )
 
+    def choose_fill(self, deck: Deck) -> str:
+        """Return a card's background. The selected node, or message's receiver, stands out."""
+        target = self.traced.envelope.dst if self.traced else self.node
+        return "target" if any(view.pid == target for view in deck) else "card"
+
     def list_past(self, most: int) -> list[Row]:
         """Return the newest rows of the history."""
         return self._past.list_rows(self.state, most) if self._past else []
@@ -124,7 +139,7 @@ class Scene:
         """Return the scene with these rows in view, whose messages its labels must tell apart."""
         scene = copy(self)
         scene._rows = rows
-        vars(scene).pop("labels", None)
+        vars(scene).pop("labels", None)  # the cached property must be computed again
         return scene
 
     def find_tampering(self, flight: InFlightMessage) -> Tampering | None:
@@ -166,6 +181,7 @@ class Scene:
         if not shared:
             return [(view,) for view in self.views]
         envelope = self.traced.envelope if self.traced else None
+        # Nodes that the reader is looking at keep their own cards.
         apart = {envelope.src, envelope.dst} if envelope else {self.node}
         if violation := find_violation(self.state):
             apart |= {pid for pid, _ in violation.results}
@@ -179,23 +195,29 @@ class Scene:
 
     @cached_property
     def traffic(self) -> Traffic:
+        """The messages to draw. If many are blocked, sends of only blocked ones are counted."""
         flights = self.state.flights
         selection = self.selection
         passable = selection.passable
         blocked = selection.blocked
         at = selection.index if selection.index < len(passable) else 0
         start = max(min(at - MAX_MESSAGES // 2, len(passable) - MAX_MESSAGES), 0)
-        near = passable[start : start + MAX_MESSAGES]
-        recent = blocked[-MAX_MESSAGES // 4 :]
-        sends = _group_sends(sorted((flights[key] for key in near + recent), key=lambda f: f.order))
-        moving = set(near)
-        live = [send for send in sends if any(flight.key in moving for flight in send)]
-        if len(recent) < len(blocked) or len(sends) - len(live) > MAX_BLOCKED_SENDS:
+        window = passable[start : start + MAX_MESSAGES]
+        chosen = (flights[key] for key in window + blocked[-MAX_BLOCKED_MESSAGES:])
+        sends = _group_sends(sorted(chosen, key=lambda flight: flight.order))
+        can_arrive = set(window)
+        live = [send for send in sends if any(flight.key in can_arrive for flight in send)]
+        if len(blocked) > MAX_BLOCKED_MESSAGES or len(sends) - len(live) > MAX_BLOCKED_SENDS:
             sends = live
         drawn = {flight.key for send in sends for flight in send}
         rest = (key for key in blocked if key not in drawn)
         folded = group_by(lambda key: flights[key].envelope.dst, rest)
-        return Traffic(sends, folded, len(passable) - len(near))
+        return Traffic(sends, folded, len(passable) - len(window))
+
+
+def index_decks(decks: Sequence[Deck]) -> dict[Pid, int]:
+    """Return the index of each node's deck."""
+    return {view.pid: n for n, deck in enumerate(decks) for view in deck}
 
 
 def identify_pile(flight: InFlightMessage) -> Hashable:
@@ -204,18 +226,21 @@ def identify_pile(flight: InFlightMessage) -> Hashable:
 
 
 def _group_sends(flights: Iterable[InFlightMessage]) -> list[Send]:
-    """Group messages by send. A repeat, such as a heartbeat, joins the oldest equal message."""
+    """Group messages by send. A repeat, such as a heartbeat, joins the oldest equal message.
+
+    A wire has one chip for each receiver, so a step's second message of a kind to the same receiver
+    begins another send.
+    """
     sends: dict[Hashable, Send] = {}
-    piles: dict[Hashable, Send] = {}
-    earlier: dict[Hashable, int] = {}
+    send_of_pile: dict[Hashable, Send] = {}
+    counts: dict[Hashable, int] = {}
     for flight in flights:
         envelope = flight.envelope
         pile = identify_pile(flight)
-        if pile in piles:
-            piles[pile].append(flight)
-            continue
-        send = flight.step, envelope.src, type(envelope.message)
-        layer = earlier[send, envelope.dst] = earlier.get((send, envelope.dst), 0) + 1
-        piles[pile] = sends.setdefault((send, layer), [])
-        piles[pile].append(flight)
+        if pile not in send_of_pile:
+            origin = flight.step, envelope.src, type(envelope.message)
+            nth = counts.get((origin, envelope.dst), 0) + 1
+            counts[origin, envelope.dst] = nth
+            send_of_pile[pile] = sends.setdefault((origin, nth), [])
+        send_of_pile[pile].append(flight)
     return [*sends.values()]

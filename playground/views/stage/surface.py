@@ -1,4 +1,8 @@
-"""A grid of styled characters, and a finished drawing of the stage."""
+"""A grid of styled characters, and a finished drawing of the stage.
+
+The grid has one string for each column of the terminal. A wide character is in its first column,
+and its second holds "". No write leaves half of one behind, so every row keeps its width.
+"""
 
 from __future__ import annotations
 
@@ -7,6 +11,7 @@ from functools import lru_cache
 from itertools import groupby
 from typing import NamedTuple
 
+from playground.core import Fire
 from playground.protocol import Pid
 from playground.text.styled_text import FILL_SEPARATOR, Line, line_width, split_characters, width
 from playground.views.selection import Target
@@ -84,8 +89,9 @@ def _spread_line(cells: Line, fill: str) -> tuple[list[str], list[str]]:
     tags: list[str] = []
     for text, tag in cells:
         chars += _split_columns(text)
-        whole = f"{'' if fill == 'inverse' else tag}{FILL_SEPARATOR}{fill}" if fill else tag
-        tags += [whole] * (len(chars) - len(tags))
+        foreground = "" if fill == "inverse" else tag
+        style = f"{foreground}{FILL_SEPARATOR}{fill}" if fill else tag
+        tags += [style] * (len(chars) - len(tags))
     return chars, tags
 
 
@@ -97,7 +103,7 @@ def _split_columns(text: str) -> Sequence[str]:
     for char in split_characters(text):
         if size := width(char):
             columns += [char, *[""] * (size - 1)]
-        elif columns:
+        elif columns:  # a combining mark joins the character before it
             columns[-1 if columns[-1] else -2] += char
     return columns
 
@@ -142,6 +148,14 @@ class PastLine(NamedTuple):
     empty: Line
 
 
+class _Stop(NamedTuple):
+    """A target of the arrow keys, with its column and its row in the grid."""
+
+    x: int
+    y: int
+    target: Target
+
+
 class StageDrawing:
     """The stage at one size. The chips are kept off the surface, so that they can move.
 
@@ -184,18 +198,33 @@ class StageDrawing:
         row that has one, but never another node's timer; with no such row, they act as left and
         right do.
         """
-        places = [(y, x, each) for y, row in enumerate(self.grid) for x, each in row]
-        at = next((n for n, (_, _, each) in enumerate(places) if each == target), None)
+        stops = [_Stop(x, y, each) for y, row in enumerate(self.grid) for x, each in row]
+        at = next((n for n, stop in enumerate(stops) if stop.target == target), None)
         if at is None:
-            return places[0][2] if places else None
-        y, x, _ = places[at]
-        for row in self.grid[y::down][1:] if down else ():
-            near = [(to, each) for to, each in row if to == x or isinstance(each, int | str)]
-            if near:
-                return min(near, key=lambda place: abs(place[0] - x))[1]
-        in_row = 0 <= at + right < len(places) and places[at + right][0] == y
-        if right and not in_row and isinstance(target, int):  # on to the next row's messages
-            ahead = (each for _, _, each in places[at::right][1:] if isinstance(each, int))
-            if (found := next(ahead, None)) is not None:
-                return found
-        return places[max(min(at + (right or down), len(places) - 1), 0)][2]
+            return stops[0].target if stops else None
+        if down and (found := self._find_in_next_row(stops[at], down)):
+            return found.target
+        if right and (found := _find_message_after_row(stops[at::right])):
+            return found.target
+        return stops[max(min(at + (right or down), len(stops) - 1), 0)].target
+
+    def _find_in_next_row(self, start: _Stop, down: int) -> _Stop | None:
+        for y in range(len(self.grid))[start.y :: down][1:]:
+            stops = [_Stop(x, y, each) for x, each in self.grid[y]]
+            # A timer in another column belongs to another node.
+            allowed = [s for s in stops if s.x == start.x or not isinstance(s.target, Fire)]
+            if allowed:
+                return min(allowed, key=lambda stop: abs(stop.x - start.x))
+        return None
+
+
+def _find_message_after_row(stops: Sequence[_Stop]) -> _Stop | None:
+    """If the first stop is a message that ends its row, return the next message among the others.
+
+    So left and right go from message to message, past the nodes that begin each row.
+    """
+    start, *ahead = stops
+    row_goes_on = bool(ahead) and ahead[0].y == start.y
+    if row_goes_on or not isinstance(start.target, int):
+        return None
+    return next((stop for stop in ahead if isinstance(stop.target, int)), None)

@@ -43,8 +43,11 @@ def _is_folded(row: VariableRow, columns: int) -> bool:
 def make_heading(row: VariableRow) -> VariableRow:
     """Return what stays beside an unfolded field's name: its size, or a record's first field."""
     first, separator, _ = row.now.partition(SEPARATOR)
-    head = row.listing.shortened(0) if row.listing else first if separator else ""
-    return replace(row, now=head, listing=None, was=row.was and "")
+    head = first if separator else ""
+    if row.listing:
+        head = row.listing.shortened(0)
+    # It is still marked as changed, but has no room for the old value.
+    return replace(row, now=head, listing=None, was=None if row.was is None else "")
 
 
 def _list_entries(row: VariableRow) -> Listing:
@@ -72,7 +75,8 @@ def unfold_field(row: VariableRow, columns: int, rows: int) -> tuple[Line, ...]:
     body = [elide(text, room) for text in texts]
     kept = _keep_rows(body, [*map(len, groups)], listing.total, rows, listing.keep_end)
     # One line and a count show little more than the field's own row.
-    return _indent(kept, columns) if len(kept) > 2 or len(kept) == len(body) > 1 else ()
+    shows_more = len(kept) > 2 or len(kept) == len(body) == 2
+    return _indent(kept, columns) if shows_more else ()
 
 
 def _keep_rows(
@@ -99,8 +103,9 @@ def _align(table: Sequence[Sequence[str]], columns: int) -> list[str]:
     gap = GAP if sum(widths) + len(GAP) * (len(widths) - 1) <= columns else " "
     count = len(widths)
     more = list[str]()
-    while count > 1 and sum(widths[:count]) + count - 1 + 2 * len(more) > columns:
-        count, more = count - 1, ["…"]
+    while count > 1 and sum(widths[:count]) + count - 1 + len(" …") * len(more) > columns:
+        count -= 1
+        more = ["…"]
     rows = ([*map(pad, row[:count], widths), *more] for row in table)
     return [elide(gap.join(row).rstrip(), columns) for row in rows]
 

@@ -3,6 +3,11 @@
 A wire starts at its sender's name and has a chip on each receiver's lifeline, so a row is a
 broadcast and a column is an inbox. If there are more sends than rows, the wires are left out, and
 each inbox is a stack of chips that name their senders.
+
+    (p1)────▸ Prepare 1 ────▸ Prepare 1
+
+All chips of a wire have the same width: the greatest at which they touch neither each other, nor
+the sender's name, nor another node's lifeline, and stay on their side of a partition's wall.
 """
 
 from __future__ import annotations
@@ -14,32 +19,32 @@ from typing import NamedTuple
 
 from playground.session.state import InFlightMessage
 from playground.text.styled_text import clip, line, width
+from playground.views.grouping import group_by
 from playground.views.selection import Target
 from playground.views.stage.card_row import CardRow
-from playground.views.stage.chips import ChipMaker, merge_equal, stack_messages
-from playground.views.stage.scene import Deck, Scene, Send
+from playground.views.stage.chips import ChipMaker, merge_equal, scroll_stack, stack_messages
+from playground.views.stage.scene import Deck, Scene, Send, index_decks
 from playground.views.stage.surface import Chip, StageDrawing
-from playground.views.view import group_by
 
 
 def count_wire_rows(scene: Scene, decks: Sequence[Deck]) -> tuple[int, int]:
     """Return the rows that show every message in stacks, and those that show them on wires."""
     sends = _list_sends(scene, decks)
     _, folded, omitted = scene.traffic
-    home = {view.pid: n for n, deck in enumerate(decks) for view in deck}
-    inboxes = group_by(lambda f: home[f.envelope.dst], (f for send in sends for f in send))
+    deck_of = index_decks(decks)
+    inboxes = group_by(lambda f: deck_of[f.envelope.dst], (f for send in sends for f in send))
     tallest = max((len(merge_equal(inbox)) for inbox in inboxes.values()), default=0)
-    extra = 1 if folded or omitted else 0
-    return extra + min(tallest, len(sends)), extra + len(sends)
+    counting_row = 1 if folded or omitted else 0
+    return counting_row + min(tallest, len(sends)), counting_row + len(sends)
 
 
 def _list_sends(scene: Scene, decks: Sequence[Deck]) -> list[Send]:
     """Return the sends. Equal messages from one shared card get a single wire."""
     if len(decks) == len(scene.views):
         return scene.traffic.sends
-    home = {view.pid: n for n, deck in enumerate(decks) for view in deck}
+    deck_of = index_decks(decks)
     flights = (flight for send in scene.traffic.sends for flight in send)
-    alike = group_by(lambda f: (home[f.envelope.src], f.envelope.message), flights)
+    alike = group_by(lambda f: (deck_of[f.envelope.src], f.envelope.message), flights)
     return [*alike.values()]
 
 
@@ -55,7 +60,8 @@ def _fit_chips(places: tuple[tuple[int, int, int], ...], src: int, name: int, pi
     Each place is a receiver's column with its bounds. The sender's name is `name` columns wide.
     No chip reaches the next lifeline, `pitch` columns away, or it would seem to be for that node.
     """
-    most = min(2 * pitch - 3, *(right - left for _, left, right in places))
+    between_neighbours = 2 * pitch - 3  # with a blank column beside each of their lifelines
+    most = min(between_neighbours, *(right - left for _, left, right in places))
     for columns in range(most, 1, -1):
         starts = (_centre(columns, *place) for place in places)
         spans = [(start, start + columns) for start in starts]
@@ -63,7 +69,8 @@ def _fit_chips(places: tuple[tuple[int, int, int], ...], src: int, name: int, pi
         if any(max(x - start, end - x) >= pitch for (x, _, _), (start, end) in pairs):
             continue
         if all(x != src for x, _, _ in places):  # else the name is behind a chip
-            spans.append((src - name // 2 - 1, src - name // 2 + name + 1))
+            name_start = src - name // 2
+            spans.append((name_start - 1, name_start + name + 1))
         if all(end < start for (_, end), (start, _) in pairwise(sorted(spans))):
             return columns
     return 1
@@ -87,7 +94,7 @@ class Wires:
         self._surface = drawing.surface
         self._maker = ChipMaker(scene)
         self._sends = _list_sends(scene, cards.decks)
-        self._count_rows = 1 if scene.traffic.folded or scene.traffic.omitted else 0
+        self._counting_rows = 1 if scene.traffic.folded or scene.traffic.omitted else 0
 
     @cached_property
     def _wires(self) -> list[_Wire]:
@@ -106,11 +113,11 @@ class Wires:
         """Return the rows that the messages need, but at most `most`."""
         if len(self._sends) >= most:
             return most
-        return min(sum(self._heights) + self._count_rows, most)
+        return min(sum(self._heights) + self._counting_rows, most)
 
     def draw(self, rows: range, roomy: bool) -> None:
         """Draw the messages into these rows. If `roomy`, the wires spread over spare ones."""
-        room = rows[: len(rows) - self._count_rows]
+        room = rows[: len(rows) - self._counting_rows]
         if len(self._sends) <= len(room):
             self._draw_wires(room, roomy)
         else:
@@ -145,8 +152,10 @@ class Wires:
         for wire, height in zip(wires, heights, strict=True):
             tall = height > 1 and spare > 0
             self._draw_wire(wire, y, tall)
-            spare -= 1 if tall else 0
-            y += (2 if tall else 1) + gap
+            y += 1 + gap
+            if tall:
+                y += 1
+                spare -= 1
 
     def _make_wire(self, send: Send) -> _Wire:
         x_of = self._cards.x
@@ -174,7 +183,7 @@ class Wires:
             surface.text(x, y, "║", "bad")
         surface.centre(src, y, line((name, "name" if goal is None else "key")))
         for x, flights in inboxes.items():
-            chip = self._place(self._maker.make(flights, columns, False, tall), x, y)
+            chip = self._place(self._maker.make(flights, columns, sender=False, tall=tall), x, y)
             tag = "key" if x == goal else "dim"
             if src < x:
                 surface.text(chip.x - 1, y, "▸", tag)
@@ -204,13 +213,12 @@ class Wires:
         grid: list[list[tuple[int, Target]]] = []
         for x, inbox in inboxes:
             stack = stack_messages(inbox, room)
-            fit = len(stack) if len(stack) <= room else max(room - 1, 1)
-            at = next((n for n, each in enumerate(stack) if current in each), 0)
-            first = max(at - fit + 1, 0)
-            for y, equal in zip(rows, stack[first : first + fit], strict=False):
-                self._place(self._maker.make(equal, self._cards.pitch - 1, True), x, y)
-            if more := len(inbox) - sum(map(len, stack[first : first + fit])):
-                y = rows[-1] if room > 1 else rows[0] - 1
+            count = len(stack) if len(stack) <= room else max(room - 1, 1)
+            shown = scroll_stack(stack, current, count)
+            for y, equal in zip(rows, shown, strict=False):
+                self._place(self._maker.make(equal, self._cards.pitch - 1, sender=True), x, y)
+            if more := len(inbox) - sum(map(len, shown)):
+                y = rows[-1] if room > 1 else rows[0] - 1  # a single row is taken by its chip
                 self._surface.centre(x, y, line((f" +{more:,} more ", "dim")))
             grid += [[] for _ in stack[len(grid) :]]
             for row, equal in zip(grid, stack, strict=False):

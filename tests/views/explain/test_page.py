@@ -9,7 +9,8 @@ import pytest
 
 from playground.catalog.catalog import load, names
 from playground.protocol import Model
-from playground.views.explain.page import EventPage, ProtocolPage, build_page, model_sentences
+from playground.views.explain.model_text import model_sentences
+from playground.views.explain.page import EventPage, ProtocolPage, build_page
 from playground.views.explain.page_text import render_markdown
 
 

@@ -1,0 +1,166 @@
+"""Draws a `Table` in character cells, with its changes marked.
+
+Every row is one line, so a table that is too wide must lose something. In this order, it drops the
+columns that its protocol calls extras, drops other columns if not even their least widths fit, and
+narrows the widest. The heading then counts the columns that the second step has left out.
+
+The first column names the rows, and always stays. In most tables the last is the result, and stays
+too. A table whose headings are numbered, such as a log, keeps its most notable slots instead.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from itertools import accumulate, zip_longest
+from typing import Any, NamedTuple
+
+from playground.protocol.pictures import DOWN, LEADS, Table
+from playground.text.styled_text import Line, line, pad, width
+from playground.views.marks import NEW_MARKER, tag_of, text_of
+
+MIN_CELL_COLUMNS = 4
+"""The minimum width of a table column."""
+
+MIN_SLOT_COLUMNS = 24
+"""The minimum width of a log slot, which must show the symbol at its end."""
+
+ENDING_COLUMNS = 11
+"""The width of "… 380 more", with the space before it."""
+
+
+class _TableCell(NamedTuple):
+    """A cell as it is drawn. If it `is_marked`, its text begins with the marker of a change."""
+
+    text: str
+    tag: str
+    is_marked: bool = False
+
+
+_Column = Sequence[_TableCell]
+"""A heading, and the cells below it."""
+
+_Widths = dict[int, int]
+"""The width of each visible column by its index, from left to right."""
+
+
+def split_table(table: Table, columns: int) -> list[Table]:
+    """Split a table into parts that fit. Each repeats the first column; the last has the note."""
+    grid = [table.head, *table.rows]
+    # Besides its text, a column has a gap and, except for the first, the marker of a change.
+    names, *others = (max(width(text_of(c)) for c in each) + 2 for each in zip(*grid, strict=True))
+    starts = [1]
+    used = names - 1
+    for x, needed in enumerate(others, 1):
+        if used + needed > columns and x > 1:
+            starts.append(x)
+            used = names - 1
+        used += needed
+    parts = []
+    for start, end in zip_longest(starts, starts[1:]):
+        head, *rows = ([row[0], *row[start:end]] for row in grid)
+        parts.append(Table(head, rows, "" if end else table.note))
+    return parts
+
+
+def table_lines(now: Table, then: Table, columns: int) -> Iterator[Line]:
+    """Yield the heading and the rows of a table, with its changes since `then` marked."""
+    grid = _list_cells(now, then)
+    extras = [now.head.index(name) for name in now.extras if name in now.head[1:]]
+    widths, omitted = _fit_columns([*zip(*grid, strict=True)], columns, extras)
+    for y, row in enumerate(grid):
+        cells = [(f"{pad(row[x].text, size)} ", row[x].tag) for x, size in widths.items()]
+        if omitted and y == 0:
+            last_heading, _ = cells[-1]
+            cells[-1] = f"{last_heading.rstrip()}  … {omitted} more", "dim"
+        yield line(*cells)
+
+
+def _list_cells(now: Table, then: Table) -> list[list[_TableCell]]:
+    earlier = {_name_row(row): dict(zip(then.head, row, strict=False)) for row in then.rows}
+    head = [_TableCell(f" {name}" if x else name, "dim") for x, name in enumerate(now.head)]
+    return [head, *(_draw_row(now.head, row, earlier.get(_name_row(row), {})) for row in now.rows)]
+
+
+def _name_row(row: Sequence[Any]) -> str:
+    """Return a row's name without the suffix that a picture gives a leader or a crashed node."""
+    return text_of(row[0]).removesuffix(LEADS).removesuffix(DOWN)
+
+
+def _draw_row(head: Sequence[str], row: Sequence[Any], old: dict[str, Any]) -> list[_TableCell]:
+    cells = []
+    for x, (name, cell) in enumerate(zip(head, row, strict=True)):
+        text = text_of(cell)
+        is_new = name not in old or old[name] != cell
+        tag = tag_of(cell, is_new)
+        if x == 0:
+            cells.append(_TableCell(text, tag))
+        elif is_new and text:
+            cells.append(_TableCell(NEW_MARKER + text, tag, is_marked=True))
+        else:
+            cells.append(_TableCell(f" {text}", tag))
+    return cells
+
+
+def _fit_columns(
+    table: Sequence[_Column], columns: int, extras: Iterable[int]
+) -> tuple[_Widths, int]:
+    """Return the widths of the visible columns, and the number of omitted ones besides extras."""
+    widths = {x: max(width(cell.text) for cell in column) for x, column in enumerate(table)}
+    for x in extras:
+        if _add_up(widths.values()) > columns:
+            widths.pop(x, None)
+    count = len(widths)
+    essential = 0, max(widths)  # the names and the result
+    least = MIN_SLOT_COLUMNS if _is_numbered(table) else MIN_CELL_COLUMNS
+    if _add_up(min(size, least) for size in widths.values()) > columns:
+        widths, columns = _drop_columns(table, widths, columns, essential)
+    _narrow_columns(widths, columns, essential)
+    return widths, count - len(widths)
+
+
+def _drop_columns(
+    table: Sequence[_Column], widths: _Widths, columns: int, essential: Collection[int]
+) -> tuple[_Widths, int]:
+    """Keep the most important columns that fit whole, but at least two.
+
+    Also return the room that is left for them beside the count of the others.
+    """
+    if _is_numbered(table):
+        ranked = sorted(widths, key=lambda x: _rank_slot(table[x], x), reverse=True)
+        # The count of omitted columns begins in the padding of the last heading.
+        padding = min((widths[x] - width(table[x][0].text) for x in ranked[1:]), default=0)
+        ending = max(ENDING_COLUMNS - padding, 0)
+    else:
+        ranked = sorted(widths, key=lambda x: x not in essential)
+        ending = ENDING_COLUMNS
+    ends = accumulate(widths[x] + 1 for x in ranked)
+    fitting = sum(1 for end in ends if end <= columns - ending)
+    kept = sorted(ranked[: max(fitting, 2)])
+    room = columns - ending if len(kept) < len(ranked) else columns
+    return {x: widths[x] for x in kept}, room
+
+
+def _rank_slot(column: _Column, x: int) -> tuple[int, ...]:
+    """Rank the names highest, then slots that are bad, changed or suspicious, then later ones."""
+    tags = {cell.tag for cell in column}
+    has_changed = any(cell.is_marked for cell in column)
+    return x == 0, "bad" in tags, has_changed, "warn" in tags, x
+
+
+def _narrow_columns(widths: _Widths, columns: int, essential: Collection[int]) -> None:
+    """Narrow the widest column until all fit. An essential one may be twice as wide as others."""
+    while _add_up(widths.values()) > columns and max(widths.values()) > MIN_CELL_COLUMNS:
+        shrinkable = (x for x in widths if widths[x] > MIN_CELL_COLUMNS)
+        widest = max(shrinkable, key=lambda x: widths[x] / (2 if x in essential else 1))
+        widths[widest] -= 1
+
+
+def _is_numbered(table: Sequence[_Column]) -> bool:
+    """Check whether the headings are numbered, as in "1", "2" or "view 1", "view 2"."""
+    headings = [column[0].text for column in table[1:]]
+    return bool(headings) and all(name.rpartition(" ")[2].isdecimal() for name in headings)
+
+
+def _add_up(widths: Iterable[int]) -> int:
+    """Return the width of these columns, each with the gap after it."""
+    return sum(size + 1 for size in widths)
