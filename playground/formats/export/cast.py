@@ -27,6 +27,7 @@ from playground.views.diagram import diagram_line
 from playground.views.step_log import StepLog
 
 COLUMNS, ROWS = 120, 40
+"""The size of the recording's terminal."""
 
 STEP_SECONDS = 0.8
 WORD_SECONDS = 0.3

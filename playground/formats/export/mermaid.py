@@ -11,6 +11,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator, Mapping
+from typing import assert_never
 
 from playground.formats.export.identifiers import assign_identifiers
 from playground.protocol import Pid
@@ -18,8 +19,8 @@ from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.session.verbs import StepVerb
 from playground.text.styled_text import make_visible
+from playground.views.event_text import event_text
 from playground.views.step_log import StepLog
-from playground.views.view import event_text
 
 _KEYWORDS = re.compile(
     "accDescr|accTitle|activate|actor|alt|and|autonumber|box|break|create|critical|deactivate|destroy|"
@@ -46,13 +47,14 @@ def as_mermaid(session: Session, title: str) -> str:
 
 
 def _event_lines(event: StepRecord, names: Mapping[Pid, str]) -> Iterator[str]:
-    first, *_, last = (*names.values(), *names.values())
-    all_nodes = ",".join(dict.fromkeys((first, last)))
+    participants = [*names.values()]
+    # A note that names the outermost participants spans all of them.
+    all_nodes = ",".join(dict.fromkeys((participants[0], participants[-1])))
     note = f" · {event.note}" if event.note else ""
     src = names.get(event.src or "")
     dst = names.get(event.dst or "")
-    if event.action in (StepVerb.DELIVER, StepVerb.DROP) and event.what is not None:
-        arrow = "-x" if event.action is StepVerb.DROP else "--)" if event.unheard else "->>"
+    arrow = _choose_arrow(event)
+    if arrow and event.what is not None:
         yield f"{src}{arrow}{dst}: {_escape(f'{event.id} {event_text(event.what)}{note}')}"
     else:
         over = names.get(event.pid or "", src or all_nodes)
@@ -61,6 +63,26 @@ def _event_lines(event: StepRecord, names: Mapping[Pid, str]) -> Iterator[str]:
         yield f"Note over {names[pid]}: {_escape(event_text(output))}"
     for name, why in event.broken:
         yield f"Note over {all_nodes}: {_escape(f'{name} is violated: {why}')}"
+
+
+def _choose_arrow(event: StepRecord) -> str | None:
+    """Return the arrow of a step, or None if it is drawn as a note."""
+    match event.action:
+        case StepVerb.DELIVER:
+            return "--)" if event.unheard else "->>"
+        case StepVerb.DROP:
+            return "-x"
+        case (
+            StepVerb.DUPLICATE | StepVerb.HOLD | StepVerb.RELEASE
+            | StepVerb.EDIT | StepVerb.FORGE | StepVerb.REPLAY
+            | StepVerb.ASK | StepVerb.FIRE | StepVerb.CHOOSE
+            | StepVerb.SUSPECT | StepVerb.TRUST | StepVerb.LEADER
+            | StepVerb.CRASH | StepVerb.RECOVER | StepVerb.CORRUPT | StepVerb.CUT | StepVerb.HEAL
+            | StepVerb.TICK | StepVerb.ADVANCE | StepVerb.CLOCK
+        ):  # fmt: skip
+            return None
+        case _:
+            assert_never(event.action)
 
 
 def _escape(text: str) -> str:

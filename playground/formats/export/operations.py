@@ -61,10 +61,17 @@ def _client_events(session: Session) -> Iterator[tuple[Pid, Event]]:
 
 
 def _format_entry(process: int, kind: str, asked: Read | Write, value: Value | None) -> str:
-    shown = value if isinstance(value, str) else text(value)
-    literal = "nil" if value is None else quoted(shown)
+    literal = _format_value(value)
     if isinstance(asked, Get | Put):
         key: object = asked.key
-        literal = f"[{quoted(key) if isinstance(key, str) else json.dumps(key)} {literal}]"
+        key_literal = quoted(key) if isinstance(key, str) else json.dumps(key)
+        literal = f"[{key_literal} {literal}]"
     name = "write" if isinstance(asked, Write) else "read"
     return f":process {process}, :type :{kind}, :f :{name}, :value {literal}"
+
+
+def _format_value(value: Value | None) -> str:
+    """Format a register's value as nil or as a string."""
+    if value is None:
+        return "nil"
+    return quoted(value if isinstance(value, str) else text(value))

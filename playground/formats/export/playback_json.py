@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
-from msgspec.structs import asdict
-
 from playground.protocol.roles import variables
 from playground.session.events import StepRecord
 from playground.session.playback.expectations import Expectation
@@ -17,13 +15,14 @@ from playground.session.waiting import list_unanswered
 from playground.text.native import json_fields, to_json
 from playground.views.picture_export import as_json
 
+EXPECTATION_KEYS = ("step", "what", "expected", "got", "ok")
+"""The fields of an expectation that the JSON has. The others only serve its wording."""
+
 
 def report(name: str, playback: Playback, expectations: Iterable[Expectation]) -> dict[str, Any]:
     """Return the output of `playground play --json` for the playback so far."""
     session = playback.session
-    compared = [
-        {k: v for k, v in asdict(e).items() if k not in ("warning", "label")} for e in expectations
-    ]
+    compared = [{key: getattr(each, key) for key in EXPECTATION_KEYS} for each in expectations]
     return {
         "scenario": name,
         "protocol": session.protocol.name,

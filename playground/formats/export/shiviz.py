@@ -17,8 +17,8 @@ from playground.session.session import Session
 from playground.session.verbs import StepVerb
 from playground.text.styled_text import make_visible
 from playground.values import replace
+from playground.views.event_text import format_positional
 from playground.views.step_log import StepLog
-from playground.views.view import format_positional
 
 LOG_HEADER = r"(?<host>.*?) (?<clock>{.*})\n(?<event>.*)" + "\n\n"
 """The header: ShiViz's regular expression for events, and an empty delimiter between runs."""
@@ -38,17 +38,21 @@ def _log_entries(session: Session) -> Iterator[str]:
         cause = log[n].cause
         vectors.add(event, cause)
         for pid in involved_nodes(event, pids):
-            clock = {make_visible(p): n for p, n in zip(pids, vectors.of(n, pid), strict=True) if n}
+            vector = zip(pids, vectors.of(n, pid), strict=True)
+            clock = {make_visible(node): count for node, count in vector if count}
             description = make_visible(_describe(event, pid))
             yield f"{make_visible(pid)} {json.dumps(clock)}\n{description}\n"
 
 
 def _describe(event: StepRecord, pid: Pid) -> str:
     """Describe the delivered message or the command, and its effects at this node."""
-    came = event.what if event.action is StepVerb.DELIVER else None
-    outputs = [output for source, output in event.told if source == pid]
-    own = replace(event, sent=tuple(f for f in event.sent if f.envelope.src == pid))
-    parts = [f"{event.id} {format_positional(came)}" if came else event.command]
-    parts += [event.note] if event.note else []
-    parts += [own.sends] if own.sent else []
-    return " · ".join([*parts, *(f"outputs {format_positional(output)}" for output in outputs)])
+    if event.action is StepVerb.DELIVER and event.what:
+        parts = [f"{event.id} {format_positional(event.what)}"]
+    else:
+        parts = [event.command]
+    if event.note:
+        parts.append(event.note)
+    if sent := tuple(flight for flight in event.sent if flight.envelope.src == pid):
+        parts.append(replace(event, sent=sent).sends)
+    parts += [f"outputs {format_positional(output)}" for node, output in event.told if node == pid]
+    return " · ".join(parts)

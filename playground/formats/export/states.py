@@ -53,6 +53,7 @@ def as_itf(session: Session, title: str) -> str:
     """Return the run so far as an ITF object with one state per line. Raises BadInput."""
     rows = []
     for n, (state, flying) in enumerate(_format_states(session, lambda m: json.dumps(_to_itf(m)))):
+        # The messages are already text, so they are spliced in as the object's last field.
         fields = json.dumps({"#meta": {"index": n}, **_to_itf(state)}).removesuffix("}")
         rows.append(f'{fields}, "in_flight": [{flying}]}}')
     about = json.dumps({"format": "ITF", "description": title, "source": session.protocol.name})
@@ -65,12 +66,13 @@ def as_itf(session: Session, title: str) -> str:
 def as_tla(session: Session, name: str) -> str:
     """Return the run so far as a TLA+ module that defines the sequence `Trace`."""
     states = ",\n  ".join(
-        f"{_to_tla(state).removesuffix(']')}, in_flight |-> <<{flying}>>]"
+        f"[{_format_tla_fields(state)}, in_flight |-> <<{flying}>>]"
         for state, flying in _format_states(session, _to_tla)
     )
+    header = f"---- MODULE {name} ----"
     return (
-        f"---- MODULE {name} ----\nEXTENDS Integers, Sequences, TLC\n\n"
-        f"Trace == <<\n  {states}\n>>\n{'=' * (len(name) + 17)}\n"
+        f"{header}\nEXTENDS Integers, Sequences, TLC\n\n"
+        f"Trace == <<\n  {states}\n>>\n{'=' * len(header)}\n"
     )
 
 
@@ -105,10 +107,10 @@ def _walk_states(session: Session) -> Iterator[tuple[str, State]]:
 def _state_fields(action: str, state: State, pids: tuple[str, ...]) -> TlaRecord:
     """Return all variables of a state except `in_flight`. `pids` may have yet to join."""
     world = state.world
-    nodes = {pid: TlaRecord() for pid in pids} | {
-        pid: TlaRecord(_with_identifiers({name: v for name, v, _ in variables(world.nodes[pid])}))
-        for pid in world.rules.pids
-    }
+    nodes = {pid: TlaRecord() for pid in pids}
+    for pid in world.rules.pids:
+        values = {name: value for name, value, _ in variables(world.nodes[pid])}
+        nodes[pid] = TlaRecord(_with_identifiers(values))
     named = dict(_with_identifiers(nodes, "action", "down", "in_flight"))
     return TlaRecord({"action": action, **named, "down": frozenset(world.down)})
 
@@ -155,7 +157,7 @@ def _to_tla(value: Any) -> str:
         case TlaRecord() if not value:
             return _EMPTY_SEQUENCE
         case TlaRecord():
-            return f"[{', '.join(f'{name} |-> {_to_tla(v)}' for name, v in value.items())}]"
+            return f"[{_format_tla_fields(value)}]"
         case tuple():
             return f"<<{', '.join(map(_to_tla, value))}>>"
         case frozenset():
@@ -167,6 +169,10 @@ def _to_tla(value: Any) -> str:
     if (record := _record_fields(value)) is not None:
         return _to_tla(record)
     return _quote(value if isinstance(value, str) else text(value))
+
+
+def _format_tla_fields(record: TlaRecord) -> str:
+    return ", ".join(f"{name} |-> {_to_tla(value)}" for name, value in record.items())
 
 
 def _quote(words: str) -> str:

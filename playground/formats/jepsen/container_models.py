@@ -109,4 +109,4 @@ class UnorderedQueueModel(HistoryModel):
         return True
 
     def unchecked_reads(self, op: Operation) -> int:
-        return int(op.f == "dequeue" and op.value is None and not self.strict)
+        return 1 if op.f == "dequeue" and op.value is None and not self.strict else 0

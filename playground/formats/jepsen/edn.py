@@ -32,6 +32,9 @@ from playground.values import Map, text
 MAX_DEPTH = 200
 """The maximum nesting depth. Hashing deeper forms would overflow Python's stack."""
 
+MAX_QUOTED_LENGTH = 40
+"""The most characters of a token that an error message quotes."""
+
 
 @dataclass(frozen=True, slots=True, repr=False)
 class Keyword:
@@ -133,11 +136,13 @@ class _Frame:
 
 
 class _Reader:
+    """Reads token by token, with a stack of open frames. The bottom one collects the result."""
+
     def __init__(self, source: SourceText) -> None:
         self.source = source
         self.error_at = source.error_at
         self.frames = [_Frame("", 0, [])]
-        self.words: dict[str, Hashable] = {}
+        self.words: dict[str, Hashable] = {}  # a cache, since a history repeats few words
 
     def read(self, at: int, end: int, only_first: bool = False) -> tuple[list[Element], int]:
         """Return the forms in a range, and the offset at which they end."""
@@ -260,9 +265,9 @@ class _Reader:
         raise self.error_at(f"{_clip(word)} is not a number", at)
 
     def _parse_string(self, quoted: str, at: int) -> str:
-        def meant(escape: re.Match[str]) -> str:
+        def unescape(escape: re.Match[str]) -> str:
             sign = escape[1]
-            if len(sign) == 5:
+            if len(sign) == len("u00e9"):
                 return chr(int(sign[1:], 16))
             if sign not in _ESCAPES:
                 raise self.error_at(
@@ -271,7 +276,7 @@ class _Reader:
             return _ESCAPES[sign]
 
         plain = quoted[1:-1]
-        return _ESCAPE.sub(meant, quoted)[1:-1] if "\\" in plain else plain
+        return _ESCAPE.sub(unescape, quoted)[1:-1] if "\\" in plain else plain
 
     def _parse_character(self, name: str, at: int) -> str:
         if name in _CHARACTERS:
@@ -299,7 +304,7 @@ def _add_namespace(space: str, key: Hashable) -> Hashable:
 
 
 def _clip(word: str) -> str:
-    return word if len(word) <= 40 else f"{word[:40]}..."
+    return word if len(word) <= MAX_QUOTED_LENGTH else f"{word[:MAX_QUOTED_LENGTH]}..."
 
 
 def format_edn(value: Hashable) -> str:

@@ -11,6 +11,9 @@ from playground.values import text
 TYPES = ("invoke", "ok", "fail", "info")
 EXAMPLE = "{:process 0, :type :invoke, :f :read, :value nil}"
 
+MAX_QUOTED_LENGTH = 60
+"""The most characters of a value that an error message quotes."""
+
 
 @dataclass(frozen=True, slots=True)
 class Entry:
@@ -42,4 +45,4 @@ def bare_name(value: Hashable) -> str:
 def format_briefly(value: Hashable) -> str:
     """Format a value for an error message, shortened if necessary."""
     words = value if isinstance(value, str) else text(value)
-    return words if len(words) <= 60 else f"{words[:60]}..."
+    return words if len(words) <= MAX_QUOTED_LENGTH else f"{words[:MAX_QUOTED_LENGTH]}..."

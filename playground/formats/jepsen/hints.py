@@ -61,11 +61,12 @@ def _hint_at_failed(
 ) -> Iterator[str]:
     """Yield a hint about an operation that is marked as failed but must have taken effect."""
     clash = result.prefix[-1]
-    part = [op for op in recording.operations if op.key == clash.key]
-    known = until(part, clash.responded or 0)
+    same_key = [op for op in recording.operations if op.key == clash.key]
+    known = until(same_key, clash.responded or 0)
     failed = {(op.process, op.invoked): op for op in known if op.outcome == "fail"}
     if not failed:
         return
+    # Check again as if their outcomes were unknown, and see whether the order then uses one.
     doubtful = [
         replace(op, outcome="info", responded=None) if op.outcome == "fail" else op for op in known
     ]
@@ -83,6 +84,7 @@ def _hint_at_failed(
 def _suggest_initial_state(
     recording: Recording, result: LinearizabilityResult, seconds: float
 ) -> Iterator[str]:
+    """Yield a hint if the violation disappears with another initial state."""
     clash = result.prefix[-1]
     obj = recording.obj.at(clash.key)
     state = obj.needed(clash)

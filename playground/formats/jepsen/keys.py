@@ -22,24 +22,26 @@ def split_keys(found: list[Entry]) -> list[Entry]:
     """
     if any(e.key is not None for e in found):
         return found
+    # After :fail or :info, the value may be an error's description instead.
     valued = [e for e in found if isinstance(e.value, tuple) or e.type in ("invoke", "ok")]
-    asked = [e for e in valued if e.f in ARGUMENTLESS_CALLS and e.type == "invoke"]
-    if not asked:
-        asked = [e for e in valued if e.f == "cas" and _count_parts(e) == 3]
-    if asked and all(map(_suggests_key, asked)) and all(map(_has_key, valued)):
+    if _shows_keys(valued) and all(map(_may_have_key, valued)):
         return list(map(_split_entry, found))
     return found
+
+
+def _shows_keys(entries: list[Entry]) -> bool:
+    """Check whether some values have a part that can only be a key."""
+    argumentless = [e for e in entries if e.f in ARGUMENTLESS_CALLS and e.type == "invoke"]
+    if argumentless:
+        return all(isinstance(e.value, tuple) and e.value[1:] == (None,) for e in argumentless)
+    return any(e.f == "cas" and _count_parts(e) == 3 for e in entries)
 
 
 def _count_parts(entry: Entry) -> int:
     return len(entry.value) if isinstance(entry.value, tuple) else 0
 
 
-def _suggests_key(entry: Entry) -> bool:
-    return entry.f == "cas" or (isinstance(entry.value, tuple) and entry.value[1:] == (None,))
-
-
-def _has_key(entry: Entry) -> bool:
+def _may_have_key(entry: Entry) -> bool:
     parts = _count_parts(entry)
     return entry.value is None or parts == 2 or (entry.f == "cas" and parts == 3)
 

@@ -76,38 +76,50 @@ def load(
     """
     source = file if isinstance(file, SourceText) else open_source(file)
     notation, found, skipped = parse_history(source)
-    chosen = load_model(model) if model and model.lower().endswith(".py") else None
-    if chosen is None:
-        found = _normalise_calls(found, [call for one in MODELS.values() for call in one.calls])
-        chosen = MODELS[_choose_model(found, model, source)]
-    else:
-        found = _normalise_calls(found, chosen.calls)
-        _check_calls(found, chosen, source)
-    found = split_keys(found) if chosen.keyed else found
-    reader = chosen(found, init, strict)
+    model_class, found = _fit_model(found, model, source)
+    reader = model_class(found, init, strict)
     order, entries, positions = order_entries(found, source, coarse=notation == "log")
     operations = _PairingPass(source, reader, order, porcupine).pair_all(entries, positions)
     line_at = dict(zip(positions, (source.line(entry.at) for entry in entries), strict=True))
     lines = tuple(line_at[i] for i in range(len(entries)))
-    guessed = model is None
-    early = find_time_reversal(entries)
-    untimely = source.line(early.at) if early else None
-    answered = (op for op in operations if op.outcome == "ok")
-    unchecked = sorted(
-        lines[op.responded or 0] for op in answered for _ in range(reader.unchecked_reads(op))
-    )
+    reversal = find_time_reversal(entries)
     return Recording(
-        operations,
-        lines,
-        notation,
-        chosen.name,
-        guessed,
-        reader.obj,
-        skipped,
-        order,
-        untimely,
-        tuple(unchecked),
+        operations=operations,
+        lines=lines,
+        notation=notation,
+        model=model_class.name,
+        guessed=model is None,
+        obj=reader.obj,
+        skipped=skipped,
+        order=order,
+        untimely=source.line(reversal.at) if reversal else None,
+        unchecked=_locate_unchecked_reads(operations, lines, reader),
     )
+
+
+def _fit_model(
+    found: list[Entry], wanted: str | None, source: SourceText
+) -> tuple[type[HistoryModel], list[Entry]]:
+    """Return the wanted or guessed model, and the entries with its names and keys."""
+    if wanted and wanted.lower().endswith(".py"):
+        model = load_model(wanted)
+        found = _normalise_calls(found, model.calls)
+        _check_calls(found, model, source)
+    else:
+        found = _normalise_calls(found, [call for each in MODELS.values() for call in each.calls])
+        model = MODELS[_choose_model(found, wanted, source)]
+    return model, split_keys(found) if model.keyed else found
+
+
+def _locate_unchecked_reads(
+    operations: Sequence[Operation], lines: Sequence[int], model: HistoryModel
+) -> tuple[int, ...]:
+    """Return the line of each read that constrains nothing. A transaction may have several."""
+    found = []
+    for op in operations:
+        if op.outcome == "ok":
+            found += [lines[op.responded or 0]] * model.unchecked_reads(op)
+    return tuple(sorted(found))
 
 
 def _normalise_calls(found: list[Entry], calls: Sequence[str]) -> list[Entry]:
@@ -159,7 +171,8 @@ class _PairingPass:
         self.order = order
         self.porcupine = porcupine
         self.recorder = Recorder()
-        self.since: dict[Hashable, Entry] = {}
+        self.pending: dict[Hashable, Entry] = {}
+        """The invocation for which each process awaits a response."""
 
     def pair_all(self, found: Sequence[Entry], positions: Sequence[int]) -> tuple[Operation, ...]:
         for entry, position in zip(found, positions, strict=True):
@@ -175,28 +188,28 @@ class _PairingPass:
     def _add_entry(self, entry: Entry, position: int) -> None:
         who = entry.process
         if entry.type == "invoke":
-            if who in self.since:
-                line = self.source.line(self.since[who].at)
+            if who in self.pending:
+                line = self.source.line(self.pending[who].at)
                 raise BadHistory(
-                    f"{format_process(who)} calls {entry.f}, but its {self.since[who].f} "
+                    f"{format_process(who)} calls {entry.f}, but its {self.pending[who].f} "
                     f"of line {line} is still pending"
                 )
-            self.since[who] = entry
+            self.pending[who] = entry
             value = self.model.argument(entry)
             self.recorder.invoke(who, entry.f, value, entry.key, position)
             return
         op = self._find_invocation(entry)
-        match self._outcome(entry):
+        match entry.type:
             case "ok":
                 self._merge_argument(entry, op)
                 self.recorder.ok(who, self.model.result(entry, op), position)
-            case "no":
+            case "fail" if self._is_failed_comparison(entry):
                 self.recorder.ok(who, False, position)
             case "fail":
                 self.recorder.fail(who, position)
             case _:
                 self.recorder.info(who, position)
-        del self.since[who]
+        del self.pending[who]
 
     def _find_invocation(self, entry: Entry) -> Operation:
         """Return the pending operation that this response belongs to."""
@@ -223,15 +236,13 @@ class _PairingPass:
             raise self._mismatch_error(entry, f"{op.f} {answered}", f"{op.f} {called}")
 
     def _mismatch_error(self, entry: Entry, answered: str, called: str) -> BadHistory:
-        line = self.source.line(self.since[entry.process].at)
+        line = self.source.line(self.pending[entry.process].at)
         return BadHistory(
             f"{format_process(entry.process)} gets a response to {answered}, "
             f"but its call in line {line} is {called}"
         )
 
-    def _outcome(self, entry: Entry) -> str:
-        """Return the entry's type, such as "ok" or "fail". In Porcupine mode, return "no" for a
-        `cas` that completed but whose comparison failed.
-        """
-        compared = entry.f == "cas" and isinstance(entry.value, tuple) and not entry.error
-        return "no" if self.porcupine and entry.type == "fail" and compared else entry.type
+    def _is_failed_comparison(self, entry: Entry) -> bool:
+        """Check whether a `:fail` is Porcupine's form of a `cas` that returned false."""
+        has_compared = entry.f == "cas" and isinstance(entry.value, tuple) and not entry.error
+        return self.porcupine and has_compared

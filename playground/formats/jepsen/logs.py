@@ -19,21 +19,37 @@ from playground.formats.jepsen.entries import TYPES, Entry, format_briefly
 from playground.formats.jepsen.places import SourceText
 from playground.text.errors import BadInput, describe_unknown, nearest_name
 
+# In these patterns, [^\S\n] is any white space within a line.
 _PROCESS = r"(?<![^\s\])])(?!:type\b)([^\s{}()\[\]\"]+)[^\S\n]+"
+"""A word at the start, or after a space or a closing bracket, that is not a map's key `:type`."""
+
 _OPERATION = re.compile(
     rf"{_PROCESS}:({'|'.join(TYPES)})[^\S\n]+:([^\s:,{{}}()\[\]\"]+)(?!\S)", re.I
 )
+"""The start of an entry, as in `0 :invoke :write`. The groups are its process, type and name."""
+
 _NEAR_MISS_PATTERN = re.compile(r"(?:^[^\S\n]*|(?<!\S))(\d+|:nemesis)[^\S\n]+:([\w-]+)(?!\S)")
+"""A process and any keyword, as in `0 :invok`: probably an entry with a mistake."""
+
 _MAP_START = r"[\[({#]"
 _LOG_LINE = re.compile(rf"(?mi)^(?![^\S\n]*{_MAP_START}).*?{_OPERATION.pattern}")
+"""A line with an entry that does not begin like EDN or JSON."""
+
 _BRACKETED_LINE = re.compile(rf"(?mi)^[^\S\n]*\[[^\[\]{{}}\n]*\].*?{_OPERATION.pattern}")
+"""A line with an entry after a logger's prefix, such as `[main]`."""
+
 _FIRST_MAP = re.compile(
     r"(?mi)^[^\S\n]*[\[(]?\s*(?:#[\w.]+[^\S\n]*)?\{"
     rf"(?=[^{{}}]*?[:\"]type[\s:\"]+(?:{'|'.join(TYPES)})\b)"
 )
+"""A line that opens a map, perhaps in a list or with a tag, which has the type of an entry."""
+
 _CALL_AS_MAP = re.compile(r'\{.*[:"]type[\s:"]+invoke\b.*\}\s*$')
 _TIMESTAMP = re.compile(r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?")
 _COLOUR = re.compile(r"\x1b\[[\d;]*m")
+
+MAX_PROCESS_DIGITS = 19
+"""The digits of a 64-bit number. A longer process stays text, since `int` refuses huge input."""
 
 
 def strip_colours(string: str) -> str:
@@ -76,7 +92,7 @@ def _parse_entry(source: SourceText, found: re.Match[str], at: int) -> Entry:
     value, end = _parse_value(source, kind, at + found.end(), at + len(found.string))
     stamp = _TIMESTAMP.search(found.string, 0, found.start())
     return Entry(
-        int(process) if process.isdecimal() and len(process) < 20 else process,
+        int(process) if process.isdecimal() and len(process) <= MAX_PROCESS_DIGITS else process,
         kind,
         f,
         value,

@@ -53,25 +53,39 @@ def _skip_remarks(source: SourceText, at: int, skipped: list[int]) -> int:
 
 def _read_json_values(source: SourceText, skipped: list[int]) -> Iterator[tuple[Hashable, int]]:
     """Yield the elements of a JSON array, or of a sequence of JSON values, with their offsets."""
+    at = _skip_to_value(source, 0, skipped)
+    if source.text.startswith("[", at):
+        yield from _read_json_array(source, at, skipped)
+        return
+    while at < len(source.text):
+        value, end = _read_json_value(source, at)
+        yield freeze(value), at
+        at = _skip_to_value(source, _skip_spaces(source.text, end), skipped)
+
+
+def _read_json_array(
+    source: SourceText, opening: int, skipped: list[int]
+) -> Iterator[tuple[Hashable, int]]:
+    """Read an array element by element, because `json` would not give their offsets."""
     string = source.text
-    at = opening = _skip_spaces(string, _skip_remarks(source, 0, skipped))
-    array = string.startswith("[", at)
-    at = _skip_spaces(string, at + array)
-    while at < len(string) and not (array and string[at] == "]"):
+    at = _skip_spaces(string, opening + 1)
+    while at < len(string) and string[at] != "]":
         value, end = _read_json_value(source, at)
         yield freeze(value), at
         at = _skip_spaces(string, end)
-        if array and string.startswith(",", at):
+        if string.startswith(",", at):
             at = _skip_spaces(string, at + 1)
-        elif array and at < len(string) and string[at] != "]":
+        elif at < len(string) and string[at] != "]":
             raise source.error_at("this is not valid JSON: expecting ',' or ']'", at)
-        elif not array:
-            at = _skip_spaces(string, _skip_remarks(source, at, skipped))
-    if array and at == len(string):
+    if at == len(string):
         raise source.error_at("the array that begins here is never closed", opening)
-    end = _skip_spaces(string, _skip_remarks(source, _skip_spaces(string, at + 1), skipped))
-    if array and end < len(string):
+    end = _skip_to_value(source, _skip_spaces(string, at + 1), skipped)
+    if end < len(string):
         raise source.error_at("unexpected text after the end of the array", end)
+
+
+def _skip_to_value(source: SourceText, at: int, skipped: list[int]) -> int:
+    return _skip_spaces(source.text, _skip_remarks(source, at, skipped))
 
 
 def _read_json_value(source: SourceText, at: int) -> tuple[Any, int]:
@@ -105,7 +119,8 @@ def freeze(value: Any) -> Hashable:
             return tuple(map(freeze, value))
         case dict():
             return Map((key, freeze(held)) for key, held in value.items())
-    return value  # type: ignore[no-any-return]
+    scalar: Hashable = value
+    return scalar
 
 
 def _parse_map(source: SourceText, value: Hashable, at: int) -> Iterator[Entry]:

@@ -38,10 +38,12 @@ class HistoryModel:
 
     def __post_init__(self) -> None:
         given = None if self.init is None else parse_initial_state(self.init)
+        # Keys are matched by their bare names, so that `--init` may write :x for "x".
         keys = {bare_name(e.key): e.key for e in self.entries if e.key is not None}
         if isinstance(given, Map) and any(bare_name(key) in keys for key in given):
             states = (
-                (keys.get(bare_name(k), k), self.start(held).initial) for k, held in given.items()
+                (keys.get(bare_name(key), key), self.start(value).initial)
+                for key, value in given.items()
             )
             self.obj = Keyed(Map(states), self.start(None))
         else:
@@ -61,7 +63,7 @@ class HistoryModel:
 
     def unchecked_reads(self, op: Operation) -> int:
         """Count the reads in a successful operation whose results constrain nothing."""
-        return int(op.f == "read" and op.result is UNKNOWN)
+        return 1 if op.f == "read" and op.result is UNKNOWN else 0
 
 
 def parse_initial_state(words: str) -> Hashable:

@@ -17,11 +17,11 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable, Hashable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
 from types import ModuleType
-from typing import Any
+from typing import Any, ClassVar
 
 from playground.catalog.modules import import_file, report_errors
 from playground.formats.jepsen.edn import Keyword, Symbol
@@ -36,69 +36,82 @@ from playground.values import Map, text
 def load_model(path: str) -> type[HistoryModel]:
     """Load a model from a Python file. Raises BadInput if the file does not define one."""
     module = import_file(Path(path))
-    functions = {
-        name: function
-        for name, function in vars(module).items()
-        if inspect.isfunction(function)
-        and function.__module__ == module.__name__
-        and not name.startswith("_")
-    }
+    functions = _find_operations(module)
     if not hasattr(module, "initial") or not functions:
         raise BadInput(
             f"{path} needs `initial`, the first state, and a function for each operation, such as "
             "`def pop(state): return state[1:], state[0]`"
         )
     _require_hashable(module.initial, path, "initial")
-    passed = {name: len(inspect.signature(f).parameters) > 1 for name, f in functions.items()}
+    takes_value = {name: len(inspect.signature(f).parameters) > 1 for name, f in functions.items()}
 
-    class OwnModel(HistoryModel):
+    class FileModel(_OwnModel):
         name = module.__name__
         calls = tuple(call.replace("_", "-") for call in functions)
+        default = UserObject(module.initial, module, functions, takes_value)
 
-        def start(self, init: Hashable) -> Sequential[Any]:
-            is_default = init is None and not self._starts_with_nil()
-            first = module.initial if is_default else to_python(init)
-            return UserObject(first, module, functions, passed)
+    return FileModel
 
-        def _starts_with_nil(self) -> bool:
-            """Return whether `--init` is nil itself. Keys that are missing from an `--init` map
-            start with the model's `initial` instead.
-            """
-            return self.init is not None and parse_initial_state(self.init) is None
 
-        def argument(self, entry: Entry) -> Hashable:
-            return to_python(entry.value) if entry.type == "invoke" else None
+def _find_operations(module: ModuleType) -> dict[str, Callable[..., Any]]:
+    """Return the public functions that a file defines itself."""
+    public = ((name, value) for name, value in vars(module).items() if not name.startswith("_"))
+    return {
+        name: value
+        for name, value in public
+        if inspect.isfunction(value) and value.__module__ == module.__name__
+    }
 
-        def result(self, entry: Entry, op: Operation) -> Any:
-            silent = entry.value is None and op.value is not None
-            if silent:  # a function that returns None answers with the call's value
-                return op.value if self.strict else UNKNOWN
-            return to_python(entry.value)
 
-        def unchecked_reads(self, op: Operation) -> int:
-            return int(op.result is UNKNOWN and op.f in self._queries)
+class _OwnModel(HistoryModel):
+    """What all users' models have in common. `default` is the object in its file's `initial`."""
 
-        @cached_property
-        def _queries(self) -> set[str]:
-            """The names of the operations that are treated as returning a result: `read`, `get`,
-            and any operation that has an `:ok` response with a value.
-            """
-            answered = (e.f for e in self.entries if e.type == "ok" and e.value is not None)
-            return {"read", "get", *answered}
+    default: ClassVar[UserObject]
 
-    return OwnModel
+    def start(self, init: Hashable) -> Sequential[Any]:
+        if init is None and not self._starts_with_nil():
+            return self.default
+        return replace(self.default, initial=to_python(init))
+
+    def _starts_with_nil(self) -> bool:
+        """Return whether `--init` is nil itself. Keys that are missing from an `--init` map start
+        with the model's `initial` instead.
+        """
+        return self.init is not None and parse_initial_state(self.init) is None
+
+    def argument(self, entry: Entry) -> Hashable:
+        return to_python(entry.value) if entry.type == "invoke" else None
+
+    def result(self, entry: Entry, op: Operation) -> Any:
+        has_no_echo = entry.value is None and op.value is not None
+        if has_no_echo:  # a function that returns None answers with the call's value
+            return op.value if self.strict else UNKNOWN
+        return to_python(entry.value)
+
+    def unchecked_reads(self, op: Operation) -> int:
+        return 1 if op.result is UNKNOWN and op.f in self._queries else 0
+
+    @cached_property
+    def _queries(self) -> set[str]:
+        """The names of the operations that are treated as returning a result: `read`, `get`, and
+        any operation that has an `:ok` response with a value.
+        """
+        answered = (e.f for e in self.entries if e.type == "ok" and e.value is not None)
+        return {"read", "get", *answered}
 
 
 @dataclass(frozen=True)
 class UserObject(Sequential[Hashable]):
+    """A sequential specification whose operations are the functions of a user's file."""
+
     module: ModuleType
     functions: Mapping[str, Callable[..., Any]]
-    passed: Mapping[str, bool]
+    takes_value: Mapping[str, bool]
     name = "object"
 
     def apply(self, state: Hashable, call: Invocation) -> tuple[Hashable, Any]:
         name = call.f.replace("-", "_")
-        arguments = (state, call.value) if self.passed[name] else (state,)
+        arguments = (state, call.value) if self.takes_value[name] else (state,)
         with report_errors(self.module, name):
             found = self.functions[name](*arguments)
         if not isinstance(found, tuple) or len(found) != 2:

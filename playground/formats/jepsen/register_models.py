@@ -70,7 +70,9 @@ class KeyValueModel(HistoryModel):
     keyed = False
 
     def start(self, init: Hashable) -> KeyValue:
-        return KeyValue("" if init is None else init if isinstance(init, str) else text(init))
+        if init is None:
+            return KeyValue("")
+        return KeyValue(init if isinstance(init, str) else text(init))
 
     def argument(self, entry: Entry) -> Hashable:
         if entry.key is None:
@@ -118,7 +120,7 @@ class MultiRegisterModel(HistoryModel):
 
     def unchecked_reads(self, op: Operation) -> int:
         parts = zip(op.value if isinstance(op.value, tuple) else (), op.result, strict=False)
-        return sum(f in READS and result is UNKNOWN for (f, _, _), result in parts)
+        return sum(1 for (f, _, _), result in parts if f in READS and result is UNKNOWN)
 
     def _may_hold_nil(self, key: Hashable) -> bool:
         initial = self.obj.initial.get(key, self.obj.default)

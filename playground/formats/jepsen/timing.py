@@ -35,7 +35,7 @@ def order_entries(entries: Sequence[Entry], source: SourceText, coarse: bool) ->
     coarse  the times come from a logger and are often equal, so line order breaks ties
     """
     indexes = [e.index for e in entries if isinstance(e.index, int)]
-    if len(set(indexes)) == len(entries):
+    if len(set(indexes)) == len(entries):  # every entry has an index of its own
         if _is_sorted(indexes):
             return TimedEntries("lines", entries, range(len(entries)))
         order = sorted(range(len(entries)), key=indexes.__getitem__)
@@ -72,6 +72,7 @@ def _order_by_time(
     if coarse:
         return TimedEntries("time", [entries[i] for i in order], range(len(entries)))
     ranked = sorted(order, key=lambda i: (moments[i], entries[i].type != "invoke"))
+    # The entries stay in `order`, so that a process's response still comes before its next call.
     position = {i: rank for rank, i in enumerate(ranked)}
     return TimedEntries("time", [entries[i] for i in order], [position[i] for i in order])
 

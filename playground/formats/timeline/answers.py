@@ -27,6 +27,9 @@ PRECEDENCES: dict[str, Precedence] = {
 EXPLANATION_SECONDS = 5.0
 """The time limit for all that follows the verdict."""
 
+MIN_SECONDS = 0.001
+"""What a checker gets once the deadline has passed, so that its limit is still positive."""
+
 
 @dataclass(frozen=True)
 class Verdict:
@@ -90,7 +93,7 @@ def answer_timeline(timeline: Timeline, guarantee: str, seconds: float) -> Answe
 
 def _check(timeline: Timeline, guarantee: str, deadline: float) -> Verdict:
     if guarantee not in PRECEDENCES:
-        result = check_as_recorded(timeline, guarantee, max(deadline - monotonic(), 0.001))
+        result = check_as_recorded(timeline, guarantee, max(deadline - monotonic(), MIN_SECONDS))
         return Verdict(result.holds, reason=result.clash)
     search = Search(PRECEDENCES[guarantee], deadline)
     try:

@@ -1,4 +1,10 @@
-"""Finds the first result of a timeline that no order explains, and the results that rule it out."""
+"""Finds the first result of a timeline that no order explains, and the results that rule it out.
+
+A result that is not checked allows any order, so checking more results only removes orders. The
+results are checked one more at a time, as they return, until no order is left: the last is the
+culprit. Then each earlier one is unchecked in turn, and stays so if there is still no order. Those
+that remain are a minimal set that contradicts the culprit.
+"""
 
 from __future__ import annotations
 

@@ -11,6 +11,8 @@ from playground.formats.timeline.timeline import Bar, Timeline
 from playground.text.styled_text import pad, width
 
 MIN_WIDTH = 20
+"""The fewest columns of bars in a block, however narrow the terminal or long the names."""
+
 GAP = 2
 """The least distance between ends in different columns, so that an overlap of one is visible."""
 
@@ -52,7 +54,10 @@ def _draw_rows(timeline: Timeline) -> list[str]:
 
 
 def _stretch_columns(bars: Sequence[Bar]) -> dict[int | None, int]:
-    """Map the columns of ends to columns in the same order, between which the labels fit."""
+    """Map the columns of ends to columns in the same order, between which the labels fit.
+
+    None, the end of the bars that never return, comes after all others.
+    """
     ends = sorted({end for bar in bars for end in (bar.start, bar.end) if end is not None})
     columns: dict[int | None, int] = {}
     least = 0

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from typing import NamedTuple
 
 from playground.formats.timeline.timeline import NOTHING, Bar, Timeline
 from playground.protocol.consistency.errors import BadHistory
@@ -12,6 +13,22 @@ from playground.text.errors import BadInput
 
 TIMED_GUARANTEES = ("linearizable", "regular", "safe", "convergent")
 """The guarantees that compare the times of different clients."""
+
+
+class _End(NamedTuple):
+    """An end of a bar. These sort in the order of their events in a recorded history.
+
+    In one column, starts have the first `phase` and ends the last, so that bars which touch are
+    concurrent. A `|` that ends one bar and starts the client's next lies between, its end first.
+    """
+
+    column: int
+    phase: int
+    client: str
+    is_start: bool
+
+
+_STARTS, _SHARED, _ENDS = range(3)
 
 
 def check_as_recorded(timeline: Timeline, guarantee: str, seconds: float) -> CheckResult:
@@ -38,6 +55,7 @@ def _list_shared_ends(timeline: Timeline) -> list[tuple[str, int]]:
 
 
 def _reject_partial_order(timeline: Timeline) -> None:
+    """Raise BadInput if no sequence of events has the timeline's order (see `orders`)."""
     for column, count in Counter(column for _, column in _list_shared_ends(timeline)).items():
         if count > 1:
             raise BadInput(
@@ -50,11 +68,10 @@ def list_operations(timeline: Timeline) -> list[Operation]:
     """Return the bars as a recorded history, in order of invocation."""
     shared = _list_shared_ends(timeline)
 
-    def locate(bar: Bar, column: int, is_start: bool) -> tuple[int, int, str, bool]:
-        """In a column, starts come before ends, and a client's shared end and start between."""
+    def locate(bar: Bar, column: int, is_start: bool) -> _End:
         if (bar.client, column) in shared:
-            return column, 1, bar.client, is_start
-        return column, 0 if is_start else 2, bar.client, is_start
+            return _End(column, _SHARED, bar.client, is_start)
+        return _End(column, _STARTS if is_start else _ENDS, bar.client, is_start)
 
     starts = {bar: locate(bar, bar.start, True) for bar in timeline.bars}
     ends = {bar: locate(bar, bar.end, False) for bar in timeline.bars if bar.end is not None}

@@ -18,9 +18,14 @@ _OPENING = re.compile(
     r"(?i)[ >]*(?:initially\b[ ,:]*|init(?:ial)?(?: values?| state)? *[:=] *"
     r"|init(?:ial)?(?: values?| state)?(?: is)? +(?=\w+ *=|\d))"
 )
+"""The words before initial values: "initially", "init:", "initial state is" and the like."""
+
 _MENTION = re.compile(r"(?i)\binit|\b(?:start|begin)s? (?:at|as|with|out)\b|\b\w ?:?= ?\w")
+"""Other text that may be about them, as in "starts at 0" or "x = 1"."""
+
 _VALUE = rf"\[ *{TOKEN}(?:[, ]+{TOKEN})* *\]|{TOKEN}"
 _ASSIGNMENT = re.compile(rf"((?:\w+ *(?::?=|:| is ) *)*)({_VALUE})(?: *[,;] *| and | +|\.?$)")
+"""Any number of keys, as in "x = y = ", then their value, and what separates it from the next."""
 
 
 def states_initial(text: str) -> bool:
@@ -38,10 +43,14 @@ def parse_statement(text: str) -> Initial:
     values: dict[str | None, Value] = {}
     while rest or not values:
         found = _ASSIGNMENT.match(rest)
-        keys = re.findall(r"(\w+) *(?::?=|:| is )", found[1]) if found else []
-        if not found or "?" in re.findall(TOKEN, found[2]) or values.keys() & (keys or [None]):
+        if not found:
             raise BadInput(f"expected initial values such as {FORMS}")
-        values |= dict.fromkeys(keys or [None], _parse_stated_value(found[2]))
+        targets, value = found.groups()
+        keys = re.findall(r"(\w+) *(?::?=|:| is )", targets) or [None]  # None stands for all
+        is_repeated = not values.keys().isdisjoint(keys)
+        if is_repeated or "?" in re.findall(TOKEN, value):
+            raise BadInput(f"expected initial values such as {FORMS}")
+        values |= dict.fromkeys(keys, _parse_stated_value(value))
         rest = rest[found.end() :]
     if None not in values:
         return Initial("file", by_key=values)

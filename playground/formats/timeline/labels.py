@@ -46,15 +46,22 @@ _CAS_RESULTS |= dict.fromkeys(("fail", "failed", "false", "no", "error"), False)
 
 _WORD = r"-?\d+(?:\.\d+)?(?!\w)|\w+"
 TOKEN = rf"""(?>"[^"]*"|'[^']*'|{_WORD}|[?⊥∅]|\(\)|\[\])"""
+"""A key or a value: quoted text, a number, a word, `?`, or a sign for nothing."""
+
 _SEPARATOR = r"-*>|=>|:=|[=:/]"
 _LONG_FORM = re.compile(
+    # The verb, perhaps after its object: `q.enq`.
     rf"(?:(?P<key>\w+)\.)?(?P<verb>[A-Za-z_]+)(?![A-Za-z_])"
+    # The arguments, in parentheses or after spaces: `(x, 1)` or ` x 1`.
     rf"(?: *\( *(?P<listed>{TOKEN}(?: *[,=] *{TOKEN})*)? *\)|(?P<spaced>(?: +{TOKEN}){{0,3}}))"
+    # What follows them, if anything: ` -> 1`, `=1` or ` Ok(1)`.
     rf"(?: *(?P<separator>{_SEPARATOR})? *"
     rf"(?:(?i:ok)\( *(?P<wrapped>{TOKEN}) *\)|(?P<tail>{TOKEN})))?"
 )
 _SHORT_FORM = re.compile(
+    # One letter for the verb, and perhaps one for the key: `W1`, `Wx1` or `Wx=a`.
     rf"(?P<verb>[A-Za-z])(?:(?P<key>[A-Za-z])"
+    # A letter is a key only if a separator follows, or a value that cannot continue a word.
     rf"(?:(?=\d+$|[?⊥∅\"'(]|(?i:nil|null|none|_|ε)$)| *(?:{_SEPARATOR}) *| +))?"
     rf"(?!-)(?P<value>{TOKEN})"
 )
@@ -102,10 +109,10 @@ def _split_long_form(label: str) -> _Parts | None:
         return None
     tail = found["wrapped"] or found["tail"]
     if found["spaced"] and not found["separator"] and tail:
-        return None
+        return None  # without parentheses, only a separator sets a result off from the arguments
     arguments = re.findall(TOKEN, found["listed"] or found["spaced"] or "")
     if not arguments and label.endswith("()") and f in _QUERIES:
-        tail = tail or "nothing"
+        tail = tail or "nothing"  # `R()` has returned nothing
     return _Parts(f, found["key"], arguments, found["separator"] or "", tail)
 
 
@@ -116,8 +123,8 @@ def _split_short_form(label: str) -> _Parts | None:
     value = found["value"]
     # A read of several appends returns several letters. Otherwise the first may be a key.
     is_word = value[0].isalpha() and len(value) > 1 and not is_empty(value)
-    is_string = re.fullmatch(r"[Rr](?!ead)[A-Za-z]+", label)
-    if is_word and not found["key"] and not is_string:
+    is_read_of_letters = re.fullmatch(r"[Rr](?!ead)[A-Za-z]+", label)
+    if is_word and not found["key"] and not is_read_of_letters:
         verb = found["verb"]
         raise BadInput(
             f"{format_briefly(label)!r} is ambiguous; write {verb}({value[0]},{value[1:]}) for a "
@@ -157,6 +164,7 @@ def _make_update(parts: _Parts) -> Call:
 
 
 def _is_acknowledgement(parts: _Parts) -> bool:
+    """Check whether the tail is the "ok" of `W(x,1) -> ok`, and not the value of `W(x)=ok`."""
     is_assigned = parts.separator in ("=", ":=") and len(parts.arguments) < 2
     return str(parts.tail).lower() == "ok" and not is_assigned
 
@@ -214,6 +222,7 @@ def resolve_keys(bars: Sequence[Bar]) -> list[Bar]:
 
 
 def _resolve(call: Call, keys: Sequence[str]) -> Call:
+    """Resolve an operation that returns. If x is a key, `R(x)` lacks its result."""
     names_key = call.key is None and call.result in keys
     lacks_result = call.f in (*_QUERIES, "cas") and call.result is UNKNOWN and not call.asked
     if names_key or lacks_result:
@@ -222,6 +231,7 @@ def _resolve(call: Call, keys: Sequence[str]) -> Call:
 
 
 def _resolve_pending(call: Call, keys: Sequence[str]) -> Call:
+    """Resolve an operation that never returns. If x is a key, `R(x)` is a read of it."""
     if call.key is None and call.result in keys:
         return Call(call.f, call.result)
     if call.asked or call.result not in (UNKNOWN, NOTHING):
@@ -252,10 +262,8 @@ def _add_key(call: Call, keys: Sequence[str]) -> Call:
 def format_call(call: Call) -> str:
     if call.f in _QUERIES and call.key and call.result is UNKNOWN and not call.asked:
         return f"{call.key}.{call.f}()"  # in read(x), x could be the result
-    values = () if call.value is None else call.value
-    arguments = [
-        format_value(value) for value in ((values,) if isinstance(values, str) else values)
-    ]
+    values = (call.value,) if isinstance(call.value, str) else call.value or ()
+    arguments = [format_value(value) for value in values]
     if call.key is not None:
         arguments.insert(0, call.key)
     text = f"{call.f}({','.join(arguments)})"

@@ -61,7 +61,7 @@ class Search:
         for results, path in self._explore(steps):
             if results not in outcomes:
                 outcomes[results] = steps.fill_in(path, results)
-            if not results:
+            if not results:  # without a `?`, one order is enough
                 break
             if len(outcomes) > MAX_OUTCOMES:
                 raise LimitReached(
@@ -106,12 +106,14 @@ class _Steps:
         self.invocations = [timeline.make_invocation(bar.call) for bar in bars]
         self.slots = [timeline.keys.index(bar.call.key) for bar in bars]
         self.asked = [index for index, bar in enumerate(bars) if bar.call.asked]
+        # These are sets of operations, with a bit for each.
         self.required = self._select(lambda bar: bar.end is not None)
         self.predecessors = [
             sum(1 << index for index, one in enumerate(bars) if precedes(one, bar)) for bar in bars
         ]
-        # The stack tries the last first, so an order follows the drawing where it can.
+        # A read that never returns neither has a result nor changes one.
         useful = [i for i, bar in enumerate(bars) if bar.end is not None or bar.call.f != "read"]
+        # The stack tries the last first, so an order follows the drawing where it can.
         self.candidates = sorted(useful, key=lambda i: (bars[i].end is not None, -bars[i].start))
         values = tuple(self.obj.initial[key] for key in timeline.keys)
         self.first = _State(0, values, (None,) * len(self.asked))

@@ -25,8 +25,15 @@ from playground.text.errors import BadInput, Place
 MAX_OPERATIONS = 100
 MAX_LINES = 1_000
 MAX_LINE_LENGTH = 2_000
-TAB_WIDTHS = range(2, 9)
+"""The limits of a timeline. They are far above any drawing, and keep the work on it bounded."""
 
+SAMPLED_LINE_LENGTH = 200
+"""How much of each line is looked at to tell a timeline from a recorded history."""
+
+TAB_WIDTHS = range(2, 9)
+"""The widths that a tab may have had in the author's editor."""
+
+_START_OF_BAR = re.compile(r"[|\[<]-++ *+\w")
 _ENTRY_TYPE = re.compile(r"""(?i)[:"]invoke\b|\btype["':\s]+(?:invoke|ok|fail|info)\b""")
 
 
@@ -34,7 +41,7 @@ def is_timeline(text: str) -> bool:
     """Return whether a text has something like a row, and no entry of a recorded history."""
     if _ENTRY_TYPE.search(text):
         return False
-    beginnings = (line[:200] for line in text.split("\n", MAX_LINES)[:MAX_LINES])
+    beginnings = (line[:SAMPLED_LINE_LENGTH] for line in text.split("\n", MAX_LINES)[:MAX_LINES])
     lines = (make_line("", 0, beginning).text for beginning in beginnings if "{" not in beginning)
     return any(map(resembles_row, lines)) and not is_log(text[:MAX_LINE_LENGTH])
 
@@ -80,7 +87,8 @@ class _Page:
 
     def add_line(self, line: Line) -> None:
         text = strip_comment(line.text)
-        if re.search(r"[|\[<]-++ *+\w", line.text[len(text) :]):
+        comment = line.text[len(text) :]
+        if _START_OF_BAR.search(comment):
             self.notes.append(f"The bars in the comment in line {line.number} are not read.")
         if is_decoration(text):
             self._note_unread_text(line)
@@ -88,7 +96,7 @@ class _Page:
             self._add_initial(line, text)
         elif resembles_row(text):
             self._add_row(parse_row(line))
-            if initial_values.mentions_initial(line.text[len(text) :]):
+            if initial_values.mentions_initial(comment):
                 self._note_initial(f"The comment in line {line.number}")
         else:
             self.skipped.append(line.number)
@@ -178,6 +186,7 @@ def _find_character(rows: Sequence[Row], wanted: Callable[[str], bool]) -> Place
 
 
 def _list_relations(rows: Sequence[Row], widths: Widths) -> list[tuple[bool, bool]]:
+    """Return all that the columns decide: for each pair of bars, whether it precedes or touches."""
     bars = _place_bars(rows, widths)
     return [(one.precedes(other), one.touches(other)) for one in bars for other in bars]
 

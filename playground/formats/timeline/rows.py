@@ -1,4 +1,12 @@
-"""Finds the client and the bars in a line of a timeline, and tells rows from other text."""
+"""Finds the client and the bars in a line of a timeline, and tells rows from other text.
+
+A row is an optional name, followed by bars in one of three styles:
+
+    C1: |--Wx1--|--Rx1--|    C2 [-Wx1-]---[-Rx1-]    C3: <--Wx1-->
+
+Neighbours may share a `|`. A last bar without an end, as in `|--Wx1-->`, never returns. The text is
+often copied from an exam, with titles and time axes, so those lines are recognised and skipped.
+"""
 
 from __future__ import annotations
 
@@ -23,15 +31,23 @@ _QUOTED = r""""[^"]*"|(?<=[(,=: >])'[^']*'"""
 _BEFORE_COMMENT = re.compile(rf"(?:{_QUOTED}|[^#/]|/(?!/))*")
 _MARGIN = r"[ >]*+"  # Markdown quotes with >
 _NAME = re.compile(rf"{_MARGIN}(?:(\w[\w.' ()-]*?) *:|(\w+(?: \w+)?) +(?=[|\[<]))?")
+"""The margin and the client, as in "C1:" or, before a bar, "C1 ". It may match nothing."""
+
 _BARS = {
     "|": re.compile(rf"\|(?P<inside>(?:{_QUOTED}|[^|])*)(?P<end>\|)?"),
     "[": re.compile(rf"\[(?P<inside>(?:{_QUOTED}|\[\]|[^\[\]])*)(?P<end>\])?"),
     "<": re.compile(rf"<(?P<inside>(?>{_QUOTED}|[^<])*?)(?:(?<=-)(?P<end>>)(?= *(?:$|[<|\[]))|$)"),
 }
+"""The pattern of a bar by its first character. The group `end` is missing if it is left open."""
+
 _AXIS = re.compile(r"(?i)[-=+*_~<> ]*|[-+|<>:\d ]*\b(?:real )?time\b[-+|<>:\d ]*|[-+> ]*t[-+>: ]*")
+"""A blank line, a rule, or an axis such as "---- time ---->"."""
+
 _FENCE = re.compile(r" *(?:```|~~~)[\w`~= .]*")
 _PIECE_OF_BAR = re.compile(r"\||\[ ?-|- ?\]|<-|--[^- ]+--")
 _UNLIKE_WORD = re.compile(r"""[A-Za-z]{1,2}[\d?"=]|[\w.]+\(|[AWRED][a-z]$""")
+"""The start of an operation that no English word has: `Wx1`, `get(`, or all of `Ra`."""
+
 _USUAL_NAME = re.compile(r"(?i)[CP]\d+|client ?\w{1,2}")
 
 
@@ -93,8 +109,8 @@ def parse_row(line: Line) -> Row:
     spans: list[Span] = []
     # Between brackets, dashes can only be the client's time axis.
     filler = " ->" if text[name.end() :].lstrip(" -").startswith("[") else " "
-    at = name.end()
-    while (at := len(text) - len(text[at:].lstrip(filler))) < len(text):
+    at = _skip(text, name.end(), filler)
+    while at < len(text):
         found = _BARS[text[at]].match(text, at) if text[at] in _BARS else None
         if found is None:
             raise line.error_at(_describe_stray_text(text[at:]), at)
@@ -103,7 +119,13 @@ def parse_row(line: Line) -> Row:
         at = found.end() - 1 if is_shared else found.end()
         if found["end"] is None and at < len(text):
             raise line.error_at(_UNFINISHED, found.start())
+        at = _skip(text, at, filler)
     return Row(line, name[1] or name[2], spans)
+
+
+def _skip(text: str, at: int, characters: str) -> int:
+    """Return the first offset from `at` on that has none of these characters."""
+    return len(text) - len(text[at:].lstrip(characters))
 
 
 def _describe_stray_text(text: str) -> str:
@@ -117,6 +139,7 @@ def _parse_span(line: Line, found: re.Match[str]) -> Span:
     inside = found["inside"]
     start = found.start()
     end = found.start("end") if found["end"] else None
+    # In `|--Wx1-->  |--Rx1--|`, what looks like the first bar's end is the second's start.
     if end is not None and re.search(r"(?:-|->|\.) +$", inside):
         raise line.error_at(_UNFINISHED, start)
     if end is None and (inside.startswith("<") or not inside.endswith(("-", ">", "."))):

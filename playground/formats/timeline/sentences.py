@@ -63,17 +63,17 @@ def describe_conflict(timeline: Timeline, guarantee: str, answer: Answer) -> Ite
 def _describe_timing(timeline: Timeline, conflict: Conflict) -> Iterator[str]:
     """Place the offending operation among the updates of its key and the results against it."""
     bar = conflict.bar
-    updates = [
-        other
-        for other in timeline.bars
-        if other.call.key == bar.call.key and other.call.f != "read"
-    ]
+    same_key = (other for other in timeline.bars if other.call.key == bar.call.key)
+    updates = [other for other in same_key if other.call.f != "read"]
     others = [other for other in dict.fromkeys([*updates, *conflict.given]) if other != bar]
-    others.sort(key=lambda other: other.start)
-    earlier = [other for other in others if other.precedes(bar)]
-    later = [other for other in others if bar.precedes(other)]
-    concurrent = [other for other in others if other not in earlier and other not in later]
-    relations = {"follows": earlier, "overlaps": concurrent, "precedes": later}
+    relations: dict[str, list[Bar]] = {"follows": [], "overlaps": [], "precedes": []}
+    for other in sorted(others, key=lambda other: other.start):
+        if other.precedes(bar):
+            relations["follows"].append(other)
+        elif bar.precedes(other):
+            relations["precedes"].append(other)
+        else:
+            relations["overlaps"].append(other)
     parts = [f"{verb} {_join(map(name_bar, bars))}" for verb, bars in relations.items() if bars]
     if parts:
         yield f"It {'; it '.join(parts)}."
@@ -103,14 +103,17 @@ def _describe_touching(timeline: Timeline, meaning: str, answer: Answer) -> Rema
     )
     rule = f"Bars that touch count as concurrent: {_join(pairs)}."
     other = answer.if_ordered
-    matters = other and answer.verdict.differs(other)
+    matters = None if other is None else answer.verdict.differs(other)
     if other is None or matters is None:
         return Remark(f"{rule} Whether the answer depends on this is unknown.", is_warning=True)
     if not matters:
         return Remark(f"{rule} The answer does not depend on this.")
-    change = _describe_loss(answer.verdict, other) if other.holds else f"it is not {meaning}"
     if not answer.verdict.holds:
         change = f"it is {meaning}"
+    elif other.holds:
+        change = _describe_loss(answer.verdict, other)
+    else:
+        change = f"it is not {meaning}"
     return Remark(
         f"{rule} The answer depends on this: if the bar that ends there comes first, {change}.",
         is_warning=True,
