@@ -163,10 +163,7 @@ class Canvas:
         self.tags = [""] * lanes.columns
         self._lane_columns = range(1, lanes.columns, lanes.pitch)
         for pid in lanes.pids:
-            self._draw_lane(pid)
-
-    def _draw_lane(self, pid: Pid) -> None:
-        self.put(self.lanes.x(pid), "┊" if pid in self._down else "│", "dim")
+            self.put(lanes.x(pid), "┊" if pid in down else "│", "dim")
 
     def draw(
         self, event: StepRecord, tag: str, shaft: str = "─", label: ArrowLabel | None = None
@@ -265,18 +262,18 @@ class Canvas:
             return
         start = self.lanes.x(src)
         end = self.lanes.x(dst)
-        direction = 1 if start < end else -1
-        columns = range(start, end + direction, direction)
-        self._draw_line(columns, "─" if is_lost else shaft, "┼", tag)
-        self.put(start, "├" if start < end else "┤", tag)
+        direction, tail, tip = (1, "├", "▶") if start < end else (-1, "┤", "◀")
+        self.put(start, tail, tag)
         if is_lost:
-            self.put(end - 2 * direction, head, tag)
-            self.put(end - direction, " ", "")
-            self._draw_lane(dst)
+            cross = end - 2 * direction
+            self._draw_line(range(start + direction, cross, direction), "─", "┼", tag)
+            self.put(cross, head, tag)
+            self._write_label(label, start, end, tag, head_columns=len("× │"))
         else:
-            self.put(end - direction, "▶" if start < end else "◀", tag)
+            self._draw_line(range(start + direction, end, direction), shaft, "┼", tag)
+            self.put(end - direction, tip, tag)
             self.put(end, head, tag)
-        self._write_label(label, start, end, tag, head_columns=3 if is_lost else 2)
+            self._write_label(label, start, end, tag, head_columns=len("▶●"))
 
     def _write_label(
         self, label: ArrowLabel, start: int, end: int, tag: str, head_columns: int

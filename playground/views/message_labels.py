@@ -154,16 +154,23 @@ def _describe_differences(
     if len(set(values)) == 1:
         return
     records = [parts_of(value) or {} for value in values]
-    if records[0] and len({type(value) for value in values}) == 1:
-        for field in records[0]:
-            title = f"{name} {field}" if field in outer_fields else field
-            held = [record[field] for record in records]
-            yield from _describe_differences(title, held, {*outer_fields, *records[0]})
+    fields = records[0].keys()
+    if not fields or len({type(value) for value in values}) > 1:
+        yield _name_values(name, values)
         return
+    for field in fields:
+        title = f"{name} {field}" if field in outer_fields else field
+        contents = [record[field] for record in records]
+        yield from _describe_differences(title, contents, {*outer_fields, *fields})
+
+
+def _name_values(name: str, values: Sequence[object]) -> list[str]:
+    """Put a name before each value, or before its hash if the values are long or look alike."""
     texts = [describe(value) for value in values]
-    if len(set(texts)) < len(set(values)) or max(map(width, texts)) > MAX_FIELD_COLUMNS:
+    look_alike = len(set(texts)) < len(set(values))
+    if look_alike or max(map(width, texts)) > MAX_FIELD_COLUMNS:
         texts = [_hash(format_short(value)) for value in values]
-    yield [make_visible(f"{name.replace('_', ' ')} {text}".strip()) for text in texts]
+    return [make_visible(f"{name.replace('_', ' ')} {text}".strip()) for text in texts]
 
 
 def _find_value(message: Event, parts: Parts) -> Value | None:

@@ -81,7 +81,7 @@ def test_a_small_card_keeps_a_log_that_has_not_changed():
 
 def test_the_name_of_a_bug_gives_way_to_the_term_and_to_the_fields():
     log, buggy = VariableRow("log", "A", stable=True), {"bug": "bug Forgetful"}
-    both = {"rest": "term 2 · bug Forgetful", **buggy}
+    both = {"rest": "term 2", "rest_bug": "bug Forgetful", **buggy}
     assert body(columns=30, **both) == ["term 2", "(bug Forgetful)"]
     assert body(columns=15, lines=1, **both) == ["term 2 ▾1"]
     assert body(log, rest_bug="bug Forgetful", **buggy) == ["(bug Forgetful)", "log  A"]

@@ -67,7 +67,8 @@ def check_budgets(
 ) -> Iterator[str]:
     """Yield a reason for each fault after step `first` that is not allowed or exceeds its limit.
 
-    The `unsent` steps drop messages as part of a crash, and cost nothing. A limit of None is none.
+    The `unsent` steps drop messages as part of a crash, and cost nothing. A budget of None is
+    unlimited, except for the messages of strategies.
     """
     history = session.history
     excused = {*unsent, *find_free_treason(session, first, last)}

@@ -1,4 +1,12 @@
-"""Matches each submission to its challenge, and turns every outcome into a gradebook row."""
+"""Matches each submission to its challenge, and turns every outcome into a gradebook row.
+
+A submission is a run, or the claim that a goal is impossible. A run is replayed on each challenge
+that it may be meant for, until it solves one. A claim is compared with the challenge's *proof*: the
+search for a shortest solution, which runs at most once and also supplies a missing par.
+
+All reading, replaying and searching happens in a `Worker`. Only the loading and the search of a
+trusted challenge have no limits. So whatever a student's file contains, it costs only its own row.
+"""
 
 from __future__ import annotations
 
@@ -46,7 +54,8 @@ def grade(
         grader = _Grader(worker, limits, chosen)
         for challenge in chosen:
             worker.run(partial(jobs.prepare, challenge), UNLIMITED)
-        for row in grader.grade_each(submissions) if submissions else map(grader.prove, chosen):
+        graded = grader.grade_each(submissions) if submissions else map(grader.prove, chosen)
+        for row in graded:
             rows[row.file] = row
         for name, why in grader.unknown_pars.items():
             warn(f"{name}: {why}")
@@ -105,13 +114,15 @@ class _Grader:
         yield from map(self._grade_submission, solutions)
 
     def _as_challenge(self, submission: Submission) -> Row | None:
+        """Verify a file that is a challenge, and let solutions name it. None for another file."""
         try:
             if not self._read(submission).is_challenge:
                 return None
         except BadInput as error:
             return _error_row(submission.file, None, error)
         path = _submission_path(submission)
-        challenge = ChallengeRef(submission.file, path, path.absolute() in self._installed.values())
+        is_installed = path.absolute() in self._installed.values()
+        challenge = ChallengeRef(submission.file, path, trusted=is_installed)
         self._given.append(challenge)
         return self.prove(challenge)
 
@@ -255,12 +266,20 @@ def _submission_path(submission: Submission) -> Path:
 
 
 def _make_row(file: str, challenge: ChallengeRef, outcome: jobs.JobResult) -> Row:
-    reason = shorten(outcome.why or outcome.note, MAX_REASON_LENGTH)
-    row = Row(file, challenge.path.stem, not outcome.why, outcome.moves, outcome.par, reason)
-    return row._replace(judged_by=challenge.name, claim=outcome.claim)
+    return Row(
+        file,
+        challenge.path.stem,
+        solved=not outcome.why,
+        moves=outcome.moves,
+        par=outcome.par,
+        why=shorten(outcome.why or outcome.note, MAX_REASON_LENGTH),
+        judged_by=challenge.name,
+        claim=outcome.claim,
+    )
 
 
 def _error_row(file: str, challenge: ChallengeRef | None, error: BadInput) -> Row:
-    short, name = (challenge.path.stem, challenge.name) if challenge else ("", "")
-    why = shorten(str(error), MAX_REASON_LENGTH)
-    return Row(file, short, why=why, kind="unreadable", judged_by=name)
+    row = Row(file, why=shorten(str(error), MAX_REASON_LENGTH), kind="unreadable")
+    if challenge is None:
+        return row
+    return row._replace(challenge=challenge.path.stem, judged_by=challenge.name)

@@ -90,6 +90,7 @@ def find_student_id(file: str) -> str:
         return ""
     if label[1].endswith(CANVAS_QUIZ_MARK):
         return ""
+    # A Moodle name that ends like Canvas's name and IDs leaves it open which number is meant.
     fits_both_platforms = CANVAS_PATTERN.match(f"{label[1]}_")
     return "" if fits_both_platforms else label.groupdict().get("id", "")
 

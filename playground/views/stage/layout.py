@@ -61,7 +61,7 @@ TINY_CARD_ROWS = 3
 """A header and two entries. On a low screen, cards exceed their share for this, if a wire fits."""
 
 MIN_CARD_ROWS = 4
-"""The height to which cards shrink to show more messages."""
+"""The height to which cards shrink to show more messages: a header and three entries."""
 
 WIRE_ROWS = 5
 """Without a history, the usual height of the wires, which keeps the panes below them in place."""
@@ -79,7 +79,10 @@ MIN_LIFELINE_ROWS = LIFELINE_ROWS - 2
 """The same in a comparison's lane, or while a long question takes rows."""
 
 MIN_CROWD_ROWS = 13
-"""The height that nodes keep if there are too many for a line each."""
+"""The height that nodes keep if there are too many for a line each.
+
+It trades the number of nodes in view, about a dozen, against the rows of the past on a low screen.
+"""
 
 CROWD_SHARE = Fraction(2, 3)
 """Their share of a taller screen. Not all nodes could be shown anyway, so other panes get rows."""

@@ -73,12 +73,14 @@ def _find_leaving(
     if not isinstance(step.done, MessageAction) or step.dst not in new.doors:
         return None
     chip = next((chip for chip in old.chips if step.done.key in chip.keys), None)
-    if chip and step.action is StepVerb.DELIVER:
+    if chip is None:
+        return None
+    if step.action is StepVerb.DELIVER:
         x, y = new.doors[step.dst]
         if row := next((line for line in new.past if step.n in line.steps), None):
             x, y = new.lifelines[step.dst], row.y
         return chip, (x - chip.columns // 2, y + 1 - len(chip.lines))
-    if chip and step.action is StepVerb.DROP:
+    if step.action is StepVerb.DROP:
         lost = tuple(tuple((text, "bad") for text, _ in row) for row in chip.lines)
         return chip._replace(lines=lost, fill=""), (chip.x, chip.y + FALL_ROWS)
     return None

@@ -21,7 +21,7 @@ from playground.views.grouping import group_by
 from playground.views.hues import Hues
 from playground.views.message_labels import Labels, Payload
 from playground.views.node_view import NodeView
-from playground.views.partitions import node_list, partition_of
+from playground.views.partitions import Partition, node_list, partition_of
 from playground.views.selection import Selection
 from playground.views.stage.past import Past, Row
 from playground.views.step_log import Tampering
@@ -100,13 +100,8 @@ class Scene:
         action = selection.action if look.selecting else None
         self.timer = action if isinstance(action, Fire) else None
         """The timer that `enter` fires."""
-        self.partition = partition = partition_of(self.state.world)
-        sides = partition.sides
-        # Clients that still reach every side stand with the largest one.
-        largest = max(sides, key=lambda side: (not partition.name_of(side), len(side)))
-        self.side = dict.fromkeys(partition.bridges, sides.index(largest))
-        """The number of each node's side."""
-        self.side |= {pid: number for number, side in enumerate(sides) for pid in side}
+        self.partition = partition_of(self.state.world)
+        self.side = _number_sides(self.partition)
         self.views = sorted(views, key=lambda view: self.side[view.pid])
 
     def name_side(self, pid: Pid) -> str:
@@ -213,6 +208,15 @@ class Scene:
         rest = (key for key in blocked if key not in drawn)
         folded = group_by(lambda key: flights[key].envelope.dst, rest)
         return Traffic(sends, folded, len(passable) - len(window))
+
+
+def _number_sides(partition: Partition) -> dict[Pid, int]:
+    """Return the number of each node's side. Those that reach several stand with the largest."""
+    sides = partition.sides
+    # The side without a name is the one with the most servers.
+    largest = max(sides, key=lambda side: (not partition.name_of(side), len(side)))
+    bridges = dict.fromkeys(partition.bridges, sides.index(largest))
+    return bridges | {pid: number for number, side in enumerate(sides) for pid in side}
 
 
 def index_decks(decks: Sequence[Deck]) -> dict[Pid, int]:

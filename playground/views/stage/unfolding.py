@@ -1,4 +1,9 @@
-"""Spreads a value over the spare rows of a card: records as a table, anything else wrapped."""
+"""Spreads a value over the spare rows of a card: records as a table, anything else wrapped.
+
+A field is *folded* if its own row hides a part of its value. Unfolded, that row keeps a heading,
+and the value follows in the rows below. If even those are too few, a count such as "+5" stands for
+the entries that are left out: the oldest of a log or a table, and otherwise the last.
+"""
 
 from __future__ import annotations
 

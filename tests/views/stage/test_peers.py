@@ -7,7 +7,7 @@ import pytest
 
 from playground.catalog.catalog import names
 from playground.text.styled_text import line_width, plain_text
-from playground.views.stage.cards import draw_body, draw_header, draw_status, list_extras
+from playground.views.stage.cards import Overflow, draw_body, draw_header, draw_status, list_extras
 from playground.views.stage.inboxes import InboxLayout
 from playground.views.stage.line_cards import PeerTable
 from playground.views.stage.peers import list_field_names
@@ -121,7 +121,7 @@ def test_the_mark_is_highlighted_if_it_hides_a_change():
     changed = make_scene(run.state, run.history.at(0))
     for scene, tag in ((changed, "now"), (make_scene(run.state), "dim")):
         proposer = next(view for view in scene.views if view.pid == "p1")
-        [entry] = draw_body(scene, proposer, "", 30, 1)
+        [entry] = draw_body(scene, proposer, Overflow(), 30, 1)
         assert entry.cells[-1][0].startswith("▾") and entry.cells[-1][1] == tag
 
 
