@@ -1,38 +1,56 @@
-"""Chooses the failure to explain, and runs the analyses that apply to it."""
+"""Chooses the failure to explain, and runs the analyses that apply to it.
+
+An `Explanation` is filled in two stages. The first only reads the recorded run: its faults, and the
+clashing facts of a violation or the cycle of a livelock. The second replays the run with one thing
+changed, to find what the failure needs: a known bug, faults, missing messages, lost state, a race.
+
+The replays share a budget of steps. Each analysis stores its result as soon as it is complete, so
+an explanation that runs out of steps lacks some parts, and `limit` says so, but states nothing that
+is unconfirmed.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Generator, Iterable, Sequence
-from copy import copy
 from dataclasses import replace
+from typing import TypeVar
 
 from playground import protocol
 from playground.core import Ask, Heal, Recover
-from playground.protocol import Clash, Property
+from playground.protocol import Clash
 from playground.session.long_run import Slices
 from playground.session.session import Session
+from playground.session.state import State
 from playground.session.verdicts import CYCLE_SEARCH_STEPS, FAILURES, Status, blame, run_to_end
 from playground.text.english import add_full_stop
 from playground.text.errors import BadInput
+from playground.why.change import Change
 from playground.why.cycles import find_cycle, find_preemptions
 from playground.why.explanation import Explanation
 from playground.why.facts import find_facts
-from playground.why.faults import ReplayRaised, find_needed, list_faults
+from playground.why.faults import Fault, ReplayRaised, find_needed, list_faults
 from playground.why.known_bug import find_decisive
 from playground.why.lost_state import find_lost_state
 from playground.why.races.ranking import Clues
 from playground.why.races.search import find_race
-from playground.why.replay import MAX_REPLAYED_STEPS, Change, OutOfSteps, Replayer
+from playground.why.replay import MAX_REPLAYED_STEPS, OutOfSteps, Replayer, Rerun
 from playground.why.replies import find_replies
-from playground.why.run import read_run
+from playground.why.run import Move, RecordedRun, copy_session, read_run
 from playground.why.stall import explain_stall
 
 MAX_STEPS = 10_000
 """The length of the longest run that is explained. All of its states are kept in memory."""
 
 MAX_EARLIER_STATES = 8
+"""How many states are checked for a block that has ended. Each costs a fair continuation."""
+
 EARLIER_CYCLE_STEPS = 200
-"""How many states are checked for a block that has ended, and how many steps for such a cycle."""
+"""How many moves are searched for a livelock that has ended. A longer cycle is missed."""
+
+T = TypeVar("T")
+
+_Work = Generator[int | None, None, T]
+"""Yields the number of replayed steps, or None or 0 during other work, and returns a result."""
 
 
 def explain(session: Session, name: str | None = None) -> Explanation | None:
@@ -57,47 +75,20 @@ def explain_in_slices(session: Session, name: str | None = None) -> Slices[Expla
         yield spent
 
 
-def _explain(session: Session, name: str | None) -> Generator[int | None, None, Explanation | None]:
-    """Yield the number of replayed steps, or None or 0 during other work."""
+def _explain(session: Session, name: str | None) -> _Work[Explanation | None]:
     wanted = session.protocol.property(name).name if name else None
-    failures: dict[str, Status] = {b.property: "violated" for b in session.state.broken}
-    if not failures or (wanted and wanted not in failures):
-        verdicts = yield from session.judging()
-        failures |= {name: word for name, word in verdicts.items() if word in FAILURES}
+    failures = yield from _list_failures(session, wanted)
     chosen = wanted or _choose_failure(session, failures)
     if chosen not in failures:
         earlier = yield from _explain_earlier(session, wanted)
-        return earlier and replace(earlier, others=tuple(failures))  # not those of that time
-    failed = next(p for p in session.properties if p.name == chosen)
-    broken = next((b for b in session.state.broken if b.property == chosen), None)
-    last = broken.step if broken else session.state.step
-    if last > MAX_STEPS:
-        raise BadInput(
-            f"why explains runs of up to {MAX_STEPS:,} events, and this one has {last:,}"
-        )
-    run = yield from read_run(session, last)
-    found = Explanation(failed, failures.pop(chosen), last, run, others=tuple(failures))
-    found.faults = list_faults(run)
-    if broken:
-        found.message = broken.why
-        found.blame = blame(session.state, failed, broken)
-        found.facts = (yield from find_facts(run, failed)) if last else []
-        found.replies = find_replies(run, found.facts)
-    elif found.verdict == "livelock":
-        found.cycle = yield from find_cycle(run.moves[-CYCLE_SEARCH_STEPS:])
+        # Its other failures are the present ones, not those of that time.
+        return replace(earlier, others=tuple(failures)) if earlier else None
+    found = yield from _examine_run(session, chosen, failures)
     if any(session.protocol.hosts_program(session.world, pid) for pid in session.world.nodes):
-        from playground.maelstrom import causes, clients  # slow to import
-
-        # GiveUp only makes a client's last request its final one.
-        found.facts = [fact for fact in found.facts if not isinstance(fact.value, clients.GiveUp)]
-        steps = [(move.step, move.before.world, move.result.action) for move in run.moves]
-        found.suspects = causes.find_suspects(steps, failed.name)
-        texts = {n: causes.describe_stale_answer(world, action) for n, world, action in steps}
-        found.stale = {step: text for step, text in texts.items() if text}
-        found.limit = "A real program is not replayed with changes."
+        _examine_program(found)
         return found
     try:
-        yield from _replay(session, found, failed, Replayer(run, failed, not broken))
+        yield from _examine_replays(session, found)
     except ReplayRaised as error:
         found.limit = add_full_stop(f"The needed faults are unknown: without one of them, {error}")
     except OutOfSteps:
@@ -105,77 +96,171 @@ def _explain(session: Session, name: str | None) -> Generator[int | None, None, 
     return found
 
 
+def _list_failures(session: Session, wanted: str | None) -> _Work[dict[str, Status]]:
+    """Return the verdict of each failed property, violations first.
+
+    Checking the goals takes a fair continuation, so it is skipped if a violation will be explained.
+    """
+    failures: dict[str, Status] = {b.property: "violated" for b in session.state.broken}
+    if not failures or (wanted and wanted not in failures):
+        verdicts = yield from session.judging()
+        failures |= {name: verdict for name, verdict in verdicts.items() if verdict in FAILURES}
+    return failures
+
+
 def _choose_failure(session: Session, failures: Iterable[str]) -> str:
-    """Return the first failure. A change need not keep the lemmas, so those then come last."""
+    """Return the first failure, or "". A user's change of the protocol need not keep its lemmas,
+    so those then come last.
+    """
     lemmas = {p.name for p in session.properties if p.lemma and session.changes}
     return min(failures, key=lambda name: name in lemmas, default="")
 
 
-def _explain_earlier(
-    session: Session, wanted: str | None
-) -> Generator[int | None, None, Explanation | None]:
+def _examine_run(session: Session, name: str, failures: dict[str, Status]) -> Slices[Explanation]:
+    """Begin the explanation with what the run shows without a replay. Raises BadInput."""
+    failed = next(p for p in session.properties if p.name == name)
+    broken = next((b for b in session.state.broken if b.property == name), None)
+    last = broken.step if broken else session.state.step
+    if last > MAX_STEPS:
+        raise BadInput(
+            f"why explains runs of up to {MAX_STEPS:,} events, and this one has {last:,}"
+        )
+    run = yield from read_run(session, last)
+    others = tuple(other for other in failures if other != name)
+    found = Explanation(failed, failures[name], last, run, others)
+    found.faults = list_faults(run)
+    if broken:
+        found.message = broken.why
+        found.blame = blame(session.state, failed, broken)
+        if last:
+            found.facts = yield from find_facts(run, failed)
+        found.replies = find_replies(run, found.facts)
+    elif found.verdict == "livelock":
+        found.cycle = yield from find_cycle(run.moves[-CYCLE_SEARCH_STEPS:])
+    return found
+
+
+def _examine_program(found: Explanation) -> None:
+    """Add the likely causes of a real program's failure, which no replay confirms."""
+    from playground.maelstrom import causes, clients  # slow to import
+
+    # GiveUp only makes a client's last request its final one.
+    found.facts = [fact for fact in found.facts if not isinstance(fact.value, clients.GiveUp)]
+    steps = [(move.step, move.before.world, move.result.action) for move in found.run.moves]
+    found.suspects = causes.find_suspects(steps, found.failed.name)
+    texts = {step: causes.describe_stale_answer(world, action) for step, world, action in steps}
+    found.stale = {step: text for step, text in texts.items() if text}
+    found.limit = "A real program is not replayed with changes."
+
+
+def _examine_replays(session: Session, found: Explanation) -> Slices[None]:
+    """Add what replays show, the most telling first. Raises OutOfSteps or ReplayRaised."""
+    is_violation = found.blame is not None
+    replayer = Replayer(found.run, found.failed, blocked=not is_violation)
+    if replayer.blocked:
+        unchanged = yield from replayer.replay(Change())
+        if not unchanged.fails:
+            yield from _examine_escape(found, replayer, unchanged)
+            return
+        yield from _examine_stalled_goal(found, unchanged)
+    found.bug = yield from find_decisive(session, replayer)
+    needed = yield from find_needed(replayer, found.faults)
+    found.needed = needed
+    if found.stalled:
+        yield from explain_stall(found, replayer, found.stalled, needed, _read_workload(session))
+    clues = Clues(needed, decisive=found.bug.steps if found.bug else ())
+    for fault in _list_relevant_crashes(found.faults, clues):
+        if lost := (yield from find_lost_state(replayer, fault)):
+            found.lost.append(lost)
+    found.race = yield from find_race(session, replayer, clues)
+
+
+def _examine_escape(found: Explanation, replayer: Replayer, fair: Rerun) -> Slices[None]:
+    """Explain a run that has cycled only because of its schedule: `fair` reaches the goal."""
+    found.escapes = fair.last.goals[found.failed.name] - found.run.last.step
+    if found.cycle:
+        found.preemptions = yield from find_preemptions(replayer, found.cycle)
+
+
+def _examine_stalled_goal(found: Explanation, stalled: Rerun) -> Slices[None]:
+    """Add what the goal itself reports at the end of a fair continuation that misses it."""
+    goal = found.failed
+    found.stalled = stalled
+    verdict = goal(stalled.last.world)
+    found.message = verdict if isinstance(verdict, str) else ""
+    # A clash that the run already has, and that stays, is explained like a violated invariant.
+    is_lasting = isinstance(verdict, Clash) and verdict == goal(found.run.last.world)
+    if is_lasting and found.step:
+        found.facts = yield from find_facts(found.run, replace(goal, kind="always"))
+
+
+def _list_relevant_crashes(faults: list[Fault], clues: Clues) -> list[Fault]:
+    """Return the crashes and disk losses at which a known bug matters, or else the needed ones."""
+    crashes = [fault for fault in faults if fault.kind in ("crash", "amnesia")]
+    if clues.decisive:
+        return [fault for fault in crashes if fault.move.step in clues.decisive]
+    needed = {fault.position for fault in clues.needed}
+    return [fault for fault in crashes if fault.position in needed]
+
+
+def _explain_earlier(session: Session, wanted: str | None) -> _Work[Explanation | None]:
     """Explain a goal that was out of reach in a cycle, or until a repair or an input."""
     goals = {p.name for p in session.properties if p.kind == "eventually"}
-    goals = goals & {wanted} if wanted else goals
+    if wanted:
+        goals &= {wanted}
     if not goals or session.state.step > MAX_STEPS:
         return None
     run = yield from read_run(session, session.state.step)
-    past = copy(session)
-    past.history = session.history.alone()
-    past.listeners = []
-    states = {n: result.state for n, result in past.history.walk(1, run.last.step)}
-    unreached = {n for n, state in states.items() if goals - {*state.goals}}
-    faulty = min((fault.move.step for fault in list_faults(run)), default=run.last.step)
-    repairs = (m.step for m in run.moves if isinstance(m.action, Recover | Heal | Ask))
-    steps = sorted(unreached & {n - 1 for n in repairs if n > faulty})[-MAX_EARLIER_STATES:]
-    cycle = yield from find_cycle(run.moves[: max(unreached, default=0)][-EARLIER_CYCLE_STEPS:])
-    for step in sorted([*steps, *(move.step for move in cycle[-1:])], reverse=True):
+    past = copy_session(session)
+    states = {step: result.state for step, result in past.history.walk(1, run.last.step)}
+    unreached = {step for step, state in states.items() if not goals.issubset(state.goals)}
+    for step in (yield from _list_possible_blocks(run, unreached)):
         past.history.go(step)
-        words = yield from past.judging()
-        for name in (name for name, word in words.items() if name in goals and word in FAILURES):
+        verdicts = yield from past.judging()
+        for name, verdict in verdicts.items():
+            if name not in goals or verdict not in FAILURES:
+                continue
             found = yield from _explain(past, name)
             # A goal that only lacked an input is no block.
             if found and (found.needed or found.cycle):
-                past.history.go(step + 1)
-                is_over = (yield from past.judging())[name] not in FAILURES
-                reached = (n for n in states if n > step and name in states[n].goals)
-                end = step + 1 if is_over else next(reached, run.last.step)
-                found.ended = next(move for move in run.moves if move.step == end)
+                found.ended = yield from _find_end_of_block(past, run, states, name)
                 return found
     return None
 
 
-def _replay(
-    session: Session, found: Explanation, failed: Property, replayer: Replayer
-) -> Slices[None]:
-    """Add what replays show, the most telling first. Raises OutOfSteps."""
-    stalled = None
-    if replayer.blocked:
-        stalled = yield from replayer.replay(Change())
-        if not stalled.fails:  # the run has cycled so far, but only because of its schedule
-            found.escapes = stalled.last.goals[failed.name] - replayer.run.last.step
-            if found.cycle:
-                found.preemptions = yield from find_preemptions(replayer, found.cycle)
-            return
-        found.stalled = stalled
-        verdict = failed(stalled.last.world)
-        found.message = verdict if isinstance(verdict, str) else ""
-        is_lasting = isinstance(verdict, Clash) and verdict == failed(found.run.last.world)
-        if is_lasting and found.step:  # the goal's complaint is about this run, and it stays
-            found.facts = yield from find_facts(found.run, replace(failed, kind="always"))
-    found.bug = yield from find_decisive(session, replayer)
-    needed = found.needed = yield from find_needed(replayer, found.faults)
-    if stalled:
-        yield from explain_stall(found, replayer, stalled, needed, _read_workload(session))
-    needed_indices = {fault.position for fault in needed}
-    decisive = found.bug.steps if found.bug else ()
-    for fault in found.faults:
-        matters = fault.move.step in decisive if decisive else fault.position in needed_indices
-        loses = matters and fault.kind in ("crash", "amnesia")
-        if loses and (lost := (yield from find_lost_state(replayer, fault))):
-            found.lost.append(lost)
-    clues = Clues(needed, decisive)
-    found.race = yield from find_race(session, replayer, clues)
+def _list_possible_blocks(run: RecordedRun, unreached: set[int]) -> Slices[list[int]]:
+    """Return the steps after which a goal may have been out of reach, the latest first.
+
+    Among the steps with an `unreached` goal, these are the end of the last cycle, and the steps
+    just before a repair or an input that follows a fault.
+    """
+    first_fault = min((fault.move.step for fault in list_faults(run)), default=run.last.step)
+    before_repairs = {
+        move.step - 1
+        for move in run.moves
+        if isinstance(move.action, Recover | Heal | Ask) and move.step > first_fault
+    }
+    steps = sorted(unreached & before_repairs)[-MAX_EARLIER_STATES:]
+    until_reached = run.moves[: max(unreached, default=0)]
+    if cycle := (yield from find_cycle(until_reached[-EARLIER_CYCLE_STEPS:])):
+        steps.append(cycle[-1].step)
+    return sorted(steps, reverse=True)
+
+
+def _find_end_of_block(
+    past: Session, run: RecordedRun, states: dict[int, State], goal: str
+) -> _Work[Move]:
+    """Return a later move after which a goal that fails in the session `past` no longer does.
+
+    That is the very next move, or else the one that reaches the goal, or else the run's last.
+    """
+    end = past.state.step + 1
+    past.history.go(end)
+    verdicts = yield from past.judging()
+    if verdicts[goal] in FAILURES:
+        reaching = [step for step, state in states.items() if step >= end and goal in state.goals]
+        end = min(reaching, default=run.last.step)
+    return next(move for move in run.moves if move.step == end)
 
 
 def _read_workload(session: Session) -> Sequence[protocol.Ask]:

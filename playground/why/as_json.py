@@ -4,82 +4,120 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from playground.core import Ask
+from playground.session.requests import ClientRequest
 from playground.values import text
+from playground.why.cycles import Preemption
+from playground.why.facts import Fact
 from playground.why.faults import Fault
 from playground.why.known_bug import Decisive
+from playground.why.lost_state import LostState
 from playground.why.phrases import describe_fact, describe_faults
-from playground.why.races.other_order import Effect
+from playground.why.races.other_order import Contrast, Effect
 from playground.why.races.race import LateMessage, Race
+from playground.why.replies import Replies
+from playground.why.waiting.waits import Wait
 
 if TYPE_CHECKING:
     from playground.why.explanation import Explanation
 
 
 def to_json(found: Explanation) -> dict[str, Any]:
-    needed = None if found.needed is None else {fault.position for fault in found.needed}
-    requests = found.stalled.last.requests if found.stalled else ()
     return {
         "property": found.failed.name,
         "verdict": found.verdict,
         "step": found.step,
         "message": found.message,
         "bug": found.blame.bug if found.blame else None,
-        "facts": [
-            {
-                "step": fact.step,
-                "kind": fact.kind,
-                "node": fact.pid,
-                "field": fact.name or None,
-                "value": None if fact.kind == "down" else text(fact.value),
-                "text": describe_fact(fact),
-            }
-            for fact in found.facts
-        ],
-        "faults": [_fault_json(fault, needed) for fault in found.faults],
+        "facts": [*map(_fact_json, found.facts)],
+        "faults": _faults_json(found.faults, found.needed),
         "known_bug": _bug_json(found.bug) if found.bug else None,
-        "lost_state": [
-            {
-                "step": lost.step,
-                "node": lost.pid,
-                "fields": {name: text(value) for name, value in lost.fields},
-                "together": lost.together,
-            }
-            for lost in found.lost
-        ],
-        "waits": [
-            {"nodes": w.pids, "message": w.kind, "from": w.senders, "faults": w.steps}
-            | {"enough": w.enough, "together_with": w.kinds[1:]}
-            for w in found.waits
-        ],
+        "lost_state": [*map(_lost_state_json, found.lost)],
+        "waits": [*map(_wait_json, found.waits)],
         "race": _race_json(found.race) if found.race else None,
         "deadlock": found.deadlock.cycle if found.deadlock else None,
         "cycle": [found.cycle[0].step, found.cycle[-1].step] if found.cycle else None,
-        "preemptions": [
-            {"step": p.move.step, "node": p.pid, "victim": p.victim} for p in found.preemptions
-        ],
-        "replies": [{"step": r.step, "messages": [*map(str, r.messages)]} for r in found.replies],
+        "preemptions": [*map(_preemption_json, found.preemptions)],
+        "replies": [*map(_replies_json, found.replies)],
         "ended": found.ended.step if found.ended else None,
         "stuck": found.stuck,
-        "missing_inputs": [{"node": a.pid, "input": text(a.input)} for a in found.missing_inputs],
-        "unanswered": [{"node": r.pid, "request": text(r.input)} for r in requests if r.pending],
-        "stale_answers": [{"step": step, "text": line} for step, line in found.stale.items()],
-        "suspects": [{"step": step, "text": line} for step, line in found.suspects.items()],
+        "missing_inputs": [*map(_input_json, found.missing_inputs)],
+        "unanswered": _unanswered_json(found.stalled.last.requests) if found.stalled else [],
+        "stale_answers": _notes_json(found.stale),
+        "suspects": _notes_json(found.suspects),
         "also_failed": found.others,
         "limit": found.limit or None,
     }
 
 
-def _fault_json(fault: Fault, needed: set[int] | None) -> dict[str, Any]:
+def _fact_json(fact: Fact) -> dict[str, Any]:
     return {
-        "step": fault.move.step,
-        "kind": fault.kind,
-        "needed": None if needed is None else fault.position in needed,
-        "text": describe_faults([fault]),
+        "step": fact.step,
+        "kind": fact.kind,
+        "node": fact.pid,
+        "field": fact.name or None,
+        "value": None if fact.kind == "down" else text(fact.value),
+        "text": describe_fact(fact),
     }
 
 
+def _faults_json(faults: list[Fault], needed: list[Fault] | None) -> list[dict[str, Any]]:
+    """List all faults. Their key `needed` is null if no replay has examined them."""
+    needed_positions = {fault.position for fault in needed or ()}
+    return [
+        {
+            "step": fault.move.step,
+            "kind": fault.kind,
+            "needed": None if needed is None else fault.position in needed_positions,
+            "text": describe_faults([fault]),
+        }
+        for fault in faults
+    ]
+
+
+def _lost_state_json(lost: LostState) -> dict[str, Any]:
+    return {
+        "step": lost.step,
+        "node": lost.pid,
+        "fields": {name: text(value) for name, value in lost.fields},
+        "together": lost.together,
+    }
+
+
+def _wait_json(wait: Wait) -> dict[str, Any]:
+    return {
+        "nodes": wait.pids,
+        "message": wait.kind,
+        "from": wait.senders,
+        "faults": wait.steps,
+        "enough": wait.enough,
+        "together_with": wait.kinds[1:],
+    }
+
+
+def _preemption_json(preemption: Preemption) -> dict[str, Any]:
+    return {"step": preemption.move.step, "node": preemption.pid, "victim": preemption.victim}
+
+
+def _replies_json(replies: Replies) -> dict[str, Any]:
+    return {"step": replies.step, "messages": [*map(str, replies.messages)]}
+
+
+def _input_json(ask: Ask) -> dict[str, Any]:
+    return {"node": ask.pid, "input": text(ask.input)}
+
+
+def _unanswered_json(requests: tuple[ClientRequest, ...]) -> list[dict[str, Any]]:
+    return [{"node": each.pid, "request": text(each.input)} for each in requests if each.pending]
+
+
+def _notes_json(notes: dict[int, str]) -> list[dict[str, Any]]:
+    return [{"step": step, "text": note} for step, note in notes.items()]
+
+
 def _bug_json(bug: Decisive) -> dict[str, Any]:
-    wrong, right = (bug.rule.wrong, bug.rule.right) if bug.rule else (None, None)
+    wrong = bug.rule.wrong if bug.rule else None
+    right = bug.rule.right if bug.rule else None
     return {
         "name": bug.bug,
         "steps": bug.steps,
@@ -99,12 +137,17 @@ def _race_json(race: Race) -> dict[str, Any]:
         "would": [*map(_effect_json, difference.gained)],
         "would_not": [*map(_effect_json, difference.spared)],
         "would_in_order": [*map(_effect_json, difference.order)],
-        "fields": [
-            {"step": difference.step, "field": variable.dotted}
-            | {"would_be": text(other), "is": text(actual)}
-            for variable, other, actual in difference.fields
-        ],
+        "fields": [_contrast_json(each, difference.step) for each in difference.fields],
         "other_order": {"after": race.script.first, "commands": race.script.commands},
+    }
+
+
+def _contrast_json(contrast: Contrast, step: int | None) -> dict[str, Any]:
+    return {
+        "step": step,
+        "field": contrast.variable.dotted,
+        "would_be": text(contrast.other),
+        "is": text(contrast.actual),
     }
 
 

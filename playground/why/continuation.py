@@ -1,4 +1,8 @@
-"""Continues a replay under a fair schedule, to see whether it reaches a goal."""
+"""Continues a replay under a fair schedule, to see whether it reaches a goal.
+
+This is the lookahead that decides a goal's verdict in `playground.session.verdicts`, so `why` and
+the verdicts agree. Here its steps are also recorded, and count against the budget of replays.
+"""
 
 from __future__ import annotations
 
@@ -12,15 +16,18 @@ from playground.session import verdicts
 from playground.session.long_run import Slices
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition
-from playground.why.run import Taken
+from playground.why.run import ReplayedStep
 
 MAX_TIMEOUTS = 150
+"""The most timeouts in a continuation that has a limit. They cost more than other steps, because
+the state, which may keep growing, is compared with earlier ones at a timeout.
+"""
 
 
 class Continuation(NamedTuple):
     """The steps of a fair continuation, and whether it would go on forever."""
 
-    steps: list[Taken]
+    steps: list[ReplayedStep]
     last: State
     repeats: bool
 
@@ -28,30 +35,32 @@ class Continuation(NamedTuple):
 def continue_fairly(
     state: State, goal: Property, move: int, spend: Callable[[], int], limit: int | None = None
 ) -> Slices[Continuation]:
-    """Run until the goal is reached or out of reach, or for `limit` steps. The steps get `move` as
-    their index.
+    """Run until the goal is reached or out of reach, or for `limit` steps.
 
-    A limit also bounds the timeouts, because a state that keeps growing is compared after each.
+    The steps get `move` as their index, and `spend` counts them. A run that is stopped at the limit
+    is assumed to go on forever.
     """
-    more: dict[int, Taken] = {}  # by step, because a second schedule may replace the first
-
+    # By step number, because the lookahead may start over with a second schedule.
+    recorded: dict[int, ReplayedStep] = {}
     timeouts = 0
 
     def record(before: State, action: SessionAction, result: Transition) -> None:
         nonlocal timeouts
-        timeouts += isinstance(action, Fire)
-        more[before.step] = Taken(move, before, action, result)
+        if isinstance(action, Fire):
+            timeouts += 1
+        recorded[before.step] = ReplayedStep(move, before, action, result)
 
-    looking = _look_ahead_with_owed_inputs(state, goal, record)
-    while limit is None or (len(more) < limit and timeouts < MAX_TIMEOUTS):
+    lookahead = _look_ahead_with_owed_inputs(state, goal, record)
+    while limit is None or (len(recorded) < limit and timeouts < MAX_TIMEOUTS):
         try:
-            next(looking)
+            next(lookahead)
         except StopIteration as stop:
             period, last = stop.value
-            steps = [taken for step, taken in more.items() if step < last.step]
-            return Continuation(steps, last, period != 0)
+            steps = [taken for step, taken in recorded.items() if step < last.step]
+            return Continuation(steps, last, repeats=period != 0)
         yield spend()
-    return Continuation([*more.values()], more[max(more)].result.state, repeats=True)
+    last = recorded[max(recorded)].result.state
+    return Continuation([*recorded.values()], last, repeats=True)
 
 
 def _look_ahead_with_owed_inputs(

@@ -1,8 +1,12 @@
 """Finds the cycle of a livelock, and who preempts whom in it.
 
-An attempt is a timeout or an input, with all messages that follow from it. A node preempts another
-if the other's attempt gets further in a replay without the node's attempt than with it: it reaches
-the goal, or a kind of message that the cycle lacks. Both replays leave out all later attempts.
+An *attempt* is a timeout or an input, with all messages that follow from it. An attempt has a
+*gain* if it reaches the goal, or gets its node to send a kind of message that the cycle lacks.
+
+A node *preempts* another if the other's attempt has a gain in a replay without the node's attempt,
+but not in a replay with it. Both replays leave out all later attempts, so they differ in that one
+attempt alone. For example, with two duelling Paxos proposers, p1 goes on to send Accept if p2's
+timeout is left out, so p2 preempts p1.
 """
 
 from __future__ import annotations
@@ -15,17 +19,27 @@ from playground.core.cycles import CycleDetector
 from playground.protocol import Message, Pid
 from playground.session.long_run import Slices
 from playground.session.verdicts import is_progress
-from playground.why.replay import Change, Replayer
-from playground.why.run import Move, Taken, trace_causes
-
-GOAL = "reaches the goal"
+from playground.why.change import Change
+from playground.why.replay import Replayer
+from playground.why.run import Move, ReplayedStep, trace_causes
 
 MAX_ATTEMPTS = 6
-"""The number of attempts that are tried as preemptions, from the end of the cycle backwards."""
+"""The number of attempts that are tried as preemptions, from the end of the cycle backwards.
+Each costs up to two replays.
+"""
+
+
+class Gain(NamedTuple):
+    """How far an attempt gets: to send a message of this `kind`, or to the goal if it is None."""
+
+    kind: str | None
+
+
+GOAL = Gain(None)
 
 
 class Preemption(NamedTuple):
-    """A move without which the attempt of `victim` has a `gain`, such as reaching the goal.
+    """A move of `pid` without which the attempt of `victim` has a `gain`.
 
     turned  the deliveries of the victim's first message that are answered differently after it
     """
@@ -33,23 +47,24 @@ class Preemption(NamedTuple):
     move: Move
     pid: Pid
     victim: Pid
-    gain: str
+    gain: Gain
     turned: list[Move]
 
 
 def find_cycle(moves: list[Move]) -> Slices[list[Move]]:
     """Return the last moves that change a node and lead back to their first state, or []."""
-    cycles = CycleDetector()
+    detector = CycleDetector()
     cycle = slice(0)
-    changed = 0
+    last_change = 0
     for index, move in enumerate(moves):
         yield 0
         world = move.after.world
-        changed = index if world.nodes != move.before.world.nodes else changed
-        if not is_progress(move.action):
-            cycles.clear()
-        since = cycles.visit(index, world).since
-        if since is not None and since < changed:
+        if world.nodes != move.before.world.nodes:
+            last_change = index
+        if not is_progress(move.action):  # a fault or a random choice need not recur
+            detector.clear()
+        since = detector.visit(index, world).since
+        if since is not None and since < last_change:
             cycle = slice(since + 1, index + 1)
     return moves[cycle]
 
@@ -57,48 +72,64 @@ def find_cycle(moves: list[Move]) -> Slices[list[Move]]:
 def find_preemptions(replayer: Replayer, cycle: list[Move]) -> Slices[list[Preemption]]:
     """Return the latest preemption of each pair of nodes in the cycle."""
     moves = replayer.run.moves
-    found = dict[tuple[Pid, Pid], Preemption]()
     attempts = {i: m.action.pid for i, m in enumerate(moves) if isinstance(m.action, Fire | Ask)}
-    usual = {type(e.message) for move in cycle for e in move.result.step.sent}
-    tried = [index for index in attempts if cycle[0].step <= moves[index].step <= cycle[-1].step]
-    for index in reversed(tried[-MAX_ATTEMPTS:]):
+    in_cycle = [i for i in attempts if cycle[0].step <= moves[i].step <= cycle[-1].step]
+    cycle_kinds = {type(e.message) for move in cycle for e in move.result.step.sent}
+    found: dict[tuple[Pid, Pid], Preemption] = {}
+    for index in reversed(in_cycle[-MAX_ATTEMPTS:]):
+        pid = attempts[index]
         later = frozenset(other for other in attempts if other > index)
-        gains, steps = yield from _find_gains(replayer, later | {index}, usual)
-        anyway = (yield from _find_gains(replayer, later, usual))[0] if gains else {}
-        for victim in (pid for pid, gain in gains.items() if anyway.get(pid) not in (gain, GOAL)):
-            pair = (attempts[index], victim)
-            turned = _list_turned(moves[index:], victim, steps)
-            found.setdefault(pair, Preemption(moves[index], *pair, gains[victim], turned))
+        gains_without, steps = yield from _find_gains(replayer, later | {index}, cycle_kinds)
+        if not gains_without:
+            continue
+        gains_with, _ = yield from _find_gains(replayer, later, cycle_kinds)
+        for victim, gain in gains_without.items():
+            if gains_with.get(victim) not in (gain, GOAL):
+                turned = _list_turned(moves[index:], victim, steps)
+                found.setdefault((pid, victim), Preemption(moves[index], pid, victim, gain, turned))
     return sorted(found.values(), key=lambda each: each.move.step)
 
 
 def _find_gains(
-    replayer: Replayer, omitted: frozenset[int], usual: set[type[Message]]
-) -> Slices[tuple[dict[Pid, str], list[Taken]]]:
-    """Replay up to the next timeout. Return what each node's attempt gains, and the steps."""
+    replayer: Replayer, omitted: frozenset[int], cycle_kinds: set[type[Message]]
+) -> Slices[tuple[dict[Pid, Gain], list[ReplayedStep]]]:
+    """Replay up to the next attempt. Return what each node's attempt gains, and the steps."""
     outcome = yield from replayer.replay(Change(omitted))
     steps = [*takewhile(lambda taken: not isinstance(taken.action, Fire | Ask), outcome.steps)]
-    whole: list[Move | Taken] = [*replayer.run.moves[: min(omitted, default=None)], *steps]
-    gains: dict[Pid, str] = {}
-    for taken, cause in zip(steps, trace_causes(whole)[len(whole) - len(steps) :], strict=True):
-        if isinstance(began := whole[cause].action, Fire | Ask):
-            if replayer.property.name in taken.result.state.goals:
-                return {began.pid: GOAL}, steps
-            for e in taken.result.step.sent:
-                if e.src == began.pid and type(e.message) not in usual:
-                    gains.setdefault(e.src, f"goes on to send {type(e.message).__name__}")
+    shared = replayer.run.moves[: min(omitted, default=None)]
+    whole: list[Move | ReplayedStep] = [*shared, *steps]
+    causes = trace_causes(whole)[len(shared) :]
+    gains: dict[Pid, Gain] = {}
+    for taken, cause in zip(steps, causes, strict=True):
+        attempt = whole[cause].action
+        if not isinstance(attempt, Fire | Ask):
+            continue
+        if replayer.property.name in taken.result.state.goals:
+            return {attempt.pid: GOAL}, steps
+        for envelope in taken.result.step.sent:
+            kind = type(envelope.message)
+            if envelope.src == attempt.pid and kind not in cycle_kinds:
+                gains.setdefault(attempt.pid, Gain(kind.__name__))
     return gains, steps
 
 
-def _list_turned(moves: list[Move], victim: Pid, steps: list[Taken]) -> list[Move]:
-    def answer(step: Move | Taken) -> list[Envelope]:
+def _list_turned(moves: list[Move], victim: Pid, replayed: list[ReplayedStep]) -> list[Move]:
+    """Return the moves that answer a message of the victim otherwise than the replay does.
+
+    One sentence describes them, so keep those that are like the first: the same kind of message,
+    and as many answers.
+    """
+
+    def list_answers(step: Move | ReplayedStep) -> list[Envelope]:
         return [e for e in step.result.step.sent if e.dst == victim]
 
-    other = {t.delivered: answer(t) for t in reversed(steps) if t.delivered}
-    turned = [
-        move
-        for move in moves
-        if (e := move.delivered) and e.src == victim and other.get(e, answer(move)) != answer(move)
-    ]
-    kinds = [(type(m.delivered and m.delivered.message), len(answer(m))) for m in turned]
-    return [move for move, kind in zip(turned, kinds, strict=True) if kind == kinds[0]]
+    # Reversed, so that the first delivery of equal messages counts.
+    replayed_answers = {t.delivered: list_answers(t) for t in reversed(replayed) if t.delivered}
+    groups: dict[tuple[type[Message], int], list[Move]] = {}
+    for move in moves:
+        envelope = move.delivered
+        if envelope and envelope.src == victim and envelope in replayed_answers:
+            answers = list_answers(move)
+            if answers != replayed_answers[envelope]:
+                groups.setdefault((type(envelope.message), len(answers)), []).append(move)
+    return next(iter(groups.values()), [])

@@ -35,15 +35,20 @@ class Explanation:
     others   the other properties that are known to have failed
     message  the property's own account of the failure, or ""
     blame    whether a violation is a bug
+    facts    the facts that together violate the property
+    replies  the messages behind the operations among these facts
     faults   all faults up to `step`
     needed   a minimal set of them with which the schedule still fails; None if not examined
     bug      where the correct code matters, if the run has a known bug
+    lost     the state that had to survive a crash
+    waits    who waits for which messages, if the goal is blocked
     stuck    nodes without which the goal would hold; only given without `waits` and `deadlock`
     stalled  the fair continuation that does not reach the goal
     standstill  what the nodes still do at its end
     missing_inputs  inputs after which it would reach the goal
     escapes  the length of a fair continuation that does reach it
     cycle    the last moves of a livelock that lead back to their first state
+    preemptions  who keeps whom from finishing in that cycle
     race     a race that the schedule needs, if one was found
     ended    for a goal that failed only for a while: a later step at which it no longer does
     stale    the stale answers of a real program's services, by step
@@ -82,7 +87,9 @@ class Explanation:
     @property
     def decisive(self) -> tuple[int, ...]:
         """The steps of the run at which the correct code, or keeping state, avoids the failure."""
-        steps = {*(self.bug.steps if self.bug else ()), *(lost.step for lost in self.lost)}
+        steps = {lost.step for lost in self.lost}
+        if self.bug:
+            steps.update(self.bug.steps)
         return tuple(sorted(step for step in steps if 0 < step <= self.step))
 
     @property
@@ -96,13 +103,16 @@ class Explanation:
         steps = {*self.decisive, *self.stale, *self.suspects, *(fact.step for fact in self.facts)}
         steps.update(fault.move.step for fault in self.needed or ())
         steps.update(each.move.step for each in self.preemptions)
-        steps.update(self.race.steps if self.race else ())
-        steps.update([self.step] if self.verdict == "violated" else [])
+        if self.race:
+            steps.update(self.race.steps)
+        if self.verdict == "violated":
+            steps.add(self.step)
         return tuple(sorted(steps - {0}))
 
     def rows(self, verdict: bool = True, style: Style = USUAL_STYLE) -> list[Row]:
         """Return the explanation as styled text, without its first lines if `verdict` is false."""
-        return [*(describe_verdict(self, style) if verdict else ()), *describe_causes(self, style)]
+        opening = describe_verdict(self, style) if verdict else ()
+        return [*opening, *describe_causes(self, style)]
 
     @property
     def lines(self) -> list[str]:

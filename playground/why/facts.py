@@ -2,14 +2,18 @@
 
 The search takes the last state and undoes whatever it can while the property still gives the same
 message: observed events, messages in flight, crashes, and changes of fields and clocks. What cannot
-be undone is a clashing fact. Undoing may produce a state that no run reaches; if the property
-raises on it, nothing is concluded.
+be undone is a *clashing fact*. For example, if Agreement fails, every decision but two different
+ones can be undone, and so can all fields that the property does not read.
+
+The state under test (`_Probe`) thus always violates the property with the original message. It may
+be a state that no run reaches; if the property raises on it, nothing is concluded.
 """
 
 from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
+from functools import partial
 from itertools import pairwise
 from typing import Any, Literal, NamedTuple
 
@@ -23,11 +27,16 @@ from playground.protocol.roles import stack
 from playground.session.long_run import Slices
 from playground.session.transitions import advance
 from playground.values import replace
-from playground.why.run import UNWATCHED, RecordedRun
+from playground.why.run import START, UNWATCHED, RecordedRun
 from playground.why.subsets import shrink
 
 Kind = Literal["field", "observation", "message", "down", "clock"]
+
 Undo = Callable[[World], World]
+"""Returns a world as if something had not happened."""
+
+Entry = tuple[Any, int]
+"""What an observation has recorded, with the number of its occurrence, since a trace may repeat."""
 
 
 class Fact(NamedTuple):
@@ -47,6 +56,8 @@ class Fact(NamedTuple):
 
 
 class Variable(NamedTuple):
+    """A field of a node, in the layer at `path`."""
+
     pid: Pid
     path: Path
     name: str
@@ -71,8 +82,12 @@ class Assignment(NamedTuple):
 
 def list_changes(before: World, after: World) -> Iterator[tuple[Variable, Any, Any]]:
     """Yield each visible variable that differs between two worlds, with both values."""
-    for pid, node in after.nodes.items() if after.nodes is not before.nodes else ():
-        for path, part in stack(node) if node is not before.nodes[pid] else ():
+    if after.nodes is before.nodes:
+        return
+    for pid, node in after.nodes.items():
+        if node is before.nodes[pid]:
+            continue
+        for path, part in stack(node):
             earlier = layer_at(before.nodes[pid], path) or part
             for name in part.variables():
                 new = getattr(part, name)
@@ -100,22 +115,27 @@ def _date_crash_effects(run: RecordedRun, facts: list[Fact]) -> Iterator[Fact]:
     A run holds both as one move. A session shows the whole step, and then the crash as the next.
     """
     pairs = pairwise(run.moves)
+    # A crash point comes before the move that it interrupts, but has the higher step number.
     interrupted = {move.step: (crash, move) for crash, move in pairs if crash.step > move.step}
     for fact in facts:
         if fact.step not in interrupted:
             yield fact
             continue
         crash, move = interrupted[fact.step]
-        whole = advance(crash.before, move.action, UNWATCHED).state.world
-        is_shown = _is_established(fact, crash.before.world, whole)
-        yield fact if is_shown else fact._replace(step=crash.step)
+        uninterrupted = advance(crash.before, move.action, UNWATCHED).state.world
+        if _is_established(fact, crash.before.world, uninterrupted):
+            yield fact
+        else:
+            yield fact._replace(step=crash.step)
 
 
 def _is_established(fact: Fact, before: World, after: World) -> bool:
     """Check whether a fact has become true between two worlds."""
     if fact.kind == "field":
-        changes = list_changes(before, after)
-        return (fact.pid, fact.name, fact.value) in ((v.pid, v.dotted, x) for v, _, x in changes)
+        return any(
+            (variable.pid, variable.dotted, new) == (fact.pid, fact.name, fact.value)
+            for variable, _, new in list_changes(before, after)
+        )
     if fact.kind == "observation":
         return _count_entries(after, fact) > _count_entries(before, fact)
     return fact.kind != "down"
@@ -123,11 +143,14 @@ def _is_established(fact: Fact, before: World, after: World) -> bool:
 
 def _count_entries(world: World, fact: Fact) -> int:
     recorded = (each for each in world.ghosts if isinstance(each, tuple | frozenset))
-    return sum(entry == (fact.pid, fact.value) for entries in recorded for entry in entries)
+    return sum(list(entries).count((fact.pid, fact.value)) for entries in recorded)
 
 
 class _Probe:
-    """The violating state, or pair of states, with everything undone that was found irrelevant."""
+    """The violating state, with everything undone that was found irrelevant.
+
+    paired  the violation is a transition, so `worlds` also holds the state before the last step
+    """
 
     def __init__(self, run: RecordedRun, violated: Property) -> None:
         self._property = violated
@@ -139,22 +162,27 @@ class _Probe:
         # After tampering, a check that raises counts as violated, which would hide a useless undo.
         if not isinstance(verdict, Unchecked):
             self.worlds = [replace(world, tampered=False) for world in self.worlds]
-        self._real = self.worlds[-1]
+        self._real = self.worlds[-1]  # with nothing undone
 
     def _check(self, worlds: Sequence[World]) -> Verdict:
-        p = self._property
-        if p.kind == "eventually":
-            return p(worlds[-1]) if p(worlds[0]) else True
-        return p(*worlds)
+        violated = self._property
+        if violated.kind == "eventually":
+            was_reached = violated(worlds[0])
+            return violated(worlds[-1]) if was_reached else True
+        return violated(*worlds)
 
     def _explain(self, verdict: Verdict) -> str | None:
         return None if verdict else self._property.why(verdict)
 
     def matters(self, undo: Undo, last_only: bool = False) -> bool | None:
-        """Check whether undoing something changes the verdict. Return None if that is unknown."""
+        """Check whether undoing something changes the verdict. Return None if that is unknown.
+
+        With `last_only`, the state before the last step stays as it is.
+        """
         try:
             earlier = self.worlds[:-1] if last_only else map(undo, self.worlds[:-1])
-            return self._explain(self._check([*earlier, undo(self.worlds[-1])])) != self._message
+            verdict = self._check([*earlier, undo(self.worlds[-1])])
+            return self._explain(verdict) != self._message
         except Exception:  # noqa: BLE001 - a check may rely on what every reachable state has
             return None
 
@@ -173,7 +201,10 @@ class _Probe:
         self.worlds = [undo(world) for world in self.worlds]
 
     def keep_needed(self, count: int, keep: Callable[[list[int]], Undo]) -> Slices[list[int]]:
-        """Remove all of `count` items that are irrelevant, and return the indices of the others."""
+        """Remove all of `count` items that are irrelevant, and return the indices of the others.
+
+        `keep` returns the undoing of all items except the given ones.
+        """
 
         def suffices(kept: list[int]) -> Slices[bool]:
             yield 0
@@ -187,47 +218,49 @@ class _Probe:
 def _find_observed(
     run: RecordedRun, probe: _Probe, observation: Observation[Any]
 ) -> Slices[list[Fact]]:
-    at = run.first.world.rules.observed.index(observation)
-    last = run.last.world.ghosts[at]
-    if not isinstance(last, tuple | frozenset):  # a user's observation may keep anything
+    """Return the relevant events that an observation has recorded."""
+    at = run.first.world.rules.observed.index(observation)  # its index in a world's `ghosts`
+    recorded = run.last.world.ghosts[at]
+    if not isinstance(recorded, tuple | frozenset):  # a user's observation may keep anything
         return []
     steps = _date_entries(run, at)
-    entries = [*_number(last)]
-    if isinstance(last, frozenset):
+    entries = [*_number_entries(recorded)]
+    if isinstance(recorded, frozenset):  # its own order differs between processes
         entries.sort(key=lambda entry: (steps[entry], repr(entry)))
 
     def keep(kept: list[int]) -> Undo:
         wanted = {entries[index] for index in kept}
 
         def undo(world: World) -> World:
-            left = type(last)(e[0] for e in _number(world.ghosts[at]) if e in wanted)
+            numbered = _number_entries(world.ghosts[at])
+            left = type(recorded)(seen for seen, number in numbered if (seen, number) in wanted)
             return replace(world, ghosts=(*world.ghosts[:at], left, *world.ghosts[at + 1 :]))
 
         return undo
 
     name = ", ".join(getattr(observation, "fields", ()))
-    needed = [entries[index] for index in (yield from probe.keep_needed(len(entries), keep))]
-    return [
-        Fact(steps[entry], "observation", entry[0][0], name, entry[0][1])
-        for entry in needed
-        if type(entry[0]) is tuple and len(entry[0]) == 2
-    ]
+    facts = []
+    for index in (yield from probe.keep_needed(len(entries), keep)):
+        seen, _ = entries[index]
+        if type(seen) is tuple and len(seen) == 2:
+            pid, value = seen
+            facts.append(Fact(steps[entries[index]], "observation", pid, name, value))
+    return facts
 
 
-def _number(recorded: Any) -> Iterator[tuple[Any, int]]:
-    """Pair each entry with the number of its occurrence, because a trace may repeat an event."""
-    seen: Counter[Any] = Counter()
-    for entry in recorded:
-        seen[entry] += 1
-        yield entry, seen[entry]
+def _number_entries(recorded: Any) -> Iterator[Entry]:
+    occurrences: Counter[Any] = Counter()
+    for seen in recorded:
+        occurrences[seen] += 1
+        yield seen, occurrences[seen]
 
 
-def _date_entries(run: RecordedRun, at: int) -> dict[tuple[Any, int], int]:
+def _date_entries(run: RecordedRun, at: int) -> dict[Entry, int]:
     """Return the step at which each entry of an observation was recorded."""
-    steps = dict.fromkeys(_number(run.first.world.ghosts[at]), 0)
+    steps = dict.fromkeys(_number_entries(run.first.world.ghosts[at]), 0)
     for step, before, after in run.worlds():
         if after.ghosts[at] is not before.ghosts[at]:
-            for entry in _number(after.ghosts[at]):
+            for entry in _number_entries(after.ghosts[at]):
                 steps.setdefault(entry, step)
     return steps
 
@@ -235,24 +268,27 @@ def _date_entries(run: RecordedRun, at: int) -> dict[tuple[Any, int], int]:
 def _find_messages(
     run: RecordedRun, probe: _Probe, observation: Observation[Any]
 ) -> Slices[list[Fact]]:
+    """Return the relevant messages in flight, each dated by the step that sent it."""
     flights = [f for f in run.last.in_flight() if isinstance(f.envelope.message, observation.kind)]
 
     def keep(kept: list[int]) -> Undo:
         gone = [flight.envelope for i, flight in enumerate(flights) if i not in kept]
         return lambda world: _remove_envelopes(world, gone)
 
-    needed = [flights[index] for index in (yield from probe.keep_needed(len(flights), keep))]
-    sent = [run.origins[flight.key].move for flight in needed]
-    return [
-        Fact(run.moves[i].step if i >= 0 else 0, "message", f.envelope.src, "", f.envelope)
-        for i, f in zip(sent, needed, strict=True)
-    ]
+    facts = []
+    for index in (yield from probe.keep_needed(len(flights), keep)):
+        flight = flights[index]
+        sending = run.origins[flight.key].move
+        step = 0 if sending == START else run.moves[sending].step
+        facts.append(Fact(step, "message", flight.envelope.src, "", flight.envelope))
+    return facts
 
 
 def _remove_envelopes(world: World, envelopes: list[Envelope]) -> World:
     network = world.network
     for envelope in envelopes:
-        network = network.take(envelope) if network.count(envelope) else network
+        if network.count(envelope):
+            network = network.take(envelope)
     return replace(world, network=network)
 
 
@@ -264,8 +300,9 @@ def _find_fields(run: RecordedRun, probe: _Probe) -> Slices[list[Fact]]:
         for variable, old, new in list_changes(before, after):
             histories[variable].append(Assignment(step, old, new))
     facts = []
-    for variable, history in sorted(histories.items(), key=lambda item: item[1][-1].step):
+    for variable in sorted(histories, key=lambda variable: histories[variable][-1].step):
         yield 0
+        history = histories[variable]
         just_changed = probe.paired and history[-1].step == run.moves[-1].step
         for step, was, value in _find_assignments(probe, variable, history, just_changed):
             facts.append(Fact(step, "field", variable.pid, variable.dotted, value, was))
@@ -280,26 +317,32 @@ def _find_assignments(
     If the change in the last step is itself the violation, the preceding value is a fact too.
     """
 
-    def back_to(index: int) -> Undo:
+    def undo_from(index: int) -> Undo:
+        """Return the undoing of this assignment and all later ones."""
         return lambda world: variable.set_in(world, history[index].old)
 
     last = len(history) - 1
-    if probe.matters(back_to(last), last_only=just_changed) or probe.cures(back_to(last)):
+    if probe.matters(undo_from(last), last_only=just_changed) or probe.cures(undo_from(last)):
         earlier = history[-2] if last else Assignment(0, None, history[0].old)
         return [earlier, history[last]] if just_changed else [history[last]]
-    matters = probe.matters(back_to(0))
+    matters = probe.matters(undo_from(0))
     if matters is False:
-        probe.apply(back_to(0))
+        probe.apply(undo_from(0))
     if not matters:
         return []
-    low, high = 0, last  # going back to before `low` matters, and to before `high` does not
+    # Binary search: undoing from `low` on matters, and from `high` on does not.
+    low, high = 0, last
     while high - low > 1:
         middle = (low + high) // 2
-        low, high = (middle, high) if probe.matters(back_to(middle)) else (low, middle)
+        if probe.matters(undo_from(middle)):
+            low = middle
+        else:
+            high = middle
     return [history[low]]
 
 
 def _find_crashes(run: RecordedRun, probe: _Probe) -> Iterator[Fact]:
+    """Yield the nodes for which it is relevant that they are down, dated by their last crash."""
     since = {pid: step for step, before, after in run.worlds() for pid in after.down - before.down}
     for pid in sorted(run.last.world.down):
 
@@ -315,18 +358,19 @@ def _find_crashes(run: RecordedRun, probe: _Probe) -> Iterator[Fact]:
 
 def _find_clocks(run: RecordedRun, probe: _Probe) -> Iterator[Fact]:
     """Yield the clocks whose last change is relevant."""
-    for pid in run.first.world.rules.pids if run.first.world.time else ():
+    if not run.first.world.time:
+        return
+    for pid in run.first.world.rules.pids:
         changes = [
-            (step, before.local_time(pid), after.local_time(pid))
+            Assignment(step, before.local_time(pid), after.local_time(pid))
             for step, before, after in run.worlds()
             if before.time is not after.time and before.local_time(pid) != after.local_time(pid)
         ]
-        for step, old, new in changes[-1:]:
+        if changes and probe.matters(partial(_set_clock, pid, changes[-1].old)):
+            yield Fact(changes[-1].step, "clock", pid, "", changes[-1].new)
 
-            def undo(world: World, pid: Pid = pid, old: Any = old) -> World:
-                assert world.time is not None
-                shift = old - world.local_time(pid)
-                return replace(world, time=world.time.adjust(pid, None, shift, False))
 
-            if probe.matters(undo):
-                yield Fact(step, "clock", pid, "", new)
+def _set_clock(pid: Pid, local_time: Any, world: World) -> World:
+    assert world.time is not None
+    shift = local_time - world.local_time(pid)
+    return replace(world, time=world.time.adjust(pid, None, shift, False))

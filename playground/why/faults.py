@@ -1,7 +1,12 @@
 """Finds the faults that a schedule needs, by replaying it without the others.
 
-Leaving a fault out is not enough, because a message that is never delivered is as good as lost. So
-the messages that a loss, crash or partition kept from arriving are delivered as well.
+Each fault comes with the `Change` that undoes it. Leaving the fault's move out is not enough,
+because a message that is never delivered is as good as lost. So the messages that a loss, crash or
+partition kept from arriving are *owed*: the replay delivers them as well.
+
+Delta debugging then shrinks the set of faults that are kept. A set suffices only if its replay
+still fails and has not traded a fault for another one. So the failure occurs with the faults of the
+result alone. This holds for the given schedule: another schedule may fail with fewer.
 """
 
 from __future__ import annotations
@@ -39,9 +44,10 @@ from playground.session.transitions import (
     ReplayMessage,
     advance,
 )
+from playground.why.change import Change, Owed, combine
 from playground.why.good_order import ORDER_ASSUMPTIONS, step_in_order
-from playground.why.replay import Change, Owed, Replayer, Rerun, combine
-from playground.why.run import Move, Origin, RecordedRun, Taken
+from playground.why.replay import Replayer, Rerun
+from playground.why.run import Move, Origin, RecordedRun, ReplayedStep
 from playground.why.subsets import shrink
 
 Kind = Literal[
@@ -60,6 +66,9 @@ Kind = Literal[
     "timing",
     "detector",
 ]
+"""The kinds of fault, as JSON names them. The last three are ordinary steps that come at a wrong
+time: a delivery that overtakes, a timer or deadline out of turn, and a false report.
+"""
 
 
 class ReplayRaised(Exception):
@@ -96,7 +105,7 @@ def find_needed(replayer: Replayer, faults: list[Fault]) -> Slices[list[Fault]]:
     Raises ReplayRaised.
     """
     run = replayer.run
-    errors = dict[frozenset[int], str]()
+    errors: dict[frozenset[int], str] = {}  # by the faults kept, what their replay has raised
 
     def suffices(indices: list[int]) -> Slices[bool]:
         kept = [faults[index] for index in indices]
@@ -116,10 +125,15 @@ def find_needed(replayer: Replayer, faults: list[Fault]) -> Slices[list[Fault]]:
 def _keep_order(replayer: Replayer, faults: list[Fault], kept: list[Fault]) -> Change:
     """From the first fault that is left out, let only the kept ones be late or out of order."""
     moves = replayer.run.moves
-    positions = {fault.position for fault in kept}
-    first = min({fault.position for fault in faults} - positions, default=len(moves))
-    others = (index for index in range(first, len(moves)) if index not in positions)
-    ordered = (i for i in others if isinstance(moves[i].result.action, Deliver | Tick | Elapse))
+    kept_positions = {fault.position for fault in kept}
+    undone_positions = {fault.position for fault in faults} - kept_positions
+    first = min(undone_positions, default=len(moves))
+    ordered = (
+        index
+        for index in range(first, len(moves))
+        if index not in kept_positions
+        and isinstance(moves[index].result.action, Deliver | Tick | Elapse)
+    )
     return Change(steppers=dict.fromkeys(ordered, partial(step_in_order, replayer.spend)))
 
 
@@ -139,7 +153,7 @@ def _has_other_fault(run: RecordedRun, outcome: Rerun, kept: list[Fault]) -> boo
     return _replays_unsent(run.first, [*shared, *steps])
 
 
-def _replays_unsent(first: State, steps: Sequence[Move | Taken]) -> bool:
+def _replays_unsent(first: State, steps: Sequence[Move | ReplayedStep]) -> bool:
     """Check whether a step sends a message again that has never been sent, which is a forgery."""
     sent = set[tuple[Pid, Pid | None, Message]]()  # the receiver None stands for any
 
@@ -148,25 +162,29 @@ def _replays_unsent(first: State, steps: Sequence[Move | Taken]) -> bool:
 
     note(first.world.network)
     for step in steps:
-        if isinstance(again := step.action, ReplayMessage):
-            e = again.envelope
-            if (e.src, None if again.to else e.dst, e.message) not in sent:
+        if isinstance(step.action, ReplayMessage):
+            envelope = step.action.envelope
+            original_dst = None if step.action.to else envelope.dst
+            if (envelope.src, original_dst, envelope.message) not in sent:
                 return True
         note(step.result.step.sent)
     return False
 
 
 def undo_others(faults: list[Fault], kept: list[Fault]) -> Change:
+    """Return the change that undoes all faults except the `kept` ones."""
     indices = {fault.position for fault in kept}
     return combine(fault.undo for fault in faults if fault.position not in indices)
 
 
 def _classify(run: RecordedRun, index: int, move: Move) -> Iterator[tuple[Kind, Change]]:
+    """Yield the kind of fault that a move is, with the change that undoes it, or else nothing."""
     omit = Change(frozenset({index}))
     misstep = _name_misstep(move)
     match move.action:
         case MessageAction("drop"):
-            yield "drop", Change(omit.omitted, owed=(Owed(index, lambda o: o == move.message),))
+            dropped = Owed(index, lambda origin: origin == move.message)
+            yield "drop", Change(omit.omitted, owed=(dropped,))
         case MessageAction("duplicate"):
             yield "duplicate", omit
         case ReplayMessage():
@@ -177,12 +195,15 @@ def _classify(run: RecordedRun, index: int, move: Move) -> Iterator[tuple[Kind, 
             yield "edit", omit
         case Crash(pid):
             down = find_crash(run, index, pid)
-            yield ("crash point", omit) if down is None else _undo_crash(run, index, down, pid)
+            if down is None:
+                yield "crash point", omit
+            else:
+                yield "crash", _undo_crash(run, index, down, pid)
         case Recover(pid, amnesia=True):
             keep_disk = {index: lambda state, _, monitor: advance(state, Recover(pid), monitor)}
             yield "amnesia", Change(steppers=keep_disk)
         case Corrupt(pid):
-            withheld = _is_new(run, lambda origin: origin.route.src == pid)
+            withheld = _restrict_to_unsent(run, lambda origin: origin.route.src == pid)
             yield "corrupt", Change(omit.omitted, owed=(Owed(index, withheld),))
         case Cut(links):  # even of links that are cut, since a replay may lack the earlier cut
             yield "partition", _undo_cut(run, index, links)
@@ -201,7 +222,7 @@ def _classify(run: RecordedRun, index: int, move: Move) -> Iterator[tuple[Kind, 
             assert_never(other)  # every `FaultAction` needs a way to undo it
 
 
-def _name_misstep(step: Move | Taken) -> Kind | None:
+def _name_misstep(step: Move | ReplayedStep) -> Kind | None:
     """Return the kind of fault that an ordinary step is in its state, or None.
 
     Not every breach makes it one: a request may also reach a crash point, or send into a partition.
@@ -227,7 +248,7 @@ def _list_overtaken(run: RecordedRun, move: Move) -> frozenset[Origin]:
     """Return the messages that were ahead of a delivered one on its link."""
     assert move.flight is not None and move.message is not None
     ahead = (run.origins[f.key] for f in move.before.in_flight() if f.order < move.flight.order)
-    return frozenset(origin for origin in ahead if origin.route[:2] == move.message.route[:2])
+    return frozenset(origin for origin in ahead if origin.route.link == move.message.route.link)
 
 
 def find_crash(run: RecordedRun, index: int, pid: Pid) -> int | None:
@@ -242,17 +263,26 @@ def find_crash(run: RecordedRun, index: int, pid: Pid) -> int | None:
     return None
 
 
-def _undo_crash(run: RecordedRun, index: int, down: int, pid: Pid) -> tuple[Kind, Change]:
+def _undo_crash(run: RecordedRun, index: int, down: int, pid: Pid) -> Change:
+    """Leave out a crash, the recovery and the reports in between, and deliver what was missed.
+
+    The crash of move `index` takes effect in move `down`. The missed messages are those that it
+    kept the node from sending in that move, and those sent to the node before it was up again.
+    """
     up = _find_move(run, down, lambda move: pid not in move.after.world.down)
-    unsent = _is_new(run, lambda origin: origin.route.src == pid and origin.move == down)
+    is_unsent = _restrict_to_unsent(
+        run, lambda origin: origin.route.src == pid and origin.move == down
+    )
 
     def is_missed(origin: Origin) -> bool:
-        return unsent(origin) or (origin.route.dst == pid and origin.move < up)
+        return is_unsent(origin) or (origin.route.dst == pid and origin.move < up)
 
     early = run.first.world.rules.model.timing != "async"  # else any delay is allowed
-    reports = (i for i in range(down, up) if _is_report_about(pid, run.moves[i]))
-    omitted = frozenset({index, up, *reports}.intersection(range(len(run.moves))))
-    return "crash", Change(omitted, owed=(Owed(down, is_missed, early),))
+    omitted = {index}
+    omitted.update(i for i in range(down, up) if _is_report_about(pid, run.moves[i]))
+    if up < len(run.moves):
+        omitted.add(up)
+    return Change(frozenset(omitted), owed=(Owed(down, is_missed, early),))
 
 
 def _is_report_about(pid: str, move: Move) -> bool:
@@ -266,17 +296,20 @@ def _is_report_about(pid: str, move: Move) -> bool:
 
 
 def _undo_cut(run: RecordedRun, index: int, links: frozenset[tuple[str, str]]) -> Change:
+    """Leave out a cut, and deliver what is sent on its links until they are healed."""
     healed = _find_move(
         run, index, lambda move: isinstance(move.action, Heal) and not links & move.after.world.cuts
     )
 
     def is_missed(origin: Origin) -> bool:
-        return origin.route[:2] in links and origin.move < healed
+        return origin.route.link in links and origin.move < healed
 
     return Change(frozenset({index}), owed=(Owed(index, is_missed, early=True),))
 
 
-def _is_new(run: RecordedRun, includes: Callable[[Origin], bool]) -> Callable[[Origin], bool]:
+def _restrict_to_unsent(
+    run: RecordedRun, includes: Callable[[Origin], bool]
+) -> Callable[[Origin], bool]:
     """Restrict a condition to the messages that the original run did not send."""
     known = frozenset(run.origins.values())
     return lambda origin: includes(origin) and origin not in known

@@ -31,12 +31,15 @@ def step_in_order(
     while True:
         result = advance(state, action, monitor)
         breached = {each.breach.assumption for each in result.state.outside[len(state.outside) :]}
-        if breached.isdisjoint(ORDER_ASSUMPTIONS) or not (due := _find_due_step(state, action)):
+        if breached.isdisjoint(ORDER_ASSUMPTIONS):
+            return result
+        due = _find_due_step(state, action)
+        if due is None:
             return result
         spend()
         state = advance(state, due, monitor).state
         if isinstance(action, Elapse) and isinstance(due, Elapse):
-            action = Elapse(action.by - due.by)
+            action = Elapse(action.by - due.by)  # a part of the time has now passed
 
 
 def _find_due_step(state: State, action: SessionAction) -> SessionAction | None:
@@ -45,18 +48,20 @@ def _find_due_step(state: State, action: SessionAction) -> SessionAction | None:
         own = state.flights[action.key]
         link = own.envelope.src, own.envelope.dst
         ahead = (flight for flight in state.in_flight() if flight.order < own.order)
-        return _move_first(state, (f for f in ahead if (f.envelope.src, f.envelope.dst) == link))
+        return _deliver_first(state, (f for f in ahead if (f.envelope.src, f.envelope.dst) == link))
     # A traitor's message is never late, since it could have been sent later.
     honest = (f for f in state.in_flight() if f.envelope.src not in state.world.corrupt)
-    if (arrival := _move_first(state, honest)) or not isinstance(action, Elapse):
+    if arrival := _deliver_first(state, honest):
         return arrival
+    if not isinstance(action, Elapse):
+        return None
     if timers := enabled_timers(state):
         return Fire(*timers[0])
     by = time_until_due(state.world)
     return Elapse(by) if by and by < action.by else None
 
 
-def _move_first(state: State, flights: Iterable[InFlightMessage]) -> MessageAction | None:
+def _deliver_first(state: State, flights: Iterable[InFlightMessage]) -> MessageAction | None:
     """Release or deliver the first of these messages that can arrive."""
     for flight in flights:
         if why_not_deliverable(state, replace(flight, held=False)) is None:

@@ -2,6 +2,11 @@
 
 A known bug is a subclass of a role. To correct one step, the nodes become instances of that role,
 take the step, and become faulty again, so that all other steps run the bug as before.
+
+Only a step whose result differs with the correct code can matter. The search first corrects each
+of those alone, and then a minimal set of them together. If that fails too, it looks for a step from
+which on the correct code avoids the failure. A step is reported only if such a replay avoids the
+failure without raising.
 """
 
 from __future__ import annotations
@@ -21,9 +26,10 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition, advance
 from playground.values import replace
-from playground.why.replay import Change, Replayer, combine
+from playground.why.change import Change, combine
+from playground.why.replay import Replayer
 from playground.why.rules import Rule, find_rule
-from playground.why.run import START, UNWATCHED, RecordedRun, Taken
+from playground.why.run import START, UNWATCHED, RecordedRun, ReplayedStep
 from playground.why.subsets import find_remedies
 
 Classes = Mapping[Any, Any]
@@ -70,25 +76,40 @@ class _Twins:
     def correct(self, state: State) -> State:
         return _convert(state, self._right)
 
-    def spoil(self, state: State) -> State:
+    def make_faulty(self, state: State) -> State:
         return _convert(state, self._wrong)
 
     def step_correctly(self, state: State, action: SessionAction, monitor: Monitor) -> Transition:
         result = advance(self.correct(state), action, monitor)
-        return replace(result, state=self.spoil(result.state))
+        return replace(result, state=self.make_faulty(result.state))
 
     def switch(self, state: State, action: SessionAction, monitor: Monitor) -> Transition:
         """Take a step with the correct code, and keep that code."""
         return advance(self.correct(state), action, monitor)
 
-    def compare(self, taken: Taken) -> tuple[Transition, Transition] | None:
-        """Return both results of a step if they differ. Correct code that raises has none."""
+    def compare(self, taken: ReplayedStep) -> tuple[Transition, Transition] | None:
+        """Return a step's results with the bug and with the correct code, if they differ.
+
+        Return None if they are equal, or if the correct code raises.
+        """
         try:
             corrected = self.step_correctly(taken.before, taken.action, UNWATCHED)
         except CannotStep:
             return None
         same = corrected.state.world == taken.result.state.world
         return None if same else (taken.result, corrected)
+
+
+class _Correction(NamedTuple):
+    """A place where the correct code acts differently, with the change that runs it there.
+
+    move  the index of a move, START, or the length of the run for its continuation
+    step  the first step there that differs; None for the start
+    """
+
+    move: int
+    change: Change
+    step: ReplayedStep | None
 
 
 def find_decisive(session: Session, replayer: Replayer) -> Slices[Decisive | None]:
@@ -98,37 +119,26 @@ def find_decisive(session: Session, replayer: Replayer) -> Slices[Decisive | Non
     if bug is None:
         return None
     twins = _Twins(bug, session.nodes)
-    end = len(run.moves)
     setup = {name: value for name, value in session.setup.items() if name != "bug"}
     correct_start = Session(session.protocol, setup, session.world.rules.model).state
-    steps = {i: Taken(i, move.before, move.action, move.result) for i, move in enumerate(run.moves)}
-    changes: dict[int, Change] = {}
-    if (first := twins.spoil(correct_start)).world != run.first.world:
-        changes[START] = Change(first=first)
-    for index, taken in steps.items():
-        yield replayer.spend()
-        if twins.compare(taken):
-            changes[index] = Change(steppers={index: twins.step_correctly})
-    if replayer.blocked:
-        continuation = (yield from replayer.replay(Change())).steps
-        if later := next(filter(twins.compare, continuation), None):
-            steps[end] = later
-            changes[end] = Change(at_end=twins.correct)
-    options = list(changes)
+    corrections = yield from _list_corrections(replayer, twins, correct_start)
 
     def suffices(kept: list[int]) -> Slices[bool]:
-        return replayer.is_remedy(combine(changes[options[i]] for i in kept))
+        return replayer.is_remedy(combine(corrections[i].change for i in kept))
 
-    remedies, together = yield from find_remedies(len(options), suffices)
-    indices = [options[i] for i in remedies]
+    remedies, together = yield from find_remedies(len(corrections), suffices)
     found = Decisive(bug.name, (), "all" if together else "any", is_change=bool(bug.changes))
-    if not indices:
-        correct = yield from replayer.replay(Change(first=correct_start))
-        if correct.fails or correct.error:
-            return found._replace(error=correct.error)
-        indices = [(yield from _find_last_switch(replayer, twins))]
+    if remedies:
+        indices = [corrections[i].move for i in remedies]
+        shown = corrections[remedies[0]].step
+    else:
+        all_correct = yield from replayer.replay(Change(first=correct_start))
+        if all_correct.fails or all_correct.error:
+            return found._replace(error=all_correct.error)
+        switch = yield from _find_last_switch(replayer, twins)
         found = found._replace(needs="later")
-    shown = steps.get(indices[0])
+        indices = [switch]
+        shown = None if switch == START else _as_replayed(run, switch)
     rule = find_rule(twins.originals, lambda: _run_again(session, replayer, shown))
     return found._replace(
         steps=tuple(_number_step(run, index, rule) for index in indices),
@@ -137,29 +147,64 @@ def find_decisive(session: Session, replayer: Replayer) -> Slices[Decisive | Non
     )
 
 
+def _list_corrections(
+    replayer: Replayer, twins: _Twins, correct_start: State
+) -> Slices[list[_Correction]]:
+    """Compare the bug with the correct code at the start, in each move, and in the continuation."""
+    run = replayer.run
+    corrections = []
+    first = twins.make_faulty(correct_start)
+    if first.world != run.first.world:
+        corrections.append(_Correction(START, Change(first=first), None))
+    for index in range(len(run.moves)):
+        yield replayer.spend()
+        step = _as_replayed(run, index)
+        if twins.compare(step):
+            change = Change(steppers={index: twins.step_correctly})
+            corrections.append(_Correction(index, change, step))
+    if replayer.blocked:
+        unchanged = yield from replayer.replay(Change())
+        if differing := next(filter(twins.compare, unchanged.steps), None):
+            corrections.append(_Correction(len(run.moves), Change(at_end=twins.correct), differing))
+    return corrections
+
+
+def _as_replayed(run: RecordedRun, index: int) -> ReplayedStep:
+    move = run.moves[index]
+    return ReplayedStep(index, move.before, move.action, move.result)
+
+
 def _find_last_switch(replayer: Replayer, twins: _Twins) -> Slices[int]:
     """Return a move from which on the correct code avoids the failure, but not from the next one.
 
     This finds bugs that change how state is represented or checked, which no single step undoes.
     """
+    # Binary search: a switch at `low` avoids the failure, and one at `high` comes too late.
     low, high = START, len(replayer.run.moves)
     while high - low > 1:
         middle = (low + high) // 2
-        avoids = yield from replayer.is_remedy(Change(steppers={middle: twins.switch}))
-        low, high = (middle, high) if avoids else (low, middle)
+        if (yield from replayer.is_remedy(Change(steppers={middle: twins.switch}))):
+            low = middle
+        else:
+            high = middle
     return low
 
 
 def _number_step(run: RecordedRun, index: int, rule: Rule | None) -> int:
     """Return the step of a move. If a field is lost in the middle of it, that is the crash."""
-    if index in (START, len(run.moves)):
-        return 0 if index == START else run.last.step + 1
+    if index == START:
+        return 0
+    if index == len(run.moves):
+        return run.last.step + 1
     move = run.moves[index]
-    interrupted = index and run.moves[index - 1].step > move.step
-    return run.moves[index - 1].step if interrupted and rule and rule.is_field else move.step
+    # A crash point comes before the move that it interrupts, but has the higher step number.
+    is_interrupted = index > 0 and run.moves[index - 1].step > move.step
+    if is_interrupted and rule and rule.is_field:
+        return run.moves[index - 1].step
+    return move.step
 
 
-def _run_again(session: Session, replayer: Replayer, taken: Taken | None) -> None:
+def _run_again(session: Session, replayer: Replayer, taken: ReplayedStep | None) -> None:
     """Run the faulty code of a step, or else that of the start."""
     if taken:
         advance(taken.before, taken.action, replayer.monitor)
@@ -180,6 +225,7 @@ def _convert_role(node: Role, classes: Classes) -> Role:
 
 
 def _convert_parts(node: Role, classes: Classes) -> Iterator[tuple[str, Any]]:
+    """Yield each field that holds a role or a map of roles, with its converted value."""
     for name, held in vars(node).items():
         if isinstance(held, Role):
             yield name, _convert_role(held, classes)

@@ -1,8 +1,13 @@
-"""Finds the fields that had to survive a crash, by replaying the run with their values restored."""
+"""Finds the fields that had to survive a crash, by replaying the run with their values restored.
+
+The candidates are the fields that the crash resets, or that a recovery without the disk erases. A
+replay takes the same crash, but lets some of them keep their values. Fields are reported only if
+such a replay avoids the failure: each that suffices alone, or else a minimal set of them.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from functools import partial
 from typing import Any, NamedTuple
 
 from playground.core import Crash, Recover, World, step
@@ -13,9 +18,10 @@ from playground.session.long_run import Slices
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition, advance, record_verdicts
 from playground.values import replace
+from playground.why.change import Change
 from playground.why.facts import Variable, list_changes
 from playground.why.faults import Fault
-from playground.why.replay import Change, Replayer
+from playground.why.replay import Replayer
 from playground.why.run import UNWATCHED, Move, RecordedRun
 from playground.why.subsets import find_remedies
 
@@ -35,35 +41,48 @@ class LostState(NamedTuple):
     together: bool
 
 
+class _Loss(NamedTuple):
+    """The values that a node loses in the move with index `move`."""
+
+    pid: Pid
+    move: int
+    values: Values
+
+
 def find_lost_state(replayer: Replayer, fault: Fault) -> Slices[LostState | None]:
     """Return what a crash or the loss of a disk had to keep, or None if keeping all is no help."""
-    pid, index, lost = next(_list_losses(replayer.run, fault), ("", 0, []))
-    if not lost:
+    loss = _find_loss(replayer.run, fault)
+    if loss is None or not loss.values:
         return None
 
     def suffices(kept: list[int]) -> Slices[bool]:
-        values = [lost[i] for i in kept]
-        change = Change(steppers={index: lambda *given: _step_keeping(pid, values, *given)})
-        return (yield from replayer.is_remedy(change))
+        stepper = partial(_step_keeping, loss.pid, [loss.values[i] for i in kept])
+        return replayer.is_remedy(Change(steppers={loss.move: stepper}))
 
-    kept, together = yield from find_remedies(len(lost), suffices)
-    fields = tuple((lost[i][0].dotted, lost[i][1]) for i in kept)
-    return LostState(fault.move.step, pid, fields, together) if kept else None
+    kept, together = yield from find_remedies(len(loss.values), suffices)
+    if not kept:
+        return None
+    needed = [loss.values[i] for i in kept]
+    fields = tuple((variable.dotted, value) for variable, value in needed)
+    return LostState(fault.move.step, loss.pid, fields, together)
 
 
-def _list_losses(run: RecordedRun, fault: Fault) -> Iterator[tuple[Pid, int, Values]]:
-    """Yield the node, the move at which it loses state and the lost values, if it ever recovers."""
+def _find_loss(run: RecordedRun, fault: Fault) -> _Loss | None:
+    """Return what a fault makes its node forget, or None if the node never recovers."""
     assert isinstance(fault.move.action, Crash | Recover)
     pid = fault.move.action.pid
     if fault.kind == "amnesia":
         world = fault.move.before.world
-        yield pid, fault.position, _compare(pid, world, _erase(world, pid))
-        return
-    later = list(enumerate(run.moves))[fault.position :]
-    index, move = next((i, move) for i, move in later if pid in move.after.world.down)
-    if any(pid not in other.after.world.down for other in run.moves[index:]):
-        lost = _compare(pid, _without_crash(move, pid), move.after.world)
-        yield pid, index, [(v, value) for v, value in lost if not v.is_stable(move.after.world)]
+        return _Loss(pid, fault.position, _list_lost_values(pid, world, _erase(world, pid)))
+    # A crash point takes effect in a later move.
+    later = range(fault.position, len(run.moves))
+    index = next(i for i in later if pid in run.moves[i].after.world.down)
+    if all(pid in move.after.world.down for move in run.moves[index:]):
+        return None
+    crashed = run.moves[index].after.world
+    lost = _list_lost_values(pid, _without_crash(run.moves[index], pid), crashed)
+    volatile = [(variable, value) for variable, value in lost if not variable.is_stable(crashed)]
+    return _Loss(pid, index, volatile)
 
 
 def _without_crash(move: Move, pid: Pid) -> World:
@@ -76,7 +95,7 @@ def _without_crash(move: Move, pid: Pid) -> World:
     return step(replace(world, crash_points=world.crash_points.without(pid)), move.result.action)
 
 
-def _compare(pid: Pid, before: World, after: World) -> Values:
+def _list_lost_values(pid: Pid, before: World, after: World) -> Values:
     return [(v, old) for v, old, _ in list_changes(before, after) if v.pid == pid]
 
 
@@ -93,9 +112,13 @@ def _restore(state: State, world: World, values: Values) -> State:
 def _step_keeping(
     pid: Pid, values: Values, state: State, action: SessionAction, monitor: Monitor
 ) -> Transition:
-    """Take the step in which a node loses state, except for these values."""
+    """Take the step in which a node loses state, except for these values.
+
+    The properties are checked afterwards, so that they see the values that are kept.
+    """
     if isinstance(action, Recover):
-        result = advance(_restore(state, _erase(state.world, pid), values), Recover(pid), UNWATCHED)
+        erased = _restore(state, _erase(state.world, pid), values)
+        result = advance(erased, Recover(pid), UNWATCHED)
     else:
         result = advance(state, action, UNWATCHED)
         result = replace(result, state=_restore(result.state, result.state.world, values))

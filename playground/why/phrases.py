@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import Any
+from typing import Any, NamedTuple, assert_never
 
 from playground.core import (
     Ask,
@@ -12,6 +12,8 @@ from playground.core import (
     Crash,
     Cut,
     Deliver,
+    Drop,
+    Duplicate,
     Edit,
     Elapse,
     Envelope,
@@ -27,9 +29,9 @@ from playground.core.assumptions import name_breaches
 from playground.protocol import Event, Input, Message, Output
 from playground.protocol.detector import Accuse, Oracle
 from playground.protocol.events import Crashed, Emit, Send
-from playground.session.events import make_corrupt_command, spell, spell_links
+from playground.session.spelling import make_corrupt_command, spell, spell_links
 from playground.session.transitions import CrashInStep, Transition
-from playground.session.verbs import ORACLE_VERBS, find_verb, inflect
+from playground.session.verbs import ORACLE_VERBS, StepVerb, find_verb, inflect
 from playground.text.commands import CorruptCommand
 from playground.text.delta import format_delta
 from playground.text.elision import elide
@@ -39,22 +41,29 @@ from playground.text.styled_text import clip, width
 from playground.values import naturally, text
 from playground.why.facts import Fact, Variable, list_changes
 from playground.why.faults import Fault
-from playground.why.run import Move, Taken
+from playground.why.run import Move, ReplayedStep
 
 VALUE_COLUMNS = 56
+"""The width to which a value is shortened, so that a row has room for its node and its cause."""
+
 MAX_NAMES = 4
+"""How many nodes are named before the rest is counted."""
+
+MAX_STEP_NUMBERS = 6
+"""How many steps are listed before only the first and the last are."""
 
 EVENT_VERBS = (
     (Oracle, "gets the report"),
-    (Input, "gets the request"),
+    (Input, inflect(StepVerb.ASK).present),
     (Output, "outputs"),
     (Message, "sends"),
 )
+"""What a node does with an event that a property has observed. The first matching class counts."""
 
 
 def name_steps(steps: Iterable[int], conjunction: str = "and", unit: str = "step") -> str:
     numbers = [str(step) for step in sorted(set(steps))]
-    if len(numbers) > MAX_NAMES + 2:
+    if len(numbers) > MAX_STEP_NUMBERS:
         amount = len(numbers) if conjunction == "and" else f"one of {len(numbers)}"
         return f"{amount} {unit}s from {numbers[0]} to {numbers[-1]}"
     noun = f"{unit}s" if len(numbers) > 1 and conjunction == "and" else unit
@@ -63,12 +72,12 @@ def name_steps(steps: Iterable[int], conjunction: str = "and", unit: str = "step
 
 def name_nodes(pids: Iterable[str]) -> str:
     names = naturally(set(pids))
-    if len(names) > MAX_NAMES + 1:
+    if len(names) > MAX_NAMES + 1:  # "1 more" would be no shorter than the name
         names[MAX_NAMES:] = [f"{len(names) - MAX_NAMES} more"]
     return join_words(names)
 
 
-def name_sent(steps: Sequence[Move | Taken]) -> str:
+def name_sent(steps: Sequence[Move | ReplayedStep]) -> str:
     return join_words(sorted({type(e.message).__name__ for s in steps for e in s.result.step.sent}))
 
 
@@ -88,7 +97,8 @@ def describe_facts(facts: Sequence[Fact], values: Mapping[Fact, str]) -> str:
     """Describe facts about one node, naming it once where that reads well. `values` replaces the
     usual form of their values.
     """
-    if all(predicates := [*map(_describe_predicate, facts)]):
+    predicates = [*map(_describe_predicate, facts)]
+    if all(predicates):
         return f"{facts[0].pid} {join_words(predicates)}"
     return ", ".join(describe_fact(fact, values.get(fact, "")) for fact in facts)
 
@@ -105,21 +115,28 @@ def describe_fact(fact: Fact, shown: str = "") -> str:
         return f"{pid}'s clock shows {format_value(value)}"
     if isinstance(value, Envelope):
         return f"{format_value(value.message)} from {pid} to {value.dst} is in flight"
-    long = fact.kind == "field" and width(format_labelled(value)) > VALUE_COLUMNS
-    if long and (delta := format_delta(fact.was, value, format_labelled)):
+    is_long = fact.kind == "field" and width(format_labelled(value)) > VALUE_COLUMNS
+    if is_long and (delta := format_delta(fact.was, value, format_labelled)):
         return f"{pid}.{name} changes by {_shorten(delta)}"
-    return f"{pid}.{f'({name})' if ',' in name else name} = {format_value(value)}"
+    return f"{pid}.{_parenthesize_list(name)} = {format_value(value)}"
+
+
+def _parenthesize_list(name: str) -> str:
+    """Keep a name with commas together, as in "a1.(ballot, value)"."""
+    return f"({name})" if "," in name else name
 
 
 def _describe_predicate(fact: Fact) -> str:
     """Say what the node does, as in "crashes". Return "" if the fact is about a state."""
     value = fact.value
     if fact.kind == "down" or isinstance(value, Crashed):
-        return "crashes"
+        return inflect(StepVerb.CRASH).present
     if fact.kind == "clock" or fact.name or isinstance(value, Envelope):
         return ""
-    if type(value) is tuple and len(value) == 2 and isinstance(value[1], Event):
-        return f"{_describe_event(value[1])} in instance {format_value(value[0])}"
+    if type(value) is tuple and len(value) == 2:
+        instance, event = value
+        if isinstance(event, Event):
+            return f"{_describe_event(event)} in instance {format_value(instance)}"
     return _describe_event(value)
 
 
@@ -128,9 +145,15 @@ def _describe_event(event: Any) -> str:
     return f"{verb} {format_value(event)}"
 
 
+def find_present_tense(move: Move) -> str:
+    """Return the verb of a move, as in "crashes"."""
+    return inflect(find_verb(move.action)).present
+
+
 def describe_cause(move: Move, pid: str) -> str:
     """Name the event on which a node acted in a move."""
-    crashing = "; then it crashes" if pid in move.after.world.down - move.before.world.down else ""
+    has_crashed = pid in move.after.world.down - move.before.world.down
+    crashing = f"; then it {inflect(StepVerb.CRASH).present}" if has_crashed else ""
     match move.result.action:
         case Deliver(envelope):
             return f"on {type(envelope.message).__name__} from {envelope.src}{crashing}"
@@ -139,45 +162,60 @@ def describe_cause(move: Move, pid: str) -> str:
         case Fire(_, timer):
             return f"on {type(timer.bare).__name__}{crashing}"
         case Tick():
-            return f"as the round ends{crashing}"
-        case Crash():
-            return "as it crashes"
-        case Recover(_, amnesia):
-            return "as it recovers without its disk" if amnesia else "as it recovers"
+            return f"as {describe_move(move)}{crashing}"
+        case Recover(_, amnesia=True):
+            return f"as it {find_present_tense(move)} without its disk"
+        case Crash() | Recover():
+            return f"as it {find_present_tense(move)}"
     return f"as {describe_move(move)}"
 
 
 def describe_move(move: Move) -> str:
+    """Say what happens in a move, as in "p1 crashes"."""
+    does = find_present_tense(move)
     match move.result.action:
         case Deliver(envelope):
-            return f"{envelope.dst} receives {format_value(envelope.message)} from {envelope.src}"
+            return f"{envelope.dst} {does} {format_value(envelope.message)} from {envelope.src}"
         case Ask(pid, Oracle(who) as report) if type(report) in ORACLE_VERBS:
-            return f"{pid} {inflect(ORACLE_VERBS[type(report)]).present} {who}"
+            return f"{pid} {does} {who}"
         case Ask(pid, asked):
             return f"{pid} {_describe_event(asked)}"
         case Fire(pid, timer):
             return f"{pid} handles {format_value(timer.bare)}"
         case Crash(pid, after):
-            return f"{pid} crashes" if after is None else f"{pid} crashes in the middle of a step"
+            return f"{pid} {does}" if after is None else f"{pid} {does} in the middle of a step"
         case Recover(pid, amnesia):
-            return f"{pid} recovers without its disk" if amnesia else f"{pid} recovers"
+            return f"{pid} {does} without its disk" if amnesia else f"{pid} {does}"
         case Tick():
-            return "the round ends"
+            return f"the round {does}"
         case Heal():
             return "the partition heals"
         case Elapse():
-            return "time passes"
-        case SetClock(pid, rate, offset):
-            changes = [f"runs at rate {text(rate)}"] if rate is not None else []
-            changes += [f"jumps by {text(offset)}"] if offset else []
-            return f"{pid}'s clock {join_words(changes) or 'is set to real time'}"
-    return f"the command `{spell(move.before, move.action)}` runs"
+            return f"time {does}"
+        case SetClock() as setting:
+            return _describe_clock_setting(setting)
+        case Drop() | Duplicate() | Edit() | Replay() | Forge() | Cut() | Corrupt() | None:
+            return f"the command `{spell(move.before, move.action)}` runs"
+        case other:
+            assert_never(other)
+
+
+def _describe_clock_setting(setting: SetClock) -> str:
+    changes = []
+    if setting.rate is not None:
+        changes.append(f"runs at rate {text(setting.rate)}")
+    if setting.offset:
+        changes.append(f"jumps by {text(setting.offset)}")
+    reset = f"{inflect(StepVerb.CLOCK).present} to real time"
+    return f"{setting.pid}'s clock {join_words(changes) or reset}"
 
 
 def describe_attempt(move: Move) -> str:
-    kinds = sorted({type(envelope.message).__name__ for envelope in move.result.step.sent})
-    sends = f" and sends {join_words(kinds)}" if isinstance(move.action, Fire | Ask) else ""
-    return describe_move(move) + (sends if kinds else "")
+    """Describe a move. For a timeout or an input, add the kinds of messages that it sends."""
+    kinds = name_sent([move])
+    if kinds and isinstance(move.action, Fire | Ask):
+        return f"{describe_move(move)} and sends {kinds}"
+    return describe_move(move)
 
 
 def describe_answers(moves: Sequence[Move]) -> str:
@@ -188,20 +226,21 @@ def describe_answers(moves: Sequence[Move]) -> str:
     pids = {envelope.dst for envelope in asked}
     sender = asked[0].src
     what = f"{sender}'s {type(asked[0].message).__name__}"
-    s = "s" if len(pids) == 1 else ""
+    ending = "s" if len(pids) == 1 else ""
     answers = {e.message for move in moves for e in move.result.step.sent if e.dst == sender}
     if not answers:
-        return f"; then {name_nodes(pids)} leave{s} {what} unanswered"
+        return f"; then {name_nodes(pids)} leave{ending} {what} unanswered"
     kinds = sorted({type(answer).__name__ for answer in answers})
     answer = join_words(kinds, "or") if len(answers) > 1 else format_value(answers.pop())
-    return f"; then {name_nodes(pids)} answer{s} {what} with {answer}"
+    return f"; then {name_nodes(pids)} answer{ending} {what} with {answer}"
 
 
 def describe_replies(messages: Sequence[Envelope], pid: str, finished: bool) -> str:
     """Name the senders of the replies behind an output, or whom an unfinished request reached."""
     peers: dict[str, list[str]] = {}
     for each in messages:
-        peers.setdefault(format_value(each.message), []).append(each.src if finished else each.dst)
+        peer = each.src if finished else each.dst
+        peers.setdefault(format_value(each.message), []).append(peer)
     link = "from" if finished else "has reached"
     listed = "; ".join(f"{what} {link} {name_nodes(pids)}" for what, pids in peers.items())
     if not finished:
@@ -211,6 +250,7 @@ def describe_replies(messages: Sequence[Envelope], pid: str, finished: bool) -> 
 
 
 def find_envelope(fault: Fault) -> Envelope | None:
+    """Return the message that a fault concerns, as it is after an edit, or None."""
     action = fault.move.result.action
     if isinstance(action, Forge | Replay):
         return action.envelope
@@ -219,15 +259,20 @@ def find_envelope(fault: Fault) -> Envelope | None:
     return fault.move.flight.envelope if fault.move.flight else None
 
 
+def name_contents(envelopes: Sequence[Envelope]) -> str:
+    """Name messages of one kind: in full if they are equal, and otherwise by that kind."""
+    message = envelopes[0].message
+    are_equal = all(envelope.message == message for envelope in envelopes)
+    return format_value(message) if are_equal else type(message).__name__
+
+
 def describe_faults(faults: Sequence[Fault]) -> str:
     """Describe one fault, or several of one kind on one sender's messages of one type."""
     kind = faults[0].kind
     move = faults[0].move
     if envelopes := [envelope for fault in faults if (envelope := find_envelope(fault))]:
-        message = envelopes[0].message
         src = envelopes[0].src
-        alike = all(envelope.message == message for envelope in envelopes)
-        what = format_value(message) if alike else type(message).__name__
+        what = name_contents(envelopes)
         receivers = name_nodes(envelope.dst for envelope in envelopes)
         return f"{what} from {src} to {receivers} {describe_message_fault(faults[0])}"
     if kind == "detector":
@@ -237,14 +282,13 @@ def describe_faults(faults: Sequence[Fault]) -> str:
         return f"{describe_move(move)}, which the model excludes"
     if kind == "timing":
         return f"the run has {join_words(name_breaches(move.breaches))}"
-    does = inflect(find_verb(move.action)).present
+    does = find_present_tense(move)
     match move.action:
         case Crash(pid) | CrashInStep(pid) if kind == "crash point":
             return f"{pid} is set to crash the next time that it acts"
         case Corrupt(pid):
-            return (
-                f"{pid} {does}{_describe_strategy(make_corrupt_command(move.before, move.action))}"
-            )
+            command = make_corrupt_command(move.before, move.action)
+            return f"{pid} {does}{_describe_strategy(command)}"
         case Cut(links):
             return f"the network {does}: {spell_links(links)}"
     return describe_move(move)
@@ -253,7 +297,7 @@ def describe_faults(faults: Sequence[Fault]) -> str:
 def describe_message_fault(fault: Fault) -> str:
     if fault.kind == "reorder":
         return "overtakes an earlier message"
-    return inflect(find_verb(fault.move.action)).present
+    return find_present_tense(fault.move)
 
 
 def _describe_strategy(command: CorruptCommand) -> str:
@@ -275,14 +319,10 @@ def compare_results(
     for fact in facts:
         if fact.kind == "field" and (change := changes.pop((fact.pid, fact.name), None)):
             yield f"{fact.pid}.{fact.name} {change}"
-    done = [Counter(_list_effects(result)) for result in (wrong, right)]
-    for effects, verb in ((done[0] - done[1], "{}s"), (done[1] - done[0], "does not {}")):
-        receivers: dict[tuple[str, str, str], list[str]] = {}
-        for pid, action, what, dst in effects:
-            receivers.setdefault((pid, action, what), []).extend([dst] if dst else [])
-        for (pid, action, what), pids in receivers.items():
-            to = f" to {name_nodes(pids)}" if pids else ""
-            yield f"{pid} {verb.format(action)} {what}{to}"
+    with_bug = Counter(_list_effects(wrong))
+    without_bug = Counter(_list_effects(right))
+    yield from _describe_effects(with_bug - without_bug, negated=False)
+    yield from _describe_effects(without_bug - with_bug, negated=True)
     yield from (f"{pid}.{name} {change}" for (pid, name), change in changes.items())
 
 
@@ -296,11 +336,32 @@ def contrast_values(value: Any, correct: Any) -> str:
     return f"differs by {_shorten(delta)}" if delta else "differs"
 
 
-def _list_effects(result: Transition) -> Iterator[tuple[str, str, str, str]]:
-    """Yield the node, verb, event and receiver of each output and message of a step."""
+class _Effect(NamedTuple):
+    """An output or message of a node, as it is shown. An output has "" as its receiver."""
+
+    pid: str
+    verb: str
+    what: str
+    receiver: str
+
+
+def _list_effects(result: Transition) -> Iterator[_Effect]:
     for handled in result.step.node_steps:
         for effect in handled.effects:
             if isinstance(effect, Emit):
-                yield handled.pid, "output", format_value(effect.output), ""
+                yield _Effect(handled.pid, "output", format_value(effect.output), "")
             elif isinstance(effect, Send) and effect.to != handled.pid:
-                yield handled.pid, "send", format_value(effect.message), effect.to
+                yield _Effect(handled.pid, "send", format_value(effect.message), effect.to)
+
+
+def _describe_effects(effects: Iterable[_Effect], negated: bool) -> Iterator[str]:
+    """Yield clauses such as "p1 sends Accept to a1 and a2". Equal messages share one."""
+    groups: dict[tuple[str, str, str], list[str]] = {}
+    for pid, verb, what, receiver in effects:
+        receivers = groups.setdefault((pid, verb, what), [])
+        if receiver:
+            receivers.append(receiver)
+    for (pid, verb, what), receivers in groups.items():
+        does = f"does not {verb}" if negated else f"{verb}s"
+        to = f" to {name_nodes(receivers)}" if receivers else ""
+        yield f"{pid} {does} {what}{to}"

@@ -1,8 +1,9 @@
-"""Replays a run with changes, and tells whether it still fails.
+"""Replays a run with a `Change`, and tells whether it still fails.
 
-A change makes some later moves impossible. Those are skipped, so that every replay is a real run of
-the protocol that follows the original schedule as far as it can. A move finds its message by
-origin; if that message was not sent, it takes a new one on the same route.
+A replay follows the moves of the recorded run. The change makes some of them impossible, and those
+are skipped, so that every replay is a real run of the protocol that keeps to the original schedule
+as far as it can. A move finds its message by origin. If that message was not sent, the move takes a
+*new* one on the same route, which is one that the recorded run did not send.
 
 A safety property fails if it is violated by the end of the schedule. A goal fails unless a fair
 continuation reaches it.
@@ -15,8 +16,7 @@ needs, and a safety property must also survive a fair continuation.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Callable, Iterable, Sequence
 from typing import NamedTuple
 
 from playground.core import CannotStep, Deliver, Elapse, Fire, Tick
@@ -30,95 +30,32 @@ from playground.session.transitions import (
     EditInFlight,
     MessageAction,
     SessionAction,
-    Transition,
     advance,
     record_verdicts,
 )
 from playground.session.verdicts import FairRun
 from playground.values import replace
+from playground.why.change import Change, Flip, Stepper
 from playground.why.continuation import continue_fairly
-from playground.why.run import START, Move, Origin, RecordedRun, Route, Taken, list_origins
+from playground.why.run import START, Move, Origin, RecordedRun, ReplayedStep, Route, list_origins
 
 MAX_REPLAYED_STEPS = 40_000
-"""The number of steps that all replays for one explanation may take."""
+"""The number of steps that all replays for one explanation may take. It bounds the user's wait."""
 
 SETTLING_STEPS = 100
 """The length of the fair continuation in which a reordered run must not violate the property."""
 
 MAX_CHAIN = 24
-"""The most messages that are delivered in one go because each may trigger others."""
+"""The most messages that are delivered in one go because each may trigger others. Without a
+limit, a protocol that never falls silent would use up the budget there.
+"""
 
-Stepper = Callable[[State, SessionAction, Monitor], Transition]
-"""A replacement for `advance`."""
+NO_KEY = -1
+"""The key of a message that the replay has not sent. It is never in flight."""
 
 
 class OutOfSteps(Exception):
     """Raised when the replays have used up their steps."""
-
-
-class Owed(NamedTuple):
-    """Messages that arrive as soon as they can after move `since`.
-
-    A message that a later move drops, duplicates or edits is left to that move. So is one that a
-    later move delivers, unless it is to arrive `early`.
-    """
-
-    since: int
-    includes: Callable[[Origin], bool]
-    early: bool = False
-
-
-class Flip(NamedTuple):
-    """Messages that arrive just before a move, although in the run they arrive later or never.
-
-    causes   the later moves that they depend on, which are taken first
-    relayed  whether the messages that follow from them arrive before that move too
-    """
-
-    before: int
-    messages: tuple[Origin, ...]
-    causes: tuple[int, ...] = ()
-    relayed: bool = False
-
-
-@dataclass(frozen=True)
-class Change:
-    """How a replay differs from the run. Moves are given by index.
-
-    omitted   moves that are left out
-    steppers  moves that are taken in another way
-    owed      messages that a fault had kept from arriving
-    overdue   messages that arrive just before a move, which had made them late
-    first     another initial state
-    at_end    changes the last state, before the fair continuation
-    flip      puts a race into its other order
-    prompt    the move from which on every message arrives at once, unless a fault befalls it
-    """
-
-    omitted: frozenset[int] = frozenset()
-    steppers: Mapping[int, Stepper] = field(default_factory=dict)
-    owed: tuple[Owed, ...] = ()
-    overdue: Mapping[int, frozenset[Origin]] = field(default_factory=dict)
-    first: State | None = None
-    at_end: Callable[[State], State] | None = None
-    flip: Flip | None = None
-    prompt: int | None = None
-
-    @property
-    def reorders(self) -> bool:
-        return self.prompt is not None or self.flip is not None
-
-
-def combine(changes: Iterable[Change]) -> Change:
-    parts = list(changes)
-    return Change(
-        frozenset(index for part in parts for index in part.omitted),
-        {index: stepper for part in parts for index, stepper in part.steppers.items()},
-        tuple(owed for part in parts for owed in part.owed),
-        {index: late for part in parts for index, late in part.overdue.items()},
-        next((part.first for part in parts if part.first), None),
-        next((part.at_end for part in parts if part.at_end), None),
-    )
 
 
 class Rerun(NamedTuple):
@@ -130,7 +67,7 @@ class Rerun(NamedTuple):
     """
 
     fails: bool
-    steps: list[Taken]
+    steps: list[ReplayedStep]
     last: State
     outside: tuple[Outside, ...]
     repeats: bool = False
@@ -138,7 +75,15 @@ class Rerun(NamedTuple):
 
 
 class Replayer:
-    """Replays one run for one property, within a budget of steps."""
+    """Replays one run for one property, within a budget of steps.
+
+    blocked     the property is a goal that is out of reach, rather than violated
+    spent       the steps that all replays have taken so far
+    known       the messages that the recorded run sends
+    arrival     for each of them, the last move that delivers it
+    last_fault  the last move that drops, duplicates or edits it
+    last_use    the last move that does anything with it
+    """
 
     def __init__(
         self, run: RecordedRun, failed: Property, blocked: bool, watched: Sequence[Property] = ()
@@ -168,7 +113,8 @@ class Replayer:
             replay.follow(index)
         if change.reorders:
             replay.release_all()
-            yield from () if self.blocked else self._settle(replay)
+            if not self.blocked:
+                yield from self._settle(replay)
         last = change.at_end(replay.state) if change.at_end else replay.state
         if self.blocked:
             end = yield from continue_fairly(last, self.property, len(self.run.moves), self.spend)
@@ -183,9 +129,12 @@ class Replayer:
         return any(broken.property == self.property.name for broken in state.broken)
 
     def _settle(self, replay: _Replay) -> Slices[None]:
+        """Continue a reordered replay fairly, in case the violation has only been put off."""
         schedule = FairRun()
         for _ in range(SETTLING_STEPS):
-            action = None if self._is_violated(replay.state) else schedule.next(replay.state)
+            if self._is_violated(replay.state):
+                break
+            action = schedule.next(replay.state)
             if action is None or not replay.take_extra(len(self.run.moves), action):
                 break
             yield self.spent
@@ -204,32 +153,30 @@ class Replayer:
 
 
 class _Replay:
-    """The progress of one replay. It shares the run's states up to the first change."""
+    """The progress of one replay. It shares the run's states up to the move `begin`.
+
+    In the methods, `index` is the move that the replay has come to.
+    """
 
     def __init__(self, replayer: Replayer, change: Change) -> None:
+        run = replayer.run
         self._replayer = replayer
         self._change = change
-        run = replayer.run
         self._moves = run.moves
-        changed = [*change.omitted, *change.steppers, *change.overdue]
-        changed += [owed.since for owed in change.owed]
-        changed += [change.flip.before] if change.flip else []
-        changed += [] if change.prompt is None else [change.prompt]
-        if run.moves and not replayer.blocked:  # the violation may be a transition
-            changed.append(len(run.moves) - 1)
-        self.begin = 0 if change.first else min(changed, default=len(run.moves))
-        self.steps: list[Taken] = []
+        self.steps: list[ReplayedStep] = []
         self.error = ""
-        self._done: set[int] = set()  # the moves that have been taken ahead of their turn
         if change.first:
+            self.begin = 0
             state = change.first
             origins = dict(list_origins(START, 0, change.first))
         else:
-            state = run.moves[self.begin].before if changed else run.last
+            self.begin = _find_first_change(replayer, change)
+            state = run.moves[self.begin].before if self.begin < len(run.moves) else run.last
             origins = run.origins
-        self._keys: dict[Origin, int] = {}
-        self._sent: list[Origin] = []
-        self._new: dict[Route, list[Origin]] = defaultdict(list)  # those that the run did not send
+        self._taken_early: set[int] = set()  # the moves that have been taken ahead of their turn
+        self._keys: dict[Origin, int] = {}  # the key that each message has in this replay
+        self._sent: list[Origin] = []  # the oldest first
+        self._new: dict[Route, list[Origin]] = defaultdict(list)  # those that no move has claimed
         # For each condition, how much of `_sent` it has seen, and the included messages that wait.
         self._waiting: dict[Callable[[Origin], bool], tuple[int, list[Origin]]] = {}
         self._register((key, origins[key]) for key in sorted(state.flights))
@@ -254,49 +201,56 @@ class _Replay:
             self._hasten(flip)
         if self._change.prompt is not None:
             self._deliver_chains(index, 0)
-        if isinstance(move.action, Tick) or _is_deadline(move):
+        if isinstance(move.action, Tick) or _is_deadline(move):  # new messages must not be late
             self._deliver(index, self._is_new)
         if index in self._change.overdue:
             self._deliver(index, self._change.overdue[index].__contains__, early=True)
         if index in self._change.omitted:
             self._keep_unedited(index, move)
-        elif index not in self._done:
+        elif index not in self._taken_early:
             self._repeat(index, index)
         for since, includes, early in self._change.owed:
             if since <= index:
                 self._deliver(index, includes, early)
 
     def _repeat(self, index: int, repeated: int) -> None:
+        """Take the move `repeated` now, if it has a counterpart in the current state."""
         move = self._moves[repeated]
         if move.message and self._change.reorders:
             self._catch_up(index, move)
-        if action := self._adapt(move):
-            if isinstance(action, MessageAction) and isinstance(move.result.action, Deliver):
-                keeps_order = self._change.reorders and not move.breaches
-                self._deliver_ahead(index, action.key, only_new=not keeps_order)
-            self._take(index, repeated, action, self._change.steppers.get(repeated, advance))
+        action = self._adapt(move)
+        if action is None:
+            return
+        if isinstance(action, MessageAction) and move.delivered:
+            keeps_order = self._change.reorders and not move.breaches
+            self._deliver_ahead(index, action.key, only_new=not keeps_order)
+        self._take(index, repeated, action, self._change.steppers.get(repeated, advance))
 
     def _hasten(self, flip: Flip) -> None:
         """Deliver the messages of a flip, after their causes and those ahead on a FIFO link."""
         for cause in flip.causes:
             self._replayer.spend()
             self._repeat(flip.before, cause)
-            self._done.add(cause)
-        known = len(self._sent)
+            self._taken_early.add(cause)
+        sent_before = len(self._sent)
         for origin in flip.messages:
-            self._deliver_ahead(flip.before, self._keys.get(origin, -1), only_new=False)
+            self._deliver_ahead(flip.before, self._keys.get(origin, NO_KEY), only_new=False)
             self._deliver_now(flip.before, origin)
         if flip.relayed:
-            self._deliver_chains(flip.before, known)
+            self._deliver_chains(flip.before, sent_before)
 
-    def _deliver_chains(self, index: int, known: int) -> None:
-        """Deliver the messages after the first `known` ones, and those that follow from them."""
-        last = len(self.steps) + MAX_CHAIN
-        while known < len(self._sent) and len(self.steps) < last:
-            fault = self._replayer.last_fault.get(self._sent[known], START)
+    def _deliver_chains(self, index: int, position: int) -> None:
+        """Deliver the messages from `position` in `_sent` on, and those that follow from them.
+
+        A message is left alone if a move that is yet to come drops, duplicates or edits it.
+        """
+        limit = len(self.steps) + MAX_CHAIN
+        while position < len(self._sent) and len(self.steps) < limit:
+            origin = self._sent[position]
+            fault = self._replayer.last_fault.get(origin, START)
             if fault < index or fault in self._change.omitted:
-                self._deliver_now(index, self._sent[known])
-            known += 1
+                self._deliver_now(index, origin)
+            position += 1
 
     def _catch_up(self, index: int, move: Move) -> None:
         """Deliver new messages until the one that a move acts on has been sent."""
@@ -309,7 +263,7 @@ class _Replay:
 
     def _deliver_now(self, index: int, origin: Origin) -> bool:
         """Deliver a message if that is possible, in place of any later move that delivers it."""
-        key = self._keys.get(origin, -1)
+        key = self._keys.get(origin, NO_KEY)
         if key in self.state.flights and self.state.flights[key].held:
             self.take_extra(index, MessageAction("release", key))
         flight = self.state.flights.get(key)
@@ -333,7 +287,7 @@ class _Replay:
         ahead = [
             origin
             for origin in self._sent
-            if origin.route[:2] == link and self._keys.get(origin, key) < key
+            if origin.route.link == link and origin in self._keys and self._keys[origin] < key
         ]
         if not only_new:
             for origin in ahead:
@@ -360,17 +314,23 @@ class _Replay:
             if not alike:
                 return None
             timer = min(alike, key=repr)
-        was_due = (time := move.before.world.time) and time.is_due(pid, fire.timer)
-        early = was_due and world.time and not world.time.is_due(pid, timer)
-        return None if early else Fire(pid, timer)
+        original_time = move.before.world.time
+        was_due = original_time and original_time.is_due(pid, fire.timer)
+        is_early = was_due and world.time and not world.time.is_due(pid, timer)
+        return None if is_early else Fire(pid, timer)
 
     def _find_message(self, move: Move) -> int | None:
+        """Return the key of a move's message, or None if neither it nor a substitute is in flight.
+
+        A substitute is the oldest new message on the same route. It keeps this role in later moves.
+        """
         assert move.message is not None
-        if self._keys.get(move.message, -1) in self.state.flights:
+        if self._keys.get(move.message, NO_KEY) in self.state.flights:
             return self._keys[move.message]
-        others = self._new[move.message.route]
-        while others:
-            if (key := self._keys.pop(others.pop(0), -1)) in self.state.flights:
+        substitutes = self._new[move.message.route]
+        while substitutes:
+            key = self._keys.pop(substitutes.pop(0), NO_KEY)
+            if key in self.state.flights:
                 self._keys[move.message] = key
                 return key
         return None
@@ -387,14 +347,15 @@ class _Replay:
         seen, waiting = self._waiting.get(includes, (0, []))
         if seen == len(self._sent) and not waiting:
             return
-        candidates, waiting = [*waiting, *filter(includes, self._sent[seen:])], []
-        self._waiting[includes] = len(self._sent), waiting
+        candidates = [*waiting, *filter(includes, self._sent[seen:])]
+        still_waiting: list[Origin] = []
+        self._waiting[includes] = len(self._sent), still_waiting
         for origin in candidates:
-            flight = self.state.flights.get(self._keys.get(origin, -1))
+            flight = self.state.flights.get(self._keys.get(origin, NO_KEY))
             if flight is None:
                 continue
             if last_use.get(origin, START) > index or why_not_deliverable(self.state, flight):
-                waiting.append(origin)
+                still_waiting.append(origin)
                 continue
             self.take_extra(index, MessageAction("deliver", flight.key))
 
@@ -406,19 +367,35 @@ class _Replay:
     def _take(
         self, index: int, repeated: int | None, action: SessionAction, stepper: Stepper
     ) -> bool:
+        """Take a step and record it. Return False if it is impossible, or its handler raises."""
+        before = self.state
         try:
-            before = self.state
             result = stepper(self.state, action, self._replayer.monitor)
         except NotEnabled:
             return False
         except CannotStep as error:
             self.error = self.error or str(error)
             return False
+        # An extra step gets an index that no move has, so its messages count as new.
         sender = len(self._moves) + len(self.steps) if repeated is None else repeated
         self.state = result.state
-        self.steps.append(Taken(index, before, action, result, repeated))
+        self.steps.append(ReplayedStep(index, before, action, result, repeated))
         self._register(list_origins(sender, before.keys, result.state))
         return True
+
+
+def _find_first_change(replayer: Replayer, change: Change) -> int:
+    """Return the first move that a replay must take anew, or the length of the run if none."""
+    moves = replayer.run.moves
+    changed = [*change.omitted, *change.steppers, *change.overdue]
+    changed += [owed.since for owed in change.owed]
+    if change.flip:
+        changed.append(change.flip.before)
+    if change.prompt is not None:
+        changed.append(change.prompt)
+    if moves and not replayer.blocked:  # the violation may be a transition
+        changed.append(len(moves) - 1)
+    return min(changed, default=len(moves))
 
 
 def _is_deadline(move: Move) -> bool:

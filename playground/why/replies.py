@@ -1,4 +1,10 @@
-"""Finds the replicas that took part in the operations of a violating history."""
+"""Finds the replicas that took part in the operations of a violating history.
+
+A stale read is understood by seeing who answered it. So for each request among the clashing facts,
+this follows the chains of messages that began with the request, with a retry of it, or with a fake
+message to its client. A delivery counts only if it had an effect, so that a reply which came too
+late for a quorum, and was ignored, is not named.
+"""
 
 from __future__ import annotations
 
@@ -22,22 +28,33 @@ class Replies(NamedTuple):
 def find_replies(run: RecordedRun, facts: list[Fact]) -> list[Replies]:
     """Return the messages of each operation whose request is among the facts."""
     moves = run.moves
-    found = []
     causes = trace_causes(moves)
     cited = {(fact.step, fact.pid) for fact in facts}
-    outputs = {(fact.step, fact.pid) for fact in facts if isinstance(fact.value, Output)}
+    found = []
     for first, move in enumerate(moves):
-        if not (isinstance(ask := move.action, Ask) and (move.step, ask.pid) in cited):
+        if not isinstance(move.action, Ask) or (move.step, move.action.pid) not in cited:
             continue
-        ends = (i for i, m in enumerate(moves) if (m.step, ask.pid) in outputs)
-        last = next((i for i in ends if _is_answered_in(moves[i], move)), None)
+        client = move.action.pid
+        last = _find_cited_answer(moves, facts, move, client)
         if last is not None:
-            heard = _list_heard(moves[: last + 1], causes, first, ask.pid)
-            found.append(Replies(moves[last].step, _list_answers(heard, ask.pid), True))
+            received = _list_received(moves[: last + 1], causes, first, client)
+            found.append(Replies(moves[last].step, _list_answers(received, client), finished=True))
         elif any(r.pending and r.step == move.after.step for r in run.last.requests):
-            heard = _list_heard(moves, causes, first, ask.pid)
-            found.append(Replies(move.step, [e for e in heard if e.src == ask.pid], False))
+            received = _list_received(moves, causes, first, client)
+            from_client = [envelope for envelope in received if envelope.src == client]
+            found.append(Replies(move.step, from_client, finished=False))
     return [each for each in found if each.messages]
+
+
+def _find_cited_answer(
+    moves: list[Move], facts: list[Fact], asking: Move, client: Pid
+) -> int | None:
+    """Return the index of the move that answers a request, if that output is among the facts."""
+    outputs = {fact.step for fact in facts if fact.pid == client and isinstance(fact.value, Output)}
+    for index, move in enumerate(moves):
+        if move.step in outputs and _is_answered_in(move, asking):
+            return index
+    return None
 
 
 def _is_answered_in(move: Move, asking: Move) -> bool:
@@ -47,24 +64,35 @@ def _is_answered_in(move: Move, asking: Move) -> bool:
     return any(answer and answer.step == move.after.step for answer in answers)
 
 
-def _list_heard(moves: list[Move], causes: list[int], first: int, pid: Pid) -> list[Envelope]:
+def _list_received(moves: list[Move], causes: list[int], first: int, client: Pid) -> list[Envelope]:
     """Return the messages that follow from the request of move `first`, and have an effect."""
-    heard: list[Envelope] = []
-    for cause, each in zip(causes[first:], moves[first:], strict=False):
+    received: list[Envelope] = []
+    involved = {client}  # and the nodes that its messages have reached
+    for index in range(first, len(moves)):
+        move = moves[index]
+        envelope = move.delivered
+        if envelope is None:
+            continue
+        cause = causes[index]
         origin = moves[cause].action
-        envelope = each.delivered
-        involved = {pid, *(e.dst for e in heard if e.src == pid)}
         is_retry = cause > first and isinstance(origin, Fire) and origin.pid in involved
-        is_fake = isinstance(origin, Forge | ReplayMessage) and envelope and envelope.dst == pid
+        is_fake = isinstance(origin, Forge | ReplayMessage) and envelope.dst == client
         is_part = cause == first or is_retry or is_fake
-        if envelope and is_part and each.result.step.has_effect(each.before.world, envelope.dst):
-            heard.append(envelope)
-    return heard
+        if is_part and move.result.step.has_effect(move.before.world, envelope.dst):
+            received.append(envelope)
+            if envelope.src == client:
+                involved.add(envelope.dst)
+    return received
 
 
-def _list_answers(heard: list[Envelope], pid: str) -> list[Envelope]:
-    """Return what a node has received. If all is from one coordinator, return what that has."""
-    answers = [e for e in heard if e.dst == pid]
+def _list_answers(received: list[Envelope], client: Pid) -> list[Envelope]:
+    """Return the messages to the client. If all come from one coordinator, return the answers that
+    the coordinator got from the replicas instead, if there are any.
+    """
+    answers = [e for e in received if e.dst == client]
     senders = {e.src for e in answers}
-    asked = {e.dst for e in heard if {e.src} == senders} - {pid}
-    return [e for e in heard if {e.dst} == senders and e.src in asked] or answers
+    if len(senders) != 1:
+        return answers
+    [coordinator] = senders
+    replicas = {e.dst for e in received if e.src == coordinator} - {client}
+    return [e for e in received if e.dst == coordinator and e.src in replicas] or answers

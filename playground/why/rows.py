@@ -64,16 +64,20 @@ def make_heading(text: str) -> Row:
 
 
 def cite(step: int | None, *cells: str | Cell) -> Row:
+    """Return an indented row, with the number of its step in the margin."""
     number = "" if step is None else str(step or "start")
     return make_row((f"{number:>{MARGIN - 2}}  ", "now"), *cells, step=step, indent=MARGIN)
 
 
 def limit_rows(rows: list[Row], most: int, unit: str = "step") -> list[Row]:
     """Keep the first row and the last ones, and count those in between."""
-    if len(rows) <= most + 1:
+    if len(rows) <= most + 1:  # the count would take the place of a single row
         return rows
     hidden = rows[1 : len(rows) - most + 1]
-    steps = [step for row in hidden if row.step is not None for step in (row.step, *row.also)]
+    steps: list[int] = []
+    for row in hidden:
+        if row.step is not None:
+            steps += [row.step, *row.also]
     where = f", at {name_steps(steps, unit=unit)}" if steps else ""
     more = f"… {len(steps or hidden)} more{where}"
     return [rows[0], cite(None, (more, "dim")), *rows[-(most - 1) :]]

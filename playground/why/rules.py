@@ -1,4 +1,10 @@
-"""Compares the source of a known bug with that of the role it replaces."""
+"""Compares the source of a known bug with that of the role it replaces.
+
+A *rule* is a method or field of a role, and a bug overrides some rules. To find the one that
+matters, the decisive step is run again under a profiler, which records the methods that it calls.
+That rule is paired with its counterpart in the correct role, and the lines of the two are compared.
+Everything shown is quoted from the source files; a class without source has no rules.
+"""
 
 from __future__ import annotations
 
@@ -18,6 +24,7 @@ from playground.protocol.accidents.sources import parse_python
 from playground.protocol.aliases import find_current_name
 
 GAP = "…"
+"""Stands for lines that are left out."""
 
 SHORT_LINES = 4
 """The length up to which both versions of a rule are shown whole."""
@@ -36,6 +43,13 @@ class Version(NamedTuple):
     lines: tuple[str, ...]
 
 
+class _Span(NamedTuple):
+    """Lines of the wrong version that replace lines of the right one. Either range may be empty."""
+
+    wrong: range
+    right: range
+
+
 class Rule(NamedTuple):
     """A method or field of a bug, and its counterpart if the correct role has one."""
 
@@ -44,26 +58,50 @@ class Rule(NamedTuple):
     is_field: bool
 
     def find_difference(self) -> tuple[list[str], list[str]]:
-        """Return the lines in which the two versions differ, with GAP for common ones. If
-        one version only lacks lines, a neighbouring line shows where. A line that has only moved
-        comes with those that it has passed.
-        """
+        """Return the lines in which the two versions differ, with GAP for common ones."""
         wrong = self.wrong.lines
         right = self.right.lines if self.right else ()
-        bare = [line.strip() for line in wrong], [line.strip() for line in right]
-        codes = SequenceMatcher(None, *bare, autojunk=False).get_opcodes()
-        spans = [code[1:] for code in codes if code[0] != "equal"]
-        sides = [{i for s in spans for i in range(s[at], s[at + 1])} for at in (0, 2)]
+        spans = _list_differing_spans(wrong, right)
         if not spans or max(len(wrong), len(right)) <= SHORT_LINES:
             return [*wrong], [*right]
-        if sorted(bare[0]) == sorted(bare[1]):
-            sides = [set(range(spans[0][at], spans[-1][at + 1])) for at in (0, 2)]
-        elif right and not all(sides):
-            _, wrong_end, right_start, right_end = spans[0]
-            before = wrong_end == len(wrong) or right_end == len(right)
-            sides[0].add(spans[0][0] - 1 if before else wrong_end)
-            sides[1].add(right_start - 1 if before else right_end)
-        return _select_lines(wrong, sides[0]), _select_lines(right, sides[1])
+        in_wrong, in_right = _choose_lines(wrong, right, spans)
+        return _select_lines(wrong, in_wrong), _select_lines(right, in_right)
+
+
+def _strip_lines(lines: tuple[str, ...]) -> list[str]:
+    return [line.strip() for line in lines]
+
+
+def _list_differing_spans(wrong: tuple[str, ...], right: tuple[str, ...]) -> list[_Span]:
+    """Compare two versions, ignoring indentation."""
+    matcher = SequenceMatcher(None, _strip_lines(wrong), _strip_lines(right), autojunk=False)
+    return [
+        _Span(range(wrong_start, wrong_stop), range(right_start, right_stop))
+        for tag, wrong_start, wrong_stop, right_start, right_stop in matcher.get_opcodes()
+        if tag != "equal"
+    ]
+
+
+def _choose_lines(
+    wrong: tuple[str, ...], right: tuple[str, ...], spans: list[_Span]
+) -> tuple[set[int], set[int]]:
+    """Return the indices of the lines to show of each version."""
+    first = spans[0]
+    last = spans[-1]
+    if sorted(_strip_lines(wrong)) == sorted(_strip_lines(right)):
+        # Lines have only moved, so show them with those that they have passed.
+        return (
+            set(range(first.wrong.start, last.wrong.stop)),
+            set(range(first.right.start, last.right.stop)),
+        )
+    in_wrong = {index for span in spans for index in span.wrong}
+    in_right = {index for span in spans for index in span.right}
+    if right and not (in_wrong and in_right):
+        # One version only lacks lines. The next line shows where, or at the end the previous one.
+        is_at_end = first.wrong.stop == len(wrong) or first.right.stop == len(right)
+        in_wrong.add(first.wrong.start - 1 if is_at_end else first.wrong.stop)
+        in_right.add(first.right.start - 1 if is_at_end else first.right.stop)
+    return in_wrong, in_right
 
 
 def find_rule(originals: Mapping[type, type[Role]], run: Callable[[], None]) -> Rule | None:
@@ -74,21 +112,25 @@ def find_rule(originals: Mapping[type, type[Role]], run: Callable[[], None]) -> 
     """
     members = {(cls, name): part for cls in originals for name, part in _list_members(cls)}
     codes = {(cls, name): _code_of(vars(cls).get(name)) for cls, name in members}
-    methods = {code: key for key, code in codes.items()}
+    methods = {code: key for key, code in codes.items()}  # a field or constant has no code
     called = [methods[code] for code in _record_calls(run) if code in methods]
     declared = [key for key, code in codes.items() if code is None]
     rules = [
         _pair_versions(members[cls, name], cls, name, originals[cls], is_field=not called)
         for cls, name in dict.fromkeys(called or declared)
     ]
-    # A file may hold a copy of a method that is still unedited.
-    edited = (each for each in rules if not each.right or each.right.lines != each.wrong.lines)
-    return next(chain(edited, rules), None)
+    # A file may hold a copy of a method that is still unedited, so prefer one that differs.
+    return next(chain(filter(_is_edited, rules), rules), None)
+
+
+def _is_edited(rule: Rule) -> bool:
+    return rule.right is None or rule.right.lines != rule.wrong.lines
 
 
 def _pair_versions(
     part: Version, wrong: type, name: str, right: type[Role], is_field: bool
 ) -> Rule:
+    """Pair a member with the correct role's handler of the same event, or else its namesake."""
     handlers = getattr(wrong, "handlers", {})
     events = [event for event, handler in handlers.items() if handler == name]
     counterpart = right.handlers.get(events[0], name) if events else name
@@ -112,6 +154,7 @@ def _record_calls(run: Callable[[], None]) -> list[CodeType]:
 
 
 def _code_of(member: Any) -> CodeType | None:
+    """Return the code of a method or property, without its decorators, or None for a value."""
     function = getattr(member, "fget", None) or getattr(member, "__func__", member)
     return getattr(inspect.unwrap(function), "__code__", None) if callable(function) else None
 
@@ -143,10 +186,12 @@ def _list_members(role: type) -> Iterator[tuple[str, Version]]:
         [parsed] = parse_python(textwrap.dedent("".join(source))).body
     except (OSError, TypeError, SyntaxError, ValueError):  # made at run time, or edited since
         return
-    for member in parsed.body if isinstance(parsed, ast.ClassDef) else ():
+    if not isinstance(parsed, ast.ClassDef):
+        return
+    for member in parsed.body:
         match member:
             case ast.FunctionDef(name=name):
-                body = member.body[ast.get_docstring(member) is not None :]
+                body = member.body if ast.get_docstring(member) is None else member.body[1:]
             case ast.AnnAssign(target=ast.Name(id=name)) | ast.Assign(targets=[ast.Name(id=name)]):
                 body = [member]
             case _:
@@ -156,10 +201,12 @@ def _list_members(role: type) -> Iterator[tuple[str, Version]]:
 
 
 def _select_lines(lines: tuple[str, ...], wanted: set[int]) -> list[str]:
+    """Return the wanted lines, with GAP wherever others are left out between them."""
     chosen: list[str] = []
     for index in sorted(wanted.intersection(range(len(lines)))):
         if chosen and index - 1 not in wanted:
-            chosen.append(lines[index][: -len(lines[index].lstrip())] + GAP)
+            indentation = lines[index][: -len(lines[index].lstrip())]
+            chosen.append(indentation + GAP)
         chosen.append(lines[index])
     return textwrap.dedent("\n".join(chosen)).splitlines()
 

@@ -1,9 +1,19 @@
-"""A session's steps in a form that can be replayed with changes."""
+"""A session's steps in a form that can be replayed with changes.
+
+A *move* is an action of the recorded run, together with the states before and after it. Moves are
+referred to by their index, from 0; the number that users see is `Move.step`, from 1. The two orders
+differ in one case: a session records a crash in the middle of a step after that step, whereas a run
+sets the crash point before it, so that all moves can be applied one after the other.
+
+A replay may send other messages than the run, which shifts all later ids. So a message is
+identified by its `Origin`: the move that sent it, its route, and its position on that route.
+"""
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from copy import copy
 from typing import NamedTuple
 
 from playground.core import CannotStep, Crash, Deliver, Envelope, World
@@ -28,13 +38,20 @@ START = -1
 """The index that stands for the initial state, in which nodes may already have sent messages."""
 
 UNWATCHED = Monitor((), ())
+"""A monitor that checks no property."""
 
 
 class Route(NamedTuple):
+    """What stays the same about a message when its contents change. `path` names its layer."""
+
     src: Pid
     dst: Pid
     kind: str
     path: Path
+
+    @property
+    def link(self) -> tuple[Pid, Pid]:
+        return self.src, self.dst
 
 
 class Origin(NamedTuple):
@@ -77,7 +94,7 @@ class Move(NamedTuple):
         return None
 
 
-class Taken(NamedTuple):
+class ReplayedStep(NamedTuple):
     """A step of a replay.
 
     move     the index of the move at or after which it was taken
@@ -125,18 +142,31 @@ def list_origins(move: int, first_key: int, state: State) -> Iterator[tuple[int,
             yield key, Origin(move, route, seen[route])
 
 
-def trace_causes(steps: Sequence[Move | Taken]) -> list[int]:
+def trace_causes(steps: Sequence[Move | ReplayedStep]) -> list[int]:
     """Return for each step the index of the one that began its chain of messages."""
     causes: list[int] = []
-    sent: dict[int, int] = {}
+    cause_by_key: dict[int, int] = {}
     for index, step in enumerate(steps):
-        action = step.action
-        causes.append(sent.get(action.key, index) if isinstance(action, MessageAction) else index)
-        sent |= dict.fromkeys(range(step.before.keys, step.result.state.keys), causes[-1])
+        cause = index
+        if isinstance(step.action, MessageAction):
+            cause = cause_by_key.get(step.action.key, index)
+        causes.append(cause)
+        sent_keys = range(step.before.keys, step.result.state.keys)
+        cause_by_key |= dict.fromkeys(sent_keys, cause)
     return causes
 
 
+def copy_session(session: Session) -> Session:
+    """Return a session that can move and take steps without affecting this one or its journal."""
+    other = copy(session)
+    other.history = session.history.alone()
+    other.listeners = []
+    other.transcript = []
+    return other
+
+
 def read_run(session: Session, last: int) -> Slices[RecordedRun]:
+    """Record the session's run up to step `last`."""
     state = session.history.at(0)
     run = RecordedRun(state, [], dict(list_origins(START, 0, state)))
     for step, action in _order_actions(session, last):

@@ -1,4 +1,10 @@
-"""Runs the analyses of a run that a fair continuation does not bring to its goal."""
+"""Runs the analyses of a run that a fair continuation does not bring to its goal.
+
+The state in which that continuation ends is the *standstill*. It is compared with *repaired* runs,
+which lack some faults or requests: what a node receives only there is what it may be waiting for
+(see the package `waiting`). A deadlock is sought only if no fault is needed, since otherwise the
+fault is the cause. Which nodes are stuck is the weakest finding, and is kept only without others.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +33,8 @@ def explain_stall(
     workload: Sequence[protocol.Ask] = (),
 ) -> Slices[None]:
     """Add who waits for what, and which inputs the goal lacks. Raises OutOfSteps."""
-    standstill = found.standstill = yield from observe_standstill(replayer, stalled)
+    standstill = yield from observe_standstill(replayer, stalled)
+    found.standstill = standstill
     if found.verdict == "blocked" and not needed:
         found.deadlock = yield from find_deadlock(replayer, standstill)
     repairs = yield from list_repairs(replayer, stalled.last, found.faults, needed)
@@ -48,12 +55,14 @@ def _find_missing_inputs(
     run has not made.
     """
     world = stalled.last.world
-    made = {type(m.action.input) for m in replayer.run.moves if isinstance(m.action, Ask)}
+    submitted_kinds = {
+        type(m.action.input) for m in replayer.run.moves if isinstance(m.action, Ask)
+    }
     asks = [*oracle_corrections(world)]
     asks += [
         Ask(pid, first, tuple(then))
         for pid, first, *then in workload
-        if type(first) not in made and not isinstance(first, Oracle)
+        if type(first) not in submitted_kinds and not isinstance(first, Oracle)
     ]
     asks = [ask for ask in asks if ask.pid not in world.down | world.corrupt]
 

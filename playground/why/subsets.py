@@ -1,4 +1,10 @@
-"""Minimal subsets, by delta debugging."""
+"""Minimal subsets, by delta debugging (Zeller and Hildebrandt 2002).
+
+Items are given by their indices, and a test says whether a subset *suffices*, such as the faults
+with which a replay still fails. The search keeps a subset that suffices, and tries to remove ever
+smaller chunks from it. The result is minimal in that no single item can be removed; a smaller
+subset of other items may exist.
+"""
 
 from __future__ import annotations
 
@@ -8,7 +14,9 @@ from playground.model_checker.traces.chunks import Chunks
 from playground.session.long_run import Slices
 
 SINGLE_TRIES = 12
-"""The number of items up to which they are removed one by one."""
+"""The number of items up to which they are removed one by one, as halving them would save few
+tries.
+"""
 
 Test = Callable[[list[int]], Slices[bool]]
 
@@ -38,6 +46,8 @@ def find_remedies(count: int, suffices: Test) -> Slices[tuple[list[int], bool]]:
     for index in range(count):
         if (yield from suffices([index])):
             alone.append(index)  # noqa: PERF401 - a comprehension cannot yield
-    if alone or count < 2 or not (yield from suffices(list(range(count)))):
+    if alone or count < 2:
         return alone, False
+    if not (yield from suffices(list(range(count)))):
+        return [], False
     return (yield from shrink(count, suffices)), True

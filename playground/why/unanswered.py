@@ -1,4 +1,8 @@
-"""Explains the requests without an answer in a run in which no property has failed."""
+"""Explains the requests without an answer in a run in which no property has failed.
+
+The analyses of a blocked goal are reused, with "these requests are answered" in place of the goal:
+a replay fails if one of them is still open after a fair continuation.
+"""
 
 from __future__ import annotations
 
@@ -10,10 +14,11 @@ from playground.session.requests import ClientRequest, can_be_answered
 from playground.session.session import Session
 from playground.session.waiting import list_unanswered, summarize_unanswered
 from playground.why.analysis import MAX_STEPS
+from playground.why.change import Change
 from playground.why.continuation import continue_fairly
 from playground.why.explanation import Explanation
 from playground.why.faults import find_needed, list_faults
-from playground.why.replay import MAX_REPLAYED_STEPS, Change, OutOfSteps, Replayer, Rerun
+from playground.why.replay import MAX_REPLAYED_STEPS, OutOfSteps, Replayer, Rerun
 from playground.why.rows import EVENT_STYLE, Row, cite, make_heading
 from playground.why.run import RecordedRun, read_run
 from playground.why.stall import explain_stall
@@ -62,6 +67,7 @@ def explain_unanswered(session: Session) -> Slices[list[Row]]:
 
 
 def _replay(replayer: Replayer) -> Slices[list[Row]]:
+    """Return the rows that say which faults keep the requests open, and who waits for what."""
     run = replayer.run
     found = Explanation(_never, "blocked", run.last.step, run, faults=list_faults(run))
     try:
@@ -81,8 +87,11 @@ def _replay(replayer: Replayer) -> Slices[list[Row]]:
 
 
 def _keeps_changing(stalled: Rerun) -> bool:
-    late = stalled.steps[len(stalled.steps) // 2 :] if stalled.repeats else []
-    return any(taken.before.world.nodes != taken.result.state.world.nodes for taken in late)
+    """Check whether nodes still change in the second half of a continuation that never ends."""
+    if not stalled.repeats:
+        return False
+    second_half = stalled.steps[len(stalled.steps) // 2 :]
+    return any(each.before.world.nodes != each.result.state.world.nodes for each in second_half)
 
 
 def _list_open(requests: Iterable[ClientRequest]) -> set[tuple[Pid, Input]]:

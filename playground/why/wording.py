@@ -10,7 +10,7 @@ from playground.protocol.events import Crashed
 from playground.text.english import add_full_stop, format_count, join_words
 from playground.text.property_names import name_in_sentence, quote_title
 from playground.why import phrases
-from playground.why.cycles import Preemption
+from playground.why.cycles import Gain, Preemption
 from playground.why.facts import Fact, list_changes
 from playground.why.faults import Fault
 from playground.why.known_bug import Decisive
@@ -40,6 +40,13 @@ if TYPE_CHECKING:
     from playground.why.explanation import Explanation
 
 
+LABEL_COLUMNS = 9
+"""The width of the label before a rule's code. The longest is "original"."""
+
+CODE_INDENT = 4
+"""The further indentation of a line of code that is wrapped."""
+
+
 def describe_no_failure(name: str | None) -> str:
     """Say that there is nothing to explain, about this property or about any."""
     if name:
@@ -49,8 +56,8 @@ def describe_no_failure(name: str | None) -> str:
 
 def describe_verdict(found: Explanation, style: Style) -> Iterator[Row]:
     phrase = _state_failure(found, style)
-    telling = found.message not in ("", found.failed.name)
-    message = add_full_stop(f": {found.message}") if telling else "."
+    has_message = found.message not in ("", found.failed.name)
+    message = add_full_stop(f": {found.message}") if has_message else "."
     yield make_row((phrase, "bad"), message, step=found.step)
     if found.blame and (not found.blame.bug or found.blame.lost):
         yield make_row((found.blame.sentence(), "dim"))
@@ -114,19 +121,28 @@ def _describe_replays(found: Explanation, moves: dict[int, Move], style: Style) 
 def _describe_facts(
     facts: list[Fact], replies: list[Replies], moves: dict[int, Move], style: Style
 ) -> Iterator[Row]:
+    """Yield a row for the facts of each step and node, with the event that led to them."""
     groups: dict[tuple[int, str], list[Fact]] = {}
     for fact in facts:
         groups.setdefault((fact.step, fact.pid), []).append(fact)
+    replies_by_step = {each.step: each for each in replies}
     rows = []
     for (step, pid), same in groups.items():
-        own = any(f.kind in ("down", "clock") or isinstance(f.value, Input | Crashed) for f in same)
-        cause = f" ({phrases.describe_cause(moves[step], pid)})" if step and not own else ""
-        for each in (each for each in replies if each.step == step):
-            cause = f" ({phrases.describe_replies(each.messages, pid, each.finished)})"
+        cause = ""
+        if step in replies_by_step:
+            replied = replies_by_step[step]
+            cause = f" ({phrases.describe_replies(replied.messages, pid, replied.finished)})"
+        elif step and not any(map(_is_own_cause, same)):
+            cause = f" ({phrases.describe_cause(moves[step], pid)})"
         rows.append(cite(step, phrases.describe_facts(same, style.values), (cause, "dim")))
     if rows:
         yield make_heading("The facts that clash:" if len(facts) > 1 else "The fact behind it:")
         yield from limit_rows(rows, MAX_FACTS, style.unit)
+
+
+def _is_own_cause(fact: Fact) -> bool:
+    """Check whether a fact is the event of its step, so that no cause needs to be named."""
+    return fact.kind in ("down", "clock") or isinstance(fact.value, Input | Crashed)
 
 
 def _describe_cycle(cycle: list[Move], preemptions: list[Preemption], unit: str) -> Iterator[Row]:
@@ -139,7 +155,7 @@ def _describe_cycle(cycle: list[Move], preemptions: list[Preemption], unit: str)
         how = phrases.describe_attempt(each.move) + phrases.describe_answers(each.turned)
         yield cite(each.move.step, (f"{each.pid} preempts {each.victim}", "warn"), f": {how}")
     if preemptions:
-        gain = join_words(sorted({each.gain for each in preemptions}), "or")
+        gain = join_words(sorted({_describe_gain(each.gain) for each in preemptions}), "or")
         proof = f"Without the preempting {unit} and later attempts, the preempted node {gain}."
         yield cite(None, (proof, "dim"))
         return
@@ -150,7 +166,12 @@ def _describe_cycle(cycle: list[Move], preemptions: list[Preemption], unit: str)
         yield cite(None, f"the nodes keep sending {kinds}")
 
 
+def _describe_gain(gain: Gain) -> str:
+    return "reaches the goal" if gain.kind is None else f"goes on to send {gain.kind}"
+
+
 def _describe_faults(found: Explanation, style: Style) -> Iterator[Row]:
+    """Say that the run has no faults, that it needs none of them, or which ones it needs."""
     needed = found.needed
     total = len(found.faults)
     if not total and not found.decisive and not found.stale:
@@ -164,13 +185,18 @@ def _describe_faults(found: Explanation, style: Style) -> Iterator[Row]:
         faults = "its one fault" if total == 1 else f"its {total} faults"
         yield make_heading(f"This schedule needs no fault: {still} even without {faults}.")
     elif needed:
-        everything = {1: "its one fault", 2: "both of its faults"}.get(total, f"all {total} faults")
-        share = everything if len(needed) == total else f"{len(needed)} of its {total} faults"
-        yield make_heading(f"This schedule needs {share}:")
+        yield make_heading(f"This schedule needs {_name_share(len(needed), total)}:")
         yield from limit_rows([*_group_faults(needed, style.unit)], MAX_FAULTS, style.unit)
 
 
+def _name_share(needed: int, total: int) -> str:
+    if needed != total:
+        return f"{needed} of its {total} faults"
+    return {1: "its one fault", 2: "both of its faults"}.get(total, f"all {total} faults")
+
+
 def _group_faults(faults: list[Fault], unit: str) -> Iterator[Row]:
+    """Yield a row for each fault. Like faults on one sender's messages of one kind share a row."""
     groups: dict[object, list[Fault]] = {}
     for fault in faults:
         envelope = phrases.find_envelope(fault)
@@ -186,7 +212,9 @@ def _group_faults(faults: list[Fault], unit: str) -> Iterator[Row]:
 def _describe_bug(
     found: Explanation, bug: Decisive, moves: dict[int, Move], style: Style
 ) -> Iterator[Row]:
-    code, noun = ("original", "change") if bug.is_change else ("correct", "bug")
+    """Say where the correct code avoids the failure, what it does there, and how its rule reads."""
+    code = "original" if bug.is_change else "correct"
+    noun = "change" if bug.is_change else "bug"
     if bug.error:
         yield make_heading(
             f"The {code} code cannot follow this schedule: {add_full_stop(bug.error)}"
@@ -206,27 +234,30 @@ def _describe_bug(
         yield make_heading(f"The decisive {style.unit}, where the {code} code {remedy}:")
         what = phrases.describe_move(moves[first]) if first else "the nodes start"
         yield cite(first, what, (_describe_other_steps(bug, found.step, style.unit), "dim"))
-    compared = (
-        phrases.compare_results(*bug.results, found.facts, style.contrasts) if bug.results else ()
-    )
-    if differences := [*compared]:
-        more = "; …" if len(differences) > MAX_DIFFERENCES else ""
-        yield cite(None, f"with the {noun}, ", "; ".join(differences[:MAX_DIFFERENCES]), more)
+    if bug.results:
+        differences = [*phrases.compare_results(*bug.results, found.facts, style.contrasts)]
+        if differences:
+            more = "; …" if len(differences) > MAX_DIFFERENCES else ""
+            yield cite(None, f"with the {noun}, ", "; ".join(differences[:MAX_DIFFERENCES]), more)
     if bug.rule:
         yield from _describe_rule(bug.rule, noun, code)
 
 
 def _describe_other_steps(bug: Decisive, last: int, unit: str) -> str:
+    """Name the decisive steps after the first, as in " (or at step 7, or after this run)"."""
     if bug.needs == "later":
         return " (and from then on)"
     conjunction = "and" if bug.needs == "all" else "or"
-    steps = [step for step in bug.steps[1:] if step <= last]
-    places = [f"at {name_steps(steps, conjunction, unit)}"] if steps else []
-    places += ["after this run"] if bug.steps[-1] > last else []
-    return f" ({conjunction} {f', {conjunction} '.join(places)})" if places else ""
+    places = []
+    if steps := [step for step in bug.steps[1:] if step <= last]:
+        places.append(f"{conjunction} at {name_steps(steps, conjunction, unit)}")
+    if bug.steps[-1] > last:
+        places.append(f"{conjunction} after this run")
+    return f" ({', '.join(places)})" if places else ""
 
 
 def _describe_rule(rule: Rule, wrong: str, right: str) -> Iterator[Row]:
+    """Show where the two versions of a rule differ, under the labels `wrong` and `right`."""
     places = ", ".join(version.place for version in (rule.wrong, rule.right) if version)
     name = (rule.right or rule.wrong).name
     yield cite(None, f"the {'field' if rule.is_field else 'rule'} {name} ", (f"({places})", "dim"))
@@ -236,8 +267,9 @@ def _describe_rule(rule: Rule, wrong: str, right: str) -> Iterator[Row]:
         if len(shown) > MAX_CODE_LINES + 1:
             shown[MAX_CODE_LINES:] = [(f"… {len(lines) - MAX_CODE_LINES} more lines", "dim")]
         for number, cell in enumerate(shown or [("(no such code)", "dim")]):
-            head = " " * MARGIN + f"{'' if number else label:<9}"
-            yield make_row((head, tag), cell, indent=len(head) + 4)
+            shown_label = label if number == 0 else ""
+            head = " " * MARGIN + shown_label.ljust(LABEL_COLUMNS)
+            yield make_row((head, tag), cell, indent=len(head) + CODE_INDENT)
 
 
 def _describe_loss(lost: LostState) -> Row:

@@ -266,10 +266,10 @@ class _RunChecker(Checker):
             if isinstance(start.action, Fire | Ask) and start.action.pid == preemption.victim
             if not 0 <= event.step < preemption.move.step
         ]
-        if "goal" in preemption.gain:
+        if preemption.gain.kind is None:
             return any(self.failed(e.after.world) and not self.failed(e.before.world) for e in own)
         sent = (m for e in own for m in e.result.step.sent if m.src == preemption.victim)
-        return preemption.gain.split()[-1] in {type(m.message).__name__ for m in sent}
+        return preemption.gain.kind in {type(m.message).__name__ for m in sent}
 
 
 def _is_delivery(action: Any) -> bool:

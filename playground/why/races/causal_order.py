@@ -1,4 +1,10 @@
-"""The happened-before relation on the moves of a recorded run, which are given by index."""
+"""The happened-before relation (Lamport 1978) on the moves of a recorded run, given by index.
+
+A move happens before the next move of the same node, and before a move that acts on a message
+which it sent. One pass over the run computes each move's *past*: the union of the pasts of those
+two predecessors, and the move itself. With each earlier move goes its number of *hops*, the most
+messages on any path from it, by which the ranking tells a short path from a long one.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +29,7 @@ class CausalOrder:
         self.arrival: dict[Origin, int] = {}
         self.loss: dict[Origin, int] = {}
         self._hops: dict[int, dict[int, int]] = {}
-        latest: dict[Pid | None, int] = {}
+        latest: dict[Pid | None, int] = {}  # the last move of each node so far
         for key, flight in run.moves[first].before.flights.items():
             self.sent[run.origins[key]] = flight.envelope
         for index in self.indices:
@@ -70,7 +76,7 @@ class CausalOrder:
         younger = (
             index
             for other, index in self.arrival.items()
-            if other.route[:2] == message.route[:2] and other.move > message.move
+            if other.route.link == message.route.link and other.move > message.move
         )
         return next((index for index in younger if index <= last), None)
 

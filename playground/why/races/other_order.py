@@ -1,22 +1,32 @@
-"""A replay in the other order of a race: what a node does differently, and how to play it."""
+"""A replay in the other order of a race: what a node does differently, and how to play it.
+
+In the run, a *late* message arrives after a move, its *rival*, or never. In the other order it
+arrives just before the rival. To tell the reader what that changes, one node is compared between
+the run and the replay, first at the two racing moves and then ever further from them. The first
+difference is reported: in what the node sends or outputs, in its fields, or in the order of its
+effects.
+
+The replay is also written as commands. They are offered only if a copy of the session, after
+executing them, is in the same world as the replay.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from copy import copy
 from itertools import product, takewhile
 from typing import Any, NamedTuple
 
 from playground.core import Crash, Elapse, Envelope, Fire, Tick
 from playground.protocol import Message, Output, Pid
 from playground.protocol.events import Emit, Send
-from playground.session.events import spell
 from playground.session.session import Session
+from playground.session.spelling import spell
 from playground.session.transitions import is_choice
 from playground.text.errors import BadInput
+from playground.why.change import Flip
 from playground.why.facts import Variable, list_changes
-from playground.why.replay import Flip, Rerun
-from playground.why.run import Move, Taken
+from playground.why.replay import Rerun
+from playground.why.run import Move, ReplayedStep, copy_session
 
 
 class Effect(NamedTuple):
@@ -27,6 +37,8 @@ class Effect(NamedTuple):
 
 
 class Contrast(NamedTuple):
+    """A variable's value in the `other` order, and its `actual` value in the run."""
+
     variable: Variable
     other: Any
     actual: Any
@@ -64,7 +76,7 @@ class OtherOrder(NamedTuple):
     blocked: bool
 
     @property
-    def hastened(self) -> list[Taken]:
+    def hastened(self) -> list[ReplayedStep]:
         """The steps that are taken ahead of the rival."""
         rival = self.flip.before
         at_rival = (taken for taken in self.outcome.steps if taken.move == rival)
@@ -72,13 +84,16 @@ class OtherOrder(NamedTuple):
 
     @property
     def arrived(self) -> list[Envelope]:
+        """The messages that are delivered ahead of the rival."""
         return [taken.delivered for taken in self.hastened if taken.delivered]
 
     @property
     def followed(self) -> list[Envelope]:
         """The messages that follow from the late ones, and arrive ahead of the rival too."""
+        if not self.flip.relayed:
+            return []
         sent = {envelope for taken in self.hastened for envelope in taken.result.step.sent}
-        return [envelope for envelope in self.arrived if self.flip.relayed and envelope in sent]
+        return [envelope for envelope in self.arrived if envelope in sent]
 
     def has_arrived(self, sent: Envelope) -> bool:
         """Check that a message is ahead of the rival, with the contents that it has in the run."""
@@ -109,10 +124,10 @@ class OtherOrder(NamedTuple):
 
         return next(filter(None, list_differences()), None)
 
-    def _list_shown(self, end: int) -> list[Taken]:
+    def _list_shown(self, end: int) -> list[ReplayedStep]:
         """Return the steps worth watching: no timeouts after the schedule, unless for the goal."""
 
-        def is_shown(taken: Taken) -> bool:
+        def is_shown(taken: ReplayedStep) -> bool:
             is_idle = isinstance(taken.action, Fire | Tick | Elapse) and not is_choice(taken.action)
             return self.blocked or taken.move < end or not is_idle
 
@@ -122,10 +137,7 @@ class OtherOrder(NamedTuple):
         """Return the replay as commands, or None unless a session that runs them ends alike."""
         steps = self._list_shown(end)
         script = Script(steps[0].before.step, tuple(_spell_steps(steps)))
-        other = copy(session)
-        other.history = session.history.alone()
-        other.listeners = []
-        other.transcript = []
+        other = copy_session(session)
         other.history.go(script.first)
         try:
             for command in script.commands:
@@ -143,7 +155,12 @@ class _Sides:
     """
 
     def __init__(
-        self, moves: Sequence[Move], shown: list[Taken], steps: list[Taken], rival: int, pid: Pid
+        self,
+        moves: Sequence[Move],
+        shown: list[ReplayedStep],
+        steps: list[ReplayedStep],
+        rival: int,
+        pid: Pid,
     ) -> None:
         self._moves = moves
         self._rival = rival
@@ -153,41 +170,59 @@ class _Sides:
         self._in_run = {*_list_effects(moves[rival:], pid)}
         self._in_replay = {*_list_effects([t for t in steps if t.move >= rival], pid)}
 
-    def compare_effects(self, old: Sequence[Move], new: Sequence[Taken]) -> Difference | None:
+    def compare_effects(
+        self, old: Sequence[Move], new: Sequence[ReplayedStep]
+    ) -> Difference | None:
+        """Find the effects of some moves of the run, or steps of the replay, that only one has."""
         gained = dict.fromkeys(e for e in _list_effects(new, self._pid) if e not in self._in_run)
         spared = dict.fromkeys(e for e in _list_effects(old, self._pid) if e not in self._in_replay)
         return Difference(self._pid, (*gained,), (*spared,)) if gained or spared else None
 
     def compare_move(self, index: int) -> Difference | None:
+        """Compare the effects of a move with those of the step that repeats it, if any."""
         return self.compare_effects([self._moves[index]], self._list_repeats(index))
 
     def compare_order(self, arrival: int) -> Difference | None:
         """Find what a node that merely passes the two messages on does in another order."""
         actual = [*_list_effects(self._moves[self._rival :], self._pid)]
         other = [*_list_effects(self.shown, self._pid)]
-        racing = ([self._moves[index]] for index in (arrival, self._rival))
-        for pair in product(*(_list_effects(moves, self._pid) for moves in racing)):
-            if _is_ordered(other, *pair) and _is_ordered(actual, *reversed(pair)):
-                return Difference(self._pid, order=pair)
+        of_arrival = _list_effects([self._moves[arrival]], self._pid)
+        of_rival = _list_effects([self._moves[self._rival]], self._pid)
+        for first, second in product(of_arrival, of_rival):
+            if _is_ordered(other, first, second) and _is_ordered(actual, second, first):
+                return Difference(self._pid, order=(first, second))
         return None
 
-    def _list_repeats(self, index: int) -> list[Taken]:
+    def _list_repeats(self, index: int) -> list[ReplayedStep]:
         return [self._repeated[index]] if index in self._repeated else []
 
     def compare_fields(self, index: int) -> Difference | None:
         """Compare the node after a move. The variables that the rival sets come first."""
         move = self._moves[index]
-        reached = [taken for taken in self.shown if taken.move <= index][-1].result.state
-        changes = list_changes(reached.world, move.after.world)
-        fields = [Contrast(*change) for change in changes if change[0].pid == self._pid]
-        rivals: list[Move | Taken] = [self._moves[self._rival], *self._list_repeats(self._rival)]
-        worlds = ((step.before.world, step.result.state.world) for step in rivals)
-        touched = {variable for pair in worlds for variable, _, _ in list_changes(*pair)}
-        fields.sort(key=lambda contrast: contrast.variable not in touched)
+        steps_so_far = [taken for taken in self.shown if taken.move <= index]
+        replayed = steps_so_far[-1].result.state.world
+        fields = [
+            Contrast(variable, other, actual)
+            for variable, other, actual in list_changes(replayed, move.after.world)
+            if variable.pid == self._pid
+        ]
+        set_by_rival = self._list_set_by_rival()
+        fields.sort(key=lambda contrast: contrast.variable not in set_by_rival)
         return Difference(self._pid, fields=tuple(fields), step=move.step) if fields else None
 
+    def _list_set_by_rival(self) -> set[Variable]:
+        """Return the variables that the rival changes, in the run or in the replay."""
+        steps: list[Move | ReplayedStep] = [self._moves[self._rival]]
+        steps += self._list_repeats(self._rival)
+        return {
+            variable
+            for step in steps
+            for variable, _, _ in list_changes(step.before.world, step.result.state.world)
+        }
 
-def _list_effects(steps: Sequence[Move | Taken], pid: Pid) -> Iterator[Effect]:
+
+def _list_effects(steps: Sequence[Move | ReplayedStep], pid: Pid) -> Iterator[Effect]:
+    """Yield a node's outputs, and its messages to other nodes."""
     handled = (each for step in steps for each in step.result.step.node_steps if each.pid == pid)
     for effect in (effect for each in handled for effect in each.effects):
         if isinstance(effect, Emit):
@@ -200,14 +235,16 @@ def _is_ordered(effects: list[Effect], first: Effect, second: Effect) -> bool:
     return first in effects and second in effects and effects.index(first) < effects.index(second)
 
 
-def _spell_steps(steps: Sequence[Taken]) -> Iterator[str]:
+def _spell_steps(steps: Sequence[ReplayedStep]) -> Iterator[str]:
     """Yield a command for each step. A crash point is written after the step that it interrupts."""
-    armed: dict[Pid, str] = {}
+    armed: dict[Pid, str] = {}  # the commands of crash points that have not been reached
     for taken in steps:
         command = spell(taken.before, taken.action)
         if isinstance(taken.action, Crash) and taken.action.after is not None:
             armed[taken.action.pid] = command
             continue
         yield command
-        yield from (armed.pop(pid) for pid in [*armed] if pid in taken.result.state.world.down)
+        for pid in list(armed):
+            if pid in taken.result.state.world.down:
+                yield armed.pop(pid)
     yield from armed.values()

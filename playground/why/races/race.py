@@ -1,4 +1,8 @@
-"""A confirmed race, as the reader is told about it."""
+"""A confirmed race, as it is presented: with step numbers instead of indices of moves.
+
+A race is a late message and its rival, the move that it had to precede. `search` confirms it with a
+replay in the other order, and this module reads from that replay what the reader needs.
+"""
 
 from __future__ import annotations
 
@@ -64,18 +68,20 @@ def read_race(session: Session, order: CausalOrder, other: OtherOrder, end: int)
     node = find_node(rival) or message.route.dst
     arrival = None if flip.relayed else order.arrival.get(message)
     difference = other.compare(order.moves, end, node, arrival)
-    script = difference and other.write_script(session, end)
-    if difference is None or script is None:
+    if difference is None:
+        return None
+    script = other.write_script(session, end)
+    if script is None:
         return None
     overtaker = order.find_overtaker(message, flip.before)
     return Race(
-        tuple(_read_late(order, each, end) for each in flip.messages),
-        rival,
-        tuple(e for e in other.followed if e.dst == node),
-        None if overtaker is None else order.moves[overtaker],
-        _find_meanwhile(order, message, flip.before),
-        difference,
-        script,
+        late=tuple(_read_late(order, each, end) for each in flip.messages),
+        rival=rival,
+        answers=tuple(e for e in other.followed if e.dst == node),
+        overtaker=None if overtaker is None else order.moves[overtaker],
+        meanwhile=_find_meanwhile(order, message, flip.before),
+        difference=difference,
+        script=script,
     )
 
 
@@ -100,7 +106,7 @@ def _find_meanwhile(order: CausalOrder, message: Origin, rival: int) -> Move | N
     past = order.past(rival)
     for index in range(message.move + 1, min(rival, order.loss.get(message, rival))):
         move = order.moves[index]
-        if isinstance(move.action, Crash) and move.action.pid in message.route[:2]:
+        if isinstance(move.action, Crash) and move.action.pid in message.route.link:
             return move
         if index in past and (is_timeout(move) or find_suspect(move)):
             return move

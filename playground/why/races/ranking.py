@@ -1,8 +1,13 @@
 """Lists the races of a run, the most telling first.
 
-A race is a message and a move that it could have preceded, its rival. A minimal counterexample
+A race is a message and a move that it could have preceded, its *rival*. A minimal counterexample
 needs every one of its steps, so several races may each avoid the failure in their other order. The
-ranking prefers the order that an author least expects.
+ranking prefers the order that an author least expects. Above all, that is a message which was
+*overtaken*: p sends to q and then to r, r forwards to q, and r's message arrives first.
+
+Ranks compare field by field, and the highest wins. They only decide which candidates are tried, and
+in which order. Whether a race is real is decided by a replay (see `search`), so a poor rank can
+make an explanation less helpful, but never false.
 """
 
 from __future__ import annotations
@@ -66,6 +71,7 @@ class Clues(NamedTuple):
 
 
 def list_candidates(order: CausalOrder, rivals: range, clues: Clues) -> list[Candidate]:
+    """Return the races with a move in `rivals`, the best first, and on a tie the latest first."""
     ranker = _Ranker(order, rivals, clues)
     candidates = []
     for rival in rivals:
@@ -106,9 +112,10 @@ def _list_racing(order: CausalOrder, rival: int) -> Iterator[Origin]:
     if move.before.world.crash_points or move.after.world.crash_points:
         return
     for message, envelope in order.sent.items():
-        is_copy = envelope == move.delivered
-        if not is_copy and _may_affect(order, message, rival):
-            yield from [message] if could_precede(order, message, rival) else []
+        if envelope == move.delivered:  # swapping equal messages changes nothing
+            continue
+        if _may_affect(order, message, rival) and could_precede(order, message, rival):
+            yield message
 
 
 def _may_affect(order: CausalOrder, message: Origin, rival: int) -> bool:
@@ -122,47 +129,53 @@ def _may_affect(order: CausalOrder, message: Origin, rival: int) -> bool:
     if is_timeout(move) or find_suspect(move) or isinstance(move.action, Elapse):
         return True
     # If the message arrives in the run, then those that follow from it are candidates themselves.
-    is_fellow = message.move in order.trace_back(move.message)
-    return node is not None and message not in order.arrival and not is_fellow
+    if node is None or message in order.arrival:
+        return False
+    # Messages of one broadcast, and the replies to them, are meant to arrive in any order.
+    return message.move not in order.trace_back(move.message)
 
 
 class _Ranker:
     def __init__(self, order: CausalOrder, rivals: range, clues: Clues) -> None:
         self._order = order
         moves = order.moves
+        # The needed faults that explain the failure in another way than by a race.
         self._faults = [fault for fault in clues.needed if fault.kind not in DELAYS]
         self._decisive = {index for index in rivals if moves[index].step in clues.decisive}
         self._has_bug = bool(clues.decisive)
         self._end = rivals.stop
 
     def adds_to_clues(self, rank: Rank) -> bool:
-        """A known bug or a fault explains the run, unless a message was plainly late as well."""
+        """Check whether a race is worth naming. If a known bug or a fault explains the run, it must
+        involve that, or have a message that was plainly late.
+        """
         if self._has_bug:
             return rank.at_fault or rank.on_link
         return rank.at_fault or rank.overtaken or not self._faults
 
     def rank(self, message: Origin, rival: int) -> Rank:
         order = self._order
-        move = self._order.moves[rival]
+        move = order.moves[rival]
         direct = find_node(move) in (message.route.dst, None)
-        causes = (order.moves[index] for index in order.past(message.move) if index > rival)
-        under_way = not any(map(is_timeout, causes))
+        later_causes = (order.moves[index] for index in order.past(message.move) if index > rival)
+        under_way = not any(map(is_timeout, later_causes))
         overtaken = under_way and direct and _is_overtaken(order, message, rival)
-        racing = {rival, order.arrival.get(message)}
-        if self._has_bug:
-            at_fault = not self._decisive.isdisjoint(racing)
-        else:
-            at_fault = any(_is_involved(order, fault, message, rival) for fault in self._faults)
+        rival_began = move.message.move if move.message else rival
         return Rank(
             under_way=under_way,
             overtaken=overtaken,
             on_link=overtaken and order.find_overtaker(message, rival) is not None,
-            at_fault=at_fault,
+            at_fault=self._is_at_fault(message, rival),
             direct=direct,
-            older=message.move < (move.message.move if move.message else rival),
+            older=message.move < rival_began,
             arrives=order.arrival.get(message, self._end) < self._end,
             delay=rival - message.move,
         )
+
+    def _is_at_fault(self, message: Origin, rival: int) -> bool:
+        if self._has_bug:
+            return rival in self._decisive or self._order.arrival.get(message) in self._decisive
+        return any(_is_involved(self._order, fault, message, rival) for fault in self._faults)
 
 
 def _is_overtaken(order: CausalOrder, message: Origin, rival: int) -> bool:
@@ -184,4 +197,4 @@ def _is_involved(order: CausalOrder, fault: Fault, message: Origin, rival: int) 
     suspect = find_suspect(fault.move)
     if suspect is None or fault.position > rival:
         return False
-    return suspect in message.route[:2] or fault.position in order.past(rival)
+    return suspect in message.route.link or fault.position in order.past(rival)

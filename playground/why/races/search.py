@@ -1,8 +1,14 @@
-"""Finds a race that a failing schedule needs: a message that came late or never, and the step that
-it had to precede.
+"""Finds a race that a failing schedule needs: a message that came late or never, and its *rival*,
+the move that it had to precede.
 
-The candidates are tried in the order of `ranking`. One is confirmed if the replay in the other
-order keeps the assumptions that the run keeps, avoids the failure, and breaks no other promise.
+The candidates come from `ranking`. Each is *flipped*: the run is replayed with the message just
+before the rival. One message is often not enough, as when a quorum is needed, so a flip may take
+*companions* along, which are then removed as far as possible. A *relayed* flip also delivers the
+messages that follow from the late one, such as the reply that a timeout has beaten.
+
+A race is reported only if it is confirmed: its replay keeps the assumptions that the run keeps,
+avoids the failure, and violates no other promise. The limits below trade finding a race against the
+time that `why` takes, and cannot make it report a wrong one.
 """
 
 from __future__ import annotations
@@ -12,11 +18,12 @@ from collections.abc import Iterator
 from playground.core import Crash
 from playground.session.long_run import Slices
 from playground.session.session import Session
+from playground.why.change import Change, Flip
 from playground.why.races.causal_order import CausalOrder, find_node
 from playground.why.races.other_order import OtherOrder
 from playground.why.races.race import Race, read_race
 from playground.why.races.ranking import Candidate, Clues, could_precede, list_candidates
-from playground.why.replay import Change, Flip, Replayer
+from playground.why.replay import Replayer
 from playground.why.run import Origin, add_deliveries
 
 MAX_RIVALS = 200
@@ -29,8 +36,10 @@ MAX_ADDED_DELIVERIES = 30
 """How far a blocked run is continued, since it may end before the late message is even sent."""
 
 MAX_COMPANIONS = 8
+"""The most messages that are flipped along with one. Each costs a replay to see if it is needed."""
+
 MAX_LATE = 4
-"""How many other messages are tried along with one, and how many in all a race may need."""
+"""The most messages that a race may need. More are too many to name in one sentence."""
 
 ATTACKS = frozenset({"forge", "edit", "replay", "corrupt"})
 """The faults of an attacker, who also chooses the order."""
@@ -44,20 +53,25 @@ def find_race(session: Session, replayer: Replayer, clues: Clues) -> Slices[Race
     candidates = search.list_candidates(clues)
     if not candidates or not (yield from search.fails_unchanged()):
         return None
-    if (yield from search.fails_promptly()):
+    if (yield from search.fails_promptly()):  # then no delay is to blame, at most a longer path
         candidates = [each for each in candidates if search.is_triangle(each)]
-    overtaken = [each for each in candidates if each.rank.overtaken]
-    others = [each for each in candidates if not each.rank.overtaken]
-    round_trips = [each._replace(relayed=True) for each in candidates if not each.relayed]
-    round_trips = [each for each in round_trips if not search.only_escapes_a_fault(each)]
-    for group in (overtaken, others, round_trips):
+    for group in _group_candidates(search, candidates):
         if race := (yield from _find_best(search, group)):
             return race
     return None
 
 
+def _group_candidates(search: _RaceSearch, candidates: list[Candidate]) -> list[list[Candidate]]:
+    """Return the overtaken messages, then the others, and then the direct ones again as relayed."""
+    overtaken = [each for each in candidates if each.rank.overtaken]
+    others = [each for each in candidates if not each.rank.overtaken]
+    relayed = [each._replace(relayed=True) for each in candidates if not each.relayed]
+    round_trips = [each for each in relayed if not search.only_escapes_a_fault(each)]
+    return [overtaken, others, round_trips]
+
+
 def _find_best(search: _RaceSearch, candidates: list[Candidate]) -> Slices[Race | None]:
-    """Return the first race that is clear, or else the first."""
+    """Return the first confirmed race that is clear (see `is_clear`), or else the first of all."""
     unclear = None
     for candidate in candidates:
         if other := (yield from search.confirm(candidate)):
@@ -68,6 +82,8 @@ def _find_best(search: _RaceSearch, candidates: list[Candidate]) -> Slices[Race 
 
 
 class _RaceSearch:
+    """Replays the flips of one run, each at most once."""
+
     def __init__(self, session: Session, replayer: Replayer) -> None:
         run = replayer.run
         failed = replayer.property
@@ -78,7 +94,8 @@ class _RaceSearch:
         self._broken = {b.property for b in session.state.broken if b.step <= run.last.step}
         self._breached = {each.breach.assumption for each in run.last.outside}
         self._others = [p for p in session.properties if p.name != failed.name]
-        run = add_deliveries(run, MAX_ADDED_DELIVERIES) if blocked else run
+        if blocked:
+            run = add_deliveries(run, MAX_ADDED_DELIVERIES)
         self._order = CausalOrder(run, self._rivals.start)
         self._replayer = Replayer(run, failed, blocked, self._others)
         self._replayer.spent = replayer.spent
@@ -90,8 +107,8 @@ class _RaceSearch:
         return [each for each in candidates if not self.only_escapes_a_fault(each)]
 
     def only_escapes_a_fault(self, candidate: Candidate) -> bool:
-        """It is no news that a goal is reached without a loss, or that all goes well if the nodes
-        get further before a crash.
+        """Check whether a flip would only show the obvious: that a goal is reached without a loss,
+        or that all goes well if the nodes get further before a crash.
         """
         if isinstance(self._order.moves[candidate.rival].action, Crash):
             return self._blocked or candidate.relayed or candidate.message.move > candidate.rival
@@ -104,7 +121,8 @@ class _RaceSearch:
     def fails_promptly(self) -> Slices[bool]:
         """Check whether the run also fails if every message arrives at once, the oldest first."""
         drops = frozenset(() if self._blocked else self._order.loss.values())
-        return (yield from self._replayer.replay(Change(drops, prompt=self._rivals.start))).fails
+        outcome = yield from self._replayer.replay(Change(drops, prompt=self._rivals.start))
+        return outcome.fails
 
     def is_triangle(self, candidate: Candidate) -> bool:
         """Check whether two messages to one node follow from one move, by different paths.
@@ -121,35 +139,52 @@ class _RaceSearch:
         """Flip a message alone or, failing that, with as few others as will do."""
         if self._replayer.spent > self._limit:
             return None
-        for others in self._list_companions(candidate):
-            if other := (yield from self._try(candidate, (candidate.message, *others))):
-                other = yield from self._shrink(candidate, other)
-                rest = other.flip.messages[1:]
-                if len(rest) >= MAX_LATE or (rest and (yield from self._try(candidate, rest))):
-                    return None  # too many to tell, or the others will do and have their own turn
-                return other if self._counts(candidate, other) else None
+        for companions in self._list_companions(candidate):
+            other = yield from self._try(candidate, (candidate.message, *companions))
+            if other is None:
+                continue
+            other = yield from self._shrink(candidate, other)
+            if len(other.flip.messages) > MAX_LATE:
+                return None
+            needed = other.flip.messages[1:]
+            if needed and (yield from self._try(candidate, needed)):
+                return None  # the companions will do alone, and are candidates themselves
+            return other if self._is_heeded(candidate, other) else None
         return None
 
     def _list_companions(self, candidate: Candidate) -> Iterator[list[Origin]]:
         """Yield no message, then the rest of its broadcast, of its kind, and for its receiver."""
         yield []
         message = candidate.message
-        rival = candidate.rival
-        sent = (m for m in self._order.sent if m.move <= max(rival - 1, message.move))
-        others = [m for m in sent if m != message and could_precede(self._order, m, rival)]
-        alike = [other for other in others if other.route.kind == message.route.kind]
-        groups = [[other for other in alike if other.move == message.move], alike]
+        others = self._list_others_in_time(message, candidate.rival)
+        same_kind = [other for other in others if other.route.kind == message.route.kind]
+        same_broadcast = [other for other in same_kind if other.move == message.move]
+        groups = [same_broadcast, same_kind]
         if candidate.rank.overtaken:
             groups.append([other for other in others if other.route.dst == message.route.dst])
         yield from (group for group in groups if len(group) <= MAX_COMPANIONS)
 
+    def _list_others_in_time(self, message: Origin, rival: int) -> list[Origin]:
+        """Return the other messages that could precede the rival, and are sent before it or no
+        later than this one.
+        """
+        latest = max(rival - 1, message.move)
+        return [
+            other
+            for other in self._order.sent
+            if other.move <= latest and other != message
+            if could_precede(self._order, other, rival)
+        ]
+
     def _shrink(self, candidate: Candidate, other: OtherOrder) -> Slices[OtherOrder]:
+        """Leave out each companion without which the flip still avoids the failure."""
         for companion in other.flip.messages[1:]:
             fewer = tuple(each for each in other.flip.messages if each != companion)
             other = (yield from self._try(candidate, fewer)) or other
         return other
 
     def _try(self, candidate: Candidate, messages: tuple[Origin, ...]) -> Slices[OtherOrder | None]:
+        """Replay with these messages before the rival. Return None unless that confirms a race."""
         order = self._order
         rival = candidate.rival
         causes = {index for m in messages for index in order.past(m.move) if index > rival}
@@ -165,16 +200,14 @@ class _RaceSearch:
         outcome = other.outcome
         if outcome.fails or outcome.error:
             return False
-        return (
-            all(other.has_arrived(self._order.sent[message]) for message in other.flip.messages)
-            and all(b.property in self._broken for b in outcome.last.broken if b.bug)
-            and all(each.breach.assumption in self._breached for each in outcome.last.outside)
-        )
+        have_arrived = all(other.has_arrived(self._order.sent[m]) for m in other.flip.messages)
+        has_new_bug = any(b.bug and b.property not in self._broken for b in outcome.last.broken)
+        breached = {each.breach.assumption for each in outcome.last.outside}
+        return have_arrived and not has_new_bug and breached <= self._breached
 
-    def _counts(self, candidate: Candidate, other: OtherOrder) -> bool:
-        """Reject an order in which a message only comes so early that it is ignored.
-
-        That a stale message is ignored if it comes in time is to the point, though.
+    def _is_heeded(self, candidate: Candidate, other: OtherOrder) -> bool:
+        """Check that the rival's node acts on the message, which may come so early that it is
+        ignored. A stale message is exempt: that it is ignored if it comes in time is the point.
         """
         node = find_node(self._order.moves[candidate.rival]) or candidate.message.route.dst
         steps = [t for t in other.hastened if t.delivered and t.delivered.dst == node]

@@ -39,9 +39,7 @@ def _describe_move(move: Move) -> str:
 
 def _name_messages(envelopes: Sequence[Envelope]) -> str:
     """Name messages of one kind."""
-    message = envelopes[0].message
-    alike = all(envelope.message == message for envelope in envelopes)
-    what = format_value(message) if alike else type(message).__name__
+    what = phrases.name_contents(envelopes)
     senders = {e.src for e in envelopes}
     receivers = {e.dst for e in envelopes}
     if len(senders) > 1 and len(receivers) > 1:
@@ -63,15 +61,17 @@ def _describe_fate(late: LateMessage, last: int, unit: str) -> str:
 
 def _describe_context(race: Race, unit: str) -> str:
     clauses = {}
-    if move := race.meanwhile:
-        clauses[move.step] = _describe_move(move)
-    if (move := race.overtaker) and move.delivered:
-        clauses[move.step] = f"a later {type(move.delivered.message).__name__} overtakes it"
+    if race.meanwhile:
+        clauses[race.meanwhile.step] = _describe_move(race.meanwhile)
+    if race.overtaker and race.overtaker.delivered:
+        kind = type(race.overtaker.delivered.message).__name__
+        clauses[race.overtaker.step] = f"a later {kind} overtakes it"
     listed = [f"{clause} at {unit} {step}" for step, clause in sorted(clauses.items())]
     return f"; meanwhile {', and '.join(listed)}" if listed else ""
 
 
 def _describe_arrival(race: Race) -> str:
+    """Say what must arrive before the rival, as in "it and Ack from p2 to p1 arrive"."""
     first, *others = race.late
     kinds: dict[type, list[Envelope]] = {}
     for late in others:
@@ -80,9 +80,11 @@ def _describe_arrival(race: Race) -> str:
     if race.answers:
         names = join_words([*dict.fromkeys(type(e.message).__name__ for e in race.answers)])
         subjects.append(f"the messages that follow ({names} to {race.answers[0].dst})")
-    verbs = "arrive" if subjects[1:] else "arrives"
+    is_plural = len(subjects) > 1
     if first.sent is None or first.sent > race.rival.step:
-        verbs = f"{'are' if subjects[1:] else 'is'} sent and {verbs}"
+        verbs = "are sent and arrive" if is_plural else "is sent and arrives"
+    else:
+        verbs = "arrive" if is_plural else "arrives"
     return f"{join_words(subjects)} {verbs}"
 
 
@@ -97,8 +99,11 @@ def describe_difference(difference: Difference) -> str:
         return f"then {pid} would first {first}, and only later {second}"
     if _is_one_replacement(gained, spared):
         return f"then {pid} would {_describe_replacement(gained, spared[0])}"
-    parts = [f"would {join_words(_name_effects(gained))}"] if gained else []
-    parts += [f"would not {join_words(_name_effects(spared), 'or')}"] if spared else []
+    parts = []
+    if gained:
+        parts.append(f"would {join_words(_name_effects(gained))}")
+    if spared:
+        parts.append(f"would not {join_words(_name_effects(spared), 'or')}")
     return f"then {pid} {', and '.join(parts)}"
 
 
@@ -109,9 +114,11 @@ def _contrast(field: Contrast) -> str:
 
 def _is_one_replacement(gained: Sequence[Effect], spared: Sequence[Effect]) -> bool:
     """Check whether one event takes the place of another of its type, for the same receivers."""
-    new, old = ({effect.event for effect in side} for side in (gained, spared))
+    new = {effect.event for effect in gained}
+    old = {effect.event for effect in spared}
+    kinds = {type(event) for event in new | old}
     same_receivers = {effect.to for effect in gained} == {effect.to for effect in spared}
-    return same_receivers and len(new) == len(old) == len({*map(type, new | old)}) == 1
+    return same_receivers and len(new) == 1 and len(old) == 1 and len(kinds) == 1
 
 
 def _describe_replacement(gained: Sequence[Effect], spared: Effect) -> str:
@@ -133,7 +140,9 @@ def _name_effects(effects: Iterable[Effect]) -> list[str]:
     """Name the first effects, outputs before messages."""
     receivers: dict[object, list[str]] = {}
     for event, to in sorted(effects, key=lambda effect: effect.to is not None):
-        receivers.setdefault(event, []).extend([to] if to else [])
+        receivers.setdefault(event, [])
+        if to:
+            receivers[event].append(to)
     names = [
         f"send {format_value(event)} to {name_nodes(to)}" if to else f"output {format_value(event)}"
         for event, to in receivers.items()

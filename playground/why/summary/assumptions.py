@@ -39,7 +39,8 @@ def describe_excuse(found: Explanation) -> Point:
     if blame.left:
         breaches = (each.breach for each in found.run.last.outside)
         broken = [breach.assumption for breach in breaches if breach.what in blame.left]
-        has_groups = bool(found.run.last.world.rules.groups)  # which have bounds of their own
+        # Groups of nodes have bounds of their own, so no single number can be given.
+        has_groups = bool(found.run.last.world.rules.groups)
         if {*broken} == {"byzantine bound"} and not has_groups:
             return make_point("Not a bug", [_describe_tolerance(found.run.last.world)])
         clauses = [f"the protocol assumes {name_assumptions(broken)}"] if broken else []

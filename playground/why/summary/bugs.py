@@ -16,6 +16,7 @@ from playground.why.summary.events import describe_event, find_subject, name_apa
 from playground.why.summary.point import Point, make_point
 
 SENTENCE_BREAK = re.compile(r"(?<=[\w)\"]{2}\.) (?=[A-Z])")
+"""The space between two sentences. An initial, as in "M. Fischer", ends none."""
 
 Difference = tuple[Pid, str]
 """A node, and what it does differently."""
@@ -40,7 +41,7 @@ def describe_decision(bug: Decisive, move: Move) -> Point:
     differences = _list_differences(*bug.results, code) if bug.results else ()
     subject = find_subject(move)
     clauses = [
-        f"{event}{' and' if pid == subject else f'; {pid}'} {predicate}"
+        f"{event} and {predicate}" if pid == subject else f"{event}; {pid} {predicate}"
         for pid, predicate in differences
     ]
     clauses.append(f"{event}, where the {code} code acts differently")
@@ -48,33 +49,42 @@ def describe_decision(bug: Decisive, move: Move) -> Point:
 
 
 def _list_differences(wrong: Transition, right: Transition, code: str) -> Iterator[Difference]:
-    """Yield differences, the most visible first: what is done, left undone, and stored."""
+    """Yield differences, the most visible first: what is done, left undone, and stored.
+
+    `code` is the adjective for the code without the bug.
+    """
     done = _list_effects(wrong)
     due = _list_effects(right)
     extra = _subtract(done, due)
     missing = _subtract(due, done)
     for (pid, event), receivers in extra.items():
         verb = "sends" if receivers else "outputs"
-        replaced = [other for own, other in missing if own == pid and type(other) is type(event)]
-        if replaced and (pid, event) not in due:
-            what = name_apart(event, replaced[:1])
-            instead = name_apart(replaced[0], [event])
+        replaced = _find_same_kind(missing, pid, event)
+        if replaced is not None and (pid, event) not in due:
+            what = name_apart(event, [replaced])
+            instead = name_apart(replaced, [event])
             if what != instead:  # their labels may hide the difference
                 yield pid, f"{verb} {what} instead of {instead}"
         else:
-            what = _name_effect(event, receivers, [other for _, other in due])
-            yield pid, f"{verb} {what}, unlike the {code} code"
+            yield pid, f"{verb} {_name_effect(event, receivers, due)}, unlike the {code} code"
     for (pid, event), receivers in missing.items():
-        if any(own == pid and type(other) is type(event) for own, other in extra):
-            continue
-        what = _name_effect(event, receivers, [other for _, other in done])
-        yield pid, f"fails to {'send' if receivers else 'output'} {what}"
+        if _find_same_kind(extra, pid, event) is None:
+            verb = "send" if receivers else "output"
+            yield pid, f"fails to {verb} {_name_effect(event, receivers, done)}"
     yield from _list_changed_rows(wrong, right)
 
 
-def _name_effect(event: Event, receivers: set[Pid], others: list[Event]) -> str:
+def _find_same_kind(effects: Effects, pid: Pid, event: Event) -> Event | None:
+    """Return the node's first effect of the same class as `event`."""
+    return next(
+        (other for node, other in effects if node == pid and type(other) is type(event)), None
+    )
+
+
+def _name_effect(event: Event, receivers: set[Pid], others: Effects) -> str:
+    """Name an output in full, and a message by what tells it from the `others`."""
     if receivers:
-        return f"{name_apart(event, others)} to {name_nodes(receivers)}"
+        return f"{name_apart(event, [other for _, other in others])} to {name_nodes(receivers)}"
     return name_in_full(event)
 
 
@@ -85,8 +95,14 @@ def _list_changed_rows(wrong: Transition, right: Transition) -> Iterator[Differe
             continue
         for row in node_view(pid, right.state, wrong.state).rows:
             if row.was is not None and row.was != row.now:
-                now, was = ("none" if text == "-" else text for text in (row.now, row.was))
+                now = _spell_out(row.now)
+                was = _spell_out(row.was)
                 yield pid, f"then has “{row.name}: {now}” instead of “{was}”"
+
+
+def _spell_out(cell: str) -> str:
+    """Typeset a card's cell for a sentence, where a lone dash would read as punctuation."""
+    return "none" if cell == "-" else cell
 
 
 def _list_effects(result: Transition) -> Effects:
@@ -103,6 +119,7 @@ def _list_effects(result: Transition) -> Effects:
 
 
 def _subtract(effects: Effects, others: Effects) -> Effects:
+    """Return the effects that `others` lack, each with the receivers that they lack."""
     return {
         key: receivers - others.get(key, set())
         for key, receivers in effects.items()

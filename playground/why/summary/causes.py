@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from playground.session.outlook import STUCK
+from playground.session.verbs import StepVerb, inflect
 from playground.text.english import add_full_stop, join_words
 from playground.text.property_names import caption, name_in_sentence, quote_title
 from playground.text.styled_text import line
@@ -30,6 +31,8 @@ from playground.why.summary.events import (
 )
 from playground.why.summary.goals import describe_stuck
 from playground.why.summary.point import Point, make_point
+from playground.why.waiting.deadlock import Deadlock
+from playground.why.waiting.standstill import Standstill
 from playground.why.waiting.wording import describe_senders
 
 
@@ -42,7 +45,8 @@ def state_failure(found: Explanation, headline: str = "") -> Point:
     elif found.message not in ("", found.failed.name):
         wordings.insert(0, line((f"{headline}: ", "bad"), add_full_stop(found.message)))
     steps = {fact.step for fact in found.facts}
-    steps |= {found.step} if found.verdict == "violated" else set()
+    if found.verdict == "violated":
+        steps.add(found.step)
     return Point(tuple(wordings), frozenset(steps - {0}))
 
 
@@ -65,6 +69,7 @@ def list_causes(found: Explanation, bug_doc: str) -> list[Point]:
 
 
 def _describe_mechanism(found: Explanation, bug_doc: str) -> Iterator[Point]:
+    """Yield the known bug, and the most specific account of why the run is stuck."""
     if found.bug and found.bug.steps:
         move = _find_decisive(found)
         if bug_doc:
@@ -72,10 +77,7 @@ def _describe_mechanism(found: Explanation, bug_doc: str) -> Iterator[Point]:
         elif move:
             yield describe_decision(found.bug, move)
     if found.deadlock:
-        cycle = found.deadlock.cycle
-        pairs = zip(cycle, (*cycle[1:], cycle[0]), strict=True)
-        edges = join_words(f"{pid} waits for {other}" for pid, other in pairs)
-        yield make_point("A deadlock", [edges, f"{name_nodes(cycle)} wait for each other"])
+        yield _describe_deadlock(found.deadlock)
     elif found.waits:
         yield _describe_waits(found)
     elif found.preemptions:
@@ -84,9 +86,18 @@ def _describe_mechanism(found: Explanation, bug_doc: str) -> Iterator[Point]:
         clauses = [f"the nodes keep sending {kinds}", "the nodes repeat the same exchange"]
         yield make_point("The cycle", clauses, [found.cycle[0].step, found.cycle[-1].step])
     elif found.standstill and not found.bug:
-        kinds = join_words(sorted({route.kind for route in found.standstill.sending}))
-        traffic = f"only keep sending {kinds}" if kinds else "fall silent"
-        yield make_point("The symptom", [f"if the run goes on, the nodes {traffic}"])
+        yield _describe_standstill(found.standstill)
+
+
+def _describe_deadlock(deadlock: Deadlock) -> Point:
+    edges = join_words(f"{pid} waits for {other}" for pid, other in deadlock.edges)
+    return make_point("A deadlock", [edges, f"{name_nodes(deadlock.cycle)} wait for each other"])
+
+
+def _describe_standstill(standstill: Standstill) -> Point:
+    kinds = join_words(sorted({route.kind for route in standstill.sending}))
+    traffic = f"only keep sending {kinds}" if kinds else "fall silent"
+    return make_point("The symptom", [f"if the run goes on, the nodes {traffic}"])
 
 
 def _describe_triggers(found: Explanation, bug_doc: str) -> Iterator[Point]:
@@ -94,6 +105,7 @@ def _describe_triggers(found: Explanation, bug_doc: str) -> Iterator[Point]:
     lost = found.lost[0] if found.lost else None
     if lost:
         yield _describe_loss(lost, found)
+    # The point on lost state already names the crash of its node.
     if any(not lost or find_victim(fault) != lost.pid for fault in needed):
         yield _describe_needed(found)
     # A race of a message that is lost only repeats that its loss is needed.
@@ -110,27 +122,34 @@ def _find_decisive(found: Explanation) -> Move | None:
 
 
 def _describe_innocence(found: Explanation) -> Iterator[Point]:
+    """Yield what is not to blame: the protocol, or else any fault."""
     if found.escapes is not None:
         yield make_point("The timing is to blame", ["another order of events would succeed"])
     if found.missing_inputs and not found.ended:
         inputs = dict.fromkeys(f"{name_kind(a.input)} at {a.pid}" for a in found.missing_inputs)
         yield make_point("The goal needs further inputs", [join_words(inputs)])
     yield describe_excuse(found)
-    start = found.run.first.world
-    is_sound = not (start.rules.traitors or start.down or start.cuts or found.stale or found.bug)
-    if is_sound and not found.faults:
+    if _has_unlisted_fault(found):
+        return
+    if not found.faults:
         yield make_point("No fault is needed", ["no node crashes, and no message is lost"])
-    elif is_sound and found.needed == [] and not found.race:
+    elif found.needed == [] and not found.race:
         yield make_point(
             "No fault is needed", ["this order of events fails even without the faults"]
         )
+
+
+def _has_unlisted_fault(found: Explanation) -> bool:
+    """Check for a fault that is no step of the run: a faulty start, a stale answer or a bug."""
+    start = found.run.first.world
+    return bool(start.rules.traitors or start.down or start.cuts or found.stale or found.bug)
 
 
 def _describe_waits(found: Explanation) -> Point:
     """Name every wait, or else the first."""
     clauses = []
     for wait in found.waits:
-        verb = "wait" if wait.pids[1:] else "waits"
+        verb = "wait" if len(wait.pids) > 1 else "waits"
         awaited = join_words(wait.kinds) + describe_senders(wait)
         clauses.append(f"{name_nodes(wait.pids)} {verb} for {awaited}")
     return make_point("The symptom", ["; ".join(clauses), clauses[0]])
@@ -149,14 +168,15 @@ def _describe_preemptions(preemptions: list[Preemption]) -> Point:
 
 
 def _describe_loss(lost: LostState, found: Explanation) -> Point:
-    names = [f"“{name}”" for name, _ in lost.fields]
+    """Name the fields that had to survive together, or the first of those that suffice alone."""
+    fields = lost.fields if lost.together else lost.fields[:1]
+    names = join_words([f"“{name}”" for name, _ in fields])
     is_amnesia = any(f.kind == "amnesia" and f.move.step == lost.step for f in found.faults)
-    loss = f"{lost.pid} {'loses its disk' if is_amnesia else 'crashes'} and forgets"
-    some = names if lost.together else names[:1]
+    fault = "loses its disk" if is_amnesia else inflect(StepVerb.CRASH).present
+    loss = f"{lost.pid} {fault} and forgets {names}"
+    pronoun = "them" if len(fields) > 1 else "it"
     outcome = "reaches the goal" if found.stalled else "avoids the violation"
-    remedy = f"keeping {'them' if some[1:] else 'it'} {outcome}"
-    clauses = [f"{loss} {join_words(some)}; {remedy}", f"{loss} {join_words(some)}"]
-    return make_point("Lost state", clauses, [lost.step])
+    return make_point("Lost state", [f"{loss}; keeping {pronoun} {outcome}", loss], [lost.step])
 
 
 def _describe_needed(found: Explanation) -> Point:
@@ -164,7 +184,7 @@ def _describe_needed(found: Explanation) -> Point:
     needed = found.needed or []
     clauses = [*describe_faults(needed)]
     shorter = ["; ".join([*clauses[:n], "and others"]) for n in range(len(clauses) - 1, 0, -1)]
-    heading = "The faults behind it" if needed[1:] else "The fault behind it"
+    heading = "The faults behind it" if len(needed) > 1 else "The fault behind it"
     steps = (fault.move.step for fault in needed)
     return make_point(heading, ["; ".join(clauses), *shorter], steps)
 
@@ -174,22 +194,22 @@ def _describe_race(race: Race, found: Explanation) -> Point:
     late = race.late[0]
     envelope = late.envelope
     rival = race.rival.delivered
-    peers = [envelope.message, rival.message] if rival and rival.src == envelope.src else []
-    what = name_apart(envelope.message, peers)
-    message = f"{'the copy of ' if late.is_duplicate else ''}{what} from {envelope.src}"
-    event = describe_event(race.rival, peers)
-    moment = event
-    outcome = "the run succeeds" if found.stalled else "no violation"
-    if race.late[1:] or race.answers:
-        subject = f"{message} to {envelope.dst} and some other messages arrive"
+    # Two messages of one sender may need a detail to tell them apart.
+    similar = [envelope.message, rival.message] if rival and rival.src == envelope.src else []
+    message = f"{name_apart(envelope.message, similar)} from {envelope.src}"
+    if late.is_duplicate:
+        message = f"the copy of {message}"
+    event = describe_event(race.rival, similar)
+    if len(race.late) > 1 or race.answers:
+        order = f"{message} to {envelope.dst} and some other messages arrive just before {event}"
+    elif rival and rival.dst == envelope.dst:
+        rival_message = f"{name_apart(rival.message, similar)} from {rival.src}"
+        order = f"{message} reaches {envelope.dst} just before {rival_message}"
     else:
-        subject = f"{message} reaches {envelope.dst}"
-        if rival and rival.dst == envelope.dst:
-            moment = f"{name_apart(rival.message, peers)} from {rival.src}"
-    clauses = [
-        f"{outcome} if {subject} just before {moment}",
-        f"{message} has not reached {envelope.dst} when {event}",
-    ]
+        order = f"{message} reaches {envelope.dst} just before {event}"
+    outcome = "the run succeeds" if found.stalled else "no violation"
+    clauses = [f"{outcome} if {order}", f"{message} has not reached {envelope.dst} when {event}"]
     steps = [late.sent, late.arrives, late.lost, race.rival.step]
-    heading = "A race" if late.lost is None else "A lost message"
-    return make_point(heading, clauses, steps)._replace(is_late=late.lost is None)
+    if late.lost is not None:
+        return make_point("A lost message", clauses, steps)
+    return make_point("A race", clauses, steps)._replace(is_late=True)

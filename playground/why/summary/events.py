@@ -24,32 +24,37 @@ def name_kind(event: Event) -> str:
 
 
 def name_apart(event: Event, others: Collection[Event]) -> str:
-    """Name an event by its kind, and by the first part in which others of that kind differ."""
-    rivals = [_split(other) for other in others if type(other) is type(event) and other != event]
-    telling = (part for part in _split(event) if any(part not in rival for rival in rivals))
-    return f"{name_kind(event)} {next(telling, '')}".strip()
+    """Name an event by its kind, and by the first detail that another one of that kind lacks."""
+    similar = [other for other in others if type(other) is type(event) and other != event]
+    other_details = [_list_details(other) for other in similar]
+    for detail in _list_details(event):
+        if any(detail not in details for details in other_details):
+            return f"{name_kind(event)} {detail}".strip()
+    return name_kind(event)
 
 
 def name_in_full(event: Event) -> str:
-    return f"{name_kind(event)} {', '.join(_split(event))}".strip()
+    return f"{name_kind(event)} {', '.join(_list_details(event))}".strip()
 
 
-def _split(event: Event) -> list[str]:
+def _list_details(event: Event) -> list[str]:
+    """Return the parts of an event's label, as a diagram shows them."""
     return event_text(event).removeprefix(name_kind(event)).strip().split(SEPARATOR)
 
 
 def describe_event(move: Move, others: Collection[Event] = ()) -> str:
     """Say what happens in a move, as in "p1 receives Promise from a3"."""
+    does = phrases.find_present_tense(move)
     match move.result.action:
         case Deliver(envelope):
             what = name_apart(envelope.message, others)
-            return f"{envelope.dst} receives {what} from {envelope.src}"
+            return f"{envelope.dst} {does} {what} from {envelope.src}"
         case Fire(pid, timer) if is_timeout(move):
             return f"{pid}'s {name_kind(timer.bare)} timer fires"
         case Fire(pid, timer):
             return f"{pid} handles {name_kind(timer.bare)}"
         case Ask(pid, asked) if not isinstance(asked, Oracle):
-            return f"{pid} gets the request {name_kind(asked)}"
+            return f"{pid} {does} {name_kind(asked)}"
     return phrases.describe_move(move)
 
 
@@ -70,31 +75,46 @@ def describe_faults(faults: Sequence[Fault]) -> list[str]:
     """Return a clause for each fault. Like faults share one."""
     groups: dict[object, list[Fault]] = {}
     for fault in faults:
-        key: object = fault.kind if fault.kind in ("crash", "corrupt", "timing") else fault.position
-        if envelope := phrases.find_envelope(fault):
-            key = fault.kind, envelope.src, type(envelope.message)
-        groups.setdefault(key, []).append(fault)
+        groups.setdefault(_find_group(fault), []).append(fault)
     return [*dict.fromkeys(map(_describe_group, groups.values()))]
+
+
+def _find_group(fault: Fault) -> object:
+    """Return a key that is equal for the faults that share a clause."""
+    if envelope := phrases.find_envelope(fault):
+        return fault.kind, envelope.src, type(envelope.message)
+    if fault.kind in ("crash", "corrupt", "timing"):
+        return fault.kind
+    return fault.position
 
 
 def _describe_group(faults: Sequence[Fault]) -> str:
     first = faults[0]
-    actions = [each.move.action for each in faults]
-    pids = {action.pid for action in actions if isinstance(action, Crash | Corrupt)}
     if envelopes := [envelope for each in faults if (envelope := phrases.find_envelope(each))]:
         if first.kind == "edit":  # only its kind is named, which the edit has not changed
             return _describe_fate(envelopes, f"is {inflect(StepVerb.EDIT).label}")
         return _describe_fate(envelopes, phrases.describe_message_fault(first))
-    if first.kind == "crash" and faults[1:]:
-        return f"{name_nodes(pids)} {'crash' if len(pids) > 1 else 'crashes repeatedly'}"
+    if first.kind == "crash" and len(faults) > 1:
+        repeatedly = f"{inflect(StepVerb.CRASH).present} repeatedly"
+        return _describe_faulty_nodes(faults, singular=repeatedly, plural="crash")
     if first.kind == "corrupt":
-        return f"{name_nodes(pids)} {'are traitors' if len(pids) > 1 else 'is a traitor'}"
+        return _describe_faulty_nodes(faults, singular="is a traitor", plural="are traitors")
     if first.kind == "timing":
-        nouns = name_breaches([breach for each in faults for breach in each.move.breaches])
-        return nouns[0] if len(nouns) == 1 else "the timing assumptions are broken"
+        return _describe_timing(faults)
     if isinstance(cut := first.move.result.action, Cut):
         return _describe_cut(first.move, cut)
     return phrases.describe_faults(faults)
+
+
+def _describe_faulty_nodes(faults: Sequence[Fault], singular: str, plural: str) -> str:
+    actions = [each.move.action for each in faults]
+    pids = {action.pid for action in actions if isinstance(action, Crash | Corrupt)}
+    return f"{name_nodes(pids)} {plural if len(pids) > 1 else singular}"
+
+
+def _describe_timing(faults: Sequence[Fault]) -> str:
+    nouns = name_breaches([breach for each in faults for breach in each.move.breaches])
+    return nouns[0] if len(nouns) == 1 else "the timing assumptions are broken"
 
 
 def _describe_fate(envelopes: Sequence[Envelope], fate: str) -> str:
@@ -105,6 +125,7 @@ def _describe_fate(envelopes: Sequence[Envelope], fate: str) -> str:
 
 
 def _describe_cut(move: Move, cut: Cut) -> str:
+    """Describe the partition that a cut leads to, or else the links that it cuts."""
     sides = partition_of(move.after.world).sides
     if len(sides) == 2 and sides != partition_of(move.before.world).sides:
         smaller, larger = sorted(sides, key=len)

@@ -15,6 +15,7 @@ import dataclasses
 import re
 from collections import Counter
 from collections.abc import Mapping
+from itertools import pairwise
 from typing import NamedTuple, TypeVar
 
 from playground.core import Ask, CannotStep, Deliver, Envelope, World
@@ -22,9 +23,11 @@ from playground.core.step import perform
 from playground.protocol import Pid
 from playground.protocol.detector import Oracle
 from playground.session.long_run import Slices
+from playground.session.transitions import SessionAction
 from playground.values import naturally, replace, text
+from playground.why.change import Change
 from playground.why.facts import list_changes
-from playground.why.replay import Change, Replayer
+from playground.why.replay import Replayer
 from playground.why.run import RecordedRun, route_of
 from playground.why.waiting.repairs import Repair, list_missing
 from playground.why.waiting.standstill import Standstill
@@ -47,6 +50,11 @@ class Deadlock(NamedTuple):
     repairs: tuple[Repair, ...] = ()
     bystanders: tuple[Pid, ...] = ()
 
+    @property
+    def edges(self) -> list[tuple[Pid, Pid]]:
+        """Each node with the one for which it waits."""
+        return list(pairwise((*self.cycle, self.cycle[0])))
+
 
 def find_deadlock(replayer: Replayer, standstill: Standstill) -> Slices[Deadlock | None]:
     """Return the deadlock at a standstill, if one can be confirmed. Raises OutOfSteps."""
@@ -56,49 +64,64 @@ def find_deadlock(replayer: Replayer, standstill: Standstill) -> Slices[Deadlock
 
 
 def _find_cycle_of_clients(replayer: Replayer, standstill: Standstill) -> Slices[Deadlock | None]:
+    """Build the wait-for graph of the clients by replays, and return its cycle.
+
+    A client that is queued behind the cycle, or shares a lock, hides an edge. So as long as there
+    is no cycle, one bystander is left out of all replays, and the graph is built again.
+    """
     clients = naturally(standstill.clients)
     bystanders: list[Pid] = []
     while len(clients) > 1:
-        repairs: dict[Pid, Repair] = {}
-        freed: dict[Pid, Pid] = {}
+        repairs: dict[Pid, Repair] = {}  # for each client, the replay without its requests
+        freed: dict[Pid, Pid] = {}  # and the client that waits for it, if any
         for blocker in clients:
             rerun = yield from replayer.replay(_omit_requests(replayer.run, [blocker, *bystanders]))
-            repairs[blocker] = repair = Repair(rerun.steps, rerun.last)
-            if pid := (
-                yield from _find_freed(replayer, standstill, repair, {*clients} - {blocker})
-            ):
-                freed[blocker] = pid
+            repairs[blocker] = Repair(rerun.steps, rerun.last)
+            others = set(clients) - {blocker}
+            if waiting := (yield from _find_freed(replayer, standstill, repairs[blocker], others)):
+                freed[blocker] = waiting
         if blockers := _find_cycle(freed):
+            # `freed` points against the direction of waiting.
             cycle = (blockers[0], *reversed(blockers[1:]))
             if not all(_is_on_record(pid, replayer.run, standstill) for pid in cycle):
                 return None
-            return Deadlock(cycle, (*map(repairs.__getitem__, reversed(blockers)),), (*bystanders,))
-        # A client that is queued behind the cycle, or shares a lock, hides an edge. It can be left
-        # out if that changes nothing for the others.
-        idle = (pid for pid in clients if pid not in freed)
-        unnoticed = [p for p in idle if _are_unchanged({*clients} - {p}, repairs[p], standstill)]
-        if not unnoticed:
+            without_next = tuple(repairs[blocker] for blocker in reversed(blockers))
+            return Deadlock(cycle, without_next, tuple(bystanders))
+        bystander = _find_bystander(standstill, repairs, freed)
+        if bystander is None:
             break
-        bystanders.append(unnoticed[0])
-        clients.remove(unnoticed[0])
+        bystanders.append(bystander)
+        clients.remove(bystander)
+    return None
+
+
+def _find_bystander(
+    standstill: Standstill, repairs: Mapping[Pid, Repair], freed: Mapping[Pid, Pid]
+) -> Pid | None:
+    """Return the first client without whose requests nothing changes for the other clients."""
+    for pid, repair in repairs.items():
+        if pid not in freed and _are_unchanged(repairs.keys() - {pid}, repair, standstill):
+            return pid
     return None
 
 
 def _is_on_record(pid: Pid, run: RecordedRun, standstill: Standstill) -> bool:
-    """Check whether a variable of another node names this one, and has changed since the start."""
+    """Check whether a variable of another node names this one, and has changed since the start.
+
+    A protocol may keep the name in a value of any shape, so the value's notation is searched.
+    """
     name = re.compile(rf"(?<!\w){re.escape(pid)}(?!\w)")
     changes = list_changes(run.first.world, standstill.state.world)
     return any(variable.pid != pid and name.search(text(now)) for variable, _, now in changes)
 
 
 def _omit_requests(run: RecordedRun, clients: list[Pid]) -> Change:
-    requests = (
-        index
-        for index, move in enumerate(run.moves)
-        if isinstance(ask := move.action, Ask) and not isinstance(ask.input, Oracle)
-        if ask.pid in clients
-    )
-    return Change(frozenset(requests))
+    def is_omitted(action: SessionAction) -> bool:
+        if not isinstance(action, Ask):
+            return False
+        return action.pid in clients and not isinstance(action.input, Oracle)
+
+    return Change(frozenset(i for i, move in enumerate(run.moves) if is_omitted(move.action)))
 
 
 def _find_freed(
@@ -121,6 +144,7 @@ def _list_full_links(world: World) -> dict[Queue, Queue]:
     model = world.rules.model
     if model.capacity is None:
         return {}
+    # Without the capacity, a delivery that is now refused shows what its handler would send.
     unbounded = replace(
         world, rules=replace(world.rules, model=dataclasses.replace(model, capacity=None))
     )
@@ -137,7 +161,8 @@ def _list_full_links(world: World) -> dict[Queue, Queue]:
 
 
 def _find_queue(envelope: Envelope) -> Queue:
-    return route_of(envelope)[:3]
+    route = route_of(envelope)
+    return route.src, route.dst, route.kind
 
 
 def _find_cycle(successors: Mapping[T, T]) -> tuple[T, ...]:

@@ -1,4 +1,17 @@
-"""Repaired runs, which supply the messages that the nodes of a blocked run may be waiting for."""
+"""Repaired runs, which supply the messages that the nodes of a blocked run may be waiting for.
+
+A protocol does not say what a node waits for. But a run without the cause of the block shows it:
+there, the node receives messages that it lacks at the *standstill*, the state in which the blocked
+run ends. There are two kinds of repair:
+
+- A *late* repair ends the crashes and partitions at the standstill, and continues fairly. Its
+  messages carry the ballots that the nodes have reached by then.
+- That cannot bring back a lost message or lost state. For those, the whole run is replayed without
+  its faults, and without each needed one.
+
+Every repair is a real run of the protocol. Its missing messages are only candidates: `trial` tests
+whether they would let a node go on.
+"""
 
 from __future__ import annotations
 
@@ -15,14 +28,14 @@ from playground.values import naturally
 from playground.why.continuation import continue_fairly
 from playground.why.faults import Fault, undo_others
 from playground.why.replay import Replayer
-from playground.why.run import Taken, route_of
+from playground.why.run import ReplayedStep, route_of
 from playground.why.waiting.standstill import Standstill
 
 MAX_LATE_STEPS = 1_000
-"""The length of the run after a late repair."""
+"""The length of the run after a late repair. The limit leaves steps for the other replays."""
 
 MAX_SINGLE_REPAIRS = 4
-"""The number of needed faults that are also undone one at a time."""
+"""The number of needed faults that are also undone one at a time, at a replay each."""
 
 
 class Repair(NamedTuple):
@@ -32,7 +45,7 @@ class Repair(NamedTuple):
     is_late  whether it begins at the standstill
     """
 
-    steps: list[Taken]
+    steps: list[ReplayedStep]
     last: State
     faults: tuple[int, ...] = ()
     is_late: bool = False
@@ -41,31 +54,31 @@ class Repair(NamedTuple):
 def list_repairs(
     replayer: Replayer, standstill: State, faults: list[Fault], needed: list[Fault]
 ) -> Slices[list[Repair]]:
-    """Return repaired runs, those that stay closest to the blocked one first. Raises OutOfSteps.
-
-    A late repair ends the crashes and partitions at the standstill, so its messages carry the
-    ballots that the nodes have reached by then. It cannot bring back a lost message or lost state.
-    For those, the run is replayed without its faults, and without each needed one.
-    """
+    """Return repaired runs, those that stay closest to the blocked one first. Raises OutOfSteps."""
     repairs = []
+    lasting = [fault for fault in faults if _lasts(fault, standstill)]
     for actions in _list_late_repairs(standstill.world):
         if late := (yield from continue_after(replayer, standstill, actions)):
-            ended = (
-                f.move.step for f in faults if _lasts(f, standstill) and not _lasts(f, late.last)
-            )
-            repairs.append(late._replace(faults=tuple(ended)))
-    kept_sets: list[list[Fault]] = [[]] if needed else []
-    if len(needed) > 1:
-        undone = needed[-MAX_SINGLE_REPAIRS:]
-        kept_sets += [[other for other in needed if other is not fault] for fault in undone]
-    for kept in kept_sets:
+            ended = tuple(fault.move.step for fault in lasting if not _lasts(fault, late.last))
+            repairs.append(late._replace(faults=ended))
+    for kept in _list_kept_faults(needed):
         rerun = yield from replayer.replay(undo_others(faults, kept))
-        steps = {fault.move.step for fault in needed} - {fault.move.step for fault in kept}
-        repairs.append(Repair(rerun.steps, rerun.last, tuple(sorted(steps))))
+        undone = {fault.move.step for fault in needed} - {fault.move.step for fault in kept}
+        repairs.append(Repair(rerun.steps, rerun.last, tuple(sorted(undone))))
     return repairs
 
 
+def _list_kept_faults(needed: list[Fault]) -> Iterator[list[Fault]]:
+    """Yield the faults that each replay keeps: none, and then all needed ones but one."""
+    if needed:
+        yield []
+    if len(needed) > 1:
+        for undone in needed[-MAX_SINGLE_REPAIRS:]:
+            yield [fault for fault in needed if fault is not undone]
+
+
 def _list_late_repairs(world: World) -> list[list[SessionAction]]:
+    """Return the actions that end all faults, and then those that end only one kind of them."""
     heal: list[SessionAction] = [Heal()] if world.cuts else []
     recover: list[SessionAction] = [Recover(pid) for pid in naturally(world.down)]
     return [heal + recover, heal, recover] if heal and recover else [heal + recover]
@@ -82,7 +95,7 @@ def continue_after(
             result = advance(state, action, replayer.monitor)
         except CannotStep:
             return None
-        steps.append(Taken(move, state, action, result))
+        steps.append(ReplayedStep(move, state, action, result))
         state = result.state
     if not steps:
         return None
@@ -94,8 +107,8 @@ def list_missing(repair: Repair, standstill: Standstill) -> list[Envelope]:
     """Return the messages that arrive in a repaired run only, on routes that have fallen silent."""
     if not repair.steps:
         return []
-    shared = repair.steps[0].before.step
-    received = [envelope for step, envelope in standstill.received.items() if step > shared]
+    last_shared = repair.steps[0].before.step
+    received = [envelope for step, envelope in standstill.received.items() if step > last_shared]
     extra = _subtract([taken.delivered for taken in repair.steps if taken.delivered], received)
     echoes = {*_list_echoes(repair, standstill)}
     return [e for e in extra if e not in echoes and route_of(e) not in standstill.arriving]
@@ -119,15 +132,18 @@ def _subtract(messages: list[Envelope], others: list[Envelope]) -> list[Envelope
 
 
 def _list_echoes(repair: Repair, standstill: Standstill) -> Iterator[Envelope]:
-    """Yield the relays that return to a node a kind of message that it has yet to send."""
-    spoken = {(envelope.src, type(envelope.message)) for envelope in standstill.sent}
-    sources: dict[Envelope, Pid] = {}
+    """Yield the relays that return to a node a kind of message that it has yet to send.
+
+    A node does not wait for the echo of its own broadcast while it has not made that broadcast.
+    """
+    already_sent = {(envelope.src, type(envelope.message)) for envelope in standstill.sent}
+    sources: dict[Envelope, Pid] = {}  # for each relayed message, the node that sent it first
     for taken in repair.steps:
         if envelope := taken.delivered:
             source = sources.get(envelope, envelope.src)
             kind = type(envelope.message)
             sources |= {e: source for e in taken.result.step.sent if type(e.message) is kind}
-            if source == envelope.dst and (source, kind) not in spoken:
+            if source == envelope.dst and (source, kind) not in already_sent:
                 yield envelope
 
 

@@ -1,4 +1,11 @@
-"""The standstill of a blocked run: the state in which its fair continuation ends."""
+"""The standstill of a blocked run: the state in which its fair continuation ends.
+
+A standstill need not be silent, since nodes may retransmit forever. So the run is watched a little
+longer, to learn on which routes messages keep flowing: no node is said to wait for those.
+
+The nodes that keep the goal from holding are found without a run. The goal is evaluated on the same
+world with some nodes left out of the system, and the nodes without which it holds are *stuck*.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +19,7 @@ from playground.protocol.events import Emit
 from playground.session.long_run import Slices
 from playground.session.requests import ClientRequest
 from playground.session.state import State
-from playground.session.transitions import Transition
+from playground.session.transitions import SessionAction, Transition
 from playground.session.verdicts import FairRun, run_schedule
 from playground.values import naturally, replace
 from playground.why.replay import Replayer, Rerun
@@ -20,7 +27,9 @@ from playground.why.run import UNWATCHED, Route, route_of
 from playground.why.subsets import shrink
 
 MAX_OBSERVED_STEPS = 300
-"""How long the nodes are watched after the fair continuation has ended."""
+"""How long the nodes are watched after the fair continuation has ended, unless they repeat
+themselves sooner. These steps count against the budget of the replays.
+"""
 
 
 class Standstill(NamedTuple):
@@ -66,10 +75,11 @@ def observe_standstill(replayer: Replayer, stalled: Rerun) -> Slices[Standstill]
     goal = replayer.property
     world = stalled.last.world
     later: list[Transition] = []
-    watching = run_schedule(
-        FairRun(), stalled.last, UNWATCHED, MAX_OBSERVED_STEPS, lambda *step: later.append(step[2])
-    )
-    for _ in watching:
+
+    def record(_before: State, _action: SessionAction, result: Transition) -> None:
+        later.append(result)
+
+    for _ in run_schedule(FairRun(), stalled.last, UNWATCHED, MAX_OBSERVED_STEPS, record):
         yield replayer.spend()
     past = [*(move.result for move in run.moves), *(taken.result for taken in stalled.steps)]
     steps = [result.step for result in past + later]
@@ -98,8 +108,10 @@ def list_outputs(steps: Iterable[Step]) -> Iterator[tuple[Pid, Output]]:
 
 
 def _find_stuck(goal: Property, state: State) -> Slices[list[Pid]]:
-    """Nodes that have output something are spared first: they have more likely done their part."""
+    """Return a minimal set of nodes without which the goal holds, or [] if only all will do."""
     world = state.world
+    # Nodes that have output something have more likely done their part. They come first, so that
+    # they are the last to be tried alone, and the first that `shrink` removes.
     pids = sorted(world.rules.pids, key=lambda pid: pid not in state.told)
 
     def suffices(indices: list[int]) -> Slices[bool]:

@@ -1,7 +1,13 @@
 """Tries whether the messages of a repaired run let a node go on at the standstill of a blocked one.
 
-A node is *unfinished* if it lacks an answer or an output that it has in the repaired run, or is in
-the goal's way: that run would not end in the goal with this node left as it is.
+The standstill is the state in which the blocked run ends, and a repaired run is one without the
+cause of the block. A trial puts messages of the repaired run into the standstill, with all links
+healed, and delivers them to one node. Only that node's handlers run, and the result is discarded.
+
+A node is *in the goal's way* if the repaired run would not end in the goal with this node left as
+it is. It is *unfinished* if it is in the goal's way, or lacks an answer or an output that it has in
+the repaired run. It has *asked for* a kind of message if, in the repaired run, that kind answers a
+message which it has sent in the blocked one.
 
 Messages let a node *go on* if it
 
@@ -30,7 +36,7 @@ from playground.why.waiting.repairs import Repair
 from playground.why.waiting.standstill import Standstill, holds_in, list_outputs
 
 MAX_MESSAGES = 8
-"""The number of messages of one kind and sender that are tried."""
+"""The most messages of one kind and sender that are kept. Each trial delivers them all again."""
 
 
 class Trial:
@@ -68,7 +74,7 @@ class Trial:
         return all(route_of(envelope).kind in self._asked_for for envelope in messages)
 
     def rank(self, kind: str) -> int:
-        """Put the answers to a client before what other clients would have it do."""
+        """Return a sort key for a kind of message: the answers to a client come first."""
         return 0 if self._pid in self._clients and kind in self._asked_for else 1
 
     def goes_on(self, messages: Sequence[Envelope]) -> Slices[bool]:
@@ -99,16 +105,20 @@ class Trial:
                 step = _inject(world, envelope)
                 if step.has_effect(world, self._pid):
                     heeded.add(envelope)
-                    world, count = step.world, count + 1
+                    world = step.world
+                    count += 1
                 if count == MAX_MESSAGES:
                     break
         return [envelope for envelope in messages if envelope in heeded]
 
     def _deliver(self, messages: Sequence[Envelope]) -> Slices[list[Step]]:
+        """Deliver messages one after the other, beginning at the standstill."""
+        world = self._world
         steps: list[Step] = []
         for envelope in messages:
             yield self._replayer.spend()
-            steps.append(_inject(steps[-1].world if steps else self._world, envelope))
+            steps.append(_inject(world, envelope))
+            world = steps[-1].world
         return steps
 
     def _has_finished(self, steps: list[Step]) -> bool:
@@ -117,31 +127,47 @@ class Trial:
         return self._has_new_output(steps)
 
     def _has_taken_next_step(self, messages: Sequence[Envelope], steps: list[Step]) -> bool:
+        """Check whether the node goes on in its own work, by its timers or by what it sends."""
         is_client = self._pid in self._clients
         is_answer = self.has_asked_for(messages)
-        is_request = not is_client and all(e.src in self._clients for e in messages)
-        if not is_answer and (is_request or not self._is_unfinished):
+        only_serves = not is_client and all(e.src in self._clients for e in messages)
+        if not is_answer and (only_serves or not self._is_unfinished):
             return False
-        before, after = self._world.timers, steps[-1].world.timers
-        if self._is_unfinished and (after - before or (is_answer and before - after)):
+        if self._is_unfinished and self._has_changed_timers(steps[-1].world, is_answer):
             return True
-        may_reply = is_client and is_answer  # the client's next phase, with the same server
+        # What a client sends back to the server that has answered it is its next phase.
+        return self._has_sent_new_kind(messages, steps, counts_replies=is_client and is_answer)
+
+    def _has_changed_timers(self, world: World, is_answer: bool) -> bool:
+        started = world.timers - self._world.timers
+        stopped = self._world.timers - world.timers
+        return bool(started or (is_answer and stopped))
+
+    def _has_sent_new_kind(
+        self, messages: Sequence[Envelope], steps: list[Step], counts_replies: bool
+    ) -> bool:
+        """Check for a kind of message that the node does not keep sending at the standstill."""
         usual = {route.kind for route in self._standstill.sending if route.src == self._pid}
-        return any(
-            route_of(sent).kind not in usual and (may_reply or sent.dst != message.src)
-            for message, step in zip(messages, steps, strict=True)
-            for sent in step.sent
-        )
+        for message, step in zip(messages, steps, strict=True):
+            for sent in step.sent:
+                is_reply = sent.dst == message.src
+                if route_of(sent).kind not in usual and (counts_replies or not is_reply):
+                    return True
+        return False
 
     def _has_new_output(self, steps: Iterable[Step]) -> bool:
         """Check for an output that the node has never made, or that answers a waiting client."""
         awaited = tuple(self._standstill.awaited)
-        return any(
-            (pid, output) not in self._standstill.outputs
-            or record_output(awaited, pid, OutputRecord(output, 0, 0, 0)) != awaited
-            for pid, output in list_outputs(steps)
-            if pid == self._pid
-        )
+        for pid, output in list_outputs(steps):
+            if pid != self._pid:
+                continue
+            if (pid, output) not in self._standstill.outputs:
+                return True
+            # Recording an output changes the requests only if it answers one of them.
+            record = OutputRecord(output, step=0, depth=0, writes=0)
+            if record_output(awaited, pid, record) != awaited:
+                return True
+        return False
 
     def _lacks_result(self) -> bool:
         """Check whether the repaired run answers a request of the node that is pending, or gives
@@ -156,7 +182,9 @@ class Trial:
         return self._has_new_output(taken.result.step for taken in repair.steps)
 
     def _is_in_goals_way(self) -> bool:
-        """A node that the goal accepts at the standstill is not, even if the repaired run has moved
+        """Check whether the repaired run would miss the goal with the node as it is now.
+
+        A node that the goal accepts at the standstill is exempt, even if the repaired run has moved
         on to a later term.
         """
         is_reached = self._replayer.property.name in self._repair.last.goals
@@ -165,6 +193,7 @@ class Trial:
         return not self._suits_goal(self._world.nodes[self._pid])
 
     def _suits_goal(self, node: Role) -> bool:
+        """Check whether the goal holds at the end of the repaired run, with this node put in."""
         world = self._repair.last.world
         changed = replace(world, nodes=world.nodes | {self._pid: node})
         return holds_in(self._replayer.property, changed)

@@ -1,6 +1,7 @@
 """Finds who waits for what when a goal is blocked.
 
-A correct node that is up *waits* for some messages if
+The *standstill* is the state in which the blocked run ends, and a *repaired* run is one without the
+cause of the block. A correct node that is up *waits* for some messages if
 
 1. it receives them in a repaired run, but not in the blocked one (see `repairs`),
 2. at the standstill of the blocked run, none of their kind arrives from their senders any more, and
@@ -31,10 +32,12 @@ from playground.why.waiting.standstill import Standstill
 from playground.why.waiting.trial import Trial
 
 MAX_TRIES = 64
-"""The number of sets of senders that are tried for one node."""
+"""The number of sets of senders that are tried for one node: enough for all subsets of six."""
 
 MAX_MIXED_MESSAGES = 40
-"""The number of messages that are tried together if no single kind lets a node go on."""
+"""The number of messages that are tried together if no single kind lets a node go on. Each
+trial delivers up to that many.
+"""
 
 Senders = tuple[Pid, ...]
 
@@ -75,21 +78,31 @@ def find_waits(
     pids = {*world.nodes} - world.down - world.corrupt - world.rules.memory
     waits: dict[Pid, Wait] = {}
     for repair in repairs:
-        # A client looks for an answer in every repair, and any other node in the late ones.
-        looking = pids if repair.is_late else standstill.clients
-        unsettled = pids - {pid for pid, w in waits.items() if w.is_answer or pid not in looking}
-        found = yield from _find_waits_in(replayer, standstill, repair, unsettled)
-        waits |= {p: w for p, w in found.items() if p not in waits or _is_preferred(w, repair)}
+        # A wait for an answer is final. Any other wait may give way to one: that of a client in
+        # every repair, and that of another node only in the late ones.
+        may_improve = pids if repair.is_late else standstill.clients
+        settled = {pid for pid, wait in waits.items() if wait.is_answer or pid not in may_improve}
+        found = yield from _find_waits_in(replayer, standstill, repair, pids - settled)
+        for pid, wait in found.items():
+            if pid not in waits or _is_preferred(wait, repair):
+                waits[pid] = wait
+    return _join_equal(_prefer_sources(wait, waits) for wait in waits.values())
+
+
+def _join_equal(waits: Iterable[Wait]) -> list[Wait]:
+    """Join the waits for the same kinds of messages from the same senders."""
     joined: dict[object, Wait] = {}
-    for wait in (_prefer_sources(each, waits) for each in waits.values()):
+    for wait in waits:
         key = wait.kinds, wait.senders, wait.enough
         joined[key] = _join(joined[key], wait) if key in joined else wait
     return [*joined.values()]
 
 
 def _is_preferred(wait: Wait, repair: Repair) -> bool:
-    """Check for an answer. In a replay, which is further from the standstill, it must also be for
-    this node alone: a peer's broadcast only happens to follow the node's own.
+    """Check whether a wait replaces one that was found earlier, because it is for an answer.
+
+    In a replay, which is further from the standstill than a late repair, the answer must also be
+    for this node alone: a peer's broadcast only happens to follow the node's own.
     """
     if not wait.is_answer or repair.is_late:
         return wait.is_answer
@@ -106,10 +119,13 @@ def _find_waits_in(
     waits = []
     for pid in naturally({envelope.dst for envelope in missing}.intersection(pids)):
         trial = Trial(replayer, standstill, repair, pid)
-        own = [e for e in missing if e.dst == pid]
-        if not trial.is_idle and (messages := (yield from _find_awaited(trial, own))):
+        if trial.is_idle:
+            continue
+        messages = yield from _find_awaited(trial, [e for e in missing if e.dst == pid])
+        if messages:
             wait = Wait((pid,), tuple(messages), (), repair.faults, trial.has_asked_for(messages))
-            waits.append(_restrict(wait, (yield from _find_enough(trial, wait))))
+            enough = yield from _find_enough(trial, wait)
+            waits.append(_restrict(wait, enough))
     waits.sort(key=lambda wait: _locate_end(wait, missing))
     return {wait.pids[0]: wait for wait in waits}
 
@@ -120,7 +136,8 @@ def _find_awaited(trial: Trial, missing: list[Envelope]) -> Slices[list[Envelope
     """
     heeded = yield from trial.drop_ignored(missing)
     for kind in sorted(_list_kinds(heeded), key=trial.rank):
-        if (yield from trial.goes_on(messages := _select(heeded, [kind]))):
+        messages = _select(heeded, [kind])
+        if (yield from trial.goes_on(messages)):
             return messages
     mixed = missing[:MAX_MIXED_MESSAGES]
     kinds = _list_kinds(mixed)
@@ -130,28 +147,33 @@ def _find_awaited(trial: Trial, missing: list[Envelope]) -> Slices[list[Envelope
     def select(indices: list[int]) -> list[Envelope]:
         return _select(mixed, [kinds[index] for index in indices])
 
-    return select((yield from shrink(len(kinds), lambda some: trial.finishes(select(some)))))
+    needed = yield from shrink(len(kinds), lambda indices: trial.finishes(select(indices)))
+    return select(needed)
 
 
 def _find_enough(trial: Trial, wait: Wait) -> Slices[list[Senders]]:
     """Return the minimal sets of senders that are enough, or [] if there are too many to try."""
     senders = wait.senders
-    enough = list[Senders]()
-    suffices = trial.finishes if wait.kinds[1:] else trial.goes_on
-    subsets = (each for size in range(len(senders)) for each in combinations(senders, size + 1))
-    minimal = (each for each in subsets if not any({*known} <= {*each} for known in enough))
-    for tries, subset in enumerate(minimal):
-        if tries == MAX_TRIES:
-            return []
-        if (yield from suffices([e for e in wait.messages if e.src in subset])):
-            enough.append(subset)
+    suffices = trial.finishes if len(wait.kinds) > 1 else trial.goes_on
+    enough: list[Senders] = []
+    tries = 0
+    for size in range(1, len(senders) + 1):
+        for subset in combinations(senders, size):
+            if any(set(smaller) <= set(subset) for smaller in enough):
+                continue
+            if tries == MAX_TRIES:
+                return []
+            tries += 1
+            if (yield from suffices([e for e in wait.messages if e.src in subset])):
+                enough.append(subset)
     return enough
 
 
 def _locate_end(wait: Wait, order: list[Envelope]) -> int:
-    """Return the position in `order` by which enough senders have been heard."""
-    heard = {envelope.src: order.index(envelope) for envelope in reversed(wait.messages)}
-    return min(max(heard[pid] for pid in each) for each in wait.enough or [wait.senders])
+    """Return the position in `order` by which messages of enough senders have arrived."""
+    first_from = {envelope.src: order.index(envelope) for envelope in reversed(wait.messages)}
+    sufficient = wait.enough or [wait.senders]
+    return min(max(first_from[pid] for pid in senders) for senders in sufficient)
 
 
 def _prefer_sources(wait: Wait, waits: dict[Pid, Wait]) -> Wait:

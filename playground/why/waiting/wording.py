@@ -12,6 +12,7 @@ from playground.core.client_programs import is_answered
 from playground.protocol.labels import SEPARATOR
 from playground.session.requests import can_be_answered
 from playground.session.state import State
+from playground.session.verbs import StepVerb, inflect
 from playground.text.elision import elide
 from playground.text.english import join_words
 from playground.values import naturally
@@ -26,6 +27,7 @@ if TYPE_CHECKING:
     from playground.why.explanation import Explanation
 
 STATE_COLUMNS = 72
+"""The width to which a node's state is shortened, so that it takes about one row."""
 
 
 def describe_stall(found: Explanation, unit: str) -> Iterator[Row]:
@@ -78,8 +80,9 @@ def _describe_waits(waits: list[Wait], standstill: Standstill) -> Iterator[Row]:
 def _describe_forgotten(standstill: Standstill, unit: str) -> Iterator[Row]:
     """Name the requests that have no answer, and whose clients have restarted since."""
     state = standstill.state
+    gets = inflect(StepVerb.ASK).present
     rows = [
-        cite(request.step, f"{request.pid} gets the request {format_value(request.input)}")
+        cite(request.step, f"{request.pid} {gets} {format_value(request.input)}")
         for request in state.requests
         if request.crashed and request.reply is None and request.pid not in state.world.down
         if is_answered(request.input) and can_be_answered(request, state.world)
@@ -90,9 +93,7 @@ def _describe_forgotten(standstill: Standstill, unit: str) -> Iterator[Row]:
 
 
 def _describe_deadlock(deadlock: Deadlock) -> Iterator[Row]:
-    cycle = deadlock.cycle
-    pairs = zip(cycle, (*cycle[1:], cycle[0]), strict=True)
-    edges = [f"{pid} waits for {other}" for pid, other in pairs]
+    edges = [f"{pid} waits for {other}" for pid, other in deadlock.edges]
     yield make_heading(f"This is a deadlock: {join_words(edges)}.")
     if not deadlock.repairs:
         proof = "Each has to send on its link to the next, which is full."
@@ -111,15 +112,23 @@ def _describe_input(ask: Ask) -> Row:
 
 def describe_senders(wait: Wait) -> str:
     """Say which senders would do. If that is unknown, name none, since "and" could be false."""
-    enough = wait.enough
-    sizes = {*map(len, wait.enough)}
-    if wait.kinds[1:] and wait.senders[1:]:  # one list could not say who has to send which
+    if len(wait.kinds) > 1 and len(wait.senders) > 1:  # a list could not say who must send which
         return ""
-    if len(enough) > 1 and [comb(len(wait.senders), size) for size in sizes] == [len(enough)]:
-        if sizes == {1}:
-            return f" from {join_words(wait.senders, 'or')}"
-        return f" from any {min(sizes)} of {join_words(wait.senders)}"
-    return ", or".join(f" from {join_words(each)}" for each in enough)
+    quorum = _find_quorum_size(wait)
+    if quorum == 1:
+        return f" from {join_words(wait.senders, 'or')}"
+    if quorum is not None:
+        return f" from any {quorum} of {join_words(wait.senders)}"
+    return ", or".join(f" from {join_words(each)}" for each in wait.enough)
+
+
+def _find_quorum_size(wait: Wait) -> int | None:
+    """Return k if there is a choice of senders, and exactly the sets of k senders are enough."""
+    sizes = {len(senders) for senders in wait.enough}
+    if len(wait.enough) < 2 or len(sizes) > 1:
+        return None
+    [size] = sizes
+    return size if len(wait.enough) == comb(len(wait.senders), size) else None
 
 
 def _describe_nodes(state: State, pids: Iterable[str]) -> list[Row]:

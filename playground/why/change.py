@@ -1,0 +1,85 @@
+"""Describes how a replay differs from the recorded run. `replay` applies such a change.
+
+A move is an action of the recorded run, and is given by its index. A message is given by its
+`Origin`, because its id and contents may be different in the replay.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from playground.core.monitor import Monitor
+from playground.session.state import State
+from playground.session.transitions import SessionAction, Transition
+from playground.why.run import Origin
+
+Stepper = Callable[[State, SessionAction, Monitor], Transition]
+"""A replacement for `advance`."""
+
+
+class Owed(NamedTuple):
+    """Messages that arrive as soon as they can after move `since`.
+
+    A message that a later move drops, duplicates or edits is left to that move. So is one that a
+    later move delivers, unless it is to arrive `early`.
+    """
+
+    since: int
+    includes: Callable[[Origin], bool]
+    early: bool = False
+
+
+class Flip(NamedTuple):
+    """Messages that arrive just before a move, although in the run they arrive later or never.
+
+    causes   the later moves that they depend on, which are taken first
+    relayed  whether the messages that follow from them arrive before that move too
+    """
+
+    before: int
+    messages: tuple[Origin, ...]
+    causes: tuple[int, ...] = ()
+    relayed: bool = False
+
+
+@dataclass(frozen=True)
+class Change:
+    """How a replay differs from the run. Moves are given by index.
+
+    omitted   moves that are left out
+    steppers  moves that are taken in another way
+    owed      messages that a fault had kept from arriving
+    overdue   messages that arrive just before a move, which had made them late
+    first     another initial state
+    at_end    changes the last state, before the fair continuation
+    flip      puts a race into its other order
+    prompt    the move from which on every message arrives at once, unless a fault befalls it
+    """
+
+    omitted: frozenset[int] = frozenset()
+    steppers: Mapping[int, Stepper] = field(default_factory=dict)
+    owed: tuple[Owed, ...] = ()
+    overdue: Mapping[int, frozenset[Origin]] = field(default_factory=dict)
+    first: State | None = None
+    at_end: Callable[[State], State] | None = None
+    flip: Flip | None = None
+    prompt: int | None = None
+
+    @property
+    def reorders(self) -> bool:
+        return self.prompt is not None or self.flip is not None
+
+
+def combine(changes: Iterable[Change]) -> Change:
+    """Merge changes into one. Changes of order (`flip` and `prompt`) are not carried over."""
+    parts = list(changes)
+    return Change(
+        omitted=frozenset(index for part in parts for index in part.omitted),
+        steppers={index: stepper for part in parts for index, stepper in part.steppers.items()},
+        owed=tuple(owed for part in parts for owed in part.owed),
+        overdue={index: late for part in parts for index, late in part.overdue.items()},
+        first=next((part.first for part in parts if part.first), None),
+        at_end=next((part.at_end for part in parts if part.at_end), None),
+    )
