@@ -1,4 +1,10 @@
-"""Assesses a violation in the step in which it occurs, while the violating world is at hand."""
+"""Assesses a violation in the step in which it occurs, while the violating world is at hand.
+
+The assessment says whether the violation is a bug, which nodes it concerns, and which of their
+outputs are wrong, so that the screen can mark them. A property only returns a message, so the
+outputs are found by experiment: one is *evidence* if the property's verdict would be different had
+it not been observed. When in doubt, an output is not marked.
+"""
 
 from __future__ import annotations
 
@@ -74,15 +80,9 @@ def _find_wrong_results(
         return ()
     if not violated.sees:
         return _find_rival_results(state, broken.nodes)
-    # In an ordered history, all was well until the last output.
-    is_ordered = any(isinstance(observation, Trace) for observation in violated.sees)
-    since = state.step if is_ordered or not broken.nodes else 0
     evidence = [
         (pid, record)
-        for pid in state.world.rules.pids
-        if pid in broken.nodes or not broken.nodes
-        for record in dict.fromkeys(_list_outputs(state, pid))
-        if record.step >= since
+        for pid, record in _list_candidates(state, violated, broken.nodes)
         if _is_evidence(state.world, violated, broken.why, (pid, record.output))
     ]
     kinds = Counter(type(record.output) for _, record in evidence)
@@ -91,6 +91,19 @@ def _find_wrong_results(
         for pid, record in evidence
         if record.step == state.step or kinds[type(record.output)] > 1
     )
+
+
+def _list_candidates(state: State, violated: Property, named: frozenset[Pid]) -> Iterator[_Result]:
+    """Yield the outputs that may be wrong: those of the named nodes, or else of the last step."""
+    # In an ordered history, all was well until the last output.
+    is_ordered = any(isinstance(observation, Trace) for observation in violated.sees)
+    since = state.step if is_ordered or not named else 0
+    for pid in state.world.rules.pids:
+        if named and pid not in named:
+            continue
+        for record in dict.fromkeys(_list_outputs(state, pid)):
+            if record.step >= since:
+                yield pid, record
 
 
 def _find_rival_results(state: State, nodes: frozenset[Pid]) -> tuple[_Result, ...]:
@@ -104,8 +117,11 @@ def _find_rival_results(state: State, nodes: frozenset[Pid]) -> tuple[_Result, .
         for pid in state.world.rules.pids
         if pid in nodes and pid in state.told
     ]
-    is_shared = len(last) == len(nodes) > 1 and len({each.output for _, each in last}) == 1
-    return tuple(last) if is_shared and any(each.step == state.step for _, each in last) else ()
+    if len(nodes) < 2 or len(last) != len(nodes):
+        return ()
+    are_equal = len({record.output for _, record in last}) == 1
+    is_recent = any(record.step == state.step for _, record in last)
+    return tuple(last) if are_equal and is_recent else ()
 
 
 def _list_outputs(state: State, pid: Pid) -> Iterator[OutputRecord]:
@@ -128,7 +144,9 @@ def _is_evidence(world: World, violated: Property, why: str, fact: tuple[Pid, Ou
         verdict = violated(replace(world, ghosts=ghosts))
     except Exception:  # noqa: BLE001 - a check may rely on what every reachable state has
         return False
-    return not isinstance(verdict, Unchecked) and (bool(verdict) or violated.why(verdict) != why)
+    if isinstance(verdict, Unchecked):
+        return False
+    return bool(verdict) or violated.why(verdict) != why
 
 
 def _forget(recorded: object, fact: tuple[Pid, Output]) -> object:

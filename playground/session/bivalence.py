@@ -4,6 +4,10 @@ A world is bivalent if two different values can still be decided from it. The ad
 nodes round-robin, each with its oldest incoming message or, if there is none, with a timer. If that
 step would make the world univalent, it first takes other steps after which it does not. The run is
 therefore fair, but never decides.
+
+Bivalence is established by sampling random continuations until two of them decide differently. So a
+world that counts as bivalent is, whereas one that seems univalent may have a rare second outcome.
+The limits below trade the time of a step against the risk of giving up too early.
 """
 
 from __future__ import annotations
@@ -48,7 +52,7 @@ class BivalentSchedule:
         self._fair = FairSchedule()
         self._turns: deque[Pid] = deque()
         self._path: deque[Move] = deque()  # the planned steps; a choice cancels them
-        self._settled = False
+        self._settled = False  # the run has become univalent
         self._bivalent: dict[World, bool] = {}
 
     def next(self, state: State) -> SessionAction | None:
@@ -68,10 +72,14 @@ class BivalentSchedule:
         """
         self._turns = self._turns or deque(state.world.rules.pids)
         world = _without_held(state)
+        # Giving up is final, so a larger sample has to confirm it.
         self._settled = not (self._is_bivalent(world) or is_bivalent(world))
-        for _ in range(0 if self._settled else len(self._turns)):
+        if self._settled:
+            return ()
+        for _ in range(len(self._turns)):
+            pid = self._turns[0]
             self._turns.rotate(-1)
-            if due := _due_move(state, self._turns[-1]):
+            if due := _due_move(state, pid):
                 paths = _detours(world, due)
                 return next((path for path, after in paths if self._is_bivalent(after)), ())
         return ()
@@ -87,8 +95,10 @@ def is_bivalent(world: World, futures: int = 100) -> bool:
 
     A result of False may be wrong, because the samples can miss an outcome.
     """
+    if not decisions(world.rules.observed):
+        return False
     first = None
-    for seed in range(futures if decisions(world.rules.observed) else 0):
+    for seed in range(futures):
         outcome = _sample_decision(world, Random(seed))
         if outcome is not None and first is not None and outcome != first:
             return True
@@ -97,11 +107,16 @@ def is_bivalent(world: World, futures: int = 100) -> bool:
 
 
 def _sample_decision(world: World, random: Random) -> tuple[Any] | None:
-    """Return the first decision of a random run that fires timers only if no message can arrive."""
-    seen = decisions(world.rules.observed)
+    """Return the first decision of a random run that fires timers only if no message can arrive.
+
+    The value is wrapped in a tuple, because it may itself be None.
+    """
+    observations = decisions(world.rules.observed)
     for _ in range(MAX_SAMPLE_STEPS):
-        if decided := sorted((next(iter(d)) for o in seen for _, d in world.seen(o)), key=repr):
-            return (decided[0],)
+        outputs = [output for each in observations for _, output in world.seen(each)]
+        if outputs:
+            values = (next(iter(output)) for output in outputs)  # the first field of each
+            return (min(values, key=repr),)
         if world.choosing:
             world = step(world, pick_option(world, random.random()))
             continue
@@ -123,7 +138,10 @@ def _detours(world: World, due: Move) -> Iterator[tuple[tuple[Move, ...], World]
             continue
         yield (*path, due), step(world, due)
         for move in enabled_actions(world):
-            if isinstance(move, Move) and move != due and (after := step(world, move)) not in known:
+            if not isinstance(move, Move) or move == due:
+                continue
+            after = step(world, move)
+            if after not in known:
                 known.add(after)
                 paths.append(((*path, move), after))
 
@@ -133,7 +151,7 @@ def _due_move(state: State, pid: Pid) -> Move | None:
     for flight in state.in_flight():
         if flight.envelope.dst == pid and why_not_deliverable(state, flight) is None:
             return Deliver(flight.envelope)
-    return next((Fire(*timer) for timer in enabled_timers(state) if timer[0] == pid), None)
+    return next((Fire(pid, timer) for owner, timer in enabled_timers(state) if owner == pid), None)
 
 
 def _without_held(state: State) -> World:

@@ -36,6 +36,7 @@ class Blame(NamedTuple):
     despite  for a bug, noun phrases for the breaches of assumptions that it does not need
     nouns    noun phrases for `left`
     given    the run starts from a given state, which may be at fault instead
+    lemma_of_original  the property is a lemma of a protocol that the user has changed
     """
 
     bug: bool
@@ -78,8 +79,8 @@ class Blame(NamedTuple):
 
 def is_guaranteed(model: Model, p: Property) -> bool:
     """Check whether the model guarantees a property in runs that respect its assumptions."""
-    is_founded = p.kind == "eventually" or all(map(model.makes, p.needs))
-    return is_founded and p.name not in model.gives_up
+    has_assumptions = p.kind == "eventually" or all(map(model.makes, p.needs))
+    return has_assumptions and p.name not in model.gives_up
 
 
 def blame(state: State, p: Property, broken: BrokenProperty) -> Blame:

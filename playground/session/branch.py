@@ -19,6 +19,8 @@ class Branch:
     """A sequence of actions that diverges from its parent after step `fork`.
 
     The trunk has no parent. `given` is the branch's name, if any, and `begun` is its first command.
+    A branch stores only the steps after the fork; it *owns* those, and its ancestors own the rest.
+    `codes` are their actions, as `History` encodes them.
     """
 
     number: int
@@ -69,17 +71,23 @@ class Branch:
 
     def join(self, first: int, last: int) -> bool:
         """Make the steps after `first` up to `last` one command. Return whether that is new."""
+        has_changed = False
         # After a partial undo, no command has ended at `first` yet.
-        joined = first > 0 and not any(
-            first in b.ends for b, end in self.chain(last) if first <= end
-        )
-        if joined:
+        if first > 0 and not self._has_end(first, last):
             self.ends.append(first)
-        for branch, limit in self.chain(last) if last > first + 1 else ():
-            kept = array("q", (e for e in branch.ends if not first < e < min(last, limit + 1)))
-            joined |= len(kept) < len(branch.ends)
-            branch.ends = kept
-        return joined
+            has_changed = True
+        if last > first + 1:
+            for branch, limit in self.chain(last):
+                inner = range(first + 1, min(last, limit + 1))
+                kept = array("q", (end for end in branch.ends if end not in inner))
+                if len(kept) < len(branch.ends):
+                    has_changed = True
+                branch.ends = kept
+        return has_changed
+
+    def _has_end(self, step: int, last: int) -> bool:
+        """Check whether a command ended at `step`, on the path to step `last`."""
+        return any(step in branch.ends for branch, limit in self.chain(last) if step <= limit)
 
     def downs_until(self, step: int) -> Iterator[tuple[int, frozenset[Pid]]]:
         """Yield each step at which the set of crashed nodes changed, with the set, latest first."""

@@ -2,6 +2,11 @@
 
 Step a happens before step b if the same node took a and then b, if b concerns a message that a
 sent, or by transitivity. Two steps are concurrent if neither happens before the other.
+
+One pass finds the past of a step. It walks backwards and keeps the nodes that are known to be in
+that past: every earlier step of such a node is in it, and so is the step that sent a message which
+one of these steps concerns. The future is found likewise, walking forwards. A tick or an advance of
+time counts as a separate step of each node, so it connects none of them.
 """
 
 from __future__ import annotations
@@ -11,13 +16,14 @@ from typing import Literal
 
 from playground.protocol import Pid
 from playground.session.events import StepRecord
+from playground.session.verbs import StepVerb
 
 Order = Literal["self", "past", "future", "concurrent", "none"]
 
 Steps = Mapping[int, tuple[StepRecord, int | None]]
 """Consecutive steps, each with its record and the step that sent its message, or None."""
 
-GLOBAL_ACTIONS = ("tick", "advance")
+GLOBAL_ACTIONS = (StepVerb.TICK, StepVerb.ADVANCE)
 """Actions that all nodes take at once. They carry no information between nodes."""
 
 
@@ -45,35 +51,43 @@ def causal_orders(events: Steps, here: int, pids: tuple[Pid, ...]) -> dict[int, 
 
 
 def _mark_past(events: Steps, steps: range, found: dict[int, Order], pids: tuple[Pid, ...]) -> None:
-    """Mark the causal past, walking backwards."""
-    lanes = set(involved_nodes(events[steps[0]][0], pids))  # nodes whose earlier steps are in it
-    senders: dict[int, set[Pid]] = {steps[0]: set()}
+    """Mark the causal past of the first of `steps`, which lead backwards."""
+    here = steps[0]
+    start, _ = events[here]
+    reached = set(involved_nodes(start, pids))  # the nodes whose earlier steps are in the past
+    senders: dict[int, set[Pid]] = {here: set()}  # by step, who sent a message into the past
     for n in steps:
         event, cause = events[n]
-        own = involved_nodes(event, pids)
-        if n not in senders and lanes.isdisjoint(own):
+        nodes = involved_nodes(event, pids)
+        if n not in senders and reached.isdisjoint(nodes):
             continue
         found[n] = "past"
-        lanes.update(senders.get(n, ()) if event.action in GLOBAL_ACTIONS else own)
+        reached.update(senders.get(n, ()) if event.action in GLOBAL_ACTIONS else nodes)
         if cause is not None:
-            senders.setdefault(cause, set()).update([event.src] if event.src else [])
+            senders.setdefault(cause, set())
+            if event.src:
+                senders[cause].add(event.src)
 
 
 def _mark_future(
     events: Steps, steps: range, found: dict[int, Order], pids: tuple[Pid, ...]
 ) -> None:
-    """Mark the causal future, walking forwards."""
-    lanes = set(involved_nodes(events[steps[0]][0], pids))  # nodes whose later steps are in it
-    later: dict[int, set[Pid]] = {}  # by step, the senders in the causal future
+    """Mark the causal future of the first of `steps`, which lead forwards."""
+    here = steps[0]
+    start, _ = events[here]
+    reached = set(involved_nodes(start, pids))  # the nodes whose later steps are in the future
+    senders: dict[int, set[Pid]] = {}  # by step in the future, those of its nodes that are reached
     for n in steps:
         event, cause = events[n]
-        own = involved_nodes(event, pids)
-        received = cause in later and (event.src in later[cause] or not later[cause])
-        if n != steps[0] and not received and lanes.isdisjoint(own):
+        nodes = involved_nodes(event, pids)
+        # A step of the network has no nodes, and every message that it makes is in the future.
+        is_caused = cause in senders and (event.src in senders[cause] or not senders[cause])
+        if n != here and not is_caused and reached.isdisjoint(nodes):
             continue
         found[n] = "future"
-        lanes.update(() if event.action in GLOBAL_ACTIONS else own)
-        later[n] = lanes.intersection(own)
+        if event.action not in GLOBAL_ACTIONS:
+            reached.update(nodes)
+        senders[n] = reached.intersection(nodes)
 
 
 Vector = tuple[int, ...]
@@ -86,33 +100,34 @@ class VectorClocks:
     def __init__(self, pids: tuple[Pid, ...]) -> None:
         self._pids = pids
         self._now: dict[Pid, Vector] = dict.fromkeys(pids, (0,) * len(pids))
-        self._of: list[Vector] = [(0,) * len(pids)]
-        self._each: dict[int, dict[Pid, Vector]] = {}
+        self._by_step: list[Vector] = [(0,) * len(pids)]
+        self._by_node: dict[int, dict[Pid, Vector]] = {}  # only for the steps of all nodes
 
     def __len__(self) -> int:
         """Return the number of steps added so far."""
-        return len(self._of) - 1
+        return len(self._by_step) - 1
 
     def __getitem__(self, step: int) -> Vector:
-        return self._of[step]
+        return self._by_step[step]
 
     def of(self, step: int, pid: Pid | None) -> Vector:
         """Return a node's vector clock at a step that it took, alone or together with others."""
-        return self._each[step][pid] if pid and step in self._each else self._of[step]
+        return self._by_node[step][pid] if pid and step in self._by_node else self._by_step[step]
 
     def add(self, event: StepRecord, cause: int | None) -> None:
         """Add the next step. A step of the network gets the timestamp of its message."""
-        carried = self.of(cause, event.src) if cause is not None else self._of[0]
-        own = involved_nodes(event, self._pids)
+        zero = self._by_step[0]
+        stamp = self.of(cause, event.src) if cause is not None else zero
+        nodes = involved_nodes(event, self._pids)
         if event.action in GLOBAL_ACTIONS:
-            self._now = {pid: self._increment(pid, self._now[pid]) for pid in own}
-            self._each[len(self._of)] = dict(self._now)
-            self._of.append(tuple(map(max, *self._now.values(), self._of[0])))
+            self._now = {pid: self._increment(pid, self._now[pid]) for pid in nodes}
+            self._by_node[len(self._by_step)] = dict(self._now)
+            self._by_step.append(tuple(map(max, *self._now.values(), zero)))
             return
-        for pid in own:
-            carried = self._increment(pid, tuple(map(max, carried, self._now[pid])))
-        self._now |= dict.fromkeys(own, carried)
-        self._of.append(carried)
+        for pid in nodes:
+            stamp = self._increment(pid, tuple(map(max, stamp, self._now[pid])))
+        self._now |= dict.fromkeys(nodes, stamp)
+        self._by_step.append(stamp)
 
     def _increment(self, pid: Pid, known: Vector) -> Vector:
         i = self._pids.index(pid)

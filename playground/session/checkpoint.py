@@ -34,7 +34,8 @@ class Checkpoint(Record):
     marks: dict[int, tuple[Made, str, bool, int | None]]
 
     def state(self) -> State:
-        rows = zip(*[iter(self.numbers)] * _ROW_LENGTH, strict=True)
+        numbers = iter(self.numbers)
+        rows = zip(*[numbers] * _ROW_LENGTH, strict=True)  # each row takes the next numbers
         flights = {}
         for row, envelope in zip(rows, self.envelopes, strict=True):
             key, number, primes, step, depth, writes = row

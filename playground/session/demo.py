@@ -6,9 +6,10 @@ from random import Random
 
 from playground.core.enabled import time_until_due
 from playground.protocol.demos import Demo
-from playground.session.events import spell_event
 from playground.session.schedule import enabled_timers
 from playground.session.session import Session
+from playground.session.spelling import spell_event
+from playground.session.transcript import Entry
 from playground.session.transitions import MessageAction, SessionAction
 from playground.text import commands as c
 from playground.text.grammar import parse
@@ -22,29 +23,52 @@ def demo_of(session: Session) -> Demo:
 
 
 def find_cue(session: Session, demo: Demo) -> str | None:
-    """Return the cue for this step, unless the user has intervened."""
-    if session.setup or not (cue := demo.cues.get(session.state.step)):
+    """Return the command that the demo has for this step, unless the user has intervened."""
+    cue = demo.cues.get(session.state.step)
+    if session.setup or not cue:
         return None
-    for command, end, _ in session.transcript[len(session.protocol.workload(session.nodes)) :]:
-        is_cue = end.step - 1 in demo.cues and parse(demo.cues[end.step - 1]) == command
-        if not (is_cue or isinstance(command, c.RunCommand | c.AdvanceCommand)):
-            return None
-    return cue
+    workload = session.protocol.workload(session.nodes)
+    later = session.transcript[len(workload) :]
+    return cue if all(_is_part_of_demo(entry, demo) for entry in later) else None
+
+
+def _is_part_of_demo(entry: Entry, demo: Demo) -> bool:
+    before = entry.end.step - 1
+    is_cue = before in demo.cues and parse(demo.cues[before]) == entry.command
+    return is_cue or isinstance(entry.command, c.RunCommand | c.AdvanceCommand)
 
 
 def find_addition(session: Session, demo: Demo, action: SessionAction | None) -> c.Command | None:
     """Return the delay or the recurring input that precedes the live schedule's next `action`."""
-    state = session.state
-    world = session.world
-    if action is None and demo.recurring and (asks := demo.recurring(world)):
-        pid, request, *_ = asks[int(Random(f"{session.seed} {state.step}").random() * len(asks))]
-        return parse(f"ask {name_text(pid)} {spell_event(request)}")
-    # A message arrives early rather than after a timeout, so that every attempt succeeds.
-    if isinstance(action, MessageAction) and demo.delays and world.time:
-        flight = state.flights[action.key]
-        sent = session.history.at(flight.step).world.time or world.time
-        left = sent.now + demo.delays[(flight.number - 1) % len(demo.delays)] - world.time.now
-        due = time_until_due(world)
-        if left > 0 and due != 0 and not enabled_timers(state):
-            return c.AdvanceCommand(min(left, due or left))
+    if action is None:
+        return _draw_recurring_input(session, demo)
+    if isinstance(action, MessageAction):
+        return _delay_message(session, demo, action.key)
+    return None
+
+
+def _draw_recurring_input(session: Session, demo: Demo) -> c.Command | None:
+    asks = demo.recurring(session.world) if demo.recurring else None
+    if not asks:
+        return None
+    lot = Random(f"{session.seed} {session.state.step}").random()
+    pid, request, *_ = asks[int(lot * len(asks))]
+    return parse(f"ask {name_text(pid)} {spell_event(request)}")
+
+
+def _delay_message(session: Session, demo: Demo, key: int) -> c.AdvanceCommand | None:
+    """Let time pass until a message has had its delay. Messages take the demo's delays in turn.
+
+    A message arrives early rather than after a timeout, so that every attempt succeeds.
+    """
+    time = session.world.time
+    if not (demo.delays and time):
+        return None
+    flight = session.state.flights[key]
+    sent = session.history.at(flight.step).world.time or time
+    delay = demo.delays[(flight.number - 1) % len(demo.delays)]
+    left = sent.now + delay - time.now
+    until_due = time_until_due(session.world)
+    if left > 0 and until_due != 0 and not enabled_timers(session.state):
+        return c.AdvanceCommand(min(left, until_due or left))
     return None

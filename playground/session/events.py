@@ -24,27 +24,27 @@ from playground.core import (
     SetClock,
     Tick,
 )
-from playground.core.network import Link, find_sides
 from playground.protocol import Event as ProtocolEvent
 from playground.protocol import Message, Pid
 from playground.protocol.crypto import unproved
-from playground.protocol.detector import Oracle
-from playground.protocol.events import Emit, dotted
-from playground.protocol.execution import find_unsilenced_base
+from playground.protocol.events import Emit
 from playground.protocol.roles import variables
+from playground.session import spelling
+from playground.session.spelling import partition_sides as partition_sides  # TEMPORARY
+from playground.session.spelling import spell as spell  # TEMPORARY
+from playground.session.spelling import spell_event as spell_event  # TEMPORARY
+from playground.session.spelling import spell_links as spell_links  # TEMPORARY
 from playground.session.state import BrokenProperty, InFlightMessage, Outside, State
 from playground.session.transitions import (
     CrashInStep,
     EditInFlight,
     MessageAction,
-    ReplayMessage,
     SessionAction,
     Transition,
 )
-from playground.session.verbs import ORACLE_VERBS, StepVerb, find_verb
+from playground.session.verbs import StepVerb, find_verb
 from playground.text import commands as c
-from playground.text.delta import format_changes as changed
-from playground.text.notation import groups_text, link_text, name_text, to_snake_case
+from playground.text.delta import format_changes
 from playground.values import Record, naturally, text
 
 Noted = TypeVar("Noted", Outside, BrokenProperty)
@@ -89,6 +89,8 @@ class StepRecord(Record):
     command  the line of the notation that performs the step
     done     the session action
     id       the id of the message concerned, or None
+    src      the sender of that message, or the start of the one link that is cut or healed
+    dst      likewise its receiver
     pid      the node that ran or was affected, or None
     what     the message, timer or input, or None
     changes  the fields that changed
@@ -154,34 +156,39 @@ class StepRecord(Record):
     @property
     def sends(self) -> str:
         """The sent messages, as in "sends m1 m2 m3". A long range is shortened to "m37…m156"."""
-        rows: list[list[InFlightMessage]] = []
+        ranges: list[list[InFlightMessage]] = []
         for flight in self.sent:
-            if rows and rows[-1][-1].number + 1 == flight.number:
-                rows[-1].append(flight)
+            if ranges and ranges[-1][-1].number + 1 == flight.number:
+                ranges[-1].append(flight)
             else:
-                rows.append([flight])
-        names = [
-            f"{row[0].name}…{row[-1].name}"
-            if len(row) > MAX_LISTED
-            else " ".join(f.name for f in row)
-            for row in rows
-        ]
-        return f"sends {' '.join(names)}"
+                ranges.append([flight])
+        return f"sends {' '.join(map(_name_range, ranges))}"
+
+
+def _name_range(flights: list[InFlightMessage]) -> str:
+    if len(flights) > MAX_LISTED:
+        return f"{flights[0].name}…{flights[-1].name}"
+    return " ".join(flight.name for flight in flights)
 
 
 def step_record(before: State, action: SessionAction, result: Transition) -> StepRecord:
     """Build the record of the step that an action took from the state `before`."""
     after = result.state
     new = [after.flights[k] for k in range(before.keys, after.keys) if k in after.flights]
+    # A crash in a step repeats that step, whose record already has the outputs.
+    node_steps = () if isinstance(action, CrashInStep) else result.step.node_steps
     outputs = [
-        (h.pid, e.output)
-        for h in result.step.node_steps
-        for e in h.effects
-        if isinstance(e, Emit) and not isinstance(action, CrashInStep)  # already reported
+        (handled.pid, effect.output)
+        for handled in node_steps
+        for effect in handled.effects
+        if isinstance(effect, Emit)
     ]
-    command = spell(before, action)
+    command = spelling.spell(before, action)
     broken = _last_entries(after.broken, after.step)
     mishap, detail = _find_mishap(before, action, result)
+    corruption = None
+    if isinstance(action, Corrupt):
+        corruption = spelling.make_corrupt_command(before, action)
     return StepRecord(
         n=after.step,
         action=find_verb(action),
@@ -195,7 +202,7 @@ def step_record(before: State, action: SessionAction, result: Transition) -> Ste
         alarms=tuple((b.caption, b.why) for b in broken if not b.waived),
         mishap=mishap,
         detail=detail,
-        corruption=make_corrupt_command(before, action) if isinstance(action, Corrupt) else None,
+        corruption=corruption,
         **_action_fields(before, action, result),
     )
 
@@ -208,84 +215,8 @@ def _last_entries(noted: Sequence[Noted], step: int) -> Sequence[Noted]:
     return noted[first:]
 
 
-def spell(before: State, action: SessionAction) -> str:
-    """Return the line of the notation that performs an action in the state `before`."""
-    match action:
-        case MessageAction(verb, key):
-            return f"{verb} {before.flights[key].name}" if key in before.flights else verb
-        case EditInFlight(key, message):
-            flight = before.flights[key]
-            return f"edit {flight.name}{_spell_fields(message, flight.envelope.message)}"
-        case ReplayMessage(number, _, other):
-            return str(c.ReplayCommand(f"m{number}", other or ""))
-        case Forge(envelope):
-            kind = ".".join([*map(text, envelope.path), type(envelope.message).__name__])
-            link = link_text(envelope.src, envelope.dst)
-            return f"forge {kind} {link}{_spell_fields(envelope.message)}"
-        case Fire(pid, timer):
-            name = dotted((*timer.path, type(timer.bare).__name__))
-            return f"{find_verb(action)} {name_text(pid)} {name}{_spell_fields(timer.bare)}"
-        case Ask(pid, Oracle(who) as report) if type(report) in ORACLE_VERBS:
-            return f"{find_verb(action)} {name_text(pid)} {name_text(who)}"
-        case Ask(pid, first, then):
-            inputs = " then ".join(map(spell_event, (first, *then)))
-            return f"ask {name_text(pid)} {inputs}"
-        case CrashInStep(pid, after) | Crash(pid, after):
-            return str(c.CrashCommand(pid, after))
-        case Recover(pid, amnesia):
-            return str(c.RecoverCommand(pid, amnesia))
-        case Cut(links):
-            return f"cut {spell_links(links)}"
-        case Corrupt():
-            return str(make_corrupt_command(before, action))
-        case Tick():
-            return "tick"
-        case Elapse(by):
-            return f"advance {text(by)}"
-        case SetClock(pid, rate, offset, strobe):
-            return str(c.ClockCommand(pid, rate, offset, strobe))
-        case Heal(links):
-            return f"heal {link_text(*min(links))}" if links else "heal"
-        case _:
-            assert_never(action)
-
-
-def make_corrupt_command(before: State, action: Corrupt) -> c.CorruptCommand:
-    """Return the command of a corruption, which names its strategy as the user does."""
-    strategy = action.strategy
-    if strategy is None:
-        return c.CorruptCommand(action.pid)
-    role = type(before.world.nodes[action.pid])
-    if strategy._ignores and find_unsilenced_base(strategy) is find_unsilenced_base(role):
-        newly_ignored = strategy._ignores - role._ignores
-        receivers = naturally(newly_ignored or strategy._ignores)
-        return c.CorruptCommand(action.pid, "silent", to=tuple(receivers))
-    return c.CorruptCommand(action.pid, to_snake_case(strategy.__name__))
-
-
-def spell_links(links: frozenset[Link]) -> str:
-    """Format one link as in `p1>p2`, and several as the sides of their partition."""
-    return link_text(*min(links)) if len(links) == 1 else groups_text(*partition_sides(links))
-
-
-def partition_sides(links: frozenset[Link]) -> tuple[tuple[Pid, ...], ...]:
-    return find_sides(naturally({pid for link in links for pid in link}), links)
-
-
-def spell_event(asked: ProtocolEvent) -> str:
-    """Format an event's name and fields in the notation."""
-    return f"{type(asked).__name__}{_spell_fields(asked)}"
-
-
-def _spell_fields(event: ProtocolEvent, old: ProtocolEvent | None = None) -> str:
-    return "".join(
-        f" {name}={text(getattr(event, name))}"
-        for name in event.names()
-        if old is None or getattr(event, name) != getattr(old, name)
-    )
-
-
 def _action_fields(before: State, action: SessionAction, result: Transition) -> dict[str, Any]:
+    """Return the fields `id`, `pid`, `src`, `dst` and `what` of a record, as far as they apply."""
     if isinstance(action, CrashInStep):
         return {"pid": action.pid}
     about: dict[str, Any] = {}
@@ -306,7 +237,7 @@ def _action_fields(before: State, action: SessionAction, result: Transition) -> 
         case Cut(links) | Heal(links) if links and len(links) == 1:
             [(src, dst)] = links
             about |= {"src": src, "dst": dst}
-        case None if flight:
+        case None if flight:  # holding and releasing have no core action
             e = flight.envelope
             about |= {"src": e.src, "dst": e.dst, "what": e.message}
         case Cut() | Heal() | Tick() | Elapse() | None:
@@ -318,6 +249,7 @@ def _action_fields(before: State, action: SessionAction, result: Transition) -> 
     if isinstance(result.action, Deliver):
         about["pid"] = about["dst"]
     elif isinstance(result.action, Forge | Edit | Replay | Duplicate):
+        # These put a new message in flight, and the record is about that one.
         newest = result.state.flights.get(result.state.keys - 1)
         about["id"] = newest.name if newest else about.get("id")
     return about
@@ -332,7 +264,7 @@ def _variable_changes(before: State, after: State) -> list[VariableChange]:
         earlier = {name: value for name, value, _ in variables(old)}
         for name, now, _ in variables(new):
             if (was := earlier.get(name)) != now:
-                changes.append(VariableChange(pid, name, was, now, *changed(was, now)))
+                changes.append(VariableChange(pid, name, was, now, *format_changes(was, now)))
     return changes
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
 from playground.catalog.catalog import ProtocolFile
@@ -109,20 +109,33 @@ def read_given(protocol: ProtocolFile, nodes: Nodes, setup: Mapping[str, Any]) -
     with report_refusals(protocol, setup):
         past = tuple(declared.past(nodes))
     by_pid = {node.pid: node for node in nodes}
-    given = [(node, name) for node in nodes for name in node.variables()]
     changed = [value for node in nodes for value in _list_changes(declared, reset_all(node), node)]
-    states = [(by_pid[pid], each) for pid, each in past if isinstance(each, Role)]
+    earlier: list[GivenValue] = []
+    for pid, happened in past:
+        if isinstance(happened, Role):
+            earlier += _list_changes(declared, by_pid[pid], happened)
+    stated_pids = {pid for pid, _ in stated}
     return GivenState(
-        tuple(_spell(declared, node, name) for node, name in given if (node.pid, name) in stated),
-        tuple(value for value in changed if (value.pid, value.variable) not in stated),
-        tuple(value for now, then in states for value in _list_changes(declared, now, then)),
-        tuple(pid for pid in by_pid if pid not in dict(stated)),
-        declared.is_exact is not None and declared.is_exact(nodes),
-        past,
+        stated=tuple(_list_stated_values(declared, nodes, stated)),
+        filled=tuple(value for value in changed if (value.pid, value.variable) not in stated),
+        earlier=tuple(earlier),
+        untouched=tuple(pid for pid in by_pid if pid not in stated_pids),
+        is_proved=declared.is_exact is not None and declared.is_exact(nodes),
+        past=past,
     )
 
 
+def _list_stated_values(
+    declared: GivenStates, nodes: Nodes, stated: Collection[tuple[Pid, str]]
+) -> Iterator[GivenValue]:
+    for node in nodes:
+        for name in node.variables():
+            if (node.pid, name) in stated:
+                yield _spell(declared, node, name)
+
+
 def _list_changes(declared: GivenStates, old: Role, new: Role) -> Iterator[GivenValue]:
+    """Yield the values of `new` that differ from those of `old`."""
     for name in new.variables():
         if getattr(old, name) != getattr(new, name):
             yield _spell(declared, new, name)
@@ -145,7 +158,8 @@ def add_past(world: World, nodes: Nodes, given: GivenState | None) -> World:
         return world
     latest = {node.pid: reset_all(node) for node in nodes}
     node_steps = []
-    for pid, each in (*given.past, *((node.pid, node) for node in nodes)):
+    present = [(node.pid, node) for node in nodes]
+    for pid, each in (*given.past, *present):
         node_steps.append(_make_step(latest[pid], each))
         latest[pid] = node_steps[-1].after
         if isinstance(each, Timer):
@@ -157,13 +171,16 @@ def add_past(world: World, nodes: Nodes, given: GivenState | None) -> World:
 
 def list_timer_steps(nodes: Nodes, given: GivenState | None) -> Iterator[NodeStep]:
     """Yield a step that sets each timer of the past, so that the live schedule counts it down."""
+    if given is None:
+        return
     by_pid = {node.pid: node for node in nodes}
-    for pid, each in given.past if given else ():
+    for pid, each in given.past:
         if isinstance(each, Timer):
             yield NodeStep(pid, None, by_pid[pid], by_pid[pid], (SetTimer(each),))
 
 
 def _make_step(node: Role, happened: Event | Role) -> NodeStep:
+    """Return a step in which a node takes on a state, or gets, sends or outputs an event."""
     match happened:
         case Role():
             return NodeStep(node.pid, None, node, happened, ())

@@ -1,7 +1,15 @@
 """The history of a session: a tree of actions, with states recomputed from checkpoints.
 
 A step takes a few bytes, so a run of a million steps fits in memory and every step can be visited.
-Recent states are cached, and others are replayed from the preceding checkpoint.
+Recent states are cached, and others are replayed from the preceding checkpoint. That gives the same
+state, because a step depends only on the state before it and on its action. The cache only holds
+states of the current branch.
+
+An action is stored as one integer, its *code*. Most actions concern a message, and their code is
+`key * len(VERBS) + verb`. Any other action is kept once in a list, and has the code `-1 - index`.
+
+Undo only moves the current step. Taking another action from there forks a new branch, so no step is
+ever lost, except by `roll_back`.
 """
 
 from __future__ import annotations
@@ -29,6 +37,7 @@ from playground.session.transitions import (
 from playground.values import pause_gc, replace
 
 MAX_CACHED_STATES = 4096
+"""The number of recent states that are kept. More take memory, and fewer make seeks replay."""
 
 RESTORED_STATES = 128
 """The minimum number of states cached after a seek, so that undo is immediate."""
@@ -80,8 +89,8 @@ class History:
         self._cache: dict[int, State] = {0: start}  # a cache of consecutive states
         self._recent = recent
         self._spacing = spacing
-        self._spaced = 0  # the step of the last checkpoint on the current branch
-        self._due = spacing  # the step at which to consider the next checkpoint
+        self._last_checkpoint = 0  # its step, on the current branch
+        self._next_checkpoint = spacing  # the step at which to consider one
 
     def do(self, action: SessionAction) -> Transition:
         """Take a step. If the same step was already taken from here, follow its branch."""
@@ -89,7 +98,8 @@ class History:
         result = self._apply(step, self.state, action)
         if self._extend(action, result) and self._is_checkpoint_due(step, result.state.flights):
             self.branch.checkpoints[step] = pack(result.state)
-            self._spaced, self._due = step, step + self._spacing
+            self._last_checkpoint = step
+            self._next_checkpoint = step + self._spacing
         self._set_current(step, result.state)
         return result
 
@@ -128,7 +138,8 @@ class History:
         if step not in self._cache:
             with pause_gc():
                 self._restore(step)
-        self.step, self.state = step, self._cache[step]
+        self.step = step
+        self.state = self._cache[step]
         return self.state
 
     def undo(self, steps: int = 1) -> State:
@@ -148,7 +159,8 @@ class History:
 
     def roll_back(self, mark: HistoryMark) -> None:
         """Return to a mark and delete every step recorded since."""
-        self.taken_back += mark.tips != [branch.tip for branch in self.branches]
+        if mark.tips != [branch.tip for branch in self.branches]:
+            self.taken_back += 1
         del self.branches[len(mark.tips) :]
         for branch, tip in zip(self.branches, mark.tips, strict=True):
             del branch.codes[tip - branch.fork :]
@@ -158,7 +170,7 @@ class History:
                     del kept[step]
         if self.branch is mark.branch:
             self._cache = _entries_until(mark.step, self._cache)
-            self._spaced = max(self.branch.checkpoints, default=self.branch.fork)
+            self._last_checkpoint = max(self.branch.checkpoints, default=self.branch.fork)
         self.go(mark.step, mark.branch)
 
     def alone(self) -> History:
@@ -206,8 +218,8 @@ class History:
         if (state := self._cache.get(step)) is not None:
             return state
         with pause_gc():
-            near, state = self._nearest_state(step)
-            return self._replay_to(near, state, step)
+            known, state = self._nearest_state(step)
+            return self._replay_to(known, state, step)
 
     def at_hand(self, step: int) -> State | None:
         """Return the state after `step` of the current branch if it is cached, or else None."""
@@ -223,7 +235,8 @@ class History:
         If the steps are known to violate nothing, skip the property checks, which dominate the time
         in a large system.
         """
-        start, end = self.at(first - 1), self.at_hand(last)
+        start = self.at(first - 1)
+        end = self.at_hand(last)
         # A crash within a step may undo a violation, which then does not show at the end.
         cut_short = any(isinstance(self.action(i), CrashInStep) for i in range(first, last + 1))
         if end is None or end.broken != start.broken or cut_short:
@@ -252,6 +265,7 @@ class History:
             return advance(state, action, self._monitor)
         if step == 1:
             raise NotEnabled("there is no event yet for the crash to interrupt")
+        # Go back one step, set the crash point, and take that step again.
         armed = advance(before or self.at(step - 2), Crash(action.pid, action.after), self._monitor)
         return advance(replace(armed.state, redone=step), self.action(step - 1), self._monitor)
 
@@ -283,9 +297,8 @@ class History:
             if self.action(self.step + 1) == action:
                 return False
             owner = self.branch.owner(self.step)
-            for other in (branch for branch in self.branches if branch.tip > self.step):
-                related = other is owner or (other.parent is owner and other.fork == self.step)
-                if related and self._action_of(other, self.step + 1) == action:
+            for other in self._list_continuations(owner):
+                if self._action_of(other, self.step + 1) == action:
                     self._switch_to(other)
                     return False
             self.branches.append(Branch(len(self.branches) + 1, owner, self.step))
@@ -294,6 +307,13 @@ class History:
         self.branch.codes.append(self._encode(action))
         return True
 
+    def _list_continuations(self, owner: Branch) -> Iterator[Branch]:
+        """Yield the branches that store a next step after the current one, which `owner` stores."""
+        for branch in self.branches:
+            forks_here = branch.parent is owner and branch.fork == self.step
+            if branch.tip > self.step and (branch is owner or forks_here):
+                yield branch
+
     def _record_nodes(self, action: SessionAction, result: Transition) -> None:
         """Record which node took a new step, and any change in crashed nodes or cut links."""
         pids = {node_step.pid for node_step in result.step.node_steps}
@@ -301,8 +321,10 @@ class History:
             pids.add(self.state.flights[action.key].envelope.dst)
         if result.state.world.rules is not self.state.world.rules:
             self._add_nodes(result.state.world.rules.pids)
-        who = ALL_NODES if len(pids) > 1 else NO_NODE
-        self.branch.ran.append(self._numbers[pids.pop()] if len(pids) == 1 else who)
+        if len(pids) == 1:
+            self.branch.ran.append(self._numbers[pids.pop()])
+        else:
+            self.branch.ran.append(ALL_NODES if pids else NO_NODE)
         before = self.state.world
         after = result.state.world
         step = result.state.step
@@ -337,8 +359,8 @@ class History:
         """Switch to a branch that shares all steps up to the current one."""
         self._cache = _entries_until(self.step, self._cache)
         self.branch = branch
-        self._spaced = max(branch.checkpoints, default=branch.fork)
-        self._due = self._spaced + self._spacing
+        self._last_checkpoint = max(branch.checkpoints, default=branch.fork)
+        self._next_checkpoint = self._last_checkpoint + self._spacing
 
     def _set_current(self, step: int, state: State) -> None:
         """Make `step` the current step, and evict the oldest cached state if the cache is full."""
@@ -348,31 +370,37 @@ class History:
         self._cache.pop(step - self._recent, None)
 
     def _is_checkpoint_due(self, step: int, flights: Sized) -> bool:
-        if step >= self._due:
-            far = min(SPACING_PER_MESSAGE * len(flights), self._spaced // 2)
-            self._due = self._spaced + max(self._spacing, far)
-        return step >= self._due
+        """Check whether to take a checkpoint now, or else put it off if it would be large."""
+        if step >= self._next_checkpoint:
+            # A gap of half the steps before it is a third of the run; see SPACING_PER_MESSAGE.
+            for_size = min(SPACING_PER_MESSAGE * len(flights), self._last_checkpoint // 2)
+            self._next_checkpoint = self._last_checkpoint + max(self._spacing, for_size)
+        return step >= self._next_checkpoint
 
     def _nearest_state(self, step: int) -> tuple[int, State]:
         """Return the latest known step and state up to `step`: a checkpoint or the current one."""
         branch = self.branch
-        limit = step
-        while not (spaced := list(branch.checkpoints)) or spaced[0] > limit:
+        limit = step  # the last step of `branch` on the path to `step`
+        while not branch.checkpoints or min(branch.checkpoints) > limit:
             assert branch.parent is not None, "the trunk begins with a checkpoint"
-            branch, limit = branch.parent, min(limit, branch.fork)
-        near = spaced[bisect_right(spaced, limit) - 1]
-        if near <= self.step <= step and self.step in self._cache:
+            limit = min(limit, branch.fork)
+            branch = branch.parent
+        steps = list(branch.checkpoints)  # in ascending order
+        known = steps[bisect_right(steps, limit) - 1]
+        if known <= self.step <= step and self.step in self._cache:
             return self.step, self.state
-        return near, branch.checkpoints[near].state()
+        return known, branch.checkpoints[known].state()
 
     def _restore(self, step: int) -> None:
         """Cache the state of `step` and those just before it, because an undo often follows."""
-        near, state = self._nearest_state(step)
-        if near < (first := step - RESTORED_STATES):
-            near, state = first, self._replay_to(near, state, first)
-        if near not in self._cache:
-            self._cache = {near: state}
-        for i, result in self._replay_steps(near, state, step):
+        known, state = self._nearest_state(step)
+        first_cached = step - RESTORED_STATES
+        if known < first_cached:
+            state = self._replay_to(known, state, first_cached)
+            known = first_cached
+        if known not in self._cache:
+            self._cache = {known: state}
+        for i, result in self._replay_steps(known, state, step):
             self._set_current(i, result.state)
 
 

@@ -104,16 +104,16 @@ class LiveSchedule:
     def next(self, state: State) -> SessionAction | None:
         action = self._messages.pending(state)
         if action is None:
-            return self.report(state) or (
-                None if self._enough(state) else _choose_idle_action(state)
-            )
+            if report := self.report(state):
+                return report
+            return None if self._enough(state) else _choose_idle_action(state)
         if isinstance(action, MessageAction) and _is_backlog(state, action.key):
             newer = _deliver_recent(state) or self.report(state)
             action = newer or _fire_during_backlog(state) or action
         if isinstance(action, MessageAction):
             depth = state.flights[action.key].depth
             limit = MAX_BUSY_DELAYS * len(state.world.nodes)
-            if depth and depth % limit == 0:
+            if depth and depth % limit == 0:  # endless traffic
                 return self.report(state) or _fire_starved(state, depth - limit) or action
         return action
 
@@ -153,6 +153,7 @@ class SteadyStateDetector:
         if self._since is None or self._nodes(self._since.world) != self._nodes(state.world):
             self._since = state
         longest = max((each.duration for each in state.clock.running.values()), default=0)
+        # One period lets every timer fire, and a second one those that were started meanwhile.
         return state.clock.now - self._since.clock.now > 2 * longest
 
 
@@ -176,6 +177,7 @@ class SettlingSchedule(LiveSchedule):
 
 
 def _rank_nodes(world: World) -> object:
+    """Return the nodes with their ballots replaced by ranks."""
     return canonical_key(world)[0]
 
 
@@ -190,8 +192,10 @@ def _choose_idle_action(state: State) -> SessionAction | None:
     is_stuck = isinstance(action, Fire) and _stops_time(state, action)
     if is_stuck and (by := time_until_due(state.world)):
         return Elapse(by)
-    over = isinstance(action, Tick) and not state.world.timers
-    return None if over and step(state.world, Tick()) == state.world else action
+    only_ticks = isinstance(action, Tick) and not state.world.timers
+    if only_ticks and step(state.world, Tick()) == state.world:
+        return None
+    return action
 
 
 def _stops_time(state: State, fire: Fire) -> bool:
@@ -230,8 +234,10 @@ def _fire_during_backlog(state: State) -> Fire | None:
 
     The threshold is BACKLOG_PER_TIMEOUT messages per node. Below it, return None.
     """
-    share = (state.step - state.clock.step) - (state.keys - state.clock.keys)
-    is_due = share >= BACKLOG_PER_TIMEOUT * len(state.world.nodes)
+    steps_since = state.step - state.clock.step
+    sent_since = state.keys - state.clock.keys
+    # Newer messages go first, so the steps that they do not account for have delivered old ones.
+    is_due = steps_since - sent_since >= BACKLOG_PER_TIMEOUT * len(state.world.nodes)
     return _fire_earliest(state, enabled_timers(state)) if is_due else None
 
 

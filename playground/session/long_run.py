@@ -21,6 +21,7 @@ Slices = Generator[int, None, T]
 """A generator that yields the amount of work done so far and returns its result."""
 
 MIN_SLICE_STEPS = 16
+"""The fewest steps in a slice, so that slow steps do not each pay for a slice of their own."""
 
 SLICE_SECONDS = 0.01
 """The target duration of a slice, in seconds."""
@@ -41,7 +42,8 @@ class LongTask(Generic[T]):
         self.heading = heading
         self.total = total
         self.done = 0
-        self.over = self.stopped = False
+        self.over = False
+        self.stopped = False
         self.result: T | None = None
         self._parts = parts
 
@@ -93,6 +95,7 @@ class Pace:
     def adapt(self, spent: float) -> None:
         """Adjust the number of steps after a slice that took `spent` seconds."""
         wanted = int(self.steps * SLICE_SECONDS / max(spent, 1e-6))
+        # It at most doubles, because one fast slice says little about the next.
         self.steps = max(MIN_SLICE_STEPS, min(wanted, 2 * self.steps))
 
 
@@ -106,19 +109,19 @@ def run_in_slices(
     before  the steps of earlier work, added to the progress
     pace    a shared pace that the caller adapts
     """
-    own = Pace()
+    own_pace = Pace()
     mark = session.history.mark()
     schedule = session.schedule(command)
     done = 0
     try:
         while done < command.steps:
             begun = perf_counter()
-            steps = min((pace or own).steps, command.steps - done)
+            steps = min((pace or own_pace).steps, command.steps - done)
             taken = _run_slice(session, schedule, steps, command.steps - done - steps)
             done += taken
             if taken < steps:
                 break
-            own.adapt(perf_counter() - begun)
+            own_pace.adapt(perf_counter() - begun)
             yield before + done
     except CannotStep as error:
         session.history.roll_back(mark)
@@ -134,7 +137,10 @@ def run_in_slices(
 
 
 def _run_slice(session: Session, schedule: Schedule, steps: int, left: int) -> int:
-    """Run one slice, caching states only near the end of the run."""
+    """Run one slice, after which `left` steps remain, and return the number of steps taken.
+
+    Until near the end of a fair or random run, the session need not remember the schedule.
+    """
     if left < RESTORED_STATES or not isinstance(schedule, FairSchedule | RandomSchedule):
         return session.run(schedule, steps)
     with pause_gc():

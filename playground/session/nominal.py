@@ -67,14 +67,17 @@ class NominalClock(Record):
         )
 
     def after(self, node_steps: Iterable[NodeStep], depths: Iterable[int]) -> NominalClock:
-        """Start, restart and cancel timers as these handlers did."""
+        """Start, restart and cancel timers as these handlers did.
+
+        `depths` are the causal depths of all nodes. They are read only if a timer starts.
+        """
         running = self.running
         started = self.started
         hinted = self.hinted
         depth = None
         for node_step in node_steps:
             pid = node_step.pid
-            starting = {}
+            starting = {}  # the duration of each timer that this handler starts or restarts
             for timer in node_step.restarted:
                 if (pid, timer) in running:
                     starting[timer] = running[pid, timer].duration
@@ -82,6 +85,7 @@ class NominalClock(Record):
             for effect in node_step.effects:
                 if type(effect) is SetTimer:
                     timer = effect.timer
+                    # Setting a periodic timer that is running does not put it off.
                     if not (timer.bare.__periodic__ and (pid, timer) in running):
                         starting[timer] = effect.after or timer.bare.__duration__
                 elif type(effect) is CancelTimer:
@@ -89,16 +93,22 @@ class NominalClock(Record):
                     if (pid, effect.timer) in running:
                         running = running.delete((pid, effect.timer))
             for timer, duration in starting.items():
-                depth = max(depths, default=0) if depth is None else depth
+                if depth is None:
+                    depth = max(depths, default=0)
                 countdown = Countdown(self.now + duration, duration, started, depth)
-                running, started = running.set((pid, timer), countdown), started + 1
+                running = running.set((pid, timer), countdown)
+                started += 1
         if running is self.running:
             return self
         return replace(self, started=started, running=running, hinted=hinted)
 
     def without(self, down: frozenset[Pid]) -> NominalClock:
         """Drop the timers of crashed nodes."""
-        running = {key: each for key, each in self.running.items() if key[0] not in down}
+        running = {
+            (pid, timer): countdown
+            for (pid, timer), countdown in self.running.items()
+            if pid not in down
+        }
         return replace(self, running=PersistentMap(running))
 
 
@@ -120,5 +130,10 @@ def update_reports(reports: Reports, action: Action) -> Reports:
     if isinstance(action, Ask) and (about := report_topic(action)):
         return reports.set(about, action.input)
     if isinstance(action, Recover):
-        return PersistentMap({t: None if t[0] == action.pid else r for t, r in reports.items()})
+        return PersistentMap(
+            {
+                (pid, subject): None if pid == action.pid else report
+                for (pid, subject), report in reports.items()
+            }
+        )
     return reports

@@ -15,6 +15,9 @@ MAX_STEPS = 2_000
 MAX_CACHED_RESULTS = 500
 """The number of steps whose results are cached."""
 
+BEFORE_START = -1
+"""The step up to which nothing has been processed, not even the initial state."""
+
 
 def scenes(history: History) -> Iterator[Scene]:
     """Yield the detectors' outputs at each step of a run, for `detector.satisfied`."""
@@ -26,7 +29,8 @@ def _initial_scene(history: History) -> Scene:
     first = history.at(0).world
     leaders = tuple((d.pid, Leader(d.leader)) for d in first.all(Detector) if d.leader)
     pids = frozenset(first.rules.pids)
-    return Scene(pids - first.down, leaders, pids - {d.pid for d in first.all(Detector)})
+    without_detector = pids - {d.pid for d in first.all(Detector)}
+    return Scene(pids - first.down, leaders, without_detector)
 
 
 def _scenes_from(history: History, first: int) -> Iterator[Scene]:
@@ -58,12 +62,13 @@ class DetectorChecker:
         known, opinions = self._nearest_result(step)
         if step - known > MAX_STEPS:
             return None
-        if known < 0:
+        if known == BEFORE_START:
             opinions.hear(_initial_scene(self._history))
             known = 0
-        for scene in _scenes_from(self._history, known + 1) if step > known else ():
-            opinions.hear(scene)
-        self._known.pop(step, None)
+        if step > known:
+            for scene in _scenes_from(self._history, known + 1):
+                opinions.hear(scene)
+        self._known.pop(step, None)  # so that it becomes the newest entry
         self._known[step] = state, opinions
         if len(self._known) > MAX_CACHED_RESULTS:
             del self._known[next(iter(self._known))]
@@ -75,4 +80,4 @@ class DetectorChecker:
             state, opinions = self._known[known]
             if self._history.at_hand(known) is state:
                 return known, opinions.copy()
-        return -1, Opinions()
+        return BEFORE_START, Opinions()

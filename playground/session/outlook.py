@@ -73,30 +73,51 @@ def foresee(
     if not (stuck or has_requests_at_risk(state)):
         return Outlook(words)
     monitor = Monitor([p for p in properties if p.name in stuck], state.world.rules.observed)
-    reported = False
+    has_reported = False
+
+    def watch(_: State, action: SessionAction, __: Transition) -> None:
+        nonlocal has_reported
+        if isinstance(action, Ask) and isinstance(action.input, Oracle):
+            has_reported = True
+
+    end = yield from _settle(state, properties, stuck, monitor, watch)
+    if end is None:
+        return Outlook(words)
+    return Outlook(
+        words,
+        unanswered=_list_still_pending(state, end),
+        detected=frozenset(stuck.intersection(end.goals) if has_reported else ()),
+        partial=frozenset(_list_reached_without(cut_off, end.world, monitor) if cut_off else ()),
+    )
+
+
+def _settle(
+    state: State,
+    properties: tuple[Property, ...],
+    stuck: set[str],
+    monitor: Monitor,
+    watch: Watcher,
+) -> Computation[State | None]:
+    """Run live until the stuck goals are reached and all requests answered, or nothing changes any
+    more. Return the last state, or None if that takes too long.
+    """
 
     def is_settled(now: State) -> bool:
         return stuck <= set(now.goals) and not any(each.pending for each in now.requests)
 
-    def watch(_: State, action: SessionAction, __: Transition) -> None:
-        nonlocal reported
-        reported |= isinstance(action, Ask) and isinstance(action.input, Oracle)
-
     live = SettlingSchedule(properties, is_settled, by_rank=True)
     end = yield from run_schedule(live, release_held(state, monitor), monitor, LIVE_STEPS, watch)
-    if end.step - state.step >= LIVE_STEPS:  # as with clocks; a repeated state settles it
-        fair = FairRun(is_settled)
-        last = yield from _limit_work(partial(run_schedule, fair, end, monitor, FAIR_STEPS))
-        if last is None or fair.period is None:
-            return Outlook(words)
-        end = last
+    if end.step - state.step < LIVE_STEPS:
+        return end
+    # A live run with clocks never counts as steady, but a state that recurs settles it too.
+    fair = FairRun(is_settled)
+    last = yield from _limit_work(partial(run_schedule, fair, end, monitor, FAIR_STEPS))
+    return None if fair.period is None else last
+
+
+def _list_still_pending(state: State, end: State) -> tuple[ClientRequest, ...]:
     waiting = [(each.pid, each.input) for each in end.requests if each.pending]
-    return Outlook(
-        words,
-        tuple(r for r in state.requests if r.pending and (r.pid, r.input) in waiting),
-        frozenset(stuck.intersection(end.goals) if reported else ()),
-        frozenset(_list_reached_without(cut_off, end.world, monitor) if cut_off else ()),
-    )
+    return tuple(r for r in state.requests if r.pending and (r.pid, r.input) in waiting)
 
 
 def has_requests_at_risk(state: State) -> bool:
@@ -104,6 +125,7 @@ def has_requests_at_risk(state: State) -> bool:
 
 
 def _list_reached_without(pids: Collection[Pid], world: World, monitor: Monitor) -> list[str]:
+    """Return the goals that would hold if these nodes were down."""
     try:
         verdicts = monitor.first(replace(world, down=world.down.union(pids)))
     except CannotStep:  # no run leads to this world, so a goal need not be defined in it

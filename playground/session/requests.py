@@ -2,6 +2,11 @@
 
 The list is part of each State, so it follows undo and branches, and its length is bounded, so a
 step costs the same in a long run.
+
+An output carries no id of its request, so the two are matched by the output's `ReplyRule`: which
+inputs it fits, whether any node may give it, and whether it is final. A final output, such as a
+decision, answers every request that it fits. Any other output confirms the requests that already
+have the same reply, or else answers the oldest pending one, together with its retries.
 """
 
 from __future__ import annotations
@@ -74,8 +79,8 @@ class ClientRequest(Record):
 
     @property
     def pending(self) -> bool:
-        settled = self.reply, self.ignored, self.decided
-        return settled == (None, None, None) and not self.abandoned and expects_reply(self.input)
+        is_open = self.reply is None and self.ignored is None and self.decided is None
+        return is_open and not self.abandoned and expects_reply(self.input)
 
 
 Requests = tuple[ClientRequest, ...]
@@ -89,32 +94,40 @@ def make_request(
     asked = ask.input
     if step.discarded:
         return ClientRequest(pid, asked, abandoned=True, discarded=True)
-    final = [
-        output
-        for node, output in sorted(decisions, key=lambda made: (made[0] != pid, made[0]))
-        if (rule := reply_rule(output)) and rule.final and rule.fits(asked, output)
-        if rule.anywhere or node == pid
-    ]
+
     return ClientRequest(
         pid,
         asked,
         ignored=None if step.has_effect(world, pid) else world,
-        decided=final[0] if final else None,
+        decided=_find_earlier_decision(ask, dict(decisions)),
         apart=_find_unreachable(world, pid),
         displaced=world.programs[pid].inputs if ask.then and pid in world.programs else (),
     )
 
 
+def _find_earlier_decision(ask: Ask, decisions: dict[Pid, Output]) -> Output | None:
+    """Return a final decision that already answers an input, preferably that of its own node."""
+    for node in sorted(decisions, key=lambda node: (node != ask.pid, node)):
+        output = decisions[node]
+        rule = reply_rule(output)
+        if rule is None or not rule.final:
+            continue
+        if rule.fits(ask.input, output) and (rule.anywhere or node == ask.pid):
+            return output
+    return None
+
+
 def can_be_answered(request: ClientRequest, world: World) -> bool:
     """Return False if the input has no declared reply and its node's files have no Decision."""
     node = world.nodes[request.pid]
-    return bool(declared_reply(request.input) or node.layers) or _knows_decisions(
-        type(node).__mro__
-    )
+    if declared_reply(request.input) or node.layers:
+        return True
+    return _knows_decisions(type(node).__mro__)
 
 
 @lru_cache(maxsize=64)
 def _knows_decisions(bases: tuple[type, ...]) -> bool:
+    """Check whether the module of one of these classes names a kind of Decision, or is unknown."""
     modules = [sys.modules.get(base.__module__) for base in bases]
     named = (value for module in modules if module for value in vars(module).values())
     kinds = (value for value in named if isinstance(value, type) and value is not Decision)
@@ -122,13 +135,15 @@ def _knows_decisions(bases: tuple[type, ...]) -> bool:
 
 
 def record_input(requests: Requests, new: ClientRequest) -> Requests:
+    """Add a request. A client that makes one request at a time abandons its pending one."""
     kept = [*requests]
-    replaces = is_one_at_a_time(new.input) and new.ignored is None
-    for index, old in enumerate(requests if replaces else ()):
-        if old.pid == new.pid and old.pending and is_one_at_a_time(old.input):
-            kept[index] = replace(old, abandoned=True)
+    if is_one_at_a_time(new.input) and new.ignored is None:
+        for index, old in enumerate(requests):
+            if old.pid == new.pid and old.pending and is_one_at_a_time(old.input):
+                kept[index] = replace(old, abandoned=True)
     if len(kept) >= MAX_REQUESTS:
-        del kept[next((index for index, old in enumerate(kept) if not old.pending), 0)]
+        oldest_settled = next((index for index, old in enumerate(kept) if not old.pending), 0)
+        del kept[oldest_settled]
     return (*kept, new)
 
 
@@ -147,13 +162,15 @@ def record_output(requests: Requests, pid: Pid, record: OutputRecord) -> Request
     shared = bool(rule and rule.same and not rule.final) and len(found) > 1
     for index in found:
         request = requests[index]
-        request = replace(request, shared=True) if shared and request.pending else request
+        if shared and request.pending:
+            request = replace(request, shared=True)
         first = output if request.reply is None else request.reply
         updated[index] = replace(request, reply=first, replies=request.replies.set(pid, record))
     return tuple(updated)
 
 
 def record_heal(requests: Requests, world: World) -> Requests:
+    """Update the nodes that are apart from each request, now that links have been healed."""
     return tuple(
         replace(request, apart=request.apart & _find_unreachable(world, request.pid))
         if request.apart
@@ -178,6 +195,7 @@ def record_crash(requests: Requests, crashed: Collection[Pid]) -> Requests:
 
 
 def _match_by_rule(requests: Requests, pid: Pid, output: Output, rule: ReplyRule) -> list[int]:
+    """Return the indices of the requests that an output answers."""
     fitting = [i for i, request in enumerate(requests) if _matches(request, pid, output, rule)]
     if rule.final:
         return fitting
@@ -211,7 +229,7 @@ def _match_by_default(requests: Requests, pid: Pid, output: Output) -> list[int]
     def likelihood(index: int) -> tuple[int, bool]:
         asked = requests[index].input
         shared = set(asked.names()).intersection(output.names())
-        equal = sum(getattr(asked, name) == getattr(output, name) for name in shared)
+        equal = sum(1 for name in shared if getattr(asked, name) == getattr(output, name))
         return equal, not requests[index].crashed
 
     waiting = [i for i, request in enumerate(requests) if request.pid == pid and request.pending]

@@ -85,7 +85,8 @@ class Resolver:
             case c.CutCommand():
                 self.cut(command)
             case c.HealCommand(links):
-                self._links(*links or ((), ()))
+                if links:
+                    self._links(*links)
             case c.CrashCommand(pid) | c.RecoverCommand(pid) | c.ClockCommand(pid):
                 self._check_nodes(pid)
             case c.CorruptCommand(pid, to=to):
@@ -189,11 +190,11 @@ class Resolver:
         world = state.world
         up = [pid for pid in self.pids if pid not in world.down]
         pids = up if command.pid == ANY_NODE else [self.node(command.pid)]
-        found = [
-            AskNode(pid, taken[command.verb](who))
-            for pid in pids
-            if command.verb in (taken := detector_inputs(world.nodes[pid]))
-        ]
+        found = []
+        for pid in pids:
+            accepted = detector_inputs(world.nodes[pid])
+            if command.verb in accepted:
+                found.append(AskNode(pid, accepted[command.verb](who)))
         if not found:
             raise BadInput(
                 f"{command} has no effect: no node here takes this failure detector input"
@@ -210,7 +211,7 @@ class Resolver:
             for pid, timer in sorted(state.world.timers, key=repr)
             if command.pid in (ANY_NODE, pid)
             and _matches_fields(timer.bare, wanted)
-            and f".{dotted(timer.path)}".endswith(f".{path}" if path else "")
+            and _ends_with_layers(timer.path, path)
         ]
         if not found:
             timers = [f"{p} {t}" for p, t in naturally(state.world.timers)]
@@ -327,6 +328,11 @@ def _list_flights(state: State) -> str:
 
 def _join_flights(flights: Sequence[InFlightMessage], separator: str) -> str:
     return separator.join(f"{f.name} {f.envelope}" for f in flights[:MAX_LISTED])
+
+
+def _ends_with_layers(path: Path, typed: str) -> bool:
+    """Check whether the user's dotted name, which may be "", gives the last layers of a path."""
+    return not typed or f".{dotted(path)}".endswith(f".{typed}")
 
 
 def _event_base(command: c.FireCommand) -> type[Timer]:

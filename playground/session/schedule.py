@@ -1,4 +1,13 @@
-"""Schedules, which choose the next action when the user does not."""
+"""Schedules, which choose the next action when the user does not.
+
+A long run may have thousands of messages in flight that cannot be delivered, behind a partition or
+to a crashed node. So neither schedule looks at all messages in each step. A new message gets the
+next key, and each schedule remembers up to which key it has looked, and which messages were stuck.
+It must therefore be asked about consecutive states of one run.
+
+A seed must give the same run everywhere, so the number and the order of random draws are part of
+the behaviour, even where a draw is not used.
+"""
 
 from __future__ import annotations
 
@@ -18,6 +27,19 @@ from playground.values import Record
 
 HELD = Obstacle("held", "it is held", "it is held")
 
+# These probabilities are choices. Higher ones give more faults, and fewer ordinary steps between.
+NODE_FAULT_CHANCE = 0.1
+"""The probability that a step tries a crash or a recovery, if the run may have crashes."""
+
+TIME_FAULT_CHANCE = 0.3
+"""The probability that a step tries to advance time or to change a clock, if there are clocks."""
+
+DRIFT_CHANCE = 0.3
+"""The share of those tries that change a clock's rate, if the model lets clocks drift."""
+
+UNSENT_CHANCE = 0.5
+"""The least probability of dropping a message that its sender's crash may have left unsent."""
+
 
 def why_not_deliverable(state: State, flight: InFlightMessage) -> Obstacle | None:
     """Return why a message can't be delivered now, or None if it can."""
@@ -25,8 +47,8 @@ def why_not_deliverable(state: State, flight: InFlightMessage) -> Obstacle | Non
         return HELD
     world = state.world
     envelope = flight.envelope
-    bars = world.down or world.cuts or world.choosing or world.rules.model.capacity
-    if bars and (why := why_undeliverable(world, envelope)):
+    may_be_blocked = world.down or world.cuts or world.choosing or world.rules.model.capacity
+    if may_be_blocked and (why := why_undeliverable(world, envelope)):
         return why
     if not world.network.is_next(envelope):
         link = f"{envelope.src}>{envelope.dst}"
@@ -56,7 +78,7 @@ class FairSchedule:
         self.seed = seed
         self._stuck: list[int] = []  # keys of older messages that could not be delivered
         self._next: int | None = None  # the first key that has not been examined
-        self._bars: object = None  # the crashes and cuts when `_stuck` was last examined
+        self._obstacles: object = None  # the crashes and cuts when `_stuck` was last examined
 
     def next(self, state: State) -> SessionAction | None:
         action = self.pending(state)
@@ -72,19 +94,24 @@ class FairSchedule:
         if self._next is None:
             self._next = min((f.key for f in state.in_flight()), default=state.keys)
         world = state.world
-        model = world.rules.model  # on FIFO or bounded links, any step may unblock a message
-        bars = world.down, world.cuts, (model.capacity or model.fifo) and state.step
-        if self._stuck and bars != self._bars:  # a schedule never releases held messages
+        model = world.rules.model
+        # The stuck messages are the oldest. They need another look only if the obstacles have
+        # changed, since a schedule never releases held ones. On FIFO or bounded links, any step
+        # may unblock a message, so there the step number is part of what is compared.
+        step = state.step if model.capacity or model.fifo else 0
+        obstacles = world.down, world.cuts, step
+        if self._stuck and obstacles != self._obstacles:
             self._stuck = [key for key in self._stuck if key in flights]
             for key in self._stuck:
                 if why_not_deliverable(state, flights[key]) is None:
                     return MessageAction("deliver", key)
-        self._bars = bars
-        free = is_unobstructed(world)
+        self._obstacles = obstacles
+        # Then come the messages that have not been examined yet.
+        unobstructed = is_unobstructed(world)
         while self._next < state.keys:
             flight = flights.get(self._next)
             if flight is not None:
-                if (free and not flight.held) or why_not_deliverable(state, flight) is None:
+                if (unobstructed and not flight.held) or why_not_deliverable(state, flight) is None:
                     return MessageAction("deliver", self._next)
                 self._stuck.append(self._next)
             self._next += 1
@@ -93,9 +120,10 @@ class FairSchedule:
 
 def pick_option(world: World, lot: float) -> Fire:
     """Pick an option of the first pending choice, using a random number `lot` in [0, 1)."""
-    every = pending_options(world)
-    first = [(pid, o) for pid, o in every if (pid, o.path) == (every[0][0], every[0][1].path)]
-    return Fire(*first[int(lot * len(first))])
+    pending = pending_options(world)
+    chooser, first = pending[0]
+    options = [option for pid, option in pending if pid == chooser and option.path == first.path]
+    return Fire(chooser, options[int(lot * len(options))])
 
 
 def enabled_timers(state: State) -> list[tuple[Pid, Timer]]:
@@ -154,37 +182,46 @@ class FaultSource:
         self._bits(64 * lots)
 
     def draw_node_fault(self, state: State) -> SessionAction | None:
+        """Draw a recovery, a crash within the budget, or None."""
         odds = self.odds
         world = state.world
-        if not odds.crashes or self.draw() > 0.1:
+        if not odds.crashes or self.draw() > NODE_FAULT_CHANCE:
             return None
         may_recover = bool(world.down) and world.rules.model.recovery
         if may_recover and self.draw() < odds.recover:
             down = sorted(world.down)
             return Recover(down[self.draw_below(len(down))])
+        return self._draw_crash(world)
+
+    def _draw_crash(self, world: World) -> Crash | None:
+        """Draw a node whose budget has a crash left. One node always stays up."""
         if len(world.down) + 1 >= len(world.rules.pids) or not any(self._crashes.values()):
             return None
-        budget = budget_of(world, odds.crashes)
-        able = [p for p, name in budget.items() if p not in world.down and self._crashes[name]]
-        if groups := binding_groups(world, odds.crashes):
-            able = [pid for pid in able if has_room(groups, world.down, pid)]
-        if not able:
+        budget = budget_of(world, self.odds.crashes)  # the name of each node's budget
+        candidates = [p for p in budget if p not in world.down and self._crashes[budget[p]]]
+        if groups := binding_groups(world, self.odds.crashes):
+            candidates = [pid for pid in candidates if has_room(groups, world.down, pid)]
+        if not candidates:
             return None
-        pid = able[self.draw_below(len(able))]
+        pid = candidates[self.draw_below(len(candidates))]
         self._crashes[budget[pid]] -= 1
         return Crash(pid)
 
     def draw_time_fault(self, state: State) -> SessionAction | None:
         """Draw an early advance of time or a clock rate change, within the model, or None."""
         world = state.world
-        if world.time is None or self.draw() > 0.3:
+        if world.time is None or self.draw() > TIME_FAULT_CHANCE:
             return None
         drift = world.rules.model.drift
-        if drift and self.draw() < 0.3:
+        if drift and self.draw() < DRIFT_CHANCE:
             pid = world.rules.pids[self.draw_below(len(world.rules.pids))]
-            return SetClock(pid, 1 + drift * (self.draw_below(3) - 1))
-        by = time_until_due(world)
-        return Elapse(by * Instant(1 + self.draw_below(2), 2)) if by else None
+            direction = self.draw_below(3) - 1  # slow, exact or fast
+            return SetClock(pid, 1 + drift * direction)
+        until_due = time_until_due(world)
+        if not until_due:
+            return None
+        halves = 1 + self.draw_below(2)  # half of the time to the next deadline, or all of it
+        return Elapse(until_due * Instant(halves, 2))
 
     def draw_message_fate(self, state: State, key: int) -> SessionAction:
         """Draw whether a deliverable message is delivered, dropped or duplicated."""
@@ -192,7 +229,7 @@ class FaultSource:
             return MessageAction("deliver", key)
         loss = self.odds.loss
         if state.world.down and may_be_unsent(state.world, state.flights[key].envelope):
-            loss = max(loss, 0.5)
+            loss = max(loss, UNSENT_CHANCE)
         if loss and self.draw() < loss:
             return MessageAction("drop", key)
         if self.odds.duplicate and self.draw() < self.odds.duplicate:
@@ -231,7 +268,7 @@ class RandomSchedule:
     def __init__(self, seed: int, odds: Odds = Odds()) -> None:
         self._source = FaultSource(seed, odds)
         self._keys: list[int] = []  # keys of messages in flight, stale keys, and STUCK_KEY
-        self._known = 0
+        self._known = 0  # the first key that has not been added to the list
         self._drawn = -1  # the key that was drawn last; no other is missing from the list
         self._open = 0  # the number of entries that are not STUCK_KEY
 
@@ -245,12 +282,16 @@ class RandomSchedule:
         if world.time is not None and (action := source.draw_time_fault(state)):
             return action
         key = self._draw(state)
-        own: list[SessionAction] = (
-            [Fire(*timer) for timer in enabled_timers(state)] if world.timers else []
-        )
-        own += next_inputs(world) if world.programs else []
-        if own and (key is None or source.draw_below(len(self._keys) + 1 + len(own)) < len(own)):
-            return own[source.draw_below(len(own))]
+        local: list[SessionAction] = []  # what nodes can do without a message
+        if world.timers:
+            local += [Fire(*timer) for timer in enabled_timers(state)]
+        if world.programs:
+            local += next_inputs(world)
+        if local:
+            # Each is as likely as a message: one of those in the list, or the drawn one.
+            choices = len(local) + len(self._keys) + 1
+            if key is None or source.draw_below(choices) < len(local):
+                return local[source.draw_below(len(local))]
         if key is None:
             return idle_action(state)
         if world.down or source.odds.loss or source.odds.duplicate:
@@ -263,36 +304,39 @@ class RandomSchedule:
         flights = state.flights
         draw = self._source.draw
         world = state.world
-        free = is_unobstructed(world)
-        forever = not self._source.odds.crashes and is_blocking_stable(world)
-        self._add_new_messages(state, forever and not free)
-        back: list[int] = []
+        unobstructed = is_unobstructed(world)
+        stays_stuck = not self._source.odds.crashes and is_blocking_stable(world)
+        self._add_new_messages(state, stays_stuck and not unobstructed)
+        put_back: list[int] = []
         while self._open:
+            # Remove a random entry, by moving the last one into its place.
             i = int(draw() * len(keys))
             key, keys[i] = keys[i], keys[-1]
             keys.pop()
             if key == STUCK_KEY:
-                back.append(key)
+                put_back.append(key)
                 continue
             self._open -= 1
             flight = flights.get(key)
-            if flight is None:
+            if flight is None:  # it is no longer in flight, and leaves the list
                 continue
-            if (free and not flight.held) or why_not_deliverable(state, flight) is None:
+            if (unobstructed and not flight.held) or why_not_deliverable(state, flight) is None:
                 break
-            back.append(STUCK_KEY if forever else key)
+            put_back.append(STUCK_KEY if stays_stuck else key)
         else:
+            # Only placeholders are left. Drawing them one by one would take a number each.
             self._source.skip_draws(len(keys))
             key = STUCK_KEY
-        keys += back
-        self._open += 0 if forever else len(back)
+        keys += put_back
+        if not stays_stuck:
+            self._open += len(put_back)
         self._drawn = key
         return None if key == STUCK_KEY else key
 
-    def _add_new_messages(self, state: State, forever: bool) -> None:
+    def _add_new_messages(self, state: State, stays_stuck: bool) -> None:
         """Add newly sent messages to the list from which deliveries are drawn.
 
-        If `forever` is set, undeliverable messages will stay so, and are listed as STUCK_KEY.
+        If `stays_stuck` is set, undeliverable messages will stay so, and are listed as STUCK_KEY.
         """
         flights = state.flights
         known = self._known
@@ -300,7 +344,7 @@ class RandomSchedule:
         self._known = state.keys
         if self._drawn in flights:  # it was drawn but is still in flight
             new.insert(0, self._drawn)
-        if forever:
+        if stays_stuck:
             for i, key in enumerate(new):
                 flight = flights.get(key)
                 if flight is not None and why_not_deliverable(state, flight) is not None:
@@ -315,5 +359,5 @@ def is_blocking_stable(world: World) -> bool:
     This is false with FIFO links, rounds, bounded delays or bounded link capacity.
     """
     model = world.rules.model
-    loose = not model.fifo and model.timing != "rounds" and model.delay is None
-    return loose and model.capacity is None
+    has_deadlines = model.timing == "rounds" or model.delay is not None
+    return not (model.fifo or has_deadlines) and model.capacity is None

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from bisect import bisect_left
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
@@ -14,29 +13,26 @@ from playground.catalog.given_settings import flatten_setup
 from playground.catalog.program_names import is_program
 from playground.core import (
     Action,
-    Ask,
     CannotStep,
     Crash,
-    Deliver,
     Elapse,
     Envelope,
-    Fire,
-    Heal,
     Recover,
     Tick,
     World,
 )
 from playground.core.assumptions import describe_breaches, merge_breaches
 from playground.core.monitor import Monitor
-from playground.core.perfect_detector import oracle_corrections
 from playground.core.step import start_nodes
 from playground.protocol import Map, Model, Property
 from playground.session.bivalence import BivalentSchedule
 from playground.session.branch import Branch
 from playground.session.events import StepRecord, step_record
+from playground.session.finishing import finish, finish_program
 from playground.session.given import add_past, list_timer_steps, read_given, refuse_violations
 from playground.session.history import History
 from playground.session.live import LiveSchedule, SettlingSchedule
+from playground.session.moments import MOMENT, find_moment
 from playground.session.resolve import Resolver
 from playground.session.schedule import FairSchedule, RandomSchedule, Schedule, why_not_deliverable
 from playground.session.state import InFlightMessage, State
@@ -53,7 +49,6 @@ from playground.session.verdicts import (
     FAIR_STEPS,
     LIVE_STEPS,
     Computation,
-    FairRun,
     Status,
     run_to_end,
     verdicts,
@@ -63,9 +58,6 @@ from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.values import pause_gc, replace
-
-_MOMENT = re.compile(r"(?:b(\d{1,6})\.)?(\d{1,9})|b(\d{1,6})")
-"""A position in the history: a step ("7"), a step of a branch ("b2.7") or a branch's end ("b2")."""
 
 
 class Session:
@@ -88,7 +80,7 @@ class Session:
         self.properties: tuple[Property, ...] = protocol.properties
         sees = [p.sees for p in self.properties] + [m.sees for m in protocol.measures.values()]
         sees += [p.sees for p in self.protocol.pictures]
-        observed = dict.fromkeys(o for each in sees for o in each)
+        observed = dict.fromkeys(observation for each in sees for observation in each)
         try:
             first = start_nodes(self.nodes, model or protocol.model(self.nodes), observed)
             world = add_past(first.world, self.nodes, self.given)
@@ -245,7 +237,7 @@ class Session:
             case c.RunCommand(_, steps):
                 self.run(self.schedule(command), steps)
             case c.FinishCommand():
-                self._finish()
+                finish(self)
             case c.UndoCommand(steps):
                 self.history.undo(steps)
             case c.RedoCommand(steps):
@@ -254,7 +246,7 @@ class Session:
                 branch, step = self.moment(where)
                 self.history.go(step, branch)
             case c.BookmarkCommand(name):
-                if _MOMENT.fullmatch(name):
+                if MOMENT.fullmatch(name):
                     raise BadInput(f"{name} already names an event or branch; try at_{name}")
                 self.history.bookmark(name)
             case _:
@@ -262,6 +254,7 @@ class Session:
                     self.history.do(action)
 
     def _resolve(self, command: c.Command) -> Iterable[SessionAction]:
+        """Return the actions of a command that `_execute` does not handle itself."""
         state = self.state
         if isinstance(
             command, c.MessageCommand | c.ScheduleCommand | c.NavigationCommand | c.BookmarkCommand
@@ -325,9 +318,13 @@ class Session:
         """
         if verb == "deliver":
             why = why_not_deliverable(self.state, flight)
-            return None if why is None or (why.kind == "order" and not wild) else str(why)
-        if verb in ("hold", "release") and flight.held == (verb == "hold"):
-            return "it is held" if flight.held else "it is not held"
+            if why is None or (why.kind == "order" and not wild):
+                return None
+            return str(why)
+        if verb == "hold" and flight.held:
+            return "it is held"
+        if verb == "release" and not flight.held:
+            return "it is not held"
         return None
 
     def _crash(self, pid: str, after: int | None) -> SessionAction:
@@ -350,6 +347,7 @@ class Session:
             known = f"; choose from m1 to m{self.state.numbers}" if self.state.numbers else ""
             raise BadInput(f"no message {name} has been sent yet{known}")
         at = self.history.at
+        # The count of messages only grows, so a binary search finds the step that sent this one.
         step = bisect_left(range(self.state.step), number, key=lambda n: at(n).numbers)
         sent = at(step).flight(f"m{number}")
         if sent is None:
@@ -361,22 +359,7 @@ class Session:
 
     def moment(self, where: str) -> tuple[Branch, int]:
         """Resolve "7", "b2.7", "b2" or a bookmark to a branch and step. Raises BadInput."""
-        history = self.history
-        if where in history.bookmarks:
-            return history.bookmarks[where]
-        match = _MOMENT.fullmatch(where)
-        if match is None:
-            names = ", ".join(history.bookmarks) or "none"
-            raise BadInput(f"{where} is neither an event nor a bookmark; bookmarks: {names}")
-        number = match[1] or match[3]
-        step = match[2]
-        if number is not None and not 1 <= int(number) <= len(history.branches):
-            raise BadInput(f"there is no branch {where}; the last one is b{len(history.branches)}")
-        branch = history.branches[int(number) - 1] if number else history.branch
-        if step is not None and int(step) > branch.tip:
-            line = branch.name if number else "this branch"
-            raise BadInput(f"there is no event {step}; {line} has events 0 to {branch.tip}")
-        return branch, branch.tip if step is None else int(step)
+        return find_moment(self.history, where)
 
     def run(self, schedule: Schedule, steps: int) -> int:
         """Run a schedule for up to `steps` steps, and return the number taken."""
@@ -404,49 +387,15 @@ class Session:
 
         Reusing it saves time, because a new schedule first scans all messages in flight.
         """
-        old, state = self._last_run or (new, None)
-        same = isinstance(old, type(new)) and old.seed == new.seed
-        return old if same and state is self.state else new
-
-    def _finish(self) -> None:
-        """Heal, release held messages, correct the oracles, and run the fair schedule until every
-        goal is reached or the run repeats itself.
-
-        If the fair run only holds one election after another, use the live schedule instead.
-        """
-        if self.world.cuts:
-            self.history.do(Heal())
-        for flight in self.state.in_flight():
-            if flight.held:
-                self.history.do(MessageAction("release", flight.key))
-        if self._finish_program():
-            return
-        self._correct_oracles()
-        mark = self.history.mark()
-        fair = FairRun(self.reached, self.seed)
-        self.run(fair, FAIR_STEPS)
-        if fair.storm:
-            self.history.roll_back(mark)
-            self.settle()
-
-    def _finish_program(self) -> bool:
-        """Run the protocol's custom finish procedure, and return whether it has one."""
-        actions = self.protocol.finish(self.world)
-        for action in actions or ():
-            self.history.do(self._session_action(action))
-        return actions is not None
-
-    def _session_action(self, action: Action) -> SessionAction:
-        """Convert a core action to a session action, choosing the oldest of equal messages."""
-        if isinstance(action, Ask | Fire):
-            return action
-        assert isinstance(action, Deliver)
-        keys = (key for key, f in self.state.flights.items() if f.envelope == action.envelope)
-        return MessageAction("deliver", min(keys))
+        if self._last_run is None:
+            return new
+        old, stopped_at = self._last_run
+        is_same = isinstance(old, type(new)) and old.seed == new.seed
+        return old if is_same and stopped_at is self.state else new
 
     def settle(self) -> None:
         """Run the live schedule until every goal is reached, or the nodes no longer change."""
-        if self._finish_program():
+        if finish_program(self):
             return
         live = SettlingSchedule(self.properties, self.reached, self.seed)
         self.run(live, LIVE_STEPS if self.world.tampered else FAIR_STEPS)
@@ -456,21 +405,3 @@ class Session:
         """Check whether all goals, except those in the background, are reached in this state."""
         goals = (p for p in self.properties if p.kind == "eventually" and not p.background)
         return all(p.name in state.goals for p in goals)
-
-    def _correct_oracles(self) -> None:
-        """Correct the oracles' reports, and repeat if a node crashes while handling one."""
-        down = None
-        while down != self.world.down:
-            down = self.world.down
-            self._resolve_choices()
-            for report in oracle_corrections(self.world):
-                if report.pid not in self.world.down:
-                    self.history.do(report)
-                    self._resolve_choices()
-
-    def _resolve_choices(self) -> None:
-        """Resolve pending choices, because a node with one handles no other event."""
-        for _ in range(FAIR_STEPS):
-            if not self.world.choosing:
-                return
-            self.run(FairSchedule(self.seed), 1)

@@ -15,7 +15,6 @@ from playground.core.errors import MeasureFailed
 from playground.core.monitor import evaluate_measure
 from playground.protocol import Decision, Map
 from playground.protocol.measures import Number
-from playground.session.events import spell_event
 from playground.session.live import LiveSchedule
 from playground.session.playback.save import script_lines
 from playground.session.schedule import (
@@ -27,8 +26,10 @@ from playground.session.schedule import (
     Schedule,
 )
 from playground.session.session import Session
+from playground.session.spelling import spell_event
 from playground.session.state import BrokenProperty, State, cost
 from playground.session.statistics import spread, spread_tables
+from playground.session.transitions import SessionAction
 from playground.session.verdicts import Blame, Status, blame
 from playground.session.waiting import Unanswered, list_unanswered
 from playground.text import commands as c
@@ -146,9 +147,11 @@ class Summary:
 
     def report(self, histograms: Iterable[str] = ()) -> dict[str, Any]:
         """Return the output of `playground simulate --json`, with histograms of these measures."""
-        more = {"measures": to_json(self.measures())} if self.outcomes[0].measures else {}
-        counts = {name: sorted(Counter(self.numbers(name)).items()) for name in histograms}
-        more |= {"histograms": to_json(counts)} if counts else {}
+        optional = {}
+        if self.outcomes[0].measures:
+            optional["measures"] = to_json(self.measures())
+        if counts := {name: sorted(Counter(self.numbers(name)).items()) for name in histograms}:
+            optional["histograms"] = to_json(counts)
         return {
             "verdict": "fail" if self.bug else "pass",
             "runs": len(self.outcomes),
@@ -168,7 +171,7 @@ class Summary:
                 }
                 for v in self.violations
             ],
-            **more,
+            **optional,
             **self.mask.report(),
         }
 
@@ -203,12 +206,12 @@ def run(plan: Plan, seed: int = 0) -> RunResult:
         session.verdicts(),
         cost(session.state),
         [_violation(session, seed, broken) for broken in session.state.broken],
-        _time(session) | measured,
+        _measure_time(session) | measured,
         tuple(list_unanswered(session.state)),
     )
 
 
-def _time(session: Session) -> dict[str, tuple[Number, ...]]:
+def _measure_time(session: Session) -> dict[str, tuple[Number, ...]]:
     """Return the time of the last node's decision, in models with clocks."""
     decides = any(issubclass(kind, Decision) for kind in session.protocol.events.values())
     if session.world.time is None or not decides:
@@ -249,9 +252,9 @@ class _UntilSettled:
         self._schedule = schedule
         self._reached = session.reached
         self._has_goals = any(p.kind == "eventually" for p in session.properties)
-        self._left: int | None = None
+        self._left: int | None = None  # the steps to go, once the goals have been reached
 
-    def next(self, state: State) -> Any:
+    def next(self, state: State) -> SessionAction | None:
         if self._left is None and self._has_goals and self._reached(state):
             self._left = state.step
         if self._left is not None:

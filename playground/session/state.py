@@ -112,6 +112,8 @@ class Depth(Record):
 
 
 class State(Record):
+    """A world, with what the session has recorded on the way to it."""
+
     world: World
     step: int = 0
     flights: PersistentMap[int, InFlightMessage] = PersistentMap()
@@ -171,14 +173,15 @@ def cost(state: State) -> dict[str, Any]:
     total = sum(state.sent.values())
     writes = dict(sorted(state.writes.items()))
     deepest = max((d.delays for d in state.depths.values()), default=0)
-    per = max(state.asks, 1)
+    requests = max(state.asks, 1)
+    total_writes = sum(writes.values())
     return {
         "messages": dict(sorted(state.sent.items())),
         "total": total,
         "delays": max((d.depth for d in decisions), default=deepest),
         "first_decision": min((d.depth for d in decisions), default=None),
-        "stable_writes": sum(writes.values()),
+        "stable_writes": total_writes,
         "stable_writes_by_node": writes,
         "write_delays": max((d.writes for d in decisions), default=None),
-        "per_decision": {"messages": total / per, "stable_writes": sum(writes.values()) / per},
+        "per_decision": {"messages": total / requests, "stable_writes": total_writes / requests},
     }

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from fractions import Fraction
 from math import floor, log10
@@ -25,22 +26,30 @@ class Bin(NamedTuple):
 
 
 def histogram(series: Sequence[Sequence[Number]]) -> list[Bin]:
-    """Return bins from the smallest value in any series to the largest."""
-    every = {number for numbers in series for number in numbers}
-    if not every:
+    """Return bins from the smallest value in any series to the largest.
+
+    A short range of integers gets a bin for each, even an empty one. Otherwise each value gets a
+    bin if there are few, and else each range of a round width.
+    """
+    values = {number for numbers in series for number in numbers}
+    if not values:
         return []
-    whole = all(isinstance(number, int) for number in every)
-    low, high = min(every), max(every)
-    if whole and high - low < MAX_BINS:
-        return [Bin(n, None, [s.count(n) for s in series]) for n in range(int(low), int(high) + 1)]
-    if len(every) <= MAX_BINS:
-        return [Bin(n, None, [s.count(n) for s in series]) for n in sorted(every)]
+    low, high = min(values), max(values)
+    are_integers = all(isinstance(number, int) for number in values)
+    if are_integers and high - low < MAX_BINS:
+        return _count_values(series, range(int(low), int(high) + 1))
+    if len(values) <= MAX_BINS:
+        return _count_values(series, sorted(values))
     width = _round(Fraction(high - low) / MAX_BINS)
-    edges = range(floor(low / width), floor(high / width) + 1)
+    by_bin = [Counter(number // width for number in numbers) for numbers in series]
     return [
-        Bin(i * width, (i + 1) * width, [sum(n // width == i for n in s) for s in series])
-        for i in edges
+        Bin(i * width, (i + 1) * width, [counts[i] for counts in by_bin])
+        for i in range(floor(low / width), floor(high / width) + 1)
     ]
+
+
+def _count_values(series: Sequence[Sequence[Number]], values: Iterable[Number]) -> list[Bin]:
+    return [Bin(value, None, [numbers.count(value) for numbers in series]) for value in values]
 
 
 def _round(width: Fraction) -> Fraction:

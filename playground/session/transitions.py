@@ -1,4 +1,13 @@
-"""Session actions, which refer to individual messages, and `advance`, which applies them."""
+"""Session actions, which refer to individual messages, and `advance`, which applies them.
+
+In a world, equal messages are indistinguishable. A session gives each copy a key, so that the user
+can deliver, hold or drop a particular one. `advance` translates such an action into a core action,
+lets the core perform it, and then updates what the session records beside the world: the messages'
+ids, costs, requests, nominal timers, verdicts and violated assumptions.
+
+Afterwards `State.flights` again has exactly one entry for each message in the world's network.
+Every step of a session passes through here, so the usual cases avoid calls and copies.
+"""
 
 from __future__ import annotations
 
@@ -60,6 +69,8 @@ from playground.text.property_names import caption
 from playground.values import Record, naturally, replace
 
 VERBS: tuple[Verb, ...] = get_args(Verb)
+
+ZERO_DEPTH = Depth()
 
 
 class MessageAction(Record):
@@ -136,7 +147,8 @@ def start(world: World, monitor: Monitor, node_steps: Iterable[NodeStep] = ()) -
     place = {pid: n for n, pid in enumerate(naturally(world.rules.pids))}
     for envelope in sorted(world.network, key=lambda e: (place[e.src], place[e.dst])):
         access = world.rules.accesses(envelope)
-        state = _put_in_flight(state, envelope, Depth(int(not access), 0))
+        # An access to shared memory counts neither as a delay nor as a message.
+        state = _put_in_flight(state, envelope, Depth(0 if access else 1, 0))
         if not access:
             kind = type(envelope.message).__name__
             state = replace(state, sent=state.sent.set(kind, state.sent.get(kind, 0) + 1))
@@ -158,8 +170,8 @@ def advance(state: State, requested: SessionAction | Action, monitor: Monitor) -
             flight = _find_flight(state, key)
             if verb == "deliver" and flight.held:
                 raise NotEnabled(f"{flight.name} is held; release it first")
-            action = (Deliver if verb == "deliver" else Duplicate)(flight.envelope)
-        case MessageAction(verb, key):
+            action = Deliver(flight.envelope) if verb == "deliver" else Duplicate(flight.envelope)
+        case MessageAction(verb, key):  # hold or release, which the world does not notice
             marked = replace(_find_flight(state, key), held=verb == "hold")
             flights = state.flights.set(key, marked)
             after = replace(state, flights=flights, step=state.step + 1)
@@ -179,8 +191,8 @@ def advance(state: State, requested: SessionAction | Action, monitor: Monitor) -
     verdicts = monitor.next(state.world, step)
     after = record_verdicts(after, verdicts)
     if found := find_breaches(state.world, action, step, state.rebooted):
-        news = tuple(Outside(after.step, breach) for breach in found)
-        after = replace(after, outside=state.outside + news)
+        breaches = tuple(Outside(after.step, breach) for breach in found)
+        after = replace(after, outside=state.outside + breaches)
     after = assess_violations(after, len(state.broken), verdicts, monitor)
     return Transition(after, action, step)
 
@@ -205,7 +217,7 @@ def _count_copies_ahead(state: State, flight: InFlightMessage) -> int:
     if not state.world.rules.model.fifo or state.world.network.count(flight.envelope) == 1:
         return 0
     copies = (f for f in state.flights.values() if f.envelope == flight.envelope)
-    return sum(copy.order < flight.order for copy in copies)
+    return sum(1 for copy in copies if copy.order < flight.order)
 
 
 def _find_flight(state: State, key: int) -> InFlightMessage:
@@ -220,23 +232,16 @@ def _record_step(
 ) -> State:
     """Update message ids, origins, requests and costs after a step."""
     flights = state.flights
-    base = ZERO_DEPTH
+    base = ZERO_DEPTH  # the causal chain that leads to this step
     if flight is not None and not isinstance(action, Duplicate):
-        flights, base = flights.delete(flight.key), Depth(flight.depth, flight.writes)
+        flights = flights.delete(flight.key)
+        base = Depth(flight.depth, flight.writes)
     after = replace(state, world=step.world, step=state.step + 1, flights=flights)
     match action:
         case Deliver() | Drop():
             pass
-        case Duplicate() if flight is not None:
-            after = _put_duplicate(after, flight)
-        case Edit() if flight is not None:
-            place = flight.order if state.world.rules.model.fifo else None
-            after = _put_in_flight(after, step.sent[0], base, "edited", flight.name, place)
-        case Replay() | Forge() if isinstance(requested, ReplayMessage):
-            source = f"m{requested.number}"
-            after = _put_in_flight(after, step.sent[0], Depth(1, 0), "replay", source)
-        case Forge():
-            after = _put_in_flight(after, step.sent[0], Depth(1, 0), "forged")
+        case Duplicate() | Edit() | Replay() | Forge():
+            after = _record_injection(after, requested, action, flight, step)
         case Ask(_, asked) if not isinstance(asked, Oracle):  # an oracle report is not a request
             decided = ((node, first.output) for node, first in state.decisions.items())
             new = replace(make_request(action, state.world, step, decided), step=after.step)
@@ -250,9 +255,7 @@ def _record_step(
             base = Depth(state.ticks, 0)
         case Fire(pid, timer):
             after = replace(after, fired=after.fired.set((pid, timer), after.step))
-        case Duplicate() | Edit() | Replay() | Ask():  # those that the guards above exclude
-            pass
-        case Crash() | Cut() | Corrupt() | Elapse() | SetClock():
+        case Ask() | Crash() | Cut() | Corrupt() | Elapse() | SetClock():
             pass
         case _:
             assert_never(action)
@@ -268,6 +271,23 @@ def _record_step(
     return _record_faults(after, action)
 
 
+def _record_injection(
+    state: State, requested: object, action: Action, flight: InFlightMessage | None, step: Step
+) -> State:
+    """Give an id to a message that no node has sent. `flight` is the one that it was made from."""
+    if isinstance(action, Duplicate) and flight is not None:
+        return _put_duplicate(state, flight)
+    if isinstance(action, Edit) and flight is not None:
+        depth = Depth(flight.depth, flight.writes)
+        place = flight.order if state.world.rules.model.fifo else None
+        return _put_in_flight(state, step.sent[0], depth, "edited", flight.name, place)
+    if isinstance(requested, ReplayMessage):
+        return _put_in_flight(state, step.sent[0], Depth(1, 0), "replay", f"m{requested.number}")
+    if isinstance(action, Forge):
+        return _put_in_flight(state, step.sent[0], Depth(1, 0), "forged")
+    return state
+
+
 def _record_faults(after: State, action: Action) -> State:
     faults = list_excuses((action,), after.world.down, down=(), corrupt=())
     return after if faults <= after.faults else replace(after, faults=after.faults | faults)
@@ -278,7 +298,8 @@ def _record_effects(state: State, base: Depth, step: Step, swallowed: list[Envel
 
     `swallowed` holds the messages that were lost when they were sent.
     """
-    envelopes = iter(step.sent)
+    envelopes = iter(step.sent)  # one for each Send to another node, in the same order
+    # The fields are updated in locals, so that the state is copied once and not for each effect.
     flights = state.flights
     keys = state.keys
     numbers = state.numbers
@@ -300,11 +321,11 @@ def _record_effects(state: State, base: Depth, step: Step, swallowed: list[Envel
                 if effect.to == pid:
                     continue
                 envelope = next(envelopes)
-                access = rules.accesses(envelope)
+                access = rules.accesses(envelope)  # to shared memory, which costs nothing
                 if not access:
                     name = type(envelope.message).__name__
                     sent = sent.set(name, sent.get(name, 0) + 1)
-                numbers += 1
+                numbers += 1  # a message that is lost at once still uses up an id
                 if swallowed and envelope in swallowed:
                     swallowed.remove(envelope)
                     continue
@@ -317,12 +338,13 @@ def _record_effects(state: State, base: Depth, step: Step, swallowed: list[Envel
                 writes = writes.set(pid, writes.get(pid, 0) + 1)
             elif isinstance(effect, Emit):
                 redone = state.redone == state.step
-                news = OutputRecord(effect.output, state.step, delays, written, redone)
-                told = told.set(pid, news)
-                requests = record_output(requests, pid, news)
-                if isinstance(news.output, Decision):
-                    latest = latest.set(pid, news)
-                    decisions = decisions if pid in decisions else decisions.set(pid, news)
+                record = OutputRecord(effect.output, state.step, delays, written, redone)
+                told = told.set(pid, record)
+                requests = record_output(requests, pid, record)
+                if isinstance(record.output, Decision):
+                    latest = latest.set(pid, record)
+                    if pid not in decisions:
+                        decisions = decisions.set(pid, record)
         if delays != own.delays or written != own.writes:
             depths = depths.set(pid, Depth(delays, written))
     return replace(
@@ -338,9 +360,6 @@ def _record_effects(state: State, base: Depth, step: Step, swallowed: list[Envel
         told=told,
         requests=requests,
     )
-
-
-ZERO_DEPTH = Depth()
 
 
 def _put_in_flight(
@@ -392,6 +411,7 @@ def record_verdicts(state: State, verdicts: Iterable[tuple[Property, Verdict]]) 
 
 
 def _record_goal(state: State, p: Property, holds: bool) -> State:
+    """Record that a goal has come to hold, or has ceased to, which violates a lasting one."""
     since = state.goals.get(p.name)
     if holds and since is None:
         return replace(state, goals=state.goals.set(p.name, state.step))
@@ -405,5 +425,5 @@ def _record_goal(state: State, p: Property, holds: bool) -> State:
 def _record_violation(state: State, p: Property, why: str) -> State:
     if any(b.property == p.name for b in state.broken):
         return state
-    news = BrokenProperty(state.step, p.name, why, caption(p.name, p.label))
-    return replace(state, broken=(*state.broken, news))
+    violation = BrokenProperty(state.step, p.name, why, caption(p.name, p.label))
+    return replace(state, broken=(*state.broken, violation))

@@ -8,6 +8,12 @@ A safety property holds or is violated.  A goal has one of these verdicts:
     livelock  the run has completed a cycle without reaching it: a state recurred, comparing
               ballots by rank and ignoring the time
     open      none of these yet, or it only waits for an input that users have yet to give
+
+A finite run cannot show that a goal is never reached. So the verdict looks both ways. It looks
+ahead, by continuing a copy of the run under the fair schedule (`look_ahead`), until the goals hold,
+nothing can happen, or a state recurs. And it looks back, for a cycle that the run itself has
+completed (`livelocked_goals`). Neither changes the session. A goal that a lookahead leaves
+undecided stays open, unless the run has such a cycle.
 """
 
 from __future__ import annotations
@@ -16,7 +22,7 @@ from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Se
 from typing import Any, Literal, NamedTuple, TypeVar
 
 from playground import protocol
-from playground.core import Ask, CannotStep, Elapse, Fire, RepairAction, Tick
+from playground.core import Ask, CannotStep, Elapse, Fire, RepairAction, Tick, World
 from playground.core.client_programs import required_inputs
 from playground.core.cycles import CycleDetector
 from playground.core.monitor import Monitor
@@ -83,10 +89,10 @@ def verdicts(
 ) -> Computation[dict[str, Status]]:
     """Compute the verdict of each property on the run so far."""
     state = history.state
-    words = quick_verdicts(state, properties)
-    unreached = [p for p in properties if words[p.name] == "open"]
+    statuses = quick_verdicts(state, properties)
+    unreached = [p for p in properties if statuses[p.name] == "open"]
     if not (state.step and unreached):  # at step 0 there has been no input yet
-        return words
+        return statuses
     future = yield from look_ahead(state, properties)
     livelocked = yield from livelocked_goals(history, {p.name for p in unreached}, future.goals)
     waiting: set[str] = set()
@@ -95,7 +101,7 @@ def verdicts(
         requests = (yield from unsubmitted_requests(history, workload)) if missed else []
         waiting = yield from _reached_with_inputs(future.state, missed, requests)
     stuck = (p for p in unreached if p.name not in waiting)
-    return words | {p.name: future.goal_status(p, p.name in livelocked) for p in stuck}
+    return statuses | {p.name: future.goal_status(p, p.name in livelocked) for p in stuck}
 
 
 def quick_verdicts(state: State, properties: Iterable[Property]) -> dict[str, Status]:
@@ -104,15 +110,15 @@ def quick_verdicts(state: State, properties: Iterable[Property]) -> dict[str, St
     A goal is therefore either reached or open, never blocked.
     """
     broken = {b.property for b in state.broken}
-    words: dict[str, Status] = {}
+    statuses: dict[str, Status] = {}
     for p in properties:
         if p.name in broken:
-            words[p.name] = "violated"
+            statuses[p.name] = "violated"
         elif p.kind != "eventually":
-            words[p.name] = "holds"
+            statuses[p.name] = "holds"
         else:
-            words[p.name] = "reached" if p.name in state.goals else "open"
-    return words
+            statuses[p.name] = "reached" if p.name in state.goals else "open"
+    return statuses
 
 
 def _reached_with_inputs(
@@ -124,8 +130,8 @@ def _reached_with_inputs(
     """
     names = {p.name for p in goals}
     reached: set[str] = set()
-    last = state.step + FAIR_STEPS
-    while reached < names and state.step < last:
+    last_step = state.step + FAIR_STEPS
+    while reached < names and state.step < last_step:
         future = yield from look_past_inputs(state, requests or required_inputs(state.world), goals)
         if future is None:
             break
@@ -163,7 +169,7 @@ class FairRun:
     """Runs the fair schedule until the run ends, repeats itself, or `enough` holds.
 
     The run repeats itself when some rounds of timers restore an earlier state, comparing ballots by
-    rank and ignoring the time.
+    rank and ignoring the time. A round ends when a timer is about to fire for the second time.
 
     period  None while running; 0 if nothing can happen; otherwise the number of distinct states of
             the nodes in the cycle, sampled once per round
@@ -175,11 +181,12 @@ class FairRun:
         self.period: int | None = None
         self.storm = False
         self._enough = enough
-        self._progress = (0, 0)  # inputs so far, and the last round that made progress
         self._fair = FairSchedule(seed)
-        self._rounds: list[Any] = []
+        self._rounds: list[Any] = []  # the world's key at the start of each round; the nodes first
+        self._asks = 0  # the inputs so far
+        self._last_progress = 0  # the last round with a new input, or with a key that has recurred
         self._cycles = CycleDetector()
-        self._fired: set[Fire | Tick | Elapse] = set()
+        self._fired: set[Fire | Tick | Elapse] = set()  # in this round
         self._discards: int | None = None  # the count before this run
 
     def next(self, state: State) -> SessionAction | None:
@@ -198,6 +205,7 @@ class FairRun:
         return action
 
     def _is_repeating(self, state: State, timer: Fire | Tick | Elapse) -> bool:
+        """Check, before a timer fires, whether the run has repeated itself or is given up."""
         if self._fired and timer not in self._fired:  # the round is not over yet
             return False
         self._fired.clear()
@@ -205,10 +213,11 @@ class FairRun:
         if visit.since is not None:
             self.period = len({nodes for nodes, *_ in self._rounds[visit.since :]})
             return True
-        if visit.is_known or state.asks != self._progress[0]:
-            self._progress = state.asks, len(self._rounds)
+        if visit.is_known or state.asks != self._asks:
+            self._asks = state.asks
+            self._last_progress = len(self._rounds)
         self._rounds.append(visit.key)
-        idle_rounds = len(self._rounds) - self._progress[1]
+        idle_rounds = len(self._rounds) - self._last_progress
         stalled = state.world.time is None and idle_rounds > MAX_TIMEOUT_ROUNDS
         self.storm = stalled and state.clock.hinted
         # A forgery can block a slot forever while retries add new slots, so no state repeats.
@@ -234,9 +243,10 @@ class Continuation(NamedTuple):
 
     def goal_status(self, p: Property, cycle: bool) -> Status:
         """Return the verdict of an unreached goal, given whether the run so far has a cycle."""
-        if p.name not in self.goals and self.period in (0, 1):
+        is_missed = p.name not in self.goals and self.period is not None
+        if is_missed and self.period in (0, 1):  # the nodes no longer change
             return "blocked"
-        if cycle or (p.name not in self.goals and self.period is not None):
+        if cycle or is_missed:
             return "livelock"
         return "open"
 
@@ -259,7 +269,8 @@ def look_ahead(
     state = release_held(state, monitor)
     run = FairRun(lambda state: names <= set(state.goals))
     end = yield from run_schedule(run, state, monitor, FAIR_STEPS, watch)
-    if run.storm or (end.clock.hinted and (run.period or 0) > 1):
+    keeps_changing = run.period is not None and run.period > 1
+    if run.storm or (end.clock.hinted and keeps_changing):
         # The fair run kept deposing healthy leaders, which says nothing about the protocol.
         live = SettlingSchedule(properties, lambda s: names <= set(s.goals), by_rank=True)
         end = yield from run_schedule(live, state, monitor, LIVE_STEPS, watch)
@@ -298,55 +309,89 @@ def livelocked_goals(
 ) -> Computation[set[str]]:
     """Return the goals that have not been reached since the run completed a cycle without them.
 
-    A cycle is a state that recurs while only the schedule and the users act. A cycle that changes
-    no node, such as a heartbeat, does not count against `reachable` goals. Nor does one of new
-    requests that only passes over another node's pending request.
+    `reachable` are the goals that a fair continuation would reach.
     """
-    memory = min(CYCLE_SEARCH_STEPS, CYCLE_SEARCH_MESSAGES // (len(history.state.flights) + 1))
-    first = max(0, history.step - memory)
-    world = history.at(first).world
-    cycles = CycleDetector()
-    last = cycles.visit(first, world).key
-    rounds = history.state.world.rules.model.timing == "rounds"
-    reached: dict[str, int] = {}  # the last step at which each goal held
-    livelocked: set[str] = set()
-    changed = dict.fromkeys(world.nodes, first)  # the last step that changed each node
-    asked = first
+    # Comparing a state costs time for each message in flight, so with many, fewer are compared.
+    steps = min(CYCLE_SEARCH_STEPS, CYCLE_SEARCH_MESSAGES // (len(history.state.flights) + 1))
+    first = max(0, history.step - steps)
+    detector = _LivelockDetector(first, history.at(first).world, goals, set(reachable))
     for step, state in _walk_states(history, first + 1):
         yield
-        reached |= dict.fromkeys(state.goals, step)
-        livelocked -= set(state.goals)
-        old, world = world.nodes, state.world
-        if world.nodes is not old:
-            changed |= {pid: step for pid, node in world.nodes.items() if node != old.get(pid)}
-        if isinstance(action := history.action(step), Ask):
-            asked = step
-            if isinstance(action.input, Oracle) and changed[action.pid] == step:
-                livelocked.difference_update(reachable)  # until a state recurs despite the report
-        if not is_progress(action):  # a fault or a choice breaks the cycle
-            cycles.clear()
-            livelocked.clear()
-        if rounds and not isinstance(action, Tick):  # compare only the ends of rounds
-            continue
-        key, _, since = cycles.visit(step, state.world)
-        if key != last and since is not None and not _find_due_report(state):
-            idle = {pid for pid, at in changed.items() if at <= since}
-            waiting = {request.pid for request in state.requests if request.pending} - world.down
-            is_idle = idle == changed.keys() or (since < asked and waiting & idle)
-            missed = goals.difference(reachable) if is_idle else goals
-            livelocked |= {g for g in missed if reached.get(g, -1) < since}
-        last = key
-    return livelocked
+        detector.observe(step, history.action(step), state)
+    return detector.livelocked
+
+
+class _LivelockDetector:
+    """Follows a run from step `first`, and keeps the goals that are `livelocked` so far.
+
+    A cycle is a state that recurs while only the schedule and the users act. It counts against each
+    goal that did not hold during it, until that goal holds, or a fault or a choice intervenes.
+    """
+
+    def __init__(self, first: int, world: World, goals: set[str], reachable: set[str]) -> None:
+        self.livelocked: set[str] = set()
+        self._goals = goals
+        self._reachable = reachable
+        self._has_rounds = world.rules.model.timing == "rounds"
+        self._nodes = world.nodes
+        self._cycles = CycleDetector()
+        self._last_key = self._cycles.visit(first, world).key
+        self._last_held: dict[str, int] = {}  # the last step at which each goal held
+        self._last_change = dict.fromkeys(world.nodes, first)  # likewise for each node's change
+        self._last_input = first
+
+    def observe(self, step: int, action: SessionAction, state: State) -> None:
+        self._last_held |= dict.fromkeys(state.goals, step)
+        self.livelocked -= set(state.goals)
+        self._note_changes(step, state.world)
+        if isinstance(action, Ask):
+            self._last_input = step
+            # A report that changes its node may end the livelock, until a state recurs despite it.
+            if isinstance(action.input, Oracle) and self._last_change[action.pid] == step:
+                self.livelocked -= self._reachable
+        if not is_progress(action):
+            self._cycles.clear()
+            self.livelocked.clear()
+        if self._has_rounds and not isinstance(action, Tick):  # compare only the ends of rounds
+            return
+        key, _, since = self._cycles.visit(step, state.world)
+        # A step that changes nothing is no cycle, and a report that is due would end one.
+        if key != self._last_key and since is not None and not _find_due_report(state):
+            self._note_cycle(since, state)
+        self._last_key = key
+
+    def _note_changes(self, step: int, world: World) -> None:
+        if world.nodes is not self._nodes:
+            for pid, node in world.nodes.items():
+                if node != self._nodes.get(pid):
+                    self._last_change[pid] = step
+            self._nodes = world.nodes
+
+    def _note_cycle(self, since: int, state: State) -> None:
+        missed = self._goals - self._reachable if self._is_harmless(since, state) else self._goals
+        self.livelocked |= {goal for goal in missed if self._last_held.get(goal, -1) < since}
+
+    def _is_harmless(self, since: int, state: State) -> bool:
+        """Check whether the cycle from step `since` says nothing against a reachable goal.
+
+        That holds if it changes no node, as with a heartbeat, or if it consists of new requests and
+        only passes over another node's pending request.
+        """
+        unchanged = {pid for pid, step in self._last_change.items() if step <= since}
+        if unchanged == self._last_change.keys():
+            return True
+        waiting = {request.pid for request in state.requests if request.pending} - state.world.down
+        return since < self._last_input and not waiting.isdisjoint(unchanged)
 
 
 def _walk_states(history: History, first: int) -> Iterator[tuple[int, State]]:
     """Yield each step and state from `first` on, replaying those that are not cached."""
-    near = first
-    while near <= history.step and history.at_hand(near) is None:
-        near += 1
-    for step, result in history.walk(first, near - 1):
+    first_cached = first
+    while first_cached <= history.step and history.at_hand(first_cached) is None:
+        first_cached += 1
+    for step, result in history.walk(first, first_cached - 1):
         yield step, result.state
-    for step in range(near, history.step + 1):
+    for step in range(first_cached, history.step + 1):
         yield step, history.at(step)
 
 

@@ -11,9 +11,9 @@ from playground.protocol import Input, Pid, Property
 from playground.protocol.detector import Oracle
 from playground.protocol.replies import expects_reply
 from playground.protocol.roles import stack
-from playground.session.events import spell_event
 from playground.session.live import LiveSchedule
 from playground.session.requests import ClientRequest, can_be_answered
+from playground.session.spelling import spell_event
 from playground.session.state import InFlightMessage, State
 from playground.text.errors import BadInput
 from playground.values import naturally
@@ -22,9 +22,13 @@ Remedy = Literal["run live 100", "release", "heal", "recover", "drop", "undo", "
 """A command that lets an idle run continue."""
 
 Key = Callable[[Remedy], str]
+"""Names a remedy for the user: as a command, or as the key that has its effect."""
 
 MAX_LISTED_NAMES = 3
 """The number of names to list before counting the rest."""
+
+MAX_REASONS = 2
+"""The number of reasons that are given for an idle run, so that the sentence stays short."""
 
 
 class NothingToDo(BadInput):
@@ -99,11 +103,12 @@ def _explain_unanswered(request: ClientRequest, world: World) -> str:
 
 def why_idle(state: State, properties: Iterable[Property], key: Key = str) -> str:
     """Describe what the nodes wait for. The screen passes `key` to name keys, not commands."""
-    reasons = list(_obstacles(state, properties, key))[:2]
+    reasons = list(_obstacles(state, properties, key))[:MAX_REASONS]
     return "; ".join(reasons) or _explain_unobstructed(state, key)
 
 
 def _obstacles(state: State, properties: Iterable[Property], key: Key) -> Iterator[str]:
+    """Yield what keeps messages or reports from arriving, each with its remedy."""
     world = state.world
     flights = state.in_flight()
     if LiveSchedule(properties).report(state):

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from playground.session.events import StepRecord
+from playground.session.verbs import StepVerb
 
 
 def split_waves(events: Iterable[StepRecord]) -> list[int]:
@@ -14,8 +15,8 @@ def split_waves(events: Iterable[StepRecord]) -> list[int]:
     before a second action that is local to one node, and after a step that violates a property.
     """
     ends: list[int] = []
-    action = ""
-    used = set[str | None]()
+    action: StepVerb | None = None  # that of the current wave; None if it has ended
+    used: set[str | None] = set()  # the messages and nodes that it has sent or acted on
     for event in events:
         subject = event.id or event.pid  # None for a step of all nodes, such as a tick
         if event.action == action and subject not in used:
@@ -24,5 +25,5 @@ def split_waves(events: Iterable[StepRecord]) -> list[int]:
             ends.append(event.n)
             used.clear()
         used |= {subject, *(flight.name for flight in event.sent)}
-        action = "" if event.broken else event.action
+        action = None if event.broken else event.action
     return ends

@@ -1,7 +1,9 @@
 """The journal: every command goes to disk at once, so a killed terminal loses nothing.
 
 A journal is a text file with a JSON header that describes the session, followed by one command per
-line. A line that a crash truncated is ignored.
+line. Two kinds of line are no commands: they record the position in a script, and that several
+steps are one command of the user (see SCRIPT_PREFIX and JOIN_PREFIX). Resuming executes the lines
+again. A line that a crash truncated is ignored.
 """
 
 from __future__ import annotations
@@ -53,7 +55,7 @@ class Journal:
         self.path = path
         self.problem = problem
         self._file: int | None = None
-        self._least = 1  # a journal with at most this many lines is deleted on close
+        self._inherited_lines = 1  # the header, and the lines that another journal has too
 
     @classmethod
     def begin(
@@ -94,7 +96,7 @@ class Journal:
             resumed.session.listeners.append(journal._write)
             return journal
         new = cls.begin(resumed.session, resumed.playback, resumed.path.parent, resumed.lines)
-        new._least += len(resumed.lines)  # the old journal already has these lines
+        new._inherited_lines += len(resumed.lines)
         return new
 
     def record_script(self, done: int, first: int) -> None:
@@ -130,7 +132,7 @@ class Journal:
         if self.writing:
             self._release()
             with suppress(OSError):  # another process may have deleted it
-                if self.path.read_bytes().count(b"\n") <= self._least:
+                if self.path.read_bytes().count(b"\n") <= self._inherited_lines:
                     self.path.unlink()
 
     def _open(self) -> bool:
@@ -227,14 +229,15 @@ def begin_resume(path: Path) -> LongTask[ResumedSession]:
 def _replay_lines(
     path: Path, session: Session, playback: Playback | None, lines: Sequence[str]
 ) -> Slices[ResumedSession]:
+    """Execute the lines up to the first that fails, or until the task is cancelled."""
     replayed: list[str] = []
     problem = None
     done = 0
-    at = 0
+    left = len(lines)
     session.listeners.append(replayed.append)
     try:
         yield 0
-        for at, line in enumerate(lines):  # noqa: B007 - `at` is used after the loop
+        for line in lines:
             if not line.isascii() and DAMAGED_BYTES.search(line):
                 raise BadInput(f"{line!a} is damaged")
             if line.startswith(SCRIPT_PREFIX):
@@ -246,8 +249,9 @@ def _replay_lines(
             else:
                 yield from execute_all(session, [parse(line)], _refuse, done)
             done += _estimate_steps(line)
+            left -= 1
     except BadInput as error:
-        problem = f"{len(lines) - at} of {len(lines)} lines can't be replayed: {error}"
+        problem = f"{left} of {len(lines)} lines can't be replayed: {error}"
     except Cancelled:
         problem = (
             f"stopped at event {session.state.step:,}; the rest stays in {path}, and if "
@@ -270,7 +274,7 @@ def _restore_position(playback: Playback | None, line: str) -> None:
 
 
 def _estimate_steps(line: str) -> int:
-    """Estimate the steps of a line without parsing it."""
+    """Estimate the steps of a line for the progress bar, without the cost of parsing it."""
     if line.startswith((SCRIPT_PREFIX, JOIN_PREFIX)):
         return 0
     run = re.search(r"(?:fifo|live|random|bivalent) (\d{1,18})$", line)

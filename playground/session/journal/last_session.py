@@ -48,7 +48,7 @@ def find_all(where: Path | None = None) -> Iterator[LastSession]:
     for path in sorted((where or folder()).glob("*.journal"), reverse=True):
         try:
             about, lines = read(path)
-            steps = sum(not line.startswith((SCRIPT_PREFIX, JOIN_PREFIX)) for line in lines)
+            steps = sum(1 for line in lines if not line.startswith((SCRIPT_PREFIX, JOIN_PREFIX)))
             title = about["title"]
             settings = {} if about.get("scenario") else about.get("setup", {})
             setup = ", ".join(format_settings(settings))

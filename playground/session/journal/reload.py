@@ -1,7 +1,14 @@
 """Reloads an edited protocol and scenario, and replays a session's commands on them.
 
-An edit may renumber messages and steps.  So a message id is replayed as the message of the same
-kind on the same link, and undo, redo and goto lead to the end of the same command as before.
+The old session's transcript is divided into *moves*. A move of the user is one command, and is
+repeated as it was. A move of the script or the workload is read again from the edited files.
+
+An edit may renumber messages and steps. So a message id is replayed as the message of the same
+kind on the same link. And the replay keeps, for each old move, the position that it has led to in
+the new session, so that undo, redo and goto lead to the end of the same command as before.
+
+If a move fails, the moves that build on it are skipped. The replay resumes when the user went back
+to a position that the new session has reached.
 """
 
 from __future__ import annotations
@@ -55,28 +62,56 @@ class MappedPosition(NamedTuple):
     problem: str = ""
 
 
+class _ReplayedMove(NamedTuple):
+    """An old move, the new session's step before its replay, and where that replay has led."""
+
+    old: PastMove
+    first: int
+    outcome: MappedPosition
+
+
 def moves_of(session: Session, playback: Playback | None) -> list[PastMove]:
+    """Divide a session's transcript into the scripted moves and the user's commands."""
     entries = session.transcript
-    line = session.history.branch
-    positions = [Position(line.owner(0), 0), *(entry.end for entry in entries)]
+    # The entry with an index leads from the position with that index to the next.
+    positions = [Position(session.history.branch.owner(0), 0), *(entry.end for entry in entries)]
+
+    def list_user_moves(first: int, stop: int) -> list[PastMove]:
+        return [PastMove(positions[i], [entries[i]]) for i in range(first, stop)]
+
     moves: list[PastMove] = []
     done = 0
     for end, lines in _scripted_moves(session, playback):
         commands = [parse(each) for each in lines]
-        count = len(lines)
-        starts = [
-            i
-            for i in range(done, len(positions) - count)
-            if positions[i + count].step == end
-            and [entry.command for entry in entries[i : i + count]] == commands
-        ]
-        if not starts:
+        wanted = Position(session.history.branch.owner(end), end)
+        first = _find_commands(entries, positions, done, commands, wanted)
+        if first is None:
             break
-        first = next((i for i in starts if positions[i + count][0] is line.owner(end)), starts[0])
-        moves += [PastMove(positions[i], [entries[i]]) for i in range(done, first)]
-        done = first + count
+        moves += list_user_moves(done, first)
+        done = first + len(commands)
         moves.append(PastMove(positions[first], entries[first:done], scripted=True))
-    return moves + [PastMove(positions[i], [entries[i]]) for i in range(done, len(entries))]
+    return moves + list_user_moves(done, len(entries))
+
+
+def _find_commands(
+    entries: list[Entry],
+    positions: list[Position],
+    since: int,
+    commands: list[c.Command],
+    end: Position,
+) -> int | None:
+    """Return the first index from `since` on at which the transcript has these commands, and they
+    lead to the step of `end`. Prefer one where they also lead to its branch.
+    """
+    count = len(commands)
+    starts = [
+        i
+        for i in range(since, len(positions) - count)
+        if positions[i + count].step == end.step
+        and [entry.command for entry in entries[i : i + count]] == commands
+    ]
+    on_branch = [i for i in starts if positions[i + count].branch is end.branch]
+    return min(on_branch or starts, default=None)
 
 
 def _scripted_moves(session: Session, playback: Playback | None) -> list[tuple[int, list[str]]]:
@@ -141,62 +176,75 @@ class ReloadedSession:
         self.problems: list[str] = []
         self.stopped = ""
         self.unmet: list[Expectation] = []
-        # By old branch, the moves that extended it, each with its new first step and outcome.
-        self._made: dict[Branch, list[tuple[PastMove, int, MappedPosition]]] = defaultdict(list)
+        # By old branch, the moves that extended it, in the order of their last steps.
+        self._replayed: dict[Branch, list[_ReplayedMove]] = defaultdict(list)
 
     def run(self, moves: Iterable[PastMove]) -> Slices[None]:
         self.session.listeners.append(self.lines.append)
-        command_ends = cache(lambda branch: {0, *branch.ends_until(branch.tip)})
-        done = began = 0
+        old_command_ends = cache(lambda branch: {0, *branch.ends_until(branch.tip)})
+        done = 0
+        command_start = 0  # the step after which the user's current command began
         for move in moves:
             first = self.session.state.step
             known = self._map_position(move.end)
             if known and not move.scripted and _is_navigation(move):
                 self._go_to(known)
-                began = self.session.state.step
+                command_start = self.session.state.step
             elif not self.stopped:
-                try:
-                    yield from self._execute(move, done)
-                except BadInput as error:
-                    self.stopped = error.brief
-                    self.problems.append(self.stopped)
-                if move.scripted or move.start.step in command_ends(move.end.branch):
-                    began = first
-                elif began < first:  # the steps of an automatic run count as one command
-                    self.session.history.branch.join(began, self.session.state.step)
-                    self.lines.append(f"{JOIN_PREFIX}{began}")
+                yield from self._try(move, done)
+                if move.scripted or move.start.step in old_command_ends(move.end.branch):
+                    command_start = first
+                elif command_start < first:  # the steps of an automatic run count as one command
+                    self.session.history.branch.join(command_start, self.session.state.step)
+                    self.lines.append(f"{JOIN_PREFIX}{command_start}")
             if not known or move.scripted:
                 self._record(move, first)
             done += sum(estimate_steps(entry.command) for entry in move.entries)
             yield done
         self.session.listeners.remove(self.lines.append)
 
+    def _try(self, move: PastMove, done: int) -> Slices[None]:
+        """Execute a move, or record why it fails."""
+        try:
+            yield from self._execute(move, done)
+        except BadInput as error:
+            self.stopped = error.brief
+            self.problems.append(self.stopped)
+
     def _record(self, move: PastMove, first: int) -> None:
+        """Remember where a move has led, for each old branch that it extended."""
         outcome = MappedPosition(Position.of(self.session.history), self.stopped)
         for branch in {entry.end.branch for entry in move.entries}:
-            last = max((e for e in move.entries if e.end.branch is branch), key=lambda e: e.end[1])
-            made = self._made[branch]
-            if not made or made[-1][0].end.step < last.end.step:
-                made.append((PastMove(move.start, [last]), first, outcome))
+            on_branch = [entry for entry in move.entries if entry.end.branch is branch]
+            last = max(on_branch, key=lambda entry: entry.end.step)
+            replayed = self._replayed[branch]
+            if not replayed or replayed[-1].old.end.step < last.end.step:
+                replayed.append(_ReplayedMove(PastMove(move.start, [last]), first, outcome))
 
     def _map_position(self, old: Position) -> MappedPosition | None:
-        """Map a position in the old run to the new run. Return None if it is not replayed yet."""
+        """Map a position in the old run to the new run. Return None if it is not replayed yet.
+
+        A position within a move keeps its distance from the move's start, if the new move is long
+        enough.
+        """
         if not old.step:
             return MappedPosition(Position(self.session.history.branches[0], 0))
-        made = self._made[old.branch]
-        index = bisect_left(made, old.step, key=lambda each: each[0].end.step)
-        if index == len(made):
+        replayed = self._replayed[old.branch]
+        index = bisect_left(replayed, old.step, key=lambda each: each.old.end.step)
+        if index == len(replayed):
             return None
-        move, first, outcome = made[index]
-        branch, last = outcome.position
+        move, first, outcome = replayed[index]
         step = max(first + old.step - move.start.step, 0)
-        return outcome if old == move.end or step > last else MappedPosition(Position(branch, step))
+        if old == move.end or step > outcome.position.step:
+            return outcome
+        return MappedPosition(Position(outcome.position.branch, step))
 
     def _go_to(self, outcome: MappedPosition) -> None:
-        (branch, step), self.stopped = outcome
+        branch, step = outcome.position
+        self.stopped = outcome.problem
         # Staying on the present branch keeps its later steps available to redo.
-        here = self.session.history.branch.owner(step) is branch.owner(step)
-        self.session.do(c.GoToCommand(str(step) if here else f"b{branch.number}.{step}"))
+        is_shared = self.session.history.branch.owner(step) is branch.owner(step)
+        self.session.do(c.GoToCommand(str(step) if is_shared else f"b{branch.number}.{step}"))
 
     def _execute(self, move: PastMove, done: int) -> Slices[None]:
         if move.scripted and self.playback is not None:
@@ -223,6 +271,7 @@ class ReloadedSession:
         self.lines.append(f"{SCRIPT_PREFIX}{playback.done} {playback.first}")
 
     def _renumber(self, entry: Entry) -> c.Command:
+        """Return a command, with the id that its message has in the new session."""
         command, _, message = entry
         if message is not None and isinstance(command, c.MessageCommand | c.EditCommand):
             flights = self.session.state.flights.values()
@@ -257,11 +306,16 @@ def _find_counterpart(
     command: c.Command, name: str, old: Envelope, candidates: Iterable[InFlightMessage]
 ) -> str:
     """Return the id of the candidate most similar to the old message. Raises BadInput."""
+    # The reloaded classes are new objects, so they are compared by name, and messages as text.
     kind = type(old.message).__name__
     content = text(old.message)
     sent = (f for f in candidates if f.envelope.src == old.src)
     alike = [f for f in sent if type(f.envelope.message).__name__ == kind]
     if not alike:
         raise BadInput(f"{command}: there is no {kind} from {old.src} to {old.dst} any more")
-    best = min(alike, key=lambda f: (text(f.envelope.message) != content, f.name != name, f.key))
-    return best.name
+
+    def rank(flight: InFlightMessage) -> tuple[bool, bool, int]:
+        """Prefer the same contents, then the same id, then the oldest."""
+        return text(flight.envelope.message) != content, flight.name != name, flight.key
+
+    return min(alike, key=rank).name

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from fractions import Fraction
 from itertools import product, starmap
 from operator import ge, gt, le, lt
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from playground.catalog.given_settings import NO_VALUE
 from playground.protocol import Decision, Message, Pid, Property, System, Verdict, outputs, sent
@@ -47,6 +47,9 @@ NOT_A_FIELD_REASON = "it sees only the fields of nodes"
 ORDERS: dict[str, Callable[[Any, Any], bool]] = {"<=": le, ">=": ge, "<": lt, ">": gt}
 
 SIGNS = "|".join(["==?", "!=", *ORDERS])
+
+COMPARISON_PATTERN = rf'((?:{QUOTED_PATTERN}|[^\s=!"])+?)\s*({SIGNS})\s*(\S.*)'
+"""A field, whose node may be in quotes, a sign, and a value or another field."""
 
 SIGN_WORDS = {
     "=": "is",
@@ -103,26 +106,31 @@ class FutureObservation(Observation[Any]):
 def read(session: Session, wanted: str) -> Condition:
     """Parse a condition, or several joined by "and" and "or". Raises BadInput."""
     wanted = wanted.strip()
-    return _join(wanted, [_read_all(session, each) for each in split_at_word(wanted, "or")], any)
+    return _join(wanted, [_read_all(session, each) for each in split_at_word(wanted, "or")], "or")
 
 
 def _read_all(session: Session, wanted: str) -> Condition:
-    return _join(wanted, [_read(session, each) for each in split_at_word(wanted, "and")], all)
+    return _join(wanted, [_read(session, each) for each in split_at_word(wanted, "and")], "and")
 
 
 def _read(session: Session, wanted: str) -> Condition:
-    if match := re.fullmatch(rf'((?:{QUOTED_PATTERN}|[^\s=!"])+?)\s*({SIGNS})\s*(\S.*)', wanted):
-        compare = _two_fields_condition if names_field(session, match[3]) else _field_condition
-        plain = f"{match[1]} {SIGN_WORDS[match[2]]} {match[3]}"
-        return compare(session, wanted, *match.groups())._replace(plain=plain)
+    """Parse a condition without "and" and "or"."""
+    if match := re.fullmatch(COMPARISON_PATTERN, wanted):
+        left, sign, right = match.groups()
+        compare = _two_fields_condition if names_field(session, right) else _field_condition
+        plain = f"{left} {SIGN_WORDS[sign]} {right}"
+        return compare(session, wanted, left, sign, right)._replace(plain=plain)
     if match := re.fullmatch(r"(no\s+)?(\S+)\s+in\s+flight", wanted):
-        flying = f"some {match[2]} is in flight"
-        gone = f"no {match[2]} is in flight"
-        found = _in_flight_condition(session, wanted, match[2], none=bool(match[1]))
-        return _add_wording(found, gone, flying) if match[1] else _add_wording(found, flying, gone)
+        negation, kind = match.groups()
+        flying = f"some {kind} is in flight"
+        gone = f"no {kind} is in flight"
+        found = _in_flight_condition(session, wanted, kind, none=bool(negation))
+        return _add_wording(found, gone, flying) if negation else _add_wording(found, flying, gone)
     if match := re.fullmatch(rf"({NAME_PATTERN})\s+(up|down|decided)", wanted):
-        found = _node_condition(session, wanted, parse_name(match[1]), match[2])
-        return _add_wording(found, *(f"{match[1]} {each}" for each in NODE_WORDS[match[2]]))
+        node, word = match[1], match[2]
+        met, unmet = NODE_WORDS[word]
+        found = _node_condition(session, wanted, parse_name(node), word)
+        return _add_wording(found, f"{node} {met}", f"{node} {unmet}")
     if match := re.fullmatch(r"(\S.*?)\s+(violated|reached)", wanted):
         return _read_verdict(session, wanted, *match.groups())
     raise BadInput(f"{wanted!r} is not a valid condition; try {example_conditions(session)}")
@@ -147,11 +155,10 @@ def example_conditions(session: Session) -> str:
     return ", ".join(each for each in found if each)
 
 
-def _join(
-    wanted: str, parts: list[Condition], combine: Callable[[Iterable[object]], bool]
-) -> Condition:
+def _join(wanted: str, parts: list[Condition], conjunction: Literal["and", "or"]) -> Condition:
     if len(parts) == 1:
         return parts[0]
+    combine = all if conjunction == "and" else any
     checks = [part.true for part in parts if part.true is not None]
 
     def true(system: System) -> Verdict:
@@ -161,22 +168,32 @@ def _join(
         unmet = (part.explain(state) for part in parts if not part.holds(state))
         return "; ".join(dict.fromkeys(unmet))
 
-    sees = tuple(dict.fromkeys(o for part in parts for o in part.sees))
-    unseen = [part.why_not for part in parts if part.true is None]
-    if any(isinstance(o, FutureObservation) for o in sees):
-        unseen.append(UNSEARCHABLE_REASON)
+    sees = tuple(dict.fromkeys(observation for part in parts for observation in part.sees))
+    why_not = _find_search_obstacle(parts, sees)
     return Condition(
         wanted,
-        lambda state: combine(part.holds(state) for part in parts),
-        None if unseen else true,
-        sees,
-        next(iter(unseen), ""),
-        (" and " if combine is all else " or ").join(part.plain for part in parts),
-        explain,
+        holds=lambda state: combine(part.holds(state) for part in parts),
+        true=true if why_not is None else None,
+        sees=sees,
+        why_not=why_not or "",
+        plain=f" {conjunction} ".join(part.plain for part in parts),
+        explain=explain,
     )
 
 
+def _find_search_obstacle(parts: list[Condition], sees: Iterable[Observation[Any]]) -> str | None:
+    """Return why a search can't evaluate a combination of conditions, or None if it can."""
+    for part in parts:
+        if part.true is None:
+            return part.why_not
+    # A message that was sent may have arrived by the time that the other parts hold.
+    if any(isinstance(observation, FutureObservation) for observation in sees):
+        return UNSEARCHABLE_REASON
+    return None
+
+
 def _field_condition(session: Session, words: str, what: str, sign: str, value: str) -> Condition:
+    """Build the comparison of a field with a value, as in `p1.phase == done`."""
     pid, field = split_field_name(session, what) or (what.partition(".")[0], "")
     kind = type(session.world.nodes[session.resolver.node(pid)])
     comparison = parse_comparison(session, pid, field, value)
@@ -188,12 +205,14 @@ def _field_condition(session: Session, words: str, what: str, sign: str, value: 
     def fits(value: Any) -> bool:
         if sign in ORDERS:
             return _are_numbers(value) and ORDERS[sign](value, comparison.wanted)
-        return bool(value == comparison.wanted) == (sign != "!=")
+        is_equal = bool(value == comparison.wanted)
+        return not is_equal if sign == "!=" else is_equal
 
     def holds(state: State) -> bool:
         if sign in ORDERS:
             return fits(comparison.current_value(state))
-        return comparison.holds(state) == (sign != "!=")
+        is_equal = comparison.holds(state)
+        return not is_equal if sign == "!=" else is_equal
 
     def explain(state: State) -> str:
         return _describe_value(what, comparison, state)
@@ -219,6 +238,7 @@ def _describe_value(what: str, field: FieldCondition, state: State) -> str:
 def _two_fields_condition(
     session: Session, words: str, first: str, sign: str, second: str
 ) -> Condition:
+    """Build the comparison of two fields, as in `a1.learned != a2.learned`."""
     left = locate_operand(session, first)
     right = locate_operand(session, second)
     now = left.current_value(session.state), right.current_value(session.state)
@@ -228,7 +248,8 @@ def _two_fields_condition(
     def fits(one: Any, other: Any) -> bool:
         if sign in ORDERS:
             return _are_numbers(one, other) and ORDERS[sign](one, other)
-        return bool(one == other) == (sign != "!=")
+        is_equal = bool(one == other)
+        return not is_equal if sign == "!=" else is_equal
 
     def holds(state: State) -> bool:
         return fits(left.current_value(state), right.current_value(state))
@@ -263,8 +284,8 @@ def _in_flight_condition(session: Session, words: str, kind: str, none: bool) ->
         raise BadInput(describe_unknown("message", kind, list(session.protocol.events)))
 
     def holds(state: State) -> bool:
-        there = any(type(f.envelope.message) is event for f in state.flights.values())
-        return there != none
+        is_in_flight = any(type(f.envelope.message) is event for f in state.flights.values())
+        return not is_in_flight if none else is_in_flight
 
     if none or not issubclass(event, Message):
         return Condition(words, holds, None, why_not=UNSEARCHABLE_REASON)
@@ -281,12 +302,17 @@ def _node_condition(session: Session, words: str, pid: Pid, word: str) -> Condit
     kind = type(session.world.nodes[session.resolver.node(pid)])
     if word == "decided":
         return _decision_condition(session, words, pid)
-    down = word == "down"
-    return Condition(
-        words,
-        lambda state: (pid in state.world.down) == down,
-        lambda system: (pid in {node.pid for node in system.up(kind)}) != down,
-    )
+    wants_up = word == "up"
+
+    def holds(state: State) -> bool:
+        is_up = pid not in state.world.down
+        return is_up == wants_up
+
+    def true(system: System) -> Verdict:
+        is_up = pid in {node.pid for node in system.up(kind)}
+        return is_up == wants_up
+
+    return Condition(words, holds, true)
 
 
 def _decision_condition(session: Session, words: str, pid: Pid) -> Condition:
@@ -313,11 +339,12 @@ def _property_condition(words: str, wanted: Property, word: str) -> Condition:
     def holds(state: State) -> bool:
         return quick_verdicts(state, [wanted])[wanted.name] == word
 
-    goal = wanted.kind == "eventually"
-    if goal != (word == "reached"):
+    is_goal = wanted.kind == "eventually"
+    searchable_word = "reached" if is_goal else "violated"
+    if word != searchable_word:
         return Condition(words, holds, None, why_not=f"{wanted.name} is never {word}")
     if wanted.kind == "between":
         return Condition(words, holds, None, why_not=f"use search {wanted.name} instead")
-    if goal:
+    if is_goal:
         return Condition(words, holds, wanted, wanted.sees)
     return Condition(words, holds, lambda system: not wanted(system), wanted.sees)

@@ -200,9 +200,10 @@ def _require_table(what: str, expected: Any) -> Mapping[str, Any]:
 def _check_assumption(entry: str) -> None:
     """Raise BadInput if an `outside` entry looks like a misspelt assumption."""
     names = get_args(Assumption)
-    near = nearest_name(entry, names)
-    if near and near != entry.lower() and " " not in entry.strip():
-        raise BadInput(f"outside: {entry!r} is not an assumption; did you mean {near}?")
+    similar = nearest_name(entry, names)
+    may_be_description = " " in entry.strip()
+    if similar and similar != entry.lower() and not may_be_description:
+        raise BadInput(f"outside: {entry!r} is not an assumption; did you mean {similar}?")
 
 
 def _parse_field(session: Session, what: str, expected: Any) -> FieldCondition:
@@ -241,7 +242,8 @@ def _compare_outside(session: Session, step: int, expected: list[str]) -> Expect
     ok = lists_exactly(expected, [o.breach for o in session.state.outside])
     if ok or not lists_former_breaches(expected, session):
         return Expectation(step, "outside", wanted, got, ok)
-    old, new = (json.dumps(names) for names in (expected, name_broken_assumptions(session)))
+    old = json.dumps(expected)
+    new = json.dumps(name_broken_assumptions(session))
     warning = f"outside = {old} is what earlier versions reported; write outside = {new}"
     return Expectation(step, "outside", got, got, True, warning)
 

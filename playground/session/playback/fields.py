@@ -2,6 +2,10 @@
 
 A comparison can also select one entry of a map, as in `p1.log[3]`, and can use the short form that
 a protocol declares for given states, in which `*` stands for any word.
+
+A value is read in the notation first, and as a short form only if that fails. Every variant becomes
+the same test, `view(field) == wanted`: the `view` picks the entry of a map, or writes the field in
+its short form with `*` at the positions where the user has one.
 """
 
 from __future__ import annotations
@@ -75,10 +79,13 @@ class FieldCondition(NamedTuple):
 
 
 def split_field_name(session: Session, what: str) -> tuple[Pid, str] | None:
-    """Split "p1.n" into a node and a field. The node's name may be quoted or contain dots."""
-    dots = (at for at in range(len(what) - 1, 0, -1) if what[at] == ".")
-    parts = ((_parse_name(what[:at]), what[at + 1 :]) for at in dots)
-    return next((each for each in parts if each[0] in session.world.nodes), None)
+    """Split "p1.n" into a node and a field. The node's name may be quoted or contain dots, so the
+    longest one that exists is taken.
+    """
+    for at in reversed(range(1, len(what))):
+        if what[at] == "." and (pid := _parse_name(what[:at])) in session.world.nodes:
+            return pid, what[at + 1 :]
+    return None
 
 
 def _parse_name(typed: str) -> Pid:
@@ -105,8 +112,10 @@ def parse_comparison(session: Session, pid: Pid, field: str, line: str) -> Field
 def names_field(session: Session, typed: str) -> bool:
     """Check whether a value, such as `a2.learned`, is meant as a field. `p1.3` is an identifier."""
     split = split_field_name(session, typed)
-    is_node = typed in session.world.nodes
-    return not is_node and split is not None and split[1][:1].isidentifier()
+    if split is None or typed in session.world.nodes:
+        return False
+    _, field = split
+    return field[:1].isidentifier()
 
 
 def locate_operand(session: Session, what: str) -> FieldCondition:
@@ -116,13 +125,15 @@ def locate_operand(session: Session, what: str) -> FieldCondition:
     found = _locate_field(node, field)
     if found is None and (entry := re.fullmatch(ENTRY_PATTERN, field)):
         whole = _locate_comparison(node, entry[1])
-        return whole._replace(view=partial(_get_entry, _parse_key(session, whole, entry[2]), None))
+        key = _parse_key(session, whole, entry[2])
+        return whole._replace(view=partial(_get_entry, key, None))
     if found is None and (field == "output" or (field == "clock" and session.world.time)):
         return FieldCondition(pid, (), field, None, of_node=False)
     return _locate_comparison(node, field)
 
 
 def _parse_whole(session: Session, whole: FieldCondition, what: str, line: str) -> FieldCondition:
+    """Add the expected value to the comparison of a whole field. `what` names it in errors."""
     try:
         wanted = _parse_value(what, line, whole.kind, session)
     except BadInput:
@@ -166,7 +177,8 @@ def _parse_entry(session: Session, whole: FieldCondition, typed: str, line: str)
     what = f"{whole.pid}.{whole.name}[{typed}]"
     key = _parse_key(session, whole, typed)
     _, kind = get_args(whole.kind)
-    if line.strip() in (MISSING_WORDS if _find_short_form(session, whole) else [NO_VALUE]):
+    missing_words = MISSING_WORDS if _find_short_form(session, whole) else (NO_VALUE,)
+    if line.strip() in missing_words:
         view = partial(_get_entry, key, NO_VALUE)
         return whole._replace(wanted=NO_VALUE, kind=str, view=view)
     try:
@@ -197,7 +209,10 @@ def _parse_pattern(what: str, form: ShortForm, line: str) -> list[str]:
     example = form.example.split()
     # The example's words stand in for the wildcards, so that the other words are checked.
     stand_ins = chain(example, repeat(example[-1]))
-    valid = [a if a != ANY_WORD else b for a, b in zip(typed, stand_ins, strict=False)]
+    valid = [
+        stand_in if word == ANY_WORD else word
+        for word, stand_in in zip(typed, stand_ins, strict=False)
+    ]
     try:
         words = form.write(read_short_form(form, " ".join(valid))).split()
     except BadInput as error:
@@ -209,10 +224,12 @@ def _mask(words: list[str], pattern: list[str]) -> list[str]:
     """Replace the words at the positions of a pattern's wildcards, if the lengths are equal."""
     if len(words) != len(pattern):
         return words
-    return [ANY_WORD if b == ANY_WORD else a for a, b in zip(words, pattern, strict=True)]
+    pairs = zip(words, pattern, strict=True)
+    return [ANY_WORD if wanted == ANY_WORD else word for word, wanted in pairs]
 
 
 def _write_like(form: ShortForm, pattern: list[str], value: Any) -> str:
+    """Write a value in its short form, with the wildcards of a pattern."""
     written = form.write(value)
     return " ".join(_mask(written.split(), pattern)) if value else written
 
@@ -243,7 +260,8 @@ def check_node_names(session: Session, comparison: FieldCondition) -> None:
     pids = session.world.rules.pids
     groups = {name.rstrip(digits) for name in pids}
     for pid in _find_pids(comparison.wanted, comparison.kind):
-        if pid and pid not in pids and (pid.rstrip(digits) in groups or nearest_name(pid, pids)):
+        is_unknown = pid and pid not in pids
+        if is_unknown and (pid.rstrip(digits) in groups or nearest_name(pid, pids)):
             raise BadInput(describe_unknown("node", pid, pids))
 
 
@@ -257,26 +275,32 @@ def check_output_name(session: Session, comparison: FieldCondition) -> None:
         raise BadInput(describe_unknown("output", name, known))
 
 
-def _find_pids(held: Any, kind: Any) -> Iterator[Pid]:
+def _find_pids(value: Any, kind: Any) -> Iterator[Pid]:
+    """Yield the parts of a value that its type `kind` declares as names of nodes."""
+    if get_origin(kind) is Annotated and "pid" in get_args(kind)[1:]:
+        yield value
+        return
+    for part, part_kind in _list_typed_parts(value, kind):
+        yield from _find_pids(part, part_kind)
+
+
+def _list_typed_parts(value: Any, kind: Any) -> Iterator[tuple[Any, Any]]:
+    """Unwrap one level of a type, and yield each part of the value with its own type."""
+    origin = get_origin(kind)
     args = get_args(kind)
-    match get_origin(kind):
-        case origin if origin is Annotated:
-            yield from [held] if "pid" in args[1:] else _find_pids(held, args[0])
-        case origin if origin in (Union, UnionType):
-            known = [each for each in args if each is not NoneType]
-            if held is not None and len(known) == 1:
-                yield from _find_pids(held, known[0])
-        case origin if origin is frozenset:
-            for each in held:
-                yield from _find_pids(each, args[0])
-        case origin if origin is Map:
-            for pair in held.items():
-                for each, one in zip(pair, args, strict=True):
-                    yield from _find_pids(each, one)
-        case origin if origin is tuple:
-            kinds = [args[0]] * len(held) if args[1:] == (Ellipsis,) else args
-            for each, one in zip(held, kinds, strict=True):
-                yield from _find_pids(each, one)
+    if origin is Annotated:
+        yield value, args[0]
+    elif origin in (Union, UnionType):
+        alternatives = [each for each in args if each is not NoneType]
+        if value is not None and len(alternatives) == 1:
+            yield value, alternatives[0]
+    elif origin is frozenset or (origin is tuple and args[1:] == (Ellipsis,)):
+        yield from ((member, args[0]) for member in value)
+    elif origin is tuple:
+        yield from zip(value, args, strict=True)
+    elif origin is Map:
+        for key_and_value in value.items():
+            yield from zip(key_and_value, args, strict=True)
 
 
 def _locate_field(node: Role, field: str) -> tuple[Path, str] | None:
@@ -286,7 +310,8 @@ def _locate_field(node: Role, field: str) -> tuple[Path, str] | None:
     for path, rest in _split_layer_path(node, *field.split(".")):
         layer = layer_at(node, path)
         if layer is not None and (found := _locate_field(layer, rest)) is not None:
-            return (*path, *found[0]), found[1]
+            lower_path, name = found
+            return (*path, *lower_path), name
     return None
 
 

@@ -71,17 +71,22 @@ def lists_former_breaches(entries: Sequence[str], session: Session) -> bool:
     rules = session.world.rules
     model = dataclasses.replace(rules.model, partitionable=False, clock_error=None)
     models = dict.fromkeys([model, dataclasses.replace(model, among=None)])
-    early = [replace(rules, model=m, traitors=frozenset(), grouped=False) for m in models]
-    replays = [(each, _perform_as_formerly) for each in early]
-    replays += [(rules, perform)] if session.state.rebooted else []
-    return any(lists_exactly(entries, _replay_as_formerly(history, *each)) for each in replays)
+    for former_model in models:
+        former_rules = replace(rules, model=former_model, traitors=frozenset(), grouped=False)
+        if lists_exactly(entries, _replay_as_formerly(history, former_rules, _perform_as_formerly)):
+            return True
+    if session.state.rebooted:
+        return lists_exactly(entries, _replay_as_formerly(history, rules, perform))
+    return False
 
 
 def _replay_as_formerly(
     history: History, rules: Rules, apply: Callable[[World, Action], Step]
 ) -> list[Breach]:
+    """Return the breaches of the run under other rules, with no memory of Byzantine crashes."""
     world = replace(history.at(0).world, rules=rules)
     found: list[Breach] = []
+    # The world and the number of breaches before the last step, which a crash may take back.
     before = world
     count = 0
     for number, result in history.walk(1, history.step):
@@ -98,6 +103,7 @@ def _replay_as_formerly(
 
 
 def _perform_as_formerly(world: World, action: Action) -> Step:
+    """Perform an action. A drop or edit takes the first copy, and an edited message goes last."""
     if not isinstance(action, Drop | Edit):
         return perform(world, action)
     done = perform(world, action)

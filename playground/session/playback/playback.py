@@ -1,4 +1,11 @@
-"""Plays a scenario's script step by step, checking the expectations after each step."""
+"""Plays a scenario's script step by step, checking the expectations after each step.
+
+A *script step* is an entry of the file. Its commands take any number of *session steps*, which are
+the events of the run. The user may undo, redo and take steps of their own at any time, so the
+position in the script is not stored. Instead, each executed script step leaves a *mark* at the
+branch and session step where it ended. The script has come as far as the last mark on the path to
+the current state. Later marks are kept, so that a redo finds them again.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +23,9 @@ from playground.catalog.program_names import restore_setup
 from playground.catalog.scenario import Scenario, ScenarioFile, ScenarioStep
 from playground.core import CannotStep
 from playground.core.errors import nondeterminism_message
+from playground.protocol.observations import NodeStep
 from playground.session.branch import Branch
+from playground.session.history import History
 from playground.session.long_run import Cancelled, LongTask, Slices, estimate_steps, execute_all
 from playground.session.playback.expectations import (
     Expectation,
@@ -152,8 +161,10 @@ class Playback:
         step has no commands.
         """
         here = self.session.history.step
-        *earlier, last = 0, *self._ends
-        return last if last < here or not earlier else earlier[-1]
+        ends = [0, *self._ends]
+        if ends[-1] < here or len(ends) == 1:
+            return ends[-1]
+        return ends[-2]
 
     def find_end(self, done: int) -> int:
         """Return the session step at which executed script step `done` ended; 0 for the start."""
@@ -168,9 +179,12 @@ class Playback:
     def _undone(self) -> _Mark | None:
         """The mark of the next script step, if that step was partly undone."""
         history = self.session.history
-        for mark in self._marks[self.done : self.done + 1]:
-            if mark.first < history.step and history.branch.owner(mark.step) is mark.branch:
-                return mark
+        done = self.done
+        if done == len(self._marks):
+            return None
+        mark = self._marks[done]
+        if mark.first < history.step and history.branch.owner(mark.step) is mark.branch:
+            return mark
         return None
 
     @property
@@ -186,7 +200,7 @@ class Playback:
     @property
     def passed(self) -> bool:
         """Whether any step was taken after the current script step."""
-        return (0, *self._ends)[-1] < self.session.history.step
+        return self.find_end(self.done) < self.session.history.step
 
     @property
     def executed(self) -> list[tuple[range, ScenarioStep]]:
@@ -248,8 +262,10 @@ class Playback:
         def refused(i: int, error: BadInput) -> None:
             raise error.at(self.file.place("step", number, "do", i)) from error
 
-        first = earliest = self.session.state.step + 1
-        for done in (parts := execute_all(self.session, commands, refused, progress)):
+        first = self.session.state.step + 1
+        earliest = first
+        parts = execute_all(self.session, commands, refused, progress)
+        for done in parts:
             earliest = min(earliest, self.session.state.step + 1)
             try:
                 yield done
@@ -275,7 +291,7 @@ class Playback:
         assert taken is not None, "a step that was stopped is not done"
         number = taken.number
         self._record_end(number, self._make_mark(taken.first - 1))
-        self.proof(number + 1)
+        self.proof(number + 1)  # raises if the question's proof matches nothing
         steps = range(taken.earliest, self.session.history.step + 1)
         self._warn_if_nondeterministic(number, steps)
         return number, steps
@@ -286,17 +302,13 @@ class Playback:
         if not 0 < len(taken) <= MAX_RECHECKED_STEPS:
             return
         with suppress(CannotStep):  # such as a message that was not sent this time
-            *_, (_, again) = history.skim(taken[0], taken[-1])
-            if again.state.world == history.state.world:
+            replayed = [result for _, result in history.skim(taken[0], taken[-1])]
+            if replayed[-1].state.world == history.state.world:
                 return
-        walks = (history.walk(taken[0], taken[-1]) for _ in range(2))
-        for (_, one), (_, other) in zip(*walks, strict=True):
-            for a, b in zip(one.step.node_steps, other.step.node_steps, strict=False):
-                if (a.after, list(a.effects)) != (b.after, list(b.effects)):
-                    place = self.file.place("step", number, "do")
-                    message = nondeterminism_message(a.pid, a.before, a.event)
-                    warn_explicit(message, UserWarning, place.file, place.line or 1)
-                    return
+        if culprit := _find_nondeterministic_handler(history, taken):
+            place = self.file.place("step", number, "do")
+            message = nondeterminism_message(culprit.pid, culprit.before, culprit.event)
+            warn_explicit(message, UserWarning, place.file, place.line or 1)
 
     def proof(self, number: int) -> int | None:
         """Return the session step that shows the answer to the question in executed step `number`.
@@ -321,7 +333,7 @@ class Playback:
         """Record that exactly `done` script steps lead to the current state, and that the last of
         them began after session step `first`.
         """
-        self._marks = [*self._marks[: max(done - 1, 0)], self._make_mark(first)][:done]
+        self._marks = [*self._marks[: done - 1], self._make_mark(first)] if done else []
 
     def unmark(self) -> None:
         """Mark the current script step as not executed."""
@@ -329,10 +341,10 @@ class Playback:
 
     def _record_end(self, number: int, here: _Mark) -> None:
         """Record the end of a script step. If it ended here before, later steps can be redone."""
-        later = self._marks[number:]
-        if later and later[0][:2] == here[:2]:
-            here, *later = later
-            self._marks[number:] = [here, *takewhile(lambda mark: mark.step > here.step, later)]
+        old = self._marks[number] if number < len(self._marks) else None
+        if old and old.branch is here.branch and old.step == here.step:
+            later = self._marks[number + 1 :]
+            self._marks[number + 1 :] = takewhile(lambda mark: mark.step > here.step, later)
         else:
             self._marks[number:] = [here]
 
@@ -370,6 +382,7 @@ class Playback:
     def _compare_table(
         self, done: int, table: dict[str, Any], *keys: str | int
     ) -> list[Expectation]:
+        """Check the expectations after script step `done`, or 0 for the end. `keys` locate them."""
         found = []
         for what, expected in flatten(self.session, table):
             try:
@@ -436,6 +449,19 @@ class Playback:
                 raise error.at(self._locate_expectation(what, *keys)) from None
 
     def _setup_place(self, error: BadInput) -> Place:
-        # A protocol's own error may quote the argument that it refuses.
+        """Return where the file has the argument that an error of the set-up is about."""
+        # A protocol's own error has no keys, but may quote the argument that it refuses.
         quoted = [name for name in self.scenario.setup if repr(name) in error.sentence]
-        return self.file.place(*error.keys or ("setup", *quoted[:1]))
+        keys = error.keys or ("setup", *quoted[:1])
+        return self.file.place(*keys)
+
+
+def _find_nondeterministic_handler(history: History, steps: range) -> NodeStep | None:
+    """Replay steps twice, and return the first call of a handler whose two results differ."""
+    first_replay = history.walk(steps[0], steps[-1])
+    second_replay = history.walk(steps[0], steps[-1])
+    for (_, first), (_, second) in zip(first_replay, second_replay, strict=True):
+        for one, other in zip(first.step.node_steps, second.step.node_steps, strict=False):
+            if (one.after, list(one.effects)) != (other.after, list(other.effects)):
+                return one
+    return None

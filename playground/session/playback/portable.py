@@ -29,7 +29,8 @@ def relate_protocol(place: str, folder: Path, always: bool = False) -> str:
     if not path.is_absolute():
         return place
     folder = folder.resolve()
-    if not always and not path.is_relative_to(Path(*folder.parts[:2])):
+    top_folder = Path(*folder.parts[:2])  # the root, and the first folder in it
+    if not always and not path.is_relative_to(top_folder):
         return place
     try:
         return Path(os.path.relpath(path, folder)).as_posix()
@@ -60,11 +61,11 @@ def spell_setup(protocol: ProtocolFile, setup: Mapping[str, Any]) -> dict[str, A
     for name, value in (defaults | dict(setup)).items():
         if isinstance(defaults.get(name), Layers):
             layers = _spell_layers(protocol, value)
-            if name in setup or layers != str(value):
+            if name in setup or layers != str(value):  # a default is saved only if it is respelled
                 spelled[name] = layers
         elif name in setup:
             spelled[name] = _spell_argument(protocol, name, value)
-    return {name: spelled[name] for name in (*setup, *spelled)}
+    return {name: spelled[name] for name in (*setup, *spelled)}  # the user's arguments first
 
 
 def _spell_layers(protocol: ProtocolFile, layers: Any) -> str:

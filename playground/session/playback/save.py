@@ -14,12 +14,12 @@ import msgspec
 
 from playground.catalog.scenario import Scenario, ScenarioStep, assumptions_of, dump
 from playground.protocol.roles import variables
-from playground.session.events import spell
 from playground.session.playback.expectations import SUMMARY_KEYS
 from playground.session.playback.fields import parse_comparison
 from playground.session.playback.outside import BreachDescriptions
 from playground.session.playback.portable import relate_protocol, spell_setup, strip_folders
 from playground.session.session import Session
+from playground.session.spelling import spell
 from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction
 from playground.session.verdicts import run_to_end
@@ -30,7 +30,9 @@ from playground.text.writing import write_text
 from playground.values import text
 
 MAX_DESCRIBED_MESSAGES = 500
-"""The number of messages in flight above which a saved script names them only by id."""
+"""The number of messages in flight above which a saved script names them only by id. Checking
+that a kind and link are unambiguous takes a look at each.
+"""
 
 MAX_SEPARATE_STEPS = 1000
 """The most consecutive commands that are saved as a step each. Earlier ones share one step."""
@@ -125,7 +127,7 @@ def _merge_steps(
     steps: list[ScenarioStep] = []
     here = 0
     for taken, step in _drop_undone(executed, len(lines)):
-        first, last = taken.start - 1, taken.stop - 1
+        first, last = taken.start - 1, taken.stop - 1  # steps count from 1, and lines from 0
         steps += _user_steps(lines, here, first, ends)
         kept = ScenarioStep(say=step.say, ask=step.ask, notes=step.notes, summary=step.summary)
         kept.figure = step.figure

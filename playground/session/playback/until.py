@@ -18,6 +18,7 @@ from playground.text import commands as c
 from playground.text.errors import BadInput
 
 MAX_STEPS = 5_000
+"""How far to look ahead. It bounds the wait for a condition that never holds."""
 
 
 def look_ahead(session: Session, wanted: str) -> Generator[int, None, c.RunCommand]:
@@ -27,9 +28,10 @@ def look_ahead(session: Session, wanted: str) -> Generator[int, None, c.RunComma
     condition = read(session, wanted)
     if condition.holds(session.state):
         raise BadInput(f"this is already true: {condition.words}")
-    # A FairRun stops when the run repeats itself, but a counter in a field may still reach a value.
     state = session.state
-    run = FairSchedule() if "." in wanted else FairRun()
+    # A FairRun stops when the run repeats itself, but a counter in a field may still reach a value.
+    may_name_field = "." in wanted
+    run = FairSchedule() if may_name_field else FairRun()
     for steps in range(1, MAX_STEPS + 1):
         action = run.next(state)
         if action is None:

@@ -19,6 +19,7 @@ from playground.text.property_names import find_property
 _FAILING_WORDS = ("violated", "blocked", "livelock")
 
 _GOAL_WORD = re.compile(r""""([^"]*)"|'([^']*)'|([^\s=,]+)""")
+"""A word of a challenge's goal, in either kind of quotes or bare. One of the groups matches."""
 
 
 def list_expected_violations(

@@ -1,0 +1,77 @@
+"""The command `finish`, which ends a run under friendly conditions."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from playground.core import Action, Ask, Deliver, Fire, Heal
+from playground.core.perfect_detector import oracle_corrections
+from playground.session.schedule import FairSchedule
+from playground.session.state import State
+from playground.session.transitions import MessageAction, SessionAction
+from playground.session.verdicts import FAIR_STEPS, FairRun
+
+if TYPE_CHECKING:
+    from playground.session.session import Session
+
+
+def finish(session: Session) -> None:
+    """Heal, release held messages, correct the oracles, and run the fair schedule until every goal
+    is reached or the run repeats itself.
+
+    If the fair run only holds one election after another, use the live schedule instead.
+    """
+    history = session.history
+    if session.world.cuts:
+        history.do(Heal())
+    for flight in session.state.in_flight():
+        if flight.held:
+            history.do(MessageAction("release", flight.key))
+    if finish_program(session):
+        return
+    _correct_oracles(session)
+    mark = history.mark()
+    fair = FairRun(session.reached, session.seed)
+    session.run(fair, FAIR_STEPS)
+    if fair.storm:
+        history.roll_back(mark)
+        session.settle()
+
+
+def finish_program(session: Session) -> bool:
+    """Run the protocol's custom finish procedure, and return whether it has one."""
+    actions = session.protocol.finish(session.world)
+    if actions is None:
+        return False
+    for action in actions:
+        session.history.do(_to_session_action(session.state, action))
+    return True
+
+
+def _to_session_action(state: State, action: Action) -> SessionAction:
+    """Convert a core action to a session action, choosing the oldest of equal messages."""
+    if isinstance(action, Ask | Fire):
+        return action
+    assert isinstance(action, Deliver)
+    keys = (key for key, flight in state.flights.items() if flight.envelope == action.envelope)
+    return MessageAction("deliver", min(keys))
+
+
+def _correct_oracles(session: Session) -> None:
+    """Correct the oracles' reports, and repeat if a node crashes while handling one."""
+    down = None
+    while down != session.world.down:
+        down = session.world.down
+        _resolve_choices(session)
+        for report in oracle_corrections(session.world):
+            if report.pid not in session.world.down:
+                session.history.do(report)
+                _resolve_choices(session)
+
+
+def _resolve_choices(session: Session) -> None:
+    """Resolve pending choices, because a node with one handles no other event."""
+    for _ in range(FAIR_STEPS):
+        if not session.world.choosing:
+            return
+        session.run(FairSchedule(session.seed), 1)

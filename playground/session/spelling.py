@@ -1,0 +1,123 @@
+"""Writes session actions and events as lines of the notation.
+
+This is the inverse of `resolve`: executing the line of an action, in the state before that action,
+performs it. A message is named by its id, so a line is valid in that state only.
+"""
+
+from __future__ import annotations
+
+from typing import assert_never
+
+from playground.core import (
+    Ask,
+    Corrupt,
+    Crash,
+    Cut,
+    Elapse,
+    Fire,
+    Forge,
+    Heal,
+    Recover,
+    SetClock,
+    Tick,
+)
+from playground.core.network import Link, find_sides
+from playground.protocol import Event as ProtocolEvent
+from playground.protocol import Pid
+from playground.protocol.detector import Oracle
+from playground.protocol.events import dotted
+from playground.protocol.execution import find_unsilenced_base
+from playground.session.state import State
+from playground.session.transitions import (
+    CrashInStep,
+    EditInFlight,
+    MessageAction,
+    ReplayMessage,
+    SessionAction,
+)
+from playground.session.verbs import ORACLE_VERBS, find_verb
+from playground.text import commands as c
+from playground.text.notation import groups_text, link_text, name_text, to_snake_case
+from playground.values import naturally, text
+
+
+def spell(before: State, action: SessionAction) -> str:
+    """Return the line of the notation that performs an action in the state `before`."""
+    match action:
+        case MessageAction(verb, key):
+            return f"{verb} {before.flights[key].name}" if key in before.flights else verb
+        case EditInFlight(key, message):
+            flight = before.flights[key]
+            return f"edit {flight.name}{_spell_fields(message, flight.envelope.message)}"
+        case ReplayMessage(number, _, other):
+            return str(c.ReplayCommand(f"m{number}", other or ""))
+        case Forge(envelope):
+            kind = ".".join([*map(text, envelope.path), type(envelope.message).__name__])
+            link = link_text(envelope.src, envelope.dst)
+            return f"forge {kind} {link}{_spell_fields(envelope.message)}"
+        case Fire(pid, timer):
+            name = dotted((*timer.path, type(timer.bare).__name__))
+            return f"{find_verb(action)} {name_text(pid)} {name}{_spell_fields(timer.bare)}"
+        case Ask(pid, Oracle(who) as report) if type(report) in ORACLE_VERBS:
+            return f"{find_verb(action)} {name_text(pid)} {name_text(who)}"
+        case Ask(pid, first, then):
+            inputs = " then ".join(map(spell_event, (first, *then)))
+            return f"ask {name_text(pid)} {inputs}"
+        case CrashInStep(pid, after) | Crash(pid, after):
+            return str(c.CrashCommand(pid, after))
+        case Recover(pid, amnesia):
+            return str(c.RecoverCommand(pid, amnesia))
+        case Cut(links):
+            return f"cut {spell_links(links)}"
+        case Corrupt():
+            return str(make_corrupt_command(before, action))
+        case Tick():
+            return "tick"
+        case Elapse(by):
+            return f"advance {text(by)}"
+        case SetClock(pid, rate, offset, strobe):
+            return str(c.ClockCommand(pid, rate, offset, strobe))
+        case Heal(links):
+            return f"heal {link_text(*min(links))}" if links else "heal"
+        case _:
+            assert_never(action)
+
+
+def make_corrupt_command(before: State, action: Corrupt) -> c.CorruptCommand:
+    """Return the command of a corruption, which names its strategy as the user does."""
+    strategy = action.strategy
+    if strategy is None:
+        return c.CorruptCommand(action.pid)
+    role = type(before.world.nodes[action.pid])
+    only_adds_silence = strategy._ignores and (
+        find_unsilenced_base(strategy) is find_unsilenced_base(role)
+    )
+    if only_adds_silence:
+        newly_ignored = strategy._ignores - role._ignores
+        receivers = naturally(newly_ignored or strategy._ignores)
+        return c.CorruptCommand(action.pid, "silent", to=tuple(receivers))
+    return c.CorruptCommand(action.pid, to_snake_case(strategy.__name__))
+
+
+def spell_links(links: frozenset[Link]) -> str:
+    """Format one link as in `p1>p2`, and several as the sides of their partition."""
+    return link_text(*min(links)) if len(links) == 1 else groups_text(*partition_sides(links))
+
+
+def partition_sides(links: frozenset[Link]) -> tuple[tuple[Pid, ...], ...]:
+    """Return the sides into which these links divide the nodes at their ends."""
+    return find_sides(naturally({pid for link in links for pid in link}), links)
+
+
+def spell_event(asked: ProtocolEvent) -> str:
+    """Format an event's name and fields in the notation."""
+    return f"{type(asked).__name__}{_spell_fields(asked)}"
+
+
+def _spell_fields(event: ProtocolEvent, old: ProtocolEvent | None = None) -> str:
+    """Format fields as in " n=1 value=A". With `old`, only those that differ from it."""
+    return "".join(
+        f" {name}={text(getattr(event, name))}"
+        for name in event.names()
+        if old is None or getattr(event, name) != getattr(old, name)
+    )
