@@ -42,17 +42,21 @@ Entry = tuple[Any, int]
 class Fact(NamedTuple):
     """Something that a step made true. Step 0 is the initial state.
 
-    name   the field with its layers, or the fields that an observation records; otherwise ""
-    value  the field's value after that step, the observed event, the envelope, or the local time
-    was    the field's value before that step
+    fields  the field with its layers, or the fields that an observation records; otherwise ()
+    value   the field's value after that step, the observed event, the envelope, or the local time
+    was     the field's value before that step
     """
 
     step: int
     kind: Kind
     pid: Pid
-    name: str
+    fields: tuple[str, ...]
     value: Any
     was: Any = None
+
+    @property
+    def name(self) -> str:
+        return ", ".join(self.fields)
 
 
 class Variable(NamedTuple):
@@ -238,13 +242,13 @@ def _find_observed(
 
         return undo
 
-    name = ", ".join(getattr(observation, "fields", ()))
+    fields = tuple(getattr(observation, "fields", ()))
     facts = []
     for index in (yield from probe.keep_needed(len(entries), keep)):
         seen, _ = entries[index]
         if type(seen) is tuple and len(seen) == 2:
             pid, value = seen
-            facts.append(Fact(steps[entries[index]], "observation", pid, name, value))
+            facts.append(Fact(steps[entries[index]], "observation", pid, fields, value))
     return facts
 
 
@@ -280,7 +284,7 @@ def _find_messages(
         flight = flights[index]
         sending = run.origins[flight.key].move
         step = 0 if sending == START else run.moves[sending].step
-        facts.append(Fact(step, "message", flight.envelope.src, "", flight.envelope))
+        facts.append(Fact(step, "message", flight.envelope.src, (), flight.envelope))
     return facts
 
 
@@ -305,7 +309,7 @@ def _find_fields(run: RecordedRun, probe: _Probe) -> Slices[list[Fact]]:
         history = histories[variable]
         just_changed = probe.paired and history[-1].step == run.moves[-1].step
         for step, was, value in _find_assignments(probe, variable, history, just_changed):
-            facts.append(Fact(step, "field", variable.pid, variable.dotted, value, was))
+            facts.append(Fact(step, "field", variable.pid, (variable.dotted,), value, was))
     return facts
 
 
@@ -351,7 +355,7 @@ def _find_crashes(run: RecordedRun, probe: _Probe) -> Iterator[Fact]:
 
         matters = probe.matters(undo)
         if matters:
-            yield Fact(since[pid], "down", pid, "", None)
+            yield Fact(since[pid], "down", pid, (), None)
         elif matters is False:  # or it would hide the fields that the crash erased
             probe.apply(undo)
 
@@ -367,7 +371,7 @@ def _find_clocks(run: RecordedRun, probe: _Probe) -> Iterator[Fact]:
             if before.time is not after.time and before.local_time(pid) != after.local_time(pid)
         ]
         if changes and probe.matters(partial(_set_clock, pid, changes[-1].old)):
-            yield Fact(changes[-1].step, "clock", pid, "", changes[-1].new)
+            yield Fact(changes[-1].step, "clock", pid, (), changes[-1].new)
 
 
 def _set_clock(pid: Pid, local_time: Any, world: World) -> World:
