@@ -13,7 +13,7 @@ from playground.core import CannotStep
 from playground.core.assumptions import describe_breaches
 from playground.core.errors import MeasureFailed
 from playground.core.monitor import evaluate_measure
-from playground.protocol import Decision, Map
+from playground.protocol import Decision, Input, Map, Pid
 from playground.protocol.measures import Number
 from playground.session.live import LiveSchedule
 from playground.session.playback.save import script_lines
@@ -223,10 +223,11 @@ def _measure_time(session: Session) -> dict[str, tuple[Number, ...]]:
 
 def workload(session: Session) -> list[str]:
     """Return the protocol's workload as lines of the notation."""
-    lines = []
-    for pid, *inputs in session.protocol.workload(session.nodes):
-        lines.append(f"ask {name_text(pid)} {' then '.join(map(spell_event, inputs))}")
-    return lines
+    return [_spell_ask(*ask) for ask in session.protocol.workload(session.nodes)]
+
+
+def _spell_ask(pid: Pid, *inputs: Input) -> str:
+    return f"ask {name_text(pid)} {' then '.join(map(spell_event, inputs))}"
 
 
 def repeat_workload(session: Session) -> list[str]:
@@ -234,13 +235,16 @@ def repeat_workload(session: Session) -> list[str]:
 
     That request replaces the one of its kind that the workload gives to its node.
     """
-    lines = workload(session)
-    for last in session.state.requests[-1:]:
-        if last.ignored is not None or last.decided is not None:
-            ask = f"ask {name_text(last.pid)} {spell_event(last.input)}"
-            others = (line for line in lines if line.split()[:3] != ask.split()[:3])
-            return [ask, *others]
-    return lines
+    requests = session.state.requests
+    last = requests[-1] if requests else None
+    if last is None or (last.ignored is None and last.decided is None):
+        return workload(session)
+    others = [
+        _spell_ask(pid, first, *then)
+        for pid, first, *then in session.protocol.workload(session.nodes)
+        if pid != last.pid or type(first).__name__ != type(last.input).__name__
+    ]
+    return [_spell_ask(last.pid, last.input), *others]
 
 
 class _UntilSettled:

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 
 from playground.catalog.catalog import load
 from playground.session.schedule import Odds
-from playground.session.simulate import Plan, run, simulate
+from playground.session.session import Session
+from playground.session.simulate import Plan, repeat_workload, run, simulate
 from playground.text.errors import BadInput
 from tests.helpers import played
 
@@ -67,3 +70,33 @@ def test_more_crashes_than_the_model_tolerates_are_reported() -> None:
 def test_a_bad_ask_changes_nothing_and_is_reported() -> None:
     with pytest.raises(BadInput, match="unknown node 'p9'"):
         run(Plan(PAXOS, asks=["p9 Propose value=A"]))
+
+
+TOWN = '''"""Town: a node with a blank in its name, which ignores its inputs."""
+from playground.protocol import Ask, Input, Model, Nodes, Role, upon
+
+
+class Open(Input): pass
+class Close(Input): pass
+
+
+class Town(Role):
+    @upon(Open)
+    def open(self) -> None: pass
+
+    @upon(Close)
+    def close(self) -> None: pass
+
+
+def setup() -> Nodes: return [Town("New York")]
+def model(nodes: Nodes) -> Model: return Model()
+def workload(nodes: Nodes) -> list[Ask]: return [("New York", Open()), ("New York", Close())]
+'''
+
+
+def test_a_late_request_replaces_only_its_own_kind_at_a_node_with_a_blank(tmp_path: Path) -> None:
+    path = tmp_path / "town.py"
+    path.write_text(TOWN, encoding="utf-8")
+    session = Session(load(str(path)))
+    session.say('ask "New York" Close')
+    assert repeat_workload(session) == ['ask "New York" Close', 'ask "New York" Open']
