@@ -1,4 +1,9 @@
-"""Spreads a value over the spare rows of a card: records as a table, anything else wrapped."""
+"""Spreads a value over the spare rows of a card: records as a table, anything else wrapped.
+
+A field is *folded* if its own row hides a part of its value. Unfolded, that row keeps a heading,
+and the value follows in the rows below. If even those are too few, a count such as "+5" stands for
+the entries that are left out: the oldest of a log or a table, and otherwise the last.
+"""
 
 from __future__ import annotations
 
@@ -43,8 +48,11 @@ def _is_folded(row: VariableRow, columns: int) -> bool:
 def make_heading(row: VariableRow) -> VariableRow:
     """Return what stays beside an unfolded field's name: its size, or a record's first field."""
     first, separator, _ = row.now.partition(SEPARATOR)
-    head = row.listing.shortened(0) if row.listing else first if separator else ""
-    return replace(row, now=head, listing=None, was=row.was and "")
+    head = first if separator else ""
+    if row.listing:
+        head = row.listing.shortened(0)
+    # It is still marked as changed, but has no room for the old value.
+    return replace(row, now=head, listing=None, was=None if row.was is None else "")
 
 
 def _list_entries(row: VariableRow) -> Listing:
@@ -72,7 +80,8 @@ def unfold_field(row: VariableRow, columns: int, rows: int) -> tuple[Line, ...]:
     body = [elide(text, room) for text in texts]
     kept = _keep_rows(body, [*map(len, groups)], listing.total, rows, listing.keep_end)
     # One line and a count show little more than the field's own row.
-    return _indent(kept, columns) if len(kept) > 2 or len(kept) == len(body) > 1 else ()
+    shows_more = len(kept) > 2 or len(kept) == len(body) == 2
+    return _indent(kept, columns) if shows_more else ()
 
 
 def _keep_rows(
@@ -99,8 +108,9 @@ def _align(table: Sequence[Sequence[str]], columns: int) -> list[str]:
     gap = GAP if sum(widths) + len(GAP) * (len(widths) - 1) <= columns else " "
     count = len(widths)
     more = list[str]()
-    while count > 1 and sum(widths[:count]) + count - 1 + 2 * len(more) > columns:
-        count, more = count - 1, ["…"]
+    while count > 1 and sum(widths[:count]) + count - 1 + len(" …") * len(more) > columns:
+        count -= 1
+        more = ["…"]
     rows = ([*map(pad, row[:count], widths), *more] for row in table)
     return [elide(gap.join(row).rstrip(), columns) for row in rows]
 
