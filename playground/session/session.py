@@ -169,12 +169,17 @@ class Session:
 
         Raises BadInput if the line is invalid.
         """
+        error = self.find_refusal(line)
+        return None if error is None else str(error)
+
+    def find_refusal(self, line: str) -> CannotStep | None:
+        """Work like `refusal`, but return the error itself."""
         actions = list(self._resolve(parse(line)))
         try:
             for action in actions:
                 self.history.preview(action)
         except CannotStep as error:
-            return str(error)
+            return error
         return None
 
     def actions(self, line: str) -> list[Action]:

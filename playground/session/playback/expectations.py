@@ -38,6 +38,7 @@ from playground.text.errors import BadInput, describe_unknown, nearest_name, sug
 from playground.text.grammar import parse
 from playground.text.property_names import find_property, full_title, name_in_sentence
 from playground.values import Record, text
+from playground.core.errors import MissingKey
 
 COUNT_KEYS = ("in_flight", "messages")
 LIST_KEYS = ("outside", "refused", "detector")
@@ -56,6 +57,7 @@ class Expectation(Record):
     """An expected value and the actual one. `step` counts from 1; 0 is the end of the scenario.
 
     An outdated expectation passes with a `warning`, and `expected` is then its corrected value.
+    For a line that is refused, `reason` is `got` without a leading "refused: ".
     """
 
     step: int
@@ -65,6 +67,7 @@ class Expectation(Record):
     ok: bool
     warning: str = ""
     label: str = ""
+    reason: str = ""
 
     @property
     def subject(self) -> str:
@@ -250,10 +253,13 @@ def _compare_outside(session: Session, step: int, expected: list[str]) -> Expect
 
 def _check_refused(session: Session, step: int, line: str) -> Expectation:
     try:
-        why = session.refusal(line)
+        refusal = session.find_refusal(line)
     except NothingMatches as error:
-        why = error.sentence
-    return Expectation(step, "refused", line, why or "possible", why is not None)
+        return Expectation(step, "refused", line, error.sentence, True, reason=error.sentence)
+    if refusal is None:
+        return Expectation(step, "refused", line, "possible", False)
+    reason = refusal.reason if isinstance(refusal, MissingKey) else str(refusal)
+    return Expectation(step, "refused", line, str(refusal), True, reason=reason)
 
 
 def _compare_detector(session: Session, step: int, expected: list[str]) -> Expectation:
