@@ -1,9 +1,9 @@
 """Schedules, which choose the next action when the user does not.
 
 A long run may have thousands of messages in flight that cannot be delivered, behind a partition or
-to a crashed node. So neither schedule looks at all messages in each step. A new message gets the
-next key, and each schedule remembers up to which key it has looked, and which messages were stuck.
-It must therefore be asked about consecutive states of one run.
+to a crashed node. So the fair and the random schedule do not look at all messages in each step. A
+new message gets the next key, and a schedule remembers up to which key it has looked, and which
+messages were stuck. It must therefore be asked about consecutive states of one run.
 
 A seed must give the same run everywhere, so the number and the order of random draws are part of
 the behaviour, even where a draw is not used.
@@ -270,7 +270,7 @@ class RandomSchedule:
         self._keys: list[int] = []  # keys of messages in flight, stale keys, and STUCK_KEY
         self._known = 0  # the first key that has not been added to the list
         self._drawn = -1  # the key that was drawn last; no other is missing from the list
-        self._open = 0  # the number of entries that are not STUCK_KEY
+        self._candidates = 0  # the number of entries that are not STUCK_KEY
 
     def next(self, state: State) -> SessionAction | None:
         source = self._source
@@ -308,7 +308,7 @@ class RandomSchedule:
         stays_stuck = not self._source.odds.crashes and is_blocking_stable(world)
         self._add_new_messages(state, stays_stuck and not unobstructed)
         put_back: list[int] = []
-        while self._open:
+        while self._candidates:
             # Remove a random entry, by moving the last one into its place.
             i = int(draw() * len(keys))
             key, keys[i] = keys[i], keys[-1]
@@ -316,7 +316,7 @@ class RandomSchedule:
             if key == STUCK_KEY:
                 put_back.append(key)
                 continue
-            self._open -= 1
+            self._candidates -= 1
             flight = flights.get(key)
             if flight is None:  # it is no longer in flight, and leaves the list
                 continue
@@ -329,7 +329,7 @@ class RandomSchedule:
             key = STUCK_KEY
         keys += put_back
         if not stays_stuck:
-            self._open += len(put_back)
+            self._candidates += len(put_back)
         self._drawn = key
         return None if key == STUCK_KEY else key
 
@@ -350,7 +350,7 @@ class RandomSchedule:
                 if flight is not None and why_not_deliverable(state, flight) is not None:
                     new[i] = STUCK_KEY
         self._keys += new
-        self._open += len(new) - new.count(STUCK_KEY)
+        self._candidates += len(new) - new.count(STUCK_KEY)
 
 
 def is_blocking_stable(world: World) -> bool:

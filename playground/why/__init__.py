@@ -3,6 +3,9 @@
 Every statement comes from a replay or from evaluating the property on a changed state. A statement
 that something is needed holds for the given schedule only. Of several true ones about races, a
 ranking chooses one.
+
+The analyses are generators (`Slices`), so that the screen stays responsive while they run. They
+yield the number of steps replayed so far, or 0 during other work, and return their result.
 """
 
 from playground.why.analysis import explain, explain_in_slices

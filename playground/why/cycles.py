@@ -57,7 +57,7 @@ def find_cycle(moves: list[Move]) -> Slices[list[Move]]:
     cycle = slice(0)
     last_change = 0
     for index, move in enumerate(moves):
-        yield 0
+        yield 0  # a pause, in which the screen can respond
         world = move.after.world
         if world.nodes != move.before.world.nodes:
             last_change = index

@@ -211,7 +211,7 @@ class _Probe:
         """
 
         def suffices(kept: list[int]) -> Slices[bool]:
-            yield 0
+            yield 0  # a pause, in which the screen can respond
             return self.matters(keep(kept)) is False
 
         needed = yield from shrink(count, suffices)

@@ -170,7 +170,7 @@ def read_run(session: Session, last: int) -> Slices[RecordedRun]:
     state = session.history.at(0)
     run = RecordedRun(state, [], dict(list_origins(START, 0, state)))
     for step, action in _order_actions(session, last):
-        yield 0
+        yield 0  # a pause, in which the screen can respond
         _append(run, step, action)
     return run
 

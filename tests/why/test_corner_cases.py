@@ -9,8 +9,9 @@ from playground.catalog.catalog import load
 from playground.session.session import Session
 from playground.session.verdicts import run_to_end
 from playground.why import explain
+from playground.why.change import Change
 from playground.why.phrases import contrast_values
-from playground.why.replay import Change, Replayer
+from playground.why.replay import Replayer
 from playground.why.rules import Rule, Version, find_rule
 from protocols.replication import raft
 from tests.helpers import played

@@ -19,6 +19,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, get_args
 
+from playground.core.errors import MissingKey
 from playground.protocol import Message, Property
 from playground.protocol.detector import CLASSES, classes
 from playground.protocol.model import Assumption
@@ -38,7 +39,6 @@ from playground.text.errors import BadInput, describe_unknown, nearest_name, sug
 from playground.text.grammar import parse
 from playground.text.property_names import find_property, full_title, name_in_sentence
 from playground.values import Record, text
-from playground.core.errors import MissingKey
 
 COUNT_KEYS = ("in_flight", "messages")
 LIST_KEYS = ("outside", "refused", "detector")

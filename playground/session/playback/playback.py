@@ -10,7 +10,7 @@ the current state. Later marks are kept, so that a redo finds them again.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from functools import cached_property
 from itertools import takewhile
 from typing import Any, NamedTuple
@@ -21,12 +21,10 @@ from playground.catalog.joining import Joining
 from playground.catalog.parts import Numbering, Until, check_parts
 from playground.catalog.program_names import restore_setup
 from playground.catalog.scenario import Scenario, ScenarioFile, ScenarioStep
-from playground.core import CannotStep
 from playground.core.errors import nondeterminism_message
-from playground.protocol.observations import NodeStep
 from playground.session.branch import Branch
-from playground.session.history import History
 from playground.session.long_run import Cancelled, LongTask, Slices, estimate_steps, execute_all
+from playground.session.playback.determinism import find_nondeterministic_handler
 from playground.session.playback.expectations import (
     Expectation,
     check,
@@ -44,9 +42,6 @@ from playground.text import commands as c
 from playground.text.errors import BadInput, Place
 from playground.text.grammar import parse
 from playground.values import replace
-
-MAX_RECHECKED_STEPS = 500
-"""The most session steps in a script step that are replayed to check for nondeterminism."""
 
 
 class PlayedStep(NamedTuple):
@@ -297,15 +292,7 @@ class Playback:
         return number, steps
 
     def _warn_if_nondeterministic(self, number: int, taken: range) -> None:
-        """Warn if these steps replay differently, which breaks undo, saving and seeds."""
-        history = self.session.history
-        if not 0 < len(taken) <= MAX_RECHECKED_STEPS:
-            return
-        with suppress(CannotStep):  # such as a message that was not sent this time
-            replayed = [result for _, result in history.skim(taken[0], taken[-1])]
-            if replayed[-1].state.world == history.state.world:
-                return
-        if culprit := _find_nondeterministic_handler(history, taken):
+        if culprit := find_nondeterministic_handler(self.session.history, taken):
             place = self.file.place("step", number, "do")
             message = nondeterminism_message(culprit.pid, culprit.before, culprit.event)
             warn_explicit(message, UserWarning, place.file, place.line or 1)
@@ -454,14 +441,3 @@ class Playback:
         quoted = [name for name in self.scenario.setup if repr(name) in error.sentence]
         keys = error.keys or ("setup", *quoted[:1])
         return self.file.place(*keys)
-
-
-def _find_nondeterministic_handler(history: History, steps: range) -> NodeStep | None:
-    """Replay steps twice, and return the first call of a handler whose two results differ."""
-    first_replay = history.walk(steps[0], steps[-1])
-    second_replay = history.walk(steps[0], steps[-1])
-    for (_, first), (_, second) in zip(first_replay, second_replay, strict=True):
-        for one, other in zip(first.step.node_steps, second.step.node_steps, strict=False):
-            if (one.after, list(one.effects)) != (other.after, list(other.effects)):
-                return one
-    return None

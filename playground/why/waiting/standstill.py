@@ -115,7 +115,7 @@ def _find_stuck(goal: Property, state: State) -> Slices[list[Pid]]:
     pids = sorted(world.rules.pids, key=lambda pid: pid not in state.told)
 
     def suffices(indices: list[int]) -> Slices[bool]:
-        yield 0
+        yield 0  # a pause, in which the screen can respond
         return _holds_without(goal, world, {pids[index] for index in indices})
 
     for index in reversed(range(len(pids))):
