@@ -19,6 +19,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, get_args
 
+from playground.core.errors import MissingKey
 from playground.protocol import Message, Property
 from playground.protocol.detector import CLASSES, classes
 from playground.protocol.model import Assumption
@@ -56,6 +57,7 @@ class Expectation(Record):
     """An expected value and the actual one. `step` counts from 1; 0 is the end of the scenario.
 
     An outdated expectation passes with a `warning`, and `expected` is then its corrected value.
+    For a line that is refused, `reason` is `got` without a leading "refused: ".
     """
 
     step: int
@@ -65,6 +67,7 @@ class Expectation(Record):
     ok: bool
     warning: str = ""
     label: str = ""
+    reason: str = ""
 
     @property
     def subject(self) -> str:
@@ -200,9 +203,10 @@ def _require_table(what: str, expected: Any) -> Mapping[str, Any]:
 def _check_assumption(entry: str) -> None:
     """Raise BadInput if an `outside` entry looks like a misspelt assumption."""
     names = get_args(Assumption)
-    near = nearest_name(entry, names)
-    if near and near != entry.lower() and " " not in entry.strip():
-        raise BadInput(f"outside: {entry!r} is not an assumption; did you mean {near}?")
+    similar = nearest_name(entry, names)
+    may_be_description = " " in entry.strip()
+    if similar and similar != entry.lower() and not may_be_description:
+        raise BadInput(f"outside: {entry!r} is not an assumption; did you mean {similar}?")
 
 
 def _parse_field(session: Session, what: str, expected: Any) -> FieldCondition:
@@ -241,17 +245,21 @@ def _compare_outside(session: Session, step: int, expected: list[str]) -> Expect
     ok = lists_exactly(expected, [o.breach for o in session.state.outside])
     if ok or not lists_former_breaches(expected, session):
         return Expectation(step, "outside", wanted, got, ok)
-    old, new = (json.dumps(names) for names in (expected, name_broken_assumptions(session)))
+    old = json.dumps(expected)
+    new = json.dumps(name_broken_assumptions(session))
     warning = f"outside = {old} is what earlier versions reported; write outside = {new}"
     return Expectation(step, "outside", got, got, True, warning)
 
 
 def _check_refused(session: Session, step: int, line: str) -> Expectation:
     try:
-        why = session.refusal(line)
+        refusal = session.find_refusal(line)
     except NothingMatches as error:
-        why = error.sentence
-    return Expectation(step, "refused", line, why or "possible", why is not None)
+        return Expectation(step, "refused", line, error.sentence, True, reason=error.sentence)
+    if refusal is None:
+        return Expectation(step, "refused", line, "possible", False)
+    reason = refusal.reason if isinstance(refusal, MissingKey) else str(refusal)
+    return Expectation(step, "refused", line, str(refusal), True, reason=reason)
 
 
 def _compare_detector(session: Session, step: int, expected: list[str]) -> Expectation:
