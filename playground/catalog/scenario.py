@@ -53,6 +53,9 @@ class Question(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     answer: str
     proof: Annotated[str, msgspec.Meta(description="an earlier command that shows the answer")] = ""
     why: Annotated[str, msgspec.Meta(description="the explanation of the answer")] = ""
+    prediction: Annotated[
+        bool | None, msgspec.Meta(description="the answer's slide shows the next step's outcome")
+    ] = None
 
 
 class ScenarioStep(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
