@@ -10,6 +10,9 @@ from playground.protocol import Property, System
 from playground.protocol.pictures import Drawing, Picture, Timeline
 from playground.values import replace
 
+LINEARIZABILITY = "Linearizability"
+"""The label of the property whose violations a problem's timeline marks."""
+
 
 def adopt_pictures(
     pictures: Iterable[Picture], problem: ModuleType, chosen: Iterable[Property]
@@ -18,13 +21,16 @@ def adopt_pictures(
     which is left out unless the protocol has chosen that property.
     """
     offered = (p for p in vars(problem).values() if isinstance(p, Property))
-    strict = {p.check for p in offered if p.label == "Linearizability"}
-    if not strict or any(p.check in strict or p.label == "Linearizability" for p in chosen):
+    checks = {p.check for p in offered if p.label == LINEARIZABILITY}
+    # A protocol may give the problem's check another label, or its own check this one.
+    is_chosen = any(p.check in checks or p.label == LINEARIZABILITY for p in chosen)
+    if not checks or is_chosen:
         return tuple(pictures)
     return tuple(replace(each, draw=partial(_draw_unchecked, each)) for each in pictures)
 
 
 def _draw_unchecked(picture: Picture, system: System) -> Drawing:
+    """Draw a picture without the marks that judge the operations of a timeline."""
     if not isinstance(drawing := picture.draw(system), Timeline):
         return drawing
     lanes = [

@@ -58,23 +58,29 @@ def find_changes(module: ModuleType, roles: Iterable[type[Role]]) -> list[type[R
 
 
 def _read_unreached(module: ModuleType) -> frozenset[str]:
-    if UNREACHED_NAME not in vars(module):  # Python itself has imported it
+    """Return the names of the classes that a module's `setup` cannot create.
+
+    The catalog stores them in the modules that it imports. Python's own import does not.
+    """
+    if UNREACHED_NAME not in vars(module):
         with suppress(OSError, TypeError, SyntaxError):
             return find_unreached_classes(parse_python(inspect.getsource(module)))
     return frozenset(vars(module).get(UNREACHED_NAME, ()))
 
 
 def _extends_protocol(role: type[Role], unreached: Sequence[type[Role]]) -> bool:
-    """Check for a base that is a protocol's role, and not one of the vocabulary."""
-    bases = (base for base in role.__mro__ if issubclass(base, Role) and base not in unreached)
-    is_imported = inspect.getmodule(role) is not _find_setup_home(role)
-    return any(
-        base is not Role and (is_imported or not base.__module__.startswith("playground."))
-        for base in bases
-    )
+    """Check for a base that is a protocol's role, and not one of the vocabulary.
+
+    In a file that imports its `setup`, the vocabulary's roles also count, except `Role` itself.
+    """
+    bases = [base for base in role.__mro__ if issubclass(base, Role) and base not in unreached]
+    imports_setup = inspect.getmodule(role) is not _find_setup_module(role)
+    if imports_setup:
+        return any(base is not Role for base in bases)
+    return any(not base.__module__.startswith("playground.") for base in bases)
 
 
-def _find_setup_home(role: type[Role]) -> ModuleType | None:
+def _find_setup_module(role: type[Role]) -> ModuleType | None:
     return inspect.getmodule(getattr(inspect.getmodule(role), "setup", None))
 
 
@@ -90,7 +96,7 @@ class Change:
         edited = [base for base in role.__mro__ if issubclass(base, Role) and base not in changes]
         inherited = {each for base in edited for each in base.__mro__}
         self.own = tuple(each for each in role.__mro__ if each not in inherited)
-        self.bases = tuple(b for b in edited if not any(b in e.__mro__[1:] for e in edited))
+        self.bases = _keep_most_derived(edited)
 
     @property
     def name(self) -> str:
@@ -100,11 +106,18 @@ class Change:
         return all(issubclass(role, base) for base in self.bases)
 
 
+def _keep_most_derived(classes: Sequence[type[Role]]) -> tuple[type[Role], ...]:
+    """Return the classes from which none of the others inherits."""
+    ancestors = {base for each in classes for base in each.__mro__[1:]}
+    return tuple(each for each in classes if each not in ancestors)
+
+
 def change_role(role: type[Role], changes: Sequence[Change]) -> type[Role]:
     """Return the role with those of the changes that fit it. Raises BadInput."""
     fitting = [change for change in changes if change.fits(role)]
     if not fitting:
         return role
+    # The changes must come in the same order as the bases that they edit.
     fitting.sort(key=lambda change: role.__mro__.index(change.bases[0]))
     try:
         return apply_changes(cast(Any, role), tuple(change.role for change in fitting))
@@ -117,7 +130,7 @@ def change_role(role: type[Role], changes: Sequence[Change]) -> type[Role]:
 def apply_changes(role: type[Role], changes: tuple[type[Role], ...]) -> type[Role]:
     """Derive the class of a role with changes."""
     parts = (role, *changes)
-    bases = tuple(p for p in parts if not any(p in other.__mro__[1:] for other in parts))
+    bases = _keep_most_derived(parts)
     fields = _find_changed_fields(role, changes)
     body = {
         **fields,
@@ -136,16 +149,24 @@ def _find_changed_fields(role: Any, changes: Sequence[Any]) -> dict[str, Any]:
     takes all fields from its first base, also those that this base has only inherited.
     """
     fields = {}
-    for change in reversed(changes):
-        later = [base for base in role.__mro__ if base not in change.__mro__]
-        kept = {name for base in later for name in inspect.get_annotations(base)}
-        shared = [base for base in role.__mro__ if base in change.__mro__ and is_dataclass(base)]
-        inherited = [each for base in shared for each in base.__dataclass_fields__.values()]
-        for name, declared in change.__dataclass_fields__.items():
-            if declared not in inherited and name not in kept:
-                fields[name] = copy(declared)
-                fields[name].kw_only = True  # it may now come before a field without a default
+    for change in reversed(changes):  # so that the first change has the last word
+        for name, declared in _list_effective_fields(role, change):
+            fields[name] = copy(declared)
+            fields[name].kw_only = True  # it may now come before a field without a default
     return fields
+
+
+def _list_effective_fields(role: Any, change: Any) -> list[tuple[str, Any]]:
+    """Return the fields that a change declares itself, unless the role overrides them."""
+    extensions = [base for base in role.__mro__ if base not in change.__mro__]
+    overridden = {name for base in extensions for name in inspect.get_annotations(base)}
+    shared = [base for base in role.__mro__ if base in change.__mro__ and is_dataclass(base)]
+    inherited = [each for base in shared for each in base.__dataclass_fields__.values()]
+    return [
+        (name, declared)
+        for name, declared in change.__dataclass_fields__.items()
+        if declared not in inherited and name not in overridden
+    ]
 
 
 def find_unchanged(role: type[Role]) -> type[Role]:

@@ -93,8 +93,9 @@ class ComparisonStep(msgspec.Struct, forbid_unknown_fields=True):
         narration = " ".join(self.say.split())
         mentions = {}
         for name in names:
-            short = re.escape(name.partition(" (")[0])
-            if found := re.search(rf"(?<![\w-]){short}(?![\w-])", narration):
+            short_name = re.escape(name.partition(" (")[0])
+            if found := re.search(rf"(?<![\w-]){short_name}(?![\w-])", narration):
+                # The earliest mention comes first, and of two at one place, the longer.
                 mentions[name] = found.start(), -found.end()
         return sorted(mentions, key=mentions.__getitem__)
 
@@ -142,10 +143,10 @@ class ComparisonFile:
     def place(self, *keys: str | int) -> Place:
         """Return the location of a key path, as in place("step", 2, "do", 0)."""
         if self.beside is not None:
-            own = int(keys[1]) - len(self.beside.comparison.lane)
-            if keys[0] == "step" or own < 0:
+            index_in_file = int(keys[1]) - len(self.beside.comparison.lane)
+            if keys[0] == "step" or index_in_file < 0:  # these come from the other file
                 return self.beside.place(*keys)
-            keys = (keys[0], own, *keys[2:])
+            keys = (keys[0], index_in_file, *keys[2:])
         if keys[0] == "step" and self.numbers:
             return Place(str(self.path), self.numbers[int(keys[1])])
         return locate_key(self.source, self.path, *keys)
@@ -154,37 +155,44 @@ class ComparisonFile:
 def load(path: Path, protocols: Sequence[str]) -> ComparisonFile:
     """Load and validate a comparison, using `protocols` if it has no lanes. Raises BadInput."""
     source = read_text(path)
-    if path.suffix.lower() == ".toml" and LANE_PATTERN.search(source):
+    is_toml = path.suffix.lower() == ".toml"
+    if is_toml and LANE_PATTERN.search(source):
         if BESIDE_PATTERN.search(source):
             return _load_extra_lanes(source, path)
         return ComparisonFile(path, source, read(source, path, Comparison))
     if len(protocols) < 2:
         raise BadInput(f"{path.name} has no lanes of its own; name two protocols to compare")
-    if path.suffix.lower() == ".toml":
+    if is_toml:
         return ComparisonFile(path, source, _convert_scenario(source, path, protocols))
-    rows = [(n, row.strip()) for n, row in enumerate(source.splitlines(), start=1)]
-    rows = [(n, row) for n, row in rows if row and not row.startswith("#")]
-    if not rows:
+    return _load_text_script(source, path, protocols)
+
+
+def _load_text_script(source: str, path: Path, protocols: Sequence[str]) -> ComparisonFile:
+    """Make a step of each line of a text file, except blank lines and comments."""
+    rows = enumerate(map(str.strip, source.splitlines()), start=1)
+    commands = {number: row for number, row in rows if row and not row.startswith("#")}
+    if not commands:
         raise BadInput(f"{path.name} has no commands; add a line such as ask p1 Propose value=A")
-    steps = [ComparisonStep(do=[row]) for _, row in rows]
-    lanes = [Lane(name, name) for name in protocols]
-    found = Comparison(path.stem.replace("_", " "), lanes, steps)
-    return ComparisonFile(path, source, found, tuple(n for n, _ in rows))
+    steps = [ComparisonStep(do=[command]) for command in commands.values()]
+    lanes = [Lane(name, protocol=name) for name in protocols]
+    comparison = Comparison(path.stem.replace("_", " "), lanes, steps)
+    return ComparisonFile(path, source, comparison, numbers=tuple(commands))
 
 
 def _load_extra_lanes(source: str, path: Path) -> ComparisonFile:
     """Load a file that adds lanes to another comparison, looking in the same folder first."""
     more = read(source, path, MoreLanes)
     try:
-        near = path.parent / more.beside
-        other = near if near.is_file() else comparisons.find(more.beside)
+        local = path.parent / more.beside
+        base_path = local if local.is_file() else comparisons.find(more.beside)
     except BadInput as error:
         raise error.at(locate_key(source, path, "beside")) from None
-    text = read_text(other)
-    found = ComparisonFile(other, text, read(text, other, Comparison))
-    lanes = [*found.comparison.lane, *more.lane]
-    whole = replace(found.comparison, lane=lanes, title=more.title or found.comparison.title)
-    return ComparisonFile(path, source, whole, beside=found)
+    base_source = read_text(base_path)
+    base = read(base_source, base_path, Comparison)
+    extended = replace(base, lane=[*base.lane, *more.lane], title=more.title or base.title)
+    return ComparisonFile(
+        path, source, extended, beside=ComparisonFile(base_path, base_source, base)
+    )
 
 
 def _convert_scenario(source: str, path: Path, protocols: Sequence[str]) -> Comparison:

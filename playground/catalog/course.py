@@ -178,25 +178,38 @@ def parse(path: Path) -> CourseFile:
 
 def load(path: Path) -> CourseFile:
     """Load a course and check that all its scripts exist. Raises BadInput, with the location."""
-    found = parse(path)
-    for number, week in enumerate(found.course.week):
-        if not all(0 < needed <= number for needed in week.needs):
-            raise BadInput(
-                "needs may list only earlier weeks", found.place("week", number, "needs")
-            )
-        for name in week.deeper:
-            known = courses.exists(courses.NAME_PREFIX + name) or courses.exists(name)
-            if not (known or (path.parent / name).is_file()):
-                raise BadInput(f"there is no course {name}", found.place("week", number, "deeper"))
-    for number, part in enumerate(found.course.part):
-        if problem := _find_problem(part, found.is_index, len(found.course.week)):
-            raise BadInput(problem, found.place("part", number))
-        script = found.script(number)
-        steps = Numbering(load_script(script).step).steps if script and part.start else 0
+    file = parse(path)
+    for number in range(len(file.course.week)):
+        _check_week(file, number)
+    for number in range(len(file.course.part)):
+        _check_part(file, number)
+    return file
+
+
+def _check_week(file: CourseFile, earlier_weeks: int) -> None:
+    """Raise BadInput if a week refers to a week that is not earlier, or to a missing course."""
+    week = file.course.week[earlier_weeks]
+    if not all(0 < needed <= earlier_weeks for needed in week.needs):
+        place = file.place("week", earlier_weeks, "needs")
+        raise BadInput("needs may list only earlier weeks", place)
+    for name in week.deeper:
+        is_known = courses.exists(courses.NAME_PREFIX + name) or courses.exists(name)
+        if not (is_known or (file.path.parent / name).is_file()):
+            place = file.place("week", earlier_weeks, "deeper")
+            raise BadInput(f"there is no course {name}", place)
+
+
+def _check_part(file: CourseFile, number: int) -> None:
+    """Raise BadInput if a part has wrong keys, or a script that is missing or too short."""
+    part = file.course.part[number]
+    if problem := _find_problem(part, file.is_index, len(file.course.week)):
+        raise BadInput(problem, file.place("part", number))
+    script = file.script(number)
+    if script and part.start:
+        steps = Numbering(load_script(script).step).steps
         if part.start > steps:
             problem = f"{part.play} has only {format_count(steps, 'step')}; lower start"
-            raise BadInput(problem, found.place("part", number, "start"))
-    return found
+            raise BadInput(problem, file.place("part", number, "start"))
 
 
 def load_script(path: Path) -> Scenario | Comparison:
@@ -219,18 +232,20 @@ def _find_problem(part: CoursePart, in_index: bool, weeks: int) -> str:
     """Return what is wrong with the keys of a part, or ""."""
     if bool(part.play) == bool(part.text):
         return "a part needs exactly one of play and text"
-    if in_index and not part.slide.strip():
-        return "the key 'slide' is missing; each part of an index names a slide"
-    if in_index and part.minutes:
-        return "an index has no timetable; remove minutes"
-    if not in_index and (part.slide or part.terms):
-        return 'slide and terms belong in an index; add deck = "..." at the top of the file'
-    if not in_index and not part.minutes:
-        return "the key 'minutes' is missing"
-    if not min(weeks, 1) <= part.week <= weeks:
-        return (
-            f"week must be from 1 to {weeks}" if weeks else "add a [[week]] table, or remove week"
-        )
+    if in_index:
+        if not part.slide.strip():
+            return "the key 'slide' is missing; each part of an index names a slide"
+        if part.minutes:
+            return "an index has no timetable; remove minutes"
+    else:
+        if part.slide or part.terms:
+            return 'slide and terms belong in an index; add deck = "..." at the top of the file'
+        if not part.minutes:
+            return "the key 'minutes' is missing"
+    if weeks and not 1 <= part.week <= weeks:
+        return f"week must be from 1 to {weeks}"
+    if part.week and not weeks:
+        return "add a [[week]] table, or remove week"
     if part.text and not (part.title or part.slide):
         return "a page of text needs a title"
     if part.text and part.start:
@@ -257,12 +272,10 @@ def _place_among_siblings(script: Path) -> CoursePlace | None:
     names = {path: name for name, path in scenarios.files().items() if path.parent == script.parent}
     if script not in names:
         return None
-    own = _read_protocol_name(script)
-    parts = [
-        CoursePart(1, play=name) for path, name in names.items() if _read_protocol_name(path) == own
-    ]
-    number = [part.play for part in parts].index(names[script])
-    return CoursePlace(CourseFile(script, "", Course(own, parts), implied=True), number)
+    protocol = _read_protocol_name(script)
+    siblings = [name for path, name in names.items() if _read_protocol_name(path) == protocol]
+    implied = Course(title=protocol, part=[CoursePart(minutes=1, play=name) for name in siblings])
+    return CoursePlace(CourseFile(script, "", implied, implied=True), siblings.index(names[script]))
 
 
 def _read_protocol_name(script: Path) -> str:
@@ -271,10 +284,12 @@ def _read_protocol_name(script: Path) -> str:
 
 
 def _find_places(script: Path) -> Iterator[CoursePlace]:
+    """Yield the parts of the installed courses that play a script."""
     for path in courses.files().values():
         if courses.is_index(path):  # the next slide is seldom the next thing to learn
             continue
         with suppress(BadInput):  # the error is reported when the course is opened
+            # Parsing is slow, so only a course whose text has the script's name is parsed.
             if re.search(rf'[/"]{re.escape(script.stem)}["\.]', read_text(path)):
                 named = (p for p in parse(path).places if Path(p.part.play).stem == script.stem)
                 yield from (place for place in named if place.script == script)

@@ -37,8 +37,10 @@ FAMILIES = (
 """The families in teaching order. Any others follow."""
 
 LOCAL_FAMILY = "yours"
+"""The family of the files in the current folder."""
+
 MAX_LOCAL_FILES = 100
-"""The family of the files in the current folder, and the most files to examine there."""
+"""The most files to read in the current folder, so that a large one does not delay the menu."""
 
 NORMAL_CASE = "normal case"
 """A scenario with these words in its title or an alias is the first lesson of its protocol."""
@@ -47,10 +49,16 @@ INDEX_LABEL = "slide index"
 """What an index of slides shows in place of a course's length."""
 
 NORMAL_SUFFIXES = ("_happy", "_basic", "_normal", "_steady")
+"""The endings of the names of lessons that usually show a run without faults."""
 
 STRING = r'"(?:[^"\\\n]|\\.)*"' + r"|'[^'\n]*'"
+"""The pattern of a TOML string on one line."""
+
 TEXT = r'"""(?s:.*?)"""' + rf"|'''(?s:.*?)'''|{STRING}"
-"""The patterns of a TOML string: on one line, and on any number of lines."""
+"""The pattern of a TOML string on any number of lines."""
+
+_IMPOSSIBLE_KEY = r"""[\n{,.]\s*["']?impossible["']?\s*="""
+"""The key `impossible` of a challenge, also in an inline table, after a dot or in quotes."""
 
 
 class Entry(NamedTuple):
@@ -65,6 +73,7 @@ class Entry(NamedTuple):
     done      whether the user has completed it
     topics    the subjects that it introduces, among them the protocols whose normal case it is
     week      in the menu, the week of the semester that it is, or is listed under
+    is_index  whether it is a course that indexes the slides of a lecture
     """
 
     kind: str
@@ -79,6 +88,7 @@ class Entry(NamedTuple):
     done: bool = False
     topics: tuple[str, ...] = ()
     week: int = 0
+    is_index: bool = False
 
     @property
     def short_name(self) -> str:
@@ -125,27 +135,46 @@ def list_installed() -> list[Entry]:
     """Return the bundled entries and those of other packages in teaching order: courses, each
     family's protocols with their scenarios, comparisons, and challenges.
     """
-    files = protocol_index.files()
-    protocols = [
-        _describe_protocol(name, files.get(name), name.split("/")[0])
-        for name in protocol_index.teaching_order()
-    ]
-    full_names = {entry.short_name: entry.name for entry in reversed(protocols)}
-    lessons = [
-        entry._replace(protocol=full_names.get(entry.protocol, entry.protocol))
-        for name, path in scenarios.files().items()
-        for entry in [_describe_scenario(name, path, name.split("/")[0])]
-    ]
+    protocols = _list_protocols()
+    lessons = _list_lessons(protocols)
     found = [_describe_course(name, path) for name, path in courses.files().items()]
     for family in sorted({entry.family for entry in (*protocols, *lessons)}, key=_rank_family):
-        own = sorted((entry for entry in lessons if entry.family == family), key=rank_lesson)
-        played = {entry.name: entry for entry in protocols if entry.family == family}
-        for protocol in played.values():
-            found += [protocol, *(entry for entry in own if entry.protocol == protocol.name)]
-        found += [entry for entry in own if entry.protocol not in played]
-    found += [_describe_comparison(*each) for each in sorted(comparisons.files().items())]
-    tasks = scenarios.challenges().items()
-    return found + [_describe_scenario(name, path, scenarios.CHALLENGES) for name, path in tasks]
+        found += _arrange_family(family, protocols, lessons)
+    for name, path in sorted(comparisons.files().items()):
+        found.append(_describe_comparison(name, path))
+    for name, path in scenarios.challenges().items():
+        found.append(_describe_scenario(name, path, scenarios.CHALLENGES))
+    return found
+
+
+def _list_protocols() -> list[Entry]:
+    files = protocol_index.files()
+    return [
+        _describe_protocol(name, files.get(name), family=name.split("/")[0])
+        for name in protocol_index.teaching_order()
+    ]
+
+
+def _list_lessons(protocols: list[Entry]) -> list[Entry]:
+    """Return the installed scenarios, each with the full name of its protocol."""
+    # Of several protocols with one short name, the first stays.
+    full_names = {entry.short_name: entry.name for entry in reversed(protocols)}
+    lessons = []
+    for name, path in scenarios.files().items():
+        lesson = _describe_scenario(name, path, family=name.split("/")[0])
+        lessons.append(lesson._replace(protocol=full_names.get(lesson.protocol, lesson.protocol)))
+    return lessons
+
+
+def _arrange_family(family: str, protocols: list[Entry], lessons: list[Entry]) -> list[Entry]:
+    """Return a family's protocols, each followed by its lessons, and then its other lessons."""
+    own_protocols = {entry.name: entry for entry in protocols if entry.family == family}
+    own_lessons = sorted((entry for entry in lessons if entry.family == family), key=rank_lesson)
+    arranged = []
+    for name, protocol in own_protocols.items():
+        arranged.append(protocol)
+        arranged += [lesson for lesson in own_lessons if lesson.protocol == name]
+    return arranged + [lesson for lesson in own_lessons if lesson.protocol not in own_protocols]
 
 
 def list_local(suffix: str) -> list[Entry]:
@@ -182,28 +211,36 @@ def rank_lesson(lesson: Entry) -> tuple[bool, ...]:
     """Return a sort key that puts the normal case first, then the lessons that are known by an
     alias, and violations and known bugs last.
     """
-    own = lesson.introduces(lesson.protocol)
-    usual = own, lesson.is_normal_case, lesson.name.endswith(NORMAL_SUFFIXES)
-    failing = "violated" in lesson.more, lesson.has_bug
-    return *(not each for each in usual), *failing, not lesson.aliases
+    expects_violation = "violated" in lesson.more  # the key of that name in the file's [end]
+    return (  # False comes first
+        not lesson.introduces(lesson.protocol),
+        not lesson.is_normal_case,
+        not lesson.name.endswith(NORMAL_SUFFIXES),
+        expects_violation,
+        lesson.has_bug,
+        not lesson.aliases,
+    )
 
 
 def _rank_family(family: str) -> tuple[int, str]:
-    return FAMILIES.index(family) if family in FAMILIES else len(FAMILIES), family
+    position = FAMILIES.index(family) if family in FAMILIES else len(FAMILIES)
+    return position, family
 
 
 def _describe_protocol(name: str, path: Path | None, family: str) -> Entry:
     source = try_read_text(path) if path else ""
     about = protocol_index.parse_title(source, path.stem) if path else "from another package"
     aliases = protocol_index.parse_aliases(source)
-    return Entry("protocol", name, family, name.split("/")[-1], about, name, "", aliases, source)
+    title = name.split("/")[-1]
+    return Entry("protocol", name, family, title, about, name, aliases=aliases, source=source)
 
 
 def _describe_scenario(name: str, path: Path, family: str) -> Entry:
     entry, top = _describe_script("scenario", name, path, family)
-    more = " ".join([*_read_list(top, "seeds"), entry.source.partition("\n[end]\n")[2]])
+    expectations = entry.source.partition("\n[end]\n")[2]
+    more = " ".join([*_read_list(top, "seeds"), expectations])
     topics = read_topics().get(name, ())
-    if re.search(r"""[\n{,.]\s*["']?impossible["']?\s*=""", entry.source):
+    if re.search(_IMPOSSIBLE_KEY, entry.source):
         entry = entry._replace(about="")  # the lesson would say whether the goal is possible
     return entry._replace(protocol=_read_value(top, "protocol"), more=more, topics=topics)
 
@@ -225,7 +262,7 @@ def _describe_course(name: str, path: Path) -> Entry:
     full = courses.KIND.qualify(name)
     entry, top = _describe_script("course", full, path, full.split("/")[0])
     if deck := _read_value(top, "deck"):
-        return entry._replace(more=INDEX_LABEL, about=f"{entry.about} {deck}")
+        return entry._replace(more=INDEX_LABEL, about=f"{entry.about} {deck}", is_index=True)
     minutes = sum(map(int, re.findall(r"\nminutes\s*=\s*(\d{1,9})", entry.source)))
     return entry._replace(more=f"{minutes} min")
 
@@ -250,6 +287,7 @@ def _read_value(top: str, key: str) -> str:
 
 
 def _read_list(top: str, key: str) -> tuple[str, ...]:
+    """Return the strings of the array under a key, skipping the comments between them."""
     array = re.search(rf"\n{key}\s*=\s*\[((?:{STRING}|#.*\n|[\s,])*)", top)
     items = re.findall(rf"({STRING})|#.*", array[1]) if array else ()
     return tuple(_unquote(item) for item in items if item)

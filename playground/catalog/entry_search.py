@@ -1,7 +1,12 @@
 """The search of the menu and of `playground list`, over names, titles, slides and narration.
 
+An entry can match a query in three ways: the resolver takes the query for its name, a slide in an
+index leads to it, or its own text has the query's words. Each match has a `Rank`, and an entry is
+listed once, at its best. What the resolver would open for a query comes first.
+
 Words match regardless of case, hyphens and common endings: "equivocation" finds "equivocating", and
-"hinted handoff" finds "hinted hand-off". What the resolver would open for a query comes first.
+"hinted handoff" finds "hinted hand-off". For that, each word is cut to its stem, which then matches
+with any of those endings.
 """
 
 from __future__ import annotations
@@ -32,19 +37,19 @@ MIN_PHRASE_LENGTH = 3
 class Rank(IntEnum):
     """Where an entry matches a query, best first."""
 
-    RESOLVED = auto()
-    NAME = auto()
-    PROTOCOL_NAME = auto()
-    SLIDE = auto()
-    CANDIDATE = auto()
-    TITLE_WORDS = auto()
-    TITLE_PREFIXES = auto()
-    SLIDE_WORDS = auto()
-    SUMMARY_PHRASE = auto()
-    PAGE_PHRASE = auto()
-    SCATTERED_WORDS = auto()
-    NARRATION_PHRASE = auto()
-    SUBSTRINGS = auto()
+    RESOLVED = auto()  # the resolver would open it
+    NAME = auto()  # the query is its whole name, alias, topic or title
+    PROTOCOL_NAME = auto()  # the query names its protocol
+    SLIDE = auto()  # the query is the title or a term of a slide that leads to it
+    CANDIDATE = auto()  # the resolver would offer it among others
+    TITLE_WORDS = auto()  # its names and titles have every word
+    TITLE_PREFIXES = auto()  # they have a word that begins with each
+    SLIDE_WORDS = auto()  # a slide that leads to it has a word that begins with each
+    SUMMARY_PHRASE = auto()  # its summary has the words in a row
+    PAGE_PHRASE = auto()  # a protocol's docstring or labels have them in a row
+    SCATTERED_WORDS = auto()  # its summary has a word that begins with each
+    NARRATION_PHRASE = auto()  # a script's narration has the words in a row
+    SUBSTRINGS = auto()  # its summary has each of them, if only inside other words
 
 
 class Match(NamedTuple):
@@ -58,34 +63,55 @@ class Match(NamedTuple):
 def search(entries: Sequence[Entry], query: str) -> list[Match]:
     """Return the entries that match a query, best first."""
     query = query[: resolver.MAX_NAME_LENGTH]
-    parsed = _Query(query)
+    words = _Query(query)
     openable = [entry for entry in entries if entry.kind != "continue"]
     if resolver.is_lacking(query, openable):  # "Fast Paxos" must not find "Faster Paxos Commit"
         return []
-    best = resolver.find_candidates(query, openable)
     named = resolver.match_whole_name(query, openable)
-    protocols = {e.name for e in (*named, *best[: len(best) == 1]) if e.kind == "protocol"}
-    exact = resolver.find_slides(query)
-    found = [Match(entry, Rank.RESOLVED) for entry in best if len(best) == 1 or entry in named]
-    found += [Match(entry, Rank.NAME) for entry in named]
+    by_name = _match_names(query, openable, named)
+    by_slide = _match_slides(query, words, openable)
+    by_text = [Match(entry, rank) for entry in entries if (rank := words.rank(entry))]
+    best: dict[Entry, Match] = {}
+    for match in sorted([*by_slide, *by_name, *by_text], key=_order):
+        best.setdefault(match.entry, match)
+    if not named:  # the resolver may have gone by a slide, which its match does not name
+        for match in by_slide:
+            if match.rank == Rank.SLIDE and best[match.entry].slide is None:
+                best[match.entry] = best[match.entry]._replace(slide=match.slide)
+    return [*best.values()]
+
+
+def _match_names(query: str, entries: Sequence[Entry], named: Sequence[Entry]) -> list[Match]:
+    """Return what the resolver finds, and the lessons of the protocols among that.
+
+    `named` are the entries whose whole name, alias, topic or title is the query.
+    """
+    candidates = resolver.find_candidates(query, entries)
+    is_unambiguous = len(candidates) == 1
+    resolved = candidates if is_unambiguous else [each for each in candidates if each in named]
+    protocols = {entry.name for entry in (*named, *resolved) if entry.kind == "protocol"}
+    lessons = [entry for entry in entries if entry.protocol in protocols]
     if protocols:  # a slide's main lesson must not drown in the lessons of a protocol of its name
-        found += [Match(e, Rank.PROTOCOL_NAME) for e in resolver.match_slide(query, openable)]
-    found += [Match(e, Rank.PROTOCOL_NAME) for e in openable if e.protocol in protocols]
-    by_name = {entry.name: entry for entry in openable}
-    on_slides = [
-        Match(by_name[slide.lesson], Rank.SLIDE if slide in exact else Rank.SLIDE_WORDS, slide)
-        for slide in (*exact, *filter(parsed.fits_slide, slides.find_all()))
-        if slide.lesson in by_name
-    ]
-    found += [Match(entry, Rank.CANDIDATE) for entry in best]
-    found += [Match(entry, rank) for entry in entries if (rank := parsed.rank(entry))]
-    first: dict[Entry, Match] = {}
-    for match in sorted([*on_slides, *found], key=_order):
-        first.setdefault(match.entry, match)
-    for match in on_slides:  # also where the slide is what the resolver went by
-        if match.rank == Rank.SLIDE and not named and first[match.entry].slide is None:
-            first[match.entry] = first[match.entry]._replace(slide=match.slide)
-    return [*first.values()]
+        lessons = [*resolver.match_slide(query, entries), *lessons]
+    ranked = {
+        Rank.RESOLVED: resolved,
+        Rank.NAME: named,
+        Rank.PROTOCOL_NAME: lessons,
+        Rank.CANDIDATE: candidates,
+    }
+    return [Match(entry, rank) for rank, group in ranked.items() for entry in group]
+
+
+def _match_slides(query: str, words: _Query, entries: Sequence[Entry]) -> list[Match]:
+    """Return the lessons of the slides that the query names, and of those that have its words."""
+    lessons = {entry.name: entry for entry in entries}
+    exact = resolver.find_slides(query)
+    matches = []
+    for slide in (*exact, *filter(words.fits_slide, slides.find_all())):
+        if slide.lesson in lessons:
+            rank = Rank.SLIDE if slide in exact else Rank.SLIDE_WORDS
+            matches.append(Match(lessons[slide.lesson], rank, slide))
+    return matches
 
 
 def _order(match: Match) -> tuple[int, ...]:
@@ -95,18 +121,28 @@ def _order(match: Match) -> tuple[int, ...]:
     entry = match.entry
     if match.slide is not None:
         return (match.rank,)
-    if entry.is_challenge and match.rank > Rank.RESOLVED:
-        return max(match.rank, Rank.TITLE_PREFIXES), 1
-    if match.rank == Rank.CANDIDATE:
+    is_homework = entry.is_challenge and match.rank > Rank.RESOLVED
+    if is_homework:  # even if its name fits, it follows the lessons whose titles have the words
+        return max(match.rank, Rank.TITLE_PREFIXES), is_homework
+    if match.rank == Rank.CANDIDATE:  # the resolver has ordered these
         return match.rank, entry.has_bug
-    return match.rank, 0, entry.kind != "protocol", not entry.is_normal_case, entry.has_bug
+    is_script = entry.kind != "protocol"
+    return match.rank, is_homework, is_script, not entry.is_normal_case, entry.has_bug
 
 
 class _Query:
+    """A query as regular expressions. A text matches a list of them if it matches each.
+
+    _words     one for each word, with any ending
+    _prefixes  the same, but the word may also begin a longer one
+    _phrase    one for all words in a row, of which the last may begin a longer one
+    """
+
     def __init__(self, query: str) -> None:
         self._text = query.lower().strip()
         words = WORD.findall(americanize(self._text))
         self._stems = [*map(_stem, words)]
+        # Before an ending, the last letter may be doubled, as in "committed".
         inflected = [f"{stem}{stem[-1]}?{SUFFIX_PATTERN}" for stem in self._stems]
         # A word may be incomplete, since the menu searches on every key press.
         begun = [rf"(?:{word}|{forms}\b)" for word, forms in zip(words, inflected, strict=True)]
@@ -116,26 +152,35 @@ class _Query:
 
     def rank(self, entry: Entry) -> Rank | None:
         """Return how well the words match an entry's own text."""
-        name = "" if entry.kind == "continue" else entry.name  # the path of a journal
-        title = " ".join((entry.title, name, *entry.aliases, *entry.topics))
-        text = " ".join((title, entry.about, entry.kind, entry.protocol, entry.more))
-        literal = all(word in text.lower() for word in self._text.split())
-        if entry.kind == "continue":  # never ahead of the protocol or lesson that it played
-            explicit = self._text.startswith(("earlier", "continue"))
-            return (Rank.RESOLVED if explicit else Rank.SUBSTRINGS) if literal else None
+        if entry.kind == "continue":
+            return self._rank_run(entry)
+        title = _join_names(entry)
+        summary = _join_summary(entry)
         if self._matches(self._words, f"{title} {entry.headline}"):
             return Rank.TITLE_WORDS
         if self._matches(self._prefixes, title):
             return Rank.TITLE_PREFIXES
-        if self._matches(self._phrase, text):
+        if self._matches(self._phrase, summary):
             return Rank.SUMMARY_PHRASE
         # A long text contains most words somewhere, so they must be adjacent there.
-        told = len(self._text) >= MIN_PHRASE_LENGTH and self._is_in_long_text(entry)
-        if told and entry.kind == "protocol":
+        in_long_text = len(self._text) >= MIN_PHRASE_LENGTH and self._is_in_long_text(entry)
+        if in_long_text and entry.kind == "protocol":
             return Rank.PAGE_PHRASE
-        if self._matches(self._prefixes, text):
+        if self._matches(self._prefixes, summary):
             return Rank.SCATTERED_WORDS
-        return Rank.NARRATION_PHRASE if told else Rank.SUBSTRINGS if literal else None
+        if in_long_text:
+            return Rank.NARRATION_PHRASE
+        return Rank.SUBSTRINGS if self._has_substrings(summary) else None
+
+    def _rank_run(self, run: Entry) -> Rank | None:
+        """Rank an earlier run behind what it played, unless the query asks for such runs."""
+        if not self._has_substrings(_join_summary(run)):
+            return None
+        asks_for_runs = self._text.startswith(("earlier", "continue"))
+        return Rank.RESOLVED if asks_for_runs else Rank.SUBSTRINGS
+
+    def _has_substrings(self, text: str) -> bool:
+        return all(word in text.lower() for word in self._text.split())
 
     def fits_slide(self, slide: IndexedSlide) -> bool:
         return self._matches(self._prefixes, " ".join((slide.title, *slide.terms)))
@@ -149,8 +194,19 @@ class _Query:
 
     def _matches(self, patterns: list[str], text: str) -> bool:
         words = _normalize(text)
-        possible = self._stems and all(stem in words for stem in self._stems)  # much faster
-        return bool(possible) and all(re.search(pattern, words) for pattern in patterns)
+        # Looking for the stems is much faster, and rules out most texts.
+        if not self._stems or not all(stem in words for stem in self._stems):
+            return False
+        return all(re.search(pattern, words) for pattern in patterns)
+
+
+def _join_names(entry: Entry) -> str:
+    name = "" if entry.kind == "continue" else entry.name  # a run's is the path of its journal
+    return " ".join((entry.title, name, *entry.aliases, *entry.topics))
+
+
+def _join_summary(entry: Entry) -> str:
+    return " ".join((_join_names(entry), entry.about, entry.kind, entry.protocol, entry.more))
 
 
 def _stem(word: str) -> str:
@@ -178,9 +234,12 @@ def _read_long_text(entry: Entry) -> str:
 
 def _shared_labels(source: str) -> Iterator[str]:
     """Yield the labels of the properties that a protocol takes from the vocabulary."""
+    # As in `from playground.protocol.consensus import agreement`, also over several lines.
     imports = re.findall(r"\nfrom playground\.protocol\.(\w+) import (\([^)]*|.*)", source)
-    assigned = " ".join(re.findall(r"\n\w[\w, ]* = (.*)", source))
-    for module, names in (*imports, *re.findall(r"(\w+)\.(\w+)", assigned)):
+    # As in `agreement = consensus.agreement`.
+    assigned_values = " ".join(re.findall(r"\n\w[\w, ]* = (.*)", source))
+    attributes = re.findall(r"(\w+)\.(\w+)", assigned_values)
+    for module, names in (*imports, *attributes):
         labels = _labels_in(module)
         yield from (labels[name] for name in re.findall(r"\w+", names) if name in labels)
 

@@ -18,7 +18,7 @@ from playground.text.errors import BadInput, describe_unknown, suggest_choice
 from playground.text.notation import fields_of, parse_value
 
 if TYPE_CHECKING:
-    from playground.catalog.catalog import ProtocolFile
+    from playground.catalog.protocol_file import ProtocolFile
 
 NO_VALUE = "none"
 
@@ -30,8 +30,8 @@ def flatten_setup(protocol: ProtocolFile, setup: Mapping[str, Any]) -> dict[str,
         entries = {name: value}
         if isinstance(value, dict) and value and name not in protocol.parameters:
             entries = {f"{name}.{variable}": each for variable, each in value.items()}
-        for twice in entries.keys() & flat.keys():
-            raise BadInput(f"{twice} is set twice", keys=("setup", name))
+        if repeated := entries.keys() & flat.keys():
+            raise BadInput(f"{next(iter(repeated))} is set twice", keys=("setup", name))
         flat |= entries
     return flat
 
@@ -130,7 +130,9 @@ def spell_given(protocol: ProtocolFile, name: str, value: Any) -> str:
     """Return the value of a stated variable as `--set`, a form or a link must have it."""
     _, variable = _split_name(name)
     form = _declaration(protocol).short_forms.get(variable)
-    return _spell_value(value, form) or ("empty" if form else '""')
+    if spelled := _spell_value(value, form):
+        return spelled
+    return "empty" if form else '""'  # a setting must have a value
 
 
 def _spell_value(value: Any, form: ShortForm | None) -> str:

@@ -1,6 +1,11 @@
 """Refuses a change with a member that cannot take effect, such as a misspelt method.
 
-A search would pass, and seem to say that the change is safe.
+A search would pass, and seem to say that the change is safe. (`changes.py` defines changes.)
+
+A member takes effect if it overrides an inherited one, handles an event, or is used elsewhere in
+its file. Even then it is idle if it has a *rival*: a member of the same name in a class that comes
+earlier in the method resolution order, and that never calls it through `super()`. Uses are found
+by the names in code objects, without running anything.
 """
 
 from __future__ import annotations
@@ -8,11 +13,11 @@ from __future__ import annotations
 import inspect
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
-from types import CodeType, ModuleType
+from types import CodeType, FunctionType, ModuleType
 from typing import Any
-from warnings import warn_explicit
 
 from playground.catalog.changes import Change
+from playground.catalog.modules import warn_at_line
 from playground.protocol import Role
 from playground.protocol.aliases import find_current_name, is_own_member, list_uses
 from playground.text.errors import BadInput, Place, nearest_name
@@ -38,56 +43,78 @@ def list_members(owner: type) -> Iterator[str]:
     yield from inspect.get_annotations(owner)
     for name, member in vars(owner).items():
         is_written = not name.startswith(("__", "_inherited_")) or name == "__pane__"
+        # The vocabulary adds a descriptor with a `member` for a method's second name. One that also
+        # has `__wrapped__` stands for a member that the class does define.
         is_alias = hasattr(member, "member") and not hasattr(member, "__wrapped__")
         if is_written and not is_alias and name not in _GENERATED:
             yield name
 
 
 def _describe_idleness(change: Change, owner: type, name: str, role: type[Role]) -> str:
-    """Say why a member has no effect in a role, or return ""."""
+    """Say why a member of `owner`, a class of the change, is idle in a role, or return ""."""
     member = vars(owner).get(name)
-    is_declared = name in inspect.get_annotations(owner)
-    if name in role.names() and not is_declared and not hasattr(member, "__get__"):
+    is_plain_value = name not in inspect.get_annotations(owner) and not hasattr(member, "__get__")
+    if name in role.names() and is_plain_value:  # a dataclass keeps the field's earlier default
         kind = inspect.formatannotation(vars(role)["__dataclass_fields__"][name].type)
         return f"has no effect without a type; declare the field as in {name}: {kind} = {member!r}"
+
     rival = find_rival(owner, name, role)
     if rival and rival is not role and rival not in change.own:  # else its author means to hide it
-        fix = f"; make {change.name} a subclass of {rival.__name__}"
-        return f"has no effect, because {rival.__name__}.{name} replaces it{fix}"
-    inherited = [base for base in role.__mro__ if base not in change.own and base is not role]
-    known = {each for base in inherited for each in (*vars(base), *inspect.get_annotations(base))}
-    overrides = name in known and not is_own_member(owner, name)
-    if overrides or getattr(member, "__upon__", None) or _is_used(owner, name):
+        fix = f"make {change.name} a subclass of {rival.__name__}"
+        return f"has no effect, because {rival.__name__}.{name} replaces it; {fix}"
+
+    inherited = _list_inherited_names(change, role)
+    overrides = name in inherited and not is_own_member(owner, name)
+    is_handler = bool(getattr(member, "__upon__", None))
+    if overrides or is_handler or _is_used(owner, name):
         return ""
-    if name in known:
+    if name in inherited:
         return "is never called, because it does not take the parameters of the inherited method"
-    near = nearest_name(name, sorted(each for each in known if not each.startswith("_")))
-    fix = f"did you mean {find_current_name(role, near)}?" if near else "rename or remove it"
+    fix = _suggest_name(name, inherited, role)
     return f"overrides nothing in {change.bases[0].__name__} and is never used; {fix}"
+
+
+def _list_inherited_names(change: Change, role: type[Role]) -> set[str]:
+    """Return the names of the members that a changed role does not get from this change."""
+    bases = [base for base in role.__mro__[1:] if base not in change.own]
+    return {name for base in bases for name in (*vars(base), *inspect.get_annotations(base))}
+
+
+def _suggest_name(name: str, inherited: set[str], role: type[Role]) -> str:
+    public = sorted(each for each in inherited if not each.startswith("_"))
+    if similar := nearest_name(name, public):
+        return f"did you mean {find_current_name(role, similar)}?"
+    return "rename or remove it"
 
 
 def find_rival(owner: type, name: str, role: type[Role]) -> type | None:
     """Return a class that comes before `owner` in the role, and hides this member completely."""
     for earlier in reversed(role.__mro__[: role.__mro__.index(owner)]):
-        codes = filter(None, map(_find_code, vars(earlier).values()))
-        # A call that names a base class, and not super(), passes the change by.
-        uses = (list_uses(code) for code in codes if "super" in list_names(code))
-        passes_on = any(f"super.{name}" in each for each in uses)
         is_defined = name in inspect.get_annotations(earlier) or _find_code(vars(earlier).get(name))
-        if is_defined and not passes_on:
+        if is_defined and not _calls_through_super(earlier, name):
             return earlier
     return None
 
 
+def _calls_through_super(caller: type, name: str) -> bool:
+    """Check whether any method of a class calls `super().name`.
+
+    A call that names a base class instead would pass the change by.
+    """
+    codes = filter(None, map(_find_code, vars(caller).values()))
+    return any("super" in list_names(code) and f"super.{name}" in list_uses(code) for code in codes)
+
+
 def _is_used(owner: Any, name: str) -> bool:
     """Check whether the file of a class or function uses this name, outside that member itself."""
-    defined = [*vars(inspect.getmodule(owner) or owner).values()]
-    members = [m for each in defined if isinstance(each, type) for m in vars(each).values()]
-    checks = [getattr(each, "check", None) for each in defined]
-    codes = {_find_code(each) for each in (*defined, *members, *checks, *vars(owner).values())}
-    codes -= {_find_code(vars(owner).get(name))}
+    top_level = [*vars(inspect.getmodule(owner) or owner).values()]
+    classes = [each for each in top_level if isinstance(each, type)]
+    methods = [member for each in (*classes, owner) for member in vars(each).values()]
+    property_checks = [getattr(each, "check", None) for each in top_level]
+    codes = {_find_code(each) for each in (*top_level, *methods, *property_checks)}
+    codes.discard(_find_code(vars(owner).get(name)))
     file = inspect.getfile(owner)
-    return any(name in list_names(c) for c in codes if c and c.co_filename == file)
+    return any(name in list_names(code) for code in codes if code and code.co_filename == file)
 
 
 def list_names(code: CodeType) -> set[object]:
@@ -97,6 +124,7 @@ def list_names(code: CodeType) -> set[object]:
 
 
 def _find_code(member: Any) -> CodeType | None:
+    """Return the code of a function, also behind a decorator, a property or a bound method."""
     for wrapper in ("__wrapped__", "fget", "__func__", "func"):
         member = getattr(member, wrapper, member)
     return getattr(member, "__code__", None)
@@ -112,18 +140,27 @@ def _locate(owner: type, name: str = "") -> Place | None:
 
 def warn_of_redefined_functions(module: ModuleType, roles: Iterable[type[Role]]) -> None:
     """Warn of a function that replaces one which imported roles call, but only in its own file."""
-    if inspect.getmodule(module.setup) is module:
+    if inspect.getmodule(module.setup) is module:  # a protocol of its own, and not a change
         return
-    shown = vars(module).setdefault("__warningregistry__", {})
-    own = [f for f in vars(module).values() if inspect.isfunction(f)]
-    own = [f for f in own if f.__module__ == module.__name__ and not _is_used(f, f.__name__)]
     methods = [m for role in roles for m in vars(role).values() if inspect.isfunction(m)]
-    for function in own:
-        name = function.__name__
-        code = function.__code__
-        callers = [m for m in methods if name in m.__code__.co_names and name in m.__globals__]
-        if caller := next((m for m in callers if m.__globals__[name] is not function), None):
-            problem = f"the imported roles still call the original {name}"
+    for function in _list_unused_functions(module):
+        caller = next((method for method in methods if _calls_namesake(method, function)), None)
+        if caller:
+            problem = f"the imported roles still call the original {function.__name__}"
             fix = f"override the methods that use it, such as {caller.__qualname__}"
-            place = code.co_filename, code.co_firstlineno
-            warn_explicit(f"{problem}; {fix}", UserWarning, *place, registry=shown)
+            code = function.__code__
+            warn_at_line(module, f"{problem}; {fix}", code.co_filename, code.co_firstlineno)
+
+
+def _list_unused_functions(module: ModuleType) -> list[FunctionType]:
+    functions = [each for each in vars(module).values() if inspect.isfunction(each)]
+    defined = [each for each in functions if each.__module__ == module.__name__]
+    return [each for each in defined if not _is_used(each, each.__name__)]
+
+
+def _calls_namesake(method: FunctionType, function: FunctionType) -> bool:
+    """Check whether a method uses the function's name, which means something else in its module."""
+    name = function.__name__
+    return (
+        name in method.__code__.co_names and method.__globals__.get(name, function) is not function
+    )

@@ -27,8 +27,8 @@ def inject_bug(name: str, wrong: type[Role], nodes: Nodes) -> Nodes:
         raise BadInput(f"the bug {name} would have no effect: {mismatch}")
     if base in roles:
         raise BadInput(f"the bug {name} can't reach {base.__name__}; hold it in a field of its own")
-    there = ", ".join(dict.fromkeys(role.__name__ for role in roles))
-    raise BadInput(f"the bug {name} needs a {base.__name__}, but this setup has only {there}")
+    present = _join_role_names(nodes)
+    raise BadInput(f"the bug {name} needs a {base.__name__}, but this setup has only {present}")
 
 
 def inject_changes(changes: Sequence[Change], nodes: Nodes) -> Nodes:
@@ -41,8 +41,8 @@ def inject_changes(changes: Sequence[Change], nodes: Nodes) -> Nodes:
         running = [role for role in _role_classes(changed) if issubclass(role, change.role)]
         if not running:
             needed = join_words(base.__name__ for base in change.bases)
-            there = ", ".join(dict.fromkeys(role.__name__ for role in _role_classes(nodes)))
-            raise BadInput(f"{change.name} changes {needed}, but this setup has only {there}")
+            present = _join_role_names(nodes)
+            raise BadInput(f"{change.name} changes {needed}, but this setup has only {present}")
         refuse_idle_members(change, running)
     return changed
 
@@ -67,7 +67,12 @@ def _role_classes(nodes: Nodes) -> list[type[Role]]:
     return list(dict.fromkeys(type(part) for node in nodes for part in kinds(node)))
 
 
+def _join_role_names(nodes: Nodes) -> str:
+    return ", ".join(dict.fromkeys(role.__name__ for role in _role_classes(nodes)))
+
+
 def _replace_roles(node: Role, choose: Callable[[type[Role]], type[Role]]) -> Role:
+    """Build a node and its layers again, each with the class that `choose` returns for its own."""
     parts = {f.name: getattr(node, f.name) for f in fields(node) if f.init}
     for name, held in parts.items():
         if isinstance(held, Role):

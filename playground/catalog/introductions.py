@@ -36,9 +36,8 @@ def find_introduced(script: Path, place: CoursePlace | None = None) -> frozenset
     is_own_protocol = entry.protocol.lower().endswith(".py")
     if entry.is_normal_case or is_own_protocol or _is_listed_first(entry, script):
         return frozenset(taught)
-    semester = _read_semester()
-    own = (each for each in semester.places if each.part.play == entry.name)
-    return frozenset().union(*map(_find_introduced_in, own))
+    in_semester = (each for each in _read_semester().places if each.part.play == entry.name)
+    return frozenset().union(*map(_find_introduced_in, in_semester))
 
 
 def _is_listed_first(entry: Entry, script: Path) -> bool:
@@ -47,8 +46,8 @@ def _is_listed_first(entry: Entry, script: Path) -> bool:
         return False
     siblings = map(_describe, sorted(script.parent.glob("*.toml")))
     own = [each for each in siblings if each.protocol == entry.protocol]
-    is_at_home = entry.protocol.startswith(f"{entry.family}/")
-    return is_at_home and min(own, key=rank_lesson).name == entry.name
+    is_in_protocols_family = entry.protocol.startswith(f"{entry.family}/")
+    return is_in_protocols_family and min(own, key=rank_lesson).name == entry.name
 
 
 def _is_bundled(script: Path) -> bool:
@@ -101,7 +100,9 @@ def _list_taught(entry: Entry, script: Path) -> list[str]:
     named = [_identify(name, script.parent) for name in entry.parts]
     aliases = [alias for alias in entry.aliases if NORMAL_CASE in alias]
     keys = {key for alias in aliases for key in make_keys(alias)}
-    layers = [name for name, own in _list_normal_case_keys().items() if own & keys] if keys else []
+    if not keys:
+        return named
+    layers = [name for name, spellings in _list_normal_case_keys().items() if spellings & keys]
     return [*named, *layers]
 
 

@@ -43,7 +43,8 @@ class Joining:
         end = numbering.last
         if isinstance(script, Scenario) and script.challenge is not None:
             # Its hints follow the last commands, and are shown only on request.
-            end = max((n for n, step in enumerate(script.step[:end], 1) if step.do), default=0)
+            with_commands = [done for done, step in enumerate(script.step[:end], 1) if step.do]
+            end = max(with_commands, default=0)
         narrated = list_narrated(self._steps[:end])
         stops = {*narrated, numbering.count(script.rules_after)}
         self._joined = set(range(1, max(narrated, default=0))) - stops

@@ -1,4 +1,12 @@
-"""Warns of mistakes in a protocol's file by which messages arrive and nothing happens."""
+"""Warns of mistakes in a protocol's file by which messages arrive and nothing happens.
+
+One mistake is a handler that a later method of the same name replaces. The other is a message that
+is sent but has no handler. Both are found in the file's syntax tree.
+
+Not every message needs a handler, because it may travel inside another one or through a layer. So a
+message counts as sent only if it is built as the argument of `send`, or if it has no other way to
+travel: the protocol has no layers, and the file does nothing with the class but build instances.
+"""
 
 from __future__ import annotations
 
@@ -7,8 +15,8 @@ import re
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 from types import ModuleType
-from warnings import warn_explicit
 
+from playground.catalog.modules import warn_at_line
 from playground.protocol import Message, Role
 from playground.protocol.accidents.sources import name_callee, parse_python
 
@@ -24,48 +32,85 @@ def warn_of_lost_messages(module: ModuleType, roles: Iterable[type[Role]]) -> No
         lines = source.splitlines()
     except (OSError, SyntaxError):  # a module without a source file
         return
-    shown = vars(module).setdefault("__warningregistry__", {})
-    for line, message in (*_find_replaced(nodes), *_find_unhandled(module, roles, nodes)):
+    for line, message in (*_find_replaced(nodes), *_find_unhandled(module, list(roles), nodes)):
         if WAIVER not in lines[line - 1]:
-            warn_explicit(message, UserWarning, str(module.__file__), line, registry=shown)
+            warn_at_line(module, message, str(module.__file__), line)
 
 
 def _find_replaced(nodes: list[ast.AST]) -> Iterator[tuple[int, str]]:
+    """Yield a line and a warning for each method that has the name of an earlier handler."""
     for role in (node for node in nodes if isinstance(node, ast.ClassDef)):
-        handlers: dict[str, int] = {}
+        handler_lines: dict[str, int] = {}
         for method in (node for node in role.body if isinstance(node, ast.FunctionDef)):
-            if first := handlers.pop(method.name, None):
+            if earlier := handler_lines.pop(method.name, None):
                 problem = f"{role.name}.{method.name} replaces the handler of that name on line"
-                yield method.lineno, f"{problem} {first}, which never runs; rename one of them"
+                yield method.lineno, f"{problem} {earlier}, which never runs; rename one of them"
             if any(name_callee(each) == "upon" for each in method.decorator_list):
-                handlers[method.name] = method.lineno
+                handler_lines[method.name] = method.lineno
 
 
 def _find_unhandled(
-    module: ModuleType, roles: Iterable[type[Role]], nodes: list[ast.AST]
+    module: ModuleType, roles: list[type[Role]], nodes: list[ast.AST]
 ) -> Iterator[tuple[int, str]]:
-    """A message may also travel inside another one. So it counts as sent only if it is the argument
-    of `send`, or if the file does nothing else with its class and has no layer to carry it.
-    """
-    roles, calls = list(roles), [node for node in nodes if isinstance(node, ast.Call)]
-    handled = {kind.__name__ for role in roles for kind in role.handlers}
-    handled |= {ast.unparse(a) for c in calls if name_callee(c) == "upon" for a in c.args}
-    sent = {name_callee(a) for c in calls if name_callee(c) == "send" for a in c.args[:1]}
-    hints = (getattr(n, field, None) for n in nodes for field in ("annotation", "returns"))
-    plain = {call.func for call in calls} | {n for hint in hints if hint for n in ast.walk(hint)}
-    mentioned = {n.id for n in nodes if isinstance(n, ast.Name) and n not in plain}
-    for call in calls:
-        if isinstance(vars(module).get(name_callee(call)), type):  # it may carry a message
-            mentioned |= {name_callee(n) for n in ast.walk(call) if n is not call}
-    for kind in vars(module).values():
-        fields = vars(kind).get("__annotations__", {}) if isinstance(kind, type) else {}
-        mentioned |= set(re.findall(r"\w+", str([*fields.values()])))
-    is_layered = any(role.layers for role in roles)
+    """Yield a warning for each sent message without a handler, at the first line that builds it."""
+    calls = [node for node in nodes if isinstance(node, ast.Call)]
+    sent = {name_callee(c.args[0]) for c in calls if name_callee(c) == "send" and c.args}
+    suspects = _list_own_messages(module) - _list_handled(roles, calls)
+    if any(role.layers for role in roles):
+        lost = suspects & sent
+    else:
+        used_otherwise = _list_mentioned(nodes, calls) | _list_carried(module, calls)
+        lost = suspects - (used_otherwise - sent)
     for call in sorted(calls, key=lambda call: call.lineno):
-        kind = vars(module).get(name := name_callee(call))
-        if not (isinstance(kind, type) and issubclass(kind, Message)) or name in handled:
-            continue
-        is_sent = name in sent or not (name in mentioned or is_layered)
-        if is_sent and kind.__module__ == module.__name__:
-            handled.add(name)
+        if (name := name_callee(call)) in lost:
+            lost.remove(name)
             yield call.lineno, f"no role handles {name}, so it has no effect; add @upon({name})"
+
+
+def _list_own_messages(module: ModuleType) -> set[str]:
+    """Return the names of the message classes that a module defines."""
+    return {
+        name
+        for name, kind in vars(module).items()
+        if isinstance(kind, type) and issubclass(kind, Message)
+        if kind.__module__ == module.__name__
+    }
+
+
+def _list_handled(roles: list[type[Role]], calls: list[ast.Call]) -> set[str]:
+    """Return the names of the events that a role handles, or that any `@upon` in the file names."""
+    handled = {event.__name__ for role in roles for event in role.handlers}
+    for call in calls:
+        if name_callee(call) == "upon":
+            handled.update(map(ast.unparse, call.args))
+    return handled
+
+
+def _list_mentioned(nodes: list[ast.AST], calls: list[ast.Call]) -> set[str]:
+    """Return the names that a file uses outside annotations without calling them.
+
+    A class in `isinstance` or in a pattern, for example, shows that some code unpacks the message.
+    """
+    ignored: set[ast.AST] = {call.func for call in calls}
+    for node in nodes:
+        for field in ("annotation", "returns"):
+            if annotation := getattr(node, field, None):
+                ignored.update(ast.walk(annotation))
+    return {node.id for node in nodes if isinstance(node, ast.Name) and node not in ignored}
+
+
+def _list_carried(module: ModuleType, calls: list[ast.Call]) -> set[str]:
+    """Return the names of the classes whose instances may be held by another object.
+
+    They are built among the arguments of a constructor, or appear in the type of a field.
+    """
+    carried: set[str] = set()
+    for call in calls:
+        if isinstance(vars(module).get(name_callee(call)), type):
+            carried.update(name_callee(inner) for inner in ast.walk(call) if inner is not call)
+    for kind in vars(module).values():
+        if isinstance(kind, type):
+            # An annotation may be a type or a string. Printed, both contain the names.
+            field_types = vars(kind).get("__annotations__", {}).values()
+            carried.update(re.findall(r"\w+", str([*field_types])))
+    return carried

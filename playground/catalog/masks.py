@@ -12,7 +12,7 @@ from inspect import signature
 from typing import TYPE_CHECKING, Any, NamedTuple
 from warnings import warn
 
-from playground.catalog.changes import SEPARATOR
+from playground.catalog.changes import SEPARATOR, Change
 from playground.catalog.settings import format_settings, parse_settings
 from playground.protocol import Layers
 from playground.text.english import join_words
@@ -22,7 +22,11 @@ from playground.text.shell import quote
 from playground.values import text
 
 if TYPE_CHECKING:
-    from playground.catalog.catalog import Bug, ProtocolFile
+    from playground.catalog.bugs import Bug
+    from playground.catalog.protocol_file import ProtocolFile
+
+_NEEDS = r"(\w+(=\S+|>=[\d.]+)( +|$))*"
+"""The pattern of a bug's `needs`, such as "noop=false n>=4"."""
 
 
 class Mask(NamedTuple):
@@ -37,7 +41,9 @@ class Mask(NamedTuple):
     unused: tuple[str, ...] = ()
 
     def spell(self, place: str = "shell") -> str:
-        """Write the needed settings as they are typed in this place."""
+        """Write the needed settings as they are typed in a shell, a form, the screen's command
+        line, a file or Python.
+        """
         pairs = format_settings(self.needs)
         whole = {**self.setup, **self.needs}
         toml = " and ".join(f"{name} = {json.dumps(value)}" for name, value in self.needs.items())
@@ -50,7 +56,7 @@ class Mask(NamedTuple):
         }[place]
 
     def describe(self, place: str = "shell") -> str:
-        return self.why and f"{self.why}; use {self.spell(place)}."
+        return f"{self.why}; use {self.spell(place)}." if self.why else ""
 
     def report(self) -> dict[str, Any]:
         if self.unused:
@@ -76,36 +82,59 @@ def find_unused(protocol: ProtocolFile, setup: Mapping[str, Any]) -> Mask:
     classes = join_words((change.name for change in unused.values()), "or")
     subject = f"only about bug={bug.name}" if bug else "about the unchanged protocol"
     why = f"No node runs {classes}, so results are {subject}"
-    # Changes of different roles usually belong together, and those of one role are alternatives.
-    running = {change.bases for change in bug.changes} if bug else set()
-    by_role = {change.bases: name for name, change in reversed(unused.items())}
-    added = [name for bases, name in reversed(by_role.items()) if bases not in running]
-    names = [bug.name, *added] if bug and selected and added else added or [*unused][:1]
-    return Mask(why, {"bug": SEPARATOR.join(names)}, setup, tuple(unused))
+    return Mask(why, {"bug": SEPARATOR.join(_suggest_changes(unused, bug))}, setup, tuple(unused))
+
+
+def _suggest_changes(unused: dict[str, Change], selected: Bug | None) -> list[str]:
+    """Return the names of the changes to select in place of `selected`.
+
+    Changes of different roles usually belong together, and those of one role are alternatives. So
+    the first change of each unchanged role is added. If there is none, an alternative is named.
+    """
+    selected_changes = selected.changes if selected else ()
+    changed_roles = {change.bases for change in selected_changes}
+    # Going backwards leaves the first change of each role in the dictionary.
+    first_by_role = {change.bases: name for name, change in reversed(unused.items())}
+    added = [name for role, name in reversed(first_by_role.items()) if role not in changed_roles]
+    if not added:
+        return [next(iter(unused))]
+    return [selected.name, *added] if selected and selected_changes else added
 
 
 def find_mask(protocol: ProtocolFile, bug: Bug, setup: Mapping[str, Any]) -> Mask:
     """Compare a set-up with the `needs` of a bug. Raises BadInput, also if those are invalid."""
-
-    def read(name: str, source: Mapping[str, Any] = setup) -> Any:
-        if name not in protocol.parameters:
-            raise BadInput(describe_unknown("setup argument", name, protocol.parameters))
-        default = protocol.parameters[name].default
-        value = protocol.convert({name: source[name]})[name] if name in source else default
-        return str(value).split("/")[-1] if isinstance(default, Layers) else value
-
     broken = " or ".join(short_titles(map(protocol.property, bug.breaks)).values())
+    unmet: dict[str, Any] = {}
+    for need in _list_needs(protocol, bug, setup):
+        setting = parse_settings([need.replace(">=", "=")])
+        [name] = setting
+        given = _read_setting(protocol, name, setup)
+        wanted = _read_setting(protocol, name, setting)
+        is_minimum = ">=" in need
+        is_unmet = (given is not None and given < wanted) if is_minimum else given != wanted
+        if is_unmet:
+            unmet |= setting
+    if not unmet:
+        return Mask("", unmet, setup)
+    cause = " ".join(f"{name}={text(_read_setting(protocol, name, setup))}" for name in unmet)
+    return Mask(f"The bug {bug.name} cannot violate {broken} with {cause}", unmet, setup)
+
+
+def _list_needs(protocol: ProtocolFile, bug: Bug, setup: Mapping[str, Any]) -> list[str]:
+    """Return a bug's needs, such as ["noop=false", "n>=4"]. They may be a function of settings."""
     needs: object = bug.needs
     if callable(needs):
-        needs = needs(**{name: read(name) for name in signature(needs).parameters})
-    if not isinstance(needs, str) or not re.fullmatch(r"(\w+(=\S+|>=[\d.]+)( +|$))*", needs):
+        parameters = signature(needs).parameters
+        needs = needs(**{name: _read_setting(protocol, name, setup) for name in parameters})
+    if not isinstance(needs, str) or not re.fullmatch(_NEEDS, needs):
         raise BadInput(f'needs should be settings such as "noop=false n>=4", not {needs!r}')
-    unmet: dict[str, Any] = {}
-    for word in needs.split():
-        [name] = needed = parse_settings([word.replace(">=", "=")])
-        given = read(name)
-        wanted = read(name, needed)
-        if (given is not None and given < wanted) if ">=" in word else given != wanted:
-            unmet |= needed
-    cause = " ".join(f"{name}={text(read(name))}" for name in unmet)
-    return Mask(cause and f"The bug {bug.name} cannot violate {broken} with {cause}", unmet, setup)
+    return needs.split()
+
+
+def _read_setting(protocol: ProtocolFile, name: str, setup: Mapping[str, Any]) -> Any:
+    """Return the value that `setup()` gets for an argument; for layers, their short name."""
+    if name not in protocol.parameters:
+        raise BadInput(describe_unknown("setup argument", name, protocol.parameters))
+    default = protocol.parameters[name].default
+    value = protocol.convert({name: setup[name]})[name] if name in setup else default
+    return str(value).split("/")[-1] if isinstance(default, Layers) else value

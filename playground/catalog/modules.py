@@ -1,11 +1,20 @@
-"""Imports protocol files, and reports their errors with file and line."""
+"""Imports protocol files, and reports their errors with file and line.
+
+A module is either *packaged*, if Python's own import has loaded it, or a *protocol file*, if
+`_Loader` has. That loader is used for a file that the user names by its path, and for the files
+beside it that this one imports. It remembers the source, so that an edit can be noticed.
+
+All of them are kept in `sys.modules`, because sibling files and pickle look classes up there by
+name. The files of one folder refer to each other's classes, so if one has been edited, all are
+dropped and imported again.
+"""
 
 from __future__ import annotations
 
 import importlib
 import importlib.util
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from functools import lru_cache, partial
@@ -15,6 +24,7 @@ from time import time
 from traceback import extract_tb
 from types import CodeType, ModuleType
 from typing import Any, cast
+from warnings import warn_explicit
 
 from playground.catalog.packages import Member, find_member, find_rival, needs_package
 from playground.catalog.set_order import HELPER_NAME, in_order, with_ordered_sets
@@ -133,19 +143,31 @@ def import_file(path: Path, again: bool = True) -> ModuleType:
     _check_file(path)
     folder = path.resolve().parent
     own_name = _choose_name(path, again)
-    if "." in own_name and own_name in sys.modules and not _source_file(sys.modules[own_name]):
-        return sys.modules[own_name]  # Python has imported it, and its package refers to that copy
-    ours = {name: file for name, module in sys.modules.items() if (file := _source_file(module))}
-    here = [name for name, file in ours.items() if file.parent == folder]
-    if any(_has_changed(sys.modules[name]) for name in here):
-        for name in here:
-            del sys.modules[name]
-    elif own_name in here and not again:
+    if own_name in sys.modules and _is_in_python_package(own_name, sys.modules[own_name]):
+        return sys.modules[own_name]  # its package refers to that copy
+    files = {name: file for name, module in sys.modules.items() if (file := _source_file(module))}
+    in_folder = [name for name, file in files.items() if file.parent == folder]
+    if any(_has_changed(sys.modules[name]) for name in in_folder):
+        _forget(in_folder)
+    elif own_name in in_folder and not again:
         return sys.modules[own_name]
-    for name, file in ours.items():
-        if "." not in name and file.parent != folder and (folder / file.name).is_file():
-            del sys.modules[name]  # a module of the same name from another folder
+    _forget(name for name, file in files.items() if _hides_file_in(folder, name, file))
     return _import_path(path, own_name, is_protocol=True)
+
+
+def _is_in_python_package(name: str, module: ModuleType) -> bool:
+    """Check whether Python itself has imported a module as part of a package."""
+    return "." in name and not _source_file(module)
+
+
+def _hides_file_in(folder: Path, name: str, file: Path) -> bool:
+    """Check whether a module from another folder has the plain name of a file in this one."""
+    return "." not in name and file.parent != folder and (folder / file.name).is_file()
+
+
+def _forget(module_names: Iterable[str]) -> None:
+    for name in module_names:
+        del sys.modules[name]
 
 
 def _check_file(path: Path) -> None:
@@ -202,19 +224,11 @@ def reload_edited(protocol: ModuleType) -> Iterator[None]:
     """Within this block, loading a protocol reads its edited files again.  If the block fails, the
     old modules are restored: their classes are looked up by name while a session runs."""
     packages = {"protocols", (protocol.__package__ or "protocols").partition(".")[0]}
-
-    def loaded() -> dict[str, ModuleType]:
-        modules = [*sys.modules.items()]
-        return {
-            name: m for name, m in modules if name.partition(".")[0] in packages or _source_file(m)
-        }
-
-    before = loaded()
+    before = _list_protocol_modules(packages)
     # `import_file` reloads the others.
-    packaged = {name: m for name, m in before.items() if not _source_file(m)}
+    packaged = {name: module for name, module in before.items() if not _source_file(module)}
     if edited := [module for module in packaged.values() if _is_edited(module)]:
-        for name in packaged:
-            del sys.modules[name]
+        _forget(packaged)
         for module in edited:
             with suppress(OSError):  # bytecode is dated in whole seconds, so it may look fresh
                 Path(importlib.util.cache_from_source(str(module.__file__))).unlink()
@@ -222,10 +236,18 @@ def reload_edited(protocol: ModuleType) -> Iterator[None]:
     try:
         yield
     except BaseException:
-        for name in loaded():
-            del sys.modules[name]
+        _forget(_list_protocol_modules(packages))
         sys.modules.update(before)
         raise
+
+
+def _list_protocol_modules(packages: set[str]) -> dict[str, ModuleType]:
+    """Return the imported modules of these packages, and all imported protocol files."""
+    return {
+        name: module
+        for name, module in [*sys.modules.items()]
+        if name.partition(".")[0] in packages or _source_file(module)
+    }
 
 
 def list_sources(protocol: ModuleType) -> list[Path]:
@@ -246,6 +268,7 @@ def _is_edited(module: ModuleType) -> bool:
 
 
 def _import_path(path: Path, name: str, is_protocol: bool = False) -> ModuleType:
+    """Run a file as the module `name`, letting it import its siblings. Raises BadInput."""
     module = importlib.util.module_from_spec(_make_spec(path, name))
     package, _, attribute = name.rpartition(".")
     finder = _SiblingFinder(path.resolve().parent, find_member(path) if package else None)
@@ -262,8 +285,9 @@ def _import_path(path: Path, name: str, is_protocol: bool = False) -> ModuleType
         sys.modules.pop(name, None)
         if isinstance(error, SyntaxError):
             place = Place(error.filename or str(path), error.lineno, error.offset)
-            encoded = "null byte" in error.msg or "codec can't decode" in error.msg
-            hint = "; save the file as UTF-8" if encoded else ""
+            # Python tells a wrong encoding from wrong syntax only in its message.
+            is_misencoded = "null byte" in error.msg or "codec can't decode" in error.msg
+            hint = "; save the file as UTF-8" if is_misencoded else ""
             raise BadInput(f"this is not valid Python: {error.msg}{hint}", place) from error
         if isinstance(error, Exception | SystemExit):
             raise _locate_error(module, str(path), "importing it", error) from error
@@ -298,11 +322,23 @@ def import_sibling(module: ModuleType, ending: str) -> ModuleType | None:
     path = path.with_name(path.stem + ending + ".py")
     if not path.is_file():
         return None
-    if "." in module.__name__ and not _source_file(module):
+    if _is_in_python_package(module.__name__, module):
         return import_from_package(module.__name__, module.__name__ + ending)
     sys.modules[module.__name__] = module  # the sibling must import this version
     package, dot, _ = module.__name__.rpartition(".")
     return _import_path(path, package + dot + path.stem)
+
+
+def list_classes(module: ModuleType | None, base: type) -> list[type[Any]]:
+    """Return the subclasses of `base` that a module defines or imports."""
+    named = vars(module).values() if module else ()
+    return [each for each in named if isinstance(each, type) and issubclass(each, base)]
+
+
+def warn_at_line(module: ModuleType, message: str, file: str, line: int) -> None:
+    """Warn about a line of a protocol. The module records it, so that it is not shown again."""
+    shown = vars(module).setdefault("__warningregistry__", {})
+    warn_explicit(message, UserWarning, file, line, registry=shown)
 
 
 @contextmanager
@@ -325,7 +361,7 @@ def _locate_error(module: ModuleType, file: str, what: str, error: BaseException
             place = Place(file, frame.lineno)
         elif Path(frame.filename).parent == folder and place.line:
             place = Place(frame.filename, frame.lineno)
-    exact, line = find_line(error)
-    if exact == module.__file__:  # such as a handler that the definition of its class refuses
+    blamed_file, line = find_line(error)
+    if blamed_file == module.__file__:  # such as a handler that the definition of its class refuses
         place = Place(file, line)
     return BadInput(f"{what} raised {name_exception(error)}", place)

@@ -6,7 +6,7 @@ from functools import cache
 from typing import NamedTuple
 
 from playground.catalog import scenarios
-from playground.catalog.spelling import make_keys, split_words
+from playground.catalog.spelling import has_phrase, make_keys
 from playground.text.encodings import try_read_text
 
 
@@ -30,8 +30,7 @@ def find(name: str) -> NotIncluded | None:
 
 def find_mention(text: str) -> NotIncluded | None:
     """Return a lacking protocol that a text names among other words, as in "SWIM membership"."""
-    words = f" {' '.join(split_words(text))} "
-    mentioned = (each for each in list_all() if f" {' '.join(split_words(each.name))} " in words)
+    mentioned = (each for each in list_all() if has_phrase(text, each.name))
     return find(text) or next(mentioned, None)
 
 

@@ -4,8 +4,8 @@ A position would open another lesson as soon as the course changed. So a part is
 lesson, followed by its slide in an index, and by a count if that still fits an earlier part:
 `px_duel`, `px_happy.a-paxos-round`, `px_duel.2`. A page of text is `page.` and its title.
 
-Earlier versions wrote positions. scenarios/released_parts.txt says what those opened in the
-bundled courses.
+A link from an earlier release has a position. scenarios/released_parts.txt says what each opened in
+the bundled courses.
 """
 
 from __future__ import annotations
@@ -96,6 +96,7 @@ def _join(lesson: str, title: str) -> str:
 def _read_record() -> dict[Path, list[PartName]]:
     """Return the parts of each bundled course as they were numbered, by the course's file."""
     record: dict[Path, list[PartName]] = {}
+    # A row has a course, a position, the name of the part there, and perhaps its first step.
     rows = re.findall(r"^(\w+) \d+ (\S+) ?(\d*)$", read_text(RECORD), re.MULTILINE)
     for course, name, start in rows:
         parts = record.setdefault(courses.FOLDER / f"{course}.toml", [])

@@ -33,7 +33,8 @@ class Numbering:
     """Converts between the number of played tables and the step numbers that users see."""
 
     def __init__(self, parts: Sequence[StepPart]) -> None:
-        self._starts = [i for i, part in enumerate(parts) if not (i and part.continues)]
+        self._starts = [i for i, part in enumerate(parts) if i == 0 or not part.continues]
+        """For each step, the number of tables before it."""
         self._total = len(parts)
         self.steps = len(self._starts)
         self.last = next((i for i, part in enumerate(parts, 1) if part.stop), len(parts))
@@ -69,21 +70,28 @@ class Numbering:
         """Return the step to which the last played table belongs; 0 before the first."""
         return bisect_right(self._starts, done - 1)
 
+    def is_within_step(self, done: int) -> bool:
+        """Check whether the step of the last played table has a further part."""
+        return self.count(self.number(done)) != done
+
     def label(self, done: int) -> str:
         """Return "5b" for a part, or "5" for a step that the lesson tells in one piece."""
         number = self.number(done)
         if not number:
             return "0"
-        first = self._starts[number - 1]
         end = self.count(number)
-        told = min(end, self.last) if done <= self.last else end
-        return f"{number}{ascii_lowercase[done - first - 1] if told - first > 1 else ''}"
+        if done <= self.last:  # parts in the tail do not count
+            end = min(end, self.last)
+        has_parts = end - self._starts[number - 1] > 1
+        return self._name_part(done) if has_parts else str(number)
 
     def until(self, done: int) -> Until:
         """Return the value of `until` that plays this many tables."""
+        return self._name_part(done) if self.is_within_step(done) else self.number(done)
+
+    def _name_part(self, done: int) -> str:
+        """Return the step and the letter of the last played table, as in "5b"."""
         number = self.number(done)
-        if self.count(number) == done:
-            return number
         return f"{number}{ascii_lowercase[done - self._starts[number - 1] - 1]}"
 
     def place(self, done: int, separator: str = " of ") -> str:
@@ -97,7 +105,7 @@ def check_parts(parts: Sequence[StepPart], place: Callable[..., Place]) -> None:
     in_step = 0
     for i, part in enumerate(parts):
         in_step = in_step + 1 if part.continues else 1
-        if part.continues and not i:
+        if part.continues and i == 0:
             problem = "the first step has no step to continue; remove continues"
         elif in_step > len(ascii_lowercase):
             problem = f"a step has at most {len(ascii_lowercase)} parts; remove continues"

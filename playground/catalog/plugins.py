@@ -17,8 +17,7 @@ SCENARIOS = "playground.scenarios"
 
 def find_entry_points(group: str) -> dict[str, str]:
     """Return the target of each entry point in a group, by name."""
-    folders = ((folder, folder.stat()) for folder in map(Path, sys.path) if folder.is_dir())
-    if not any(group in _read_entry_points(f, s.st_ino, s.st_mtime_ns) for f, s in folders):
+    if not any(_may_declare(folder, group) for folder in map(Path, sys.path) if folder.is_dir()):
         return {}
     from importlib.metadata import entry_points
 
@@ -27,15 +26,11 @@ def find_entry_points(group: str) -> dict[str, str]:
 
 def find_scripts() -> dict[str, Path]:
     """Return the script files of other packages, by family/name."""
-    folders = (
-        (family, file_of(package)) for family, package in find_entry_points(SCENARIOS).items()
-    )
-    return {
-        f"{family}/{path.stem}": path
-        for family, folder in folders
-        if folder is not None
-        for path in sorted(folder.glob("*.toml"))
-    }
+    scripts: dict[str, Path] = {}
+    for family, package in find_entry_points(SCENARIOS).items():
+        if (folder := file_of(package)) is not None:
+            scripts |= {f"{family}/{path.stem}": path for path in sorted(folder.glob("*.toml"))}
+    return scripts
 
 
 def file_of(module: str) -> Path | None:
@@ -45,18 +40,32 @@ def file_of(module: str) -> Path | None:
         spec = find_spec(top)  # imports nothing, and knows editable installs, unlike sys.path
     except (ImportError, ValueError):
         return None
-    if spec is None or spec.submodule_search_locations is None:
-        return Path(spec.origin) if spec and spec.origin and not rest else None
-    places = [Path(folder, *rest) for folder in spec.submodule_search_locations]
-    return next(
-        (p for place in places for p in (place, place.with_suffix(".py")) if p.exists()), None
-    )
+    if spec is None:
+        return None
+    if spec.submodule_search_locations is None:  # a single module, and not a package
+        return Path(spec.origin) if spec.origin and not rest else None
+    for folder in spec.submodule_search_locations:
+        place = Path(folder, *rest)
+        for path in (place, place.with_suffix(".py")):
+            if path.exists():
+                return path
+    return None
+
+
+def _may_declare(folder: Path, group: str) -> bool:
+    """Check quickly whether a package in a folder of `sys.path` may have entry points in a group.
+
+    Asking importlib.metadata would take longer than the rest of `playground list`.
+    """
+    status = folder.stat()
+    return group in _read_entry_points(folder, status.st_ino, status.st_mtime_ns)
 
 
 @cache
 def _read_entry_points(folder: Path, *_version: int) -> str:
-    """Return the text of every entry_points.txt, for a quick check. importlib.metadata would take
-    longer than the rest of `playground list`. Installing a package changes the folder's time.
+    """Return the text of every entry_points.txt in a folder.
+
+    `_version` is only part of the cache's key: installing a package changes the folder's time.
     """
     files = folder.glob("*-info/entry_points.txt")
     return "".join(file.read_text(encoding="utf-8", errors="replace") for file in files)

@@ -1,55 +1,29 @@
-"""Loads a Maelstrom program as a protocol, whose messages are only known at run time."""
+"""A Maelstrom program as a protocol, whose messages are only known at run time."""
 
 from __future__ import annotations
 
-import os
-import sys
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Any, TypeVar, cast
 
-from playground.catalog.catalog import ProtocolFile
-from playground.catalog.program_names import program_name, split_name
+from playground.catalog.program_names import program_name
+from playground.catalog.protocol_file import ProtocolFile
 from playground.core import Action, Envelope, World
 from playground.maelstrom.definition import ProgramProtocol
-from playground.maelstrom.errors import CannotRun
 from playground.maelstrom.fallback import create_startable
 from playground.maelstrom.finishing import finish
 from playground.maelstrom.messages import JsonMessage, classes_with_fields, line_of
 from playground.maelstrom.node import Node
-from playground.maelstrom.reactions import Program
 from playground.maelstrom.run import SteppedRun
 from playground.maelstrom.settling import Abandoned
-from playground.maelstrom.sources import source_files
-from playground.maelstrom.workloads import WORKLOADS
 from playground.protocol import Event, Map, Message, Nodes, Pid
 from playground.protocol.pictures import Picture
-from playground.text.errors import BadInput, describe_unknown
+from playground.text.errors import BadInput
 
 E = TypeVar("E", bound=Event)
 
-
-def load_program(name: str, folder: Path | None) -> ProgramFile:
-    """Load node:WORKLOAD:PATH, where PATH starts at `folder`.  Raises BadInput."""
-    workload, written, arguments = split_name(name, folder or Path())
-    if workload not in WORKLOADS:
-        raise BadInput(describe_unknown("workload", workload, WORKLOADS))
-    if os.name != "posix" or sys.platform == "emscripten":
-        raise BadInput("programs as nodes need Linux or macOS; on Windows, use WSL")
-    path = (folder or Path()) / written
-    try:
-        if not written or "\0" in written or not (path.is_file() or path.is_dir()):
-            raise BadInput(f"the program {path} does not exist")
-        if path.is_dir() and not source_files(path.resolve()):
-            raise BadInput(f"the program {path} is a folder without Go files or a Cargo.toml")
-        program = Program(path.resolve(), arguments, workload)
-    except CannotRun as error:
-        raise BadInput(str(error)) from None
-    except OSError as error:
-        raise BadInput(f"the program {path} cannot be read: {error.strerror}") from None
-    module = ProgramProtocol(program, WORKLOADS[workload])
-    return ProgramFile(program_name(workload, path, arguments), module)
+MAX_SHOWN_LENGTH = 1000
+"""The most characters of a message that stand in for its preview."""
 
 
 @dataclass(frozen=True)
@@ -115,4 +89,7 @@ class ProgramFile(ProtocolFile):
         line = line_of(envelope.src, envelope.dst, message)
         if node.past is None or line in node.past.children:
             return ()
-        return (f"{node.pid} reads {line[:1000]}", "to see what it does, deliver it and undo")
+        return (
+            f"{node.pid} reads {line[:MAX_SHOWN_LENGTH]}",
+            "to see what it does, deliver it and undo",
+        )

@@ -17,6 +17,9 @@ SUFFIXES = (".py", ".js", ".cjs", ".mjs", ".rb", ".go", ".wasm", ".ts", ".rs")
 
 _SEPARATOR = " -- "
 
+_SIGNS_OF_PROTOCOL = rb"\bplayground\b|\bdef setup\(|import \*"
+_SIGNS_OF_PROGRAM = rb"(?i)stdin|maelstrom|init_ok"
+
 
 def is_program(name: str) -> bool:
     return name.startswith(PREFIX)
@@ -41,7 +44,7 @@ def _quote(argument: str) -> str:
 def split_name(name: str, folder: Path = Path()) -> tuple[str, str, tuple[str, ...]]:
     """Return the workload, the path from `folder`, and the arguments.  Raises BadInput."""
     workload, _, rest = name.removeprefix(PREFIX).partition(":")
-    # The separator may also be part of the path.
+    # The separator may also be part of the path, so the longest path that exists is taken.
     ends = [*(found.start() for found in re.finditer(_SEPARATOR, rest)), len(rest)]
     end = next((end for end in reversed(ends) if _exists(folder / rest[:end])), ends[0])
     try:
@@ -66,9 +69,9 @@ def refuse_bare_program(path: Path) -> None:
         source = path.read_bytes() if path.suffix in SUFFIXES else None
     except (OSError, ValueError):
         return
-    if source is None or re.search(rb"\bplayground\b|\bdef setup\(|import \*", source):
+    if source is None or re.search(_SIGNS_OF_PROTOCOL, source):
         return
-    if path.suffix != ".py" or re.search(rb"(?i)stdin|maelstrom|init_ok", source):
+    if path.suffix != ".py" or re.search(_SIGNS_OF_PROGRAM, source):
         raise BadInput(
             f"{path.name} looks like a Maelstrom program and not a protocol; "
             "use playground node or playground fuzz with --workload"

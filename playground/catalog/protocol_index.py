@@ -30,7 +30,8 @@ def teaching_order() -> list[str]:
 def _teaching_rank(name: str) -> tuple[str, int, str]:
     family, _, protocol = name.partition("/")
     order = _read_family_words(family)
-    return family, order.index(protocol) if protocol in order else len(order), protocol
+    position = order.index(protocol) if protocol in order else len(order)
+    return family, position, protocol
 
 
 @cache
@@ -81,7 +82,7 @@ def parse_title(source: str, default: str) -> str:
 
 def parse_docstring(source: str) -> str:
     """Return a module's docstring, without compiling the module."""
-    opening = re.match(r'(?:\s|#.*\n)*[rR]?"""', source)
+    opening = re.match(r'(?:\s|#.*\n)*[rR]?"""', source)  # after blank lines and comments
     return source[opening.end() :].partition('"""')[0] if opening else ""
 
 

@@ -21,7 +21,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Sequence
 from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -36,7 +36,7 @@ from playground.catalog import (
     scenarios,
 )
 from playground.catalog.entries import KINDS, Entry
-from playground.catalog.spelling import make_keys, split_words, squeeze
+from playground.catalog.spelling import has_phrase, make_keys, split_words, squeeze
 from playground.text.english import join_words
 from playground.text.errors import BadInput, describe_unlisted, nearest_name
 
@@ -44,6 +44,10 @@ if TYPE_CHECKING:
     from playground.catalog.slides import IndexedSlide
 
 MAX_NAME_LENGTH = 200
+"""A longer text is no name. The limit keeps matching fast, and file names valid."""
+
+MAX_LISTED_CANDIDATES = 4
+"""The most items in the sentence about an ambiguous name."""
 
 ALIAS_SIMILARITY = 0.8
 """How close an alias must be to be suggested. Among so many, some resemble any phrase a little."""
@@ -70,35 +74,63 @@ def resolve(name: str, kinds: Collection[str] = KINDS) -> Entry | None:
     An exact name of another kind is left for the caller to refuse, except that a protocol
     leads to its normal case or its course. Raises AmbiguousName, or BadInput with a suggestion.
     """
-    exact = find_exact_kind(name)
-    if is_path(name) or exact in kinds or (set(kinds) == {"course"} and name in courses.files()):
+    exact_kind = find_exact_kind(name)
+    if not _needs_help(name, exact_kind, kinds):
         return None
-    if exact and not (exact == "protocol" and {"scenario", "course"} & {*kinds}):
+    if not exact_kind:
+        _refuse_local_file(name, kinds)
+    listed = list_nameable()
+    candidates = find_candidates(name, listed, kinds)
+    if len(candidates) > 1:
+        raise AmbiguousName(name, candidates)
+    if candidates:
+        return candidates[0]
+    if exact_kind:
         return None
-    if "protocol" in kinds and not exact:
+    raise BadInput(_describe_miss(name, listed, kinds))
+
+
+def list_nameable() -> list[Entry]:
+    """Return the installed entries, and the files in the working directory that have aliases."""
+    local = [*entries.list_local(".toml"), *entries.list_local(".py")]
+    return [*entries.list_installed(), *(entry for entry in local if entry.aliases)]
+
+
+def _needs_help(name: str, exact_kind: str, kinds: Collection[str]) -> bool:
+    """Check whether a name is inexact, or that of a protocol where a script is wanted."""
+    if is_path(name) or exact_kind in kinds:
+        return False
+    if set(kinds) == {"course"} and name in courses.files():  # then its short name is exact
+        return False
+    if exact_kind == "protocol":
+        return "scenario" in kinds or "course" in kinds
+    return not exact_kind
+
+
+def _refuse_local_file(name: str, kinds: Collection[str]) -> None:
+    """Raise BadInput for the name of a program, or of a file whose suffix was left out."""
+    if "protocol" in kinds:
         program_names.refuse_bare_program(Path(name))
-    what = " or ".join(kinds if len(kinds) < len(KINDS) else KINDS[:2])
-    for suffix in () if exact else dict.fromkeys(SUFFIXES[kind] for kind in kinds):
+    for suffix in dict.fromkeys(SUFFIXES[kind] for kind in kinds):
         if is_file(name + suffix):  # a bundled namesake must not replace the user's file
-            raise BadInput(f"unknown {what} {name!r}; did you mean ./{name}{suffix}?")
-    own = [*entries.list_local(".toml"), *entries.list_local(".py")]
-    listed = [*entries.list_installed(), *(entry for entry in own if entry.aliases)]
-    found = find_candidates(name, listed, kinds)
-    if len(found) > 1:
-        raise AmbiguousName(name, found)
-    if found or exact:
-        return next(iter(found), None)
-    raise BadInput(_describe_miss(name, what, listed, kinds))
+            wanted = _describe_kinds(kinds)
+            raise BadInput(f"unknown {wanted} {name!r}; did you mean ./{name}{suffix}?")
 
 
-def _describe_miss(name: str, what: str, listed: Sequence[Entry], kinds: Collection[str]) -> str:
-    if other := match_whole_name(name, listed):
-        return f"{name!r} is the {other[0].kind} {other[0].name}, not a {what}"
+def _describe_kinds(kinds: Collection[str]) -> str:
+    """Name the accepted kinds. If all are, the two most common stand for them."""
+    return " or ".join(kinds if len(kinds) < len(KINDS) else KINDS[:2])
+
+
+def _describe_miss(name: str, listed: Sequence[Entry], kinds: Collection[str]) -> str:
+    wanted = _describe_kinds(kinds)
+    if others := match_whole_name(name, listed):
+        return f"{name!r} is the {others[0].kind} {others[0].name}, not a {wanted}"
     if lacking := not_included.find_mention(name[:MAX_NAME_LENGTH]):
         return lacking.describe()
-    if near := suggest(name, [entry for entry in listed if entry.kind in kinds]):
-        return f"unknown {what} {name!r}; did you mean {near}?"
-    return describe_unlisted(what, name[:MAX_NAME_LENGTH], (), SUFFIXES[next(iter(kinds))])
+    if suggestion := suggest(name, [entry for entry in listed if entry.kind in kinds]):
+        return f"unknown {wanted} {name!r}; did you mean {suggestion}?"
+    return describe_unlisted(wanted, name[:MAX_NAME_LENGTH], (), SUFFIXES[next(iter(kinds))])
 
 
 def is_path(name: str) -> bool:
@@ -134,17 +166,24 @@ def find_candidates(
     accepted = [entry for entry in listed if entry.kind in kinds]
     others = [entry for entry in listed if entry.kind not in kinds]
 
-    def try_each(matchers: Sequence[Matcher]) -> Iterator[list[Entry]]:
-        yield from (match(name, accepted) for match in matchers)
-        related = [_find_related(match(name, others), accepted, listed) for match in matchers]
-        yield from sorted(related, key=lambda found: len(found) > 1)
-
     if topic := _match_topic(name, accepted):  # before the many lessons of a course of that name
-        exact = (match(name, accepted) for match in (*NAME_MATCHERS, _match_title))
-        return next(filter(None, exact), topic)
-    loose = (match_slide, _match_family, _match_words)
-    for matchers in (NAME_MATCHERS, TITLE_MATCHERS, loose, (_match_topic,)):
-        if found := next(filter(None, try_each(matchers)), None):
+        return _match_first(name, accepted, (*NAME_MATCHERS, _match_title)) or topic
+    loose_matchers = (match_slide, _match_family, _match_words)
+    for matchers in (NAME_MATCHERS, TITLE_MATCHERS, loose_matchers, (_match_topic,)):
+        if found := _match_first(name, accepted, matchers):
+            return found
+        # What stands in for an entry of another kind is better than a looser match.
+        stand_ins = [_find_related(match(name, others), accepted, listed) for match in matchers]
+        unambiguous_first = sorted(filter(None, stand_ins), key=lambda group: len(group) > 1)
+        if unambiguous_first:
+            return unambiguous_first[0]
+    return []
+
+
+def _match_first(name: str, listed: Sequence[Entry], matchers: Sequence[Matcher]) -> list[Entry]:
+    """Return the entries of the first matcher that finds any."""
+    for match in matchers:
+        if found := match(name, listed):
             return found
     return []
 
@@ -169,10 +208,11 @@ def suggest(name: str, listed: Sequence[Entry]) -> str | None:
         alias.lower(): alias for entry in listed for alias in (*entry.aliases, *entry.topics)
     }
     typed = name[:MAX_NAME_LENGTH]
-    close = get_close_matches(typed.lower(), aliases, 1, ALIAS_SIMILARITY)
-    mentions = [] if close else [entry.short_name for entry in _find_by_words(typed, listed)]
-    similar = [*map(aliases.__getitem__, close), *names]
-    return next(iter(mentions), None) or nearest_name(typed, similar, NAME_SIMILARITY)
+    if close := get_close_matches(typed.lower(), aliases, 1, ALIAS_SIMILARITY):
+        return nearest_name(typed, [aliases[close[0]], *names], NAME_SIMILARITY)
+    if with_all_words := _find_by_words(typed, listed):
+        return with_all_words[0].short_name
+    return nearest_name(typed, names, NAME_SIMILARITY)
 
 
 def describe_choice(name: str, entry: Entry) -> str:
@@ -202,19 +242,19 @@ def is_phrase(name: str, listed: Sequence[Entry]) -> bool:
 
     Otherwise they only happen to occur together, like those of "Paxos disk".
     """
-    words = split_words(name)
-    if len(words) < 2 or match_whole_name(name, listed) or find_slides(name):
+    if len(split_words(name)) < 2 or match_whole_name(name, listed) or find_slides(name):
         return True
     texts = (text for entry in listed for text in (entry.name, entry.headline, *entry.aliases))
-    phrase = f" {' '.join(words)} "
-    return any(phrase in f" {' '.join(split_words(text))} " for text in texts)
+    return any(has_phrase(text, name) for text in texts)
 
 
 def describe_candidates(name: str, candidates: Sequence[Entry]) -> str:
     """Return an ambiguity in one sentence, for where a table does not fit."""
     names = [entry.name for entry in candidates]
-    shown = names if len(names) <= 4 else [*names[:3], f"{len(names) - 3} more"]
-    return f"{name!r} fits {join_words(shown)}"
+    if len(names) > MAX_LISTED_CANDIDATES:
+        shown = names[: MAX_LISTED_CANDIDATES - 1]
+        names = [*shown, f"{len(names) - len(shown)} more"]
+    return f"{name!r} fits {join_words(names)}"
 
 
 # ---- matchers
@@ -223,6 +263,7 @@ def describe_candidates(name: str, candidates: Sequence[Entry]) -> str:
 def _match_any(
     name: str, listed: Sequence[Entry], spell: Callable[[Entry], Sequence[str]]
 ) -> list[Entry]:
+    """Return the entries for which one of the texts from `spell` is a spelling of `name`."""
     keys = make_keys(name)
     return [entry for entry in listed if any(keys & make_keys(each) for each in spell(entry))]
 
@@ -230,10 +271,11 @@ def _match_any(
 def _match_name(name: str, listed: Sequence[Entry]) -> list[Entry]:
     installed = [entry for entry in listed if not is_path(entry.name)]
     found = _match_any(name, installed, lambda entry: (entry.name, entry.short_name))
+    # The same letters are better than the same words, which ignore plurals and fillers.
     literal = [entry for entry in found if squeeze(name).endswith(squeeze(entry.short_name))]
     found = literal or found
     if any(entry.kind == "protocol" for entry in _match_alias(name, installed)):
-        found = [entry for entry in found if entry.kind != "scenario"]  # "replicated log"
+        found = [entry for entry in found if entry.kind != "scenario"]  # a protocol's alias wins
     return [entry for entry in found if entry.kind != "course"] or found
 
 
@@ -247,8 +289,9 @@ def _match_title(name: str, listed: Sequence[Entry]) -> list[Entry]:
     def spell(entry: Entry) -> tuple[str, ...]:
         if entry.kind != "protocol":
             return (entry.title,)
-        head = entry.about.partition(":")[0]
-        return entry.about, head, re.sub(r" \(.*?\)", "", head)
+        before_colon = entry.about.partition(":")[0]
+        without_parentheses = re.sub(r" \(.*?\)", "", before_colon)
+        return entry.about, before_colon, without_parentheses
 
     found = _match_any(name, listed, spell)
     return [entry for entry in found if entry.kind == "protocol"] or found
@@ -273,12 +316,12 @@ def find_slides(name: str) -> list[IndexedSlide]:
     from playground.catalog import slides  # imported late: it parses TOML
 
     keys = make_keys(name)
-    return [
-        slide
-        for slide in slides.find_all()
-        for spellings in [(slide.title, slide.title.partition(":")[2], *slide.terms)]
-        if any(keys & make_keys(each) for each in spellings)
-    ]
+    found = []
+    for slide in slides.find_all():
+        spellings = (slide.title, slide.title.partition(":")[2], *slide.terms)
+        if any(keys & make_keys(each) for each in spellings):
+            found.append(slide)
+    return found
 
 
 def match_slide(name: str, listed: Sequence[Entry]) -> list[Entry]:
@@ -306,7 +349,8 @@ def _match_words(name: str, listed: Sequence[Entry]) -> list[Entry]:
     plain = [entry for entry in found if not entry.is_challenge and not entry.has_bug]
     found = plain if len(plain) == 1 else sorted(found, key=lambda entry: entry.kind != "protocol")
     words = split_words(name)
-    if len(found) == len(words) == 1 and words[0] not in _collect_words(found[0], titled=False):
+    is_decided_by_one_word = len(found) == 1 and len(words) == 1
+    if is_decided_by_one_word and words[0] not in _collect_words(found[0], titled=False):
         return []  # one word of a title, such as "nothing", is too little to go by
     return found
 
@@ -340,25 +384,37 @@ def _find_related(
 
 
 def _relate(entry: Entry, accepted: Sequence[Entry], listed: Sequence[Entry]) -> list[Entry]:
-    """Return the accepted entries that can stand in for one of another kind."""
+    """Return the accepted entries that can stand in for one of another kind: a protocol's first
+    lesson, or else what the entry plays, or else what plays the entry.
+    """
     if entry.kind == "protocol" and (lesson := _find_first_lesson(entry, accepted)):
         return [lesson]
+    return _find_played(entry, accepted) or _find_playing(entry, accepted, listed)
+
+
+def _find_played(entry: Entry, accepted: Sequence[Entry]) -> list[Entry]:
+    """Return the entries that a script or course names. A course may only share such a name."""
     parts = {*entry.parts, entry.protocol}
-    if contained := [other for other in accepted if {other.name, other.short_name} & parts]:
-        return [other for other in contained if other.kind != "course"] or contained
+    played = [other for other in accepted if other.name in parts or other.short_name in parts]
+    return [other for other in played if other.kind != "course"] or played
+
+
+def _find_playing(entry: Entry, accepted: Sequence[Entry], listed: Sequence[Entry]) -> list[Entry]:
+    """Return the entries that name this one or its lessons. If all are courses, return the one
+    that does so most often.
+    """
     lessons = [other for other in listed if other.protocol == entry.name]
     names = {name for each in (entry, *lessons) for name in (each.name, each.short_name)}
-    mentions = Counter(
-        other
-        for other in accepted
-        if other.more != entries.INDEX_LABEL
-        and (other.name != courses.SEMESTER or entry.kind == "scenario")
-        for part in other.parts
-        if part in names
-    )
-    if all(other.kind == "course" for other in mentions):  # the semester covers every subject
-        return sorted(mentions, key=lambda c: (c.name == courses.SEMESTER, -mentions[c]))[:1]
-    return [*mentions]
+    mentions: Counter[Entry] = Counter()
+    for other in accepted:
+        # The semester covers every subject, so it stands in only for a scenario, and comes last.
+        is_too_general = other.name == courses.SEMESTER and entry.kind != "scenario"
+        if not other.is_index and not is_too_general:
+            mentions.update(other for part in other.parts if part in names)
+    if any(other.kind != "course" for other in mentions):
+        return [*mentions]
+    best_first = sorted(mentions, key=lambda each: (each.name == courses.SEMESTER, -mentions[each]))
+    return best_first[:1]
 
 
 def _find_first_lesson(protocol: Entry, listed: Sequence[Entry]) -> Entry | None:

@@ -11,14 +11,16 @@ def name_roles(classes: Iterable[type], roles: Collection[type]) -> list[str]:
     `roles` are all role classes of the protocol. A part is a base class that is private, or the
     textbook version `BasicX` of a role `X`.
     """
-    whole = [role for role in roles if not any(_is_part(role, other) for other in roles)]
+    whole_roles = [role for role in roles if not any(_is_part(role, other) for other in roles)]
     found: list[type] = []
     for each in classes:
-        users = [role for role in whole if issubclass(role, each)]
-        found += [role for role in users if set(users).isdisjoint(role.__mro__[1:])]
+        subclasses = [role for role in whole_roles if issubclass(role, each)]
+        # A role that only extends another of these needs no mention of its own.
+        found += [role for role in subclasses if set(subclasses).isdisjoint(role.__mro__[1:])]
     return [role.__name__ for role in dict.fromkeys(found)]
 
 
 def _is_part(base: type, role: type) -> bool:
-    is_private = "._" in f".{base.__module__}.{base.__name__}"
+    dotted_name = (*base.__module__.split("."), base.__name__)
+    is_private = any(name.startswith("_") for name in dotted_name)
     return base in role.__mro__[1:] and (is_private or base.__name__ == f"Basic{role.__name__}")

@@ -3,6 +3,10 @@
 Rules    1. The first rule,
             and its continuation.
          2. The second rule.
+
+Authors lay this out in many ways, which are all accepted. The heading may be written as in Markdown
+or be underlined, and the list may be indented or *flush* with the heading. The section ends at the
+next heading, or at text on the margin that neither introduces the list nor continues a rule.
 """
 
 from __future__ import annotations
@@ -17,9 +21,15 @@ RULES_LABEL = "Rules"
 _HEADING = re.compile(
     rf"(?:#+ *)?[*_]*{RULES_LABEL}[*_]*(?:[:.][*_]*|(?=\s\s|\s*$|\s\(?\d)) *", re.IGNORECASE
 )
+"""The heading, as in "## Rules", "**Rules:**" or "Rules  1.", but not "Rules are ..."."""
+
 _UNDERLINE = re.compile(r"\s*[-=~]{3,}\s*")
+
 _NUMBER = re.compile(r"(?P<indent>\s*)\(?(?P<number>\d{1,3})(?:[.)](?!\d)|:(?=\s))\s*")
+"""The number of a rule, as in "1.", "1)", "(1)" or "1:", but not "1.5"."""
+
 _NEXT_LABEL = re.compile(r"#|\*\*\w+[:.]?\*\*|[A-Z]\w*(?::|\s\s|\s*$)")
+"""The heading of another section, as in "# Model", "**Model**", "Model:" or "Model  text"."""
 
 
 class Rules(NamedTuple):
@@ -54,6 +64,7 @@ def find_rules_section(doc: str) -> RulesSection | None:
             continue
         margin = _measure_indent(line)
         text_column = margin + heading.end()
+        # The heading is blanked out, because the first rule may follow on its line.
         first = " " * text_column + line[text_column:]
         body = _take_section([first, *lines[start + 1 :]], margin)
         rules = _split_rules(body)
@@ -119,6 +130,7 @@ def _begins_rule(number: re.Match[str], previous: re.Match[str] | None, words: l
     indent = len(number["indent"])
     if indent <= len(previous["indent"]):
         return True
+    # Indented further, it is a rule only if it is the next one, and not where a sentence wraps.
     is_unfinished = bool(words) and not words[-1].endswith((".", ";"))
     continues = is_unfinished and indent == previous.end()
     return not continues and int(number["number"]) == int(previous["number"]) + 1

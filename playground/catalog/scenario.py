@@ -18,7 +18,7 @@ from playground.text.numbers import parse_fraction
 from playground.values import Record, text
 
 if TYPE_CHECKING:
-    from playground.catalog.catalog import ProtocolFile
+    from playground.catalog.protocol_file import ProtocolFile
 
 Span = int | float | str
 """A duration or a rate. A string such as "1/3" gives an exact fraction."""
@@ -234,6 +234,7 @@ class ScenarioFile(Record):
         named = self.scenario.solves
         if self.scenario.challenge is not None:
             named = str(self.path.resolve())
+        # A Windows path reads both kinds of separator, so a run from any system is understood.
         if not PureWindowsPath(named).anchor:
             return named
         installed = {

@@ -16,6 +16,8 @@ from playground.text.errors import BadInput, describe_unlisted
 
 ROOT = Path(__file__).resolve().parents[2] / "scenarios"
 LANE_PATTERN = re.compile(r"^[ \t]*\[\[\s*lane\s*\]\]", re.MULTILINE)
+"""Matches a [[lane]] header, which identifies a file as a comparison."""
+
 PART_PATTERN = re.compile(r"^[ \t]*\[\[\s*part\s*\]\]", re.MULTILINE)
 """Matches a [[part]] header, which identifies a file as a course."""
 
@@ -123,8 +125,8 @@ def find(name: str) -> Path:
             raise BadInput(f"there is no file {name}")
         return Path(name)
     found = _find_full_names(name)
-    if not found and (brought := _find_in_plugins(name)):
-        return brought
+    if not found and (from_plugin := _find_in_plugins(name)):
+        return from_plugin
     if len(found) != 1:
         known = names()
         short = (k.split("/")[1] for k in known)
@@ -154,4 +156,7 @@ def _find_full_names(name: str) -> list[str]:
 def read_title(path: Path) -> str:
     """Return a file's title without parsing its TOML."""
     found = re.search(r"""^title\s*=\s*(?:"(.*)"|'(.*)')\s*$""", try_read_text(path), re.MULTILINE)
-    return (found.group(1) or found.group(2) or "").replace('\\"', '"') if found else path.stem
+    if not found:
+        return path.stem
+    double_quoted, single_quoted = found.groups()
+    return (double_quoted or single_quoted or "").replace('\\"', '"')

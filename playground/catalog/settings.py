@@ -10,11 +10,16 @@ from typing import TYPE_CHECKING, Any
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
-    from playground.catalog.catalog import ProtocolFile
+    from playground.catalog.protocol_file import ProtocolFile
     from playground.protocol import Nodes
 
 MAX_NODES = 50
 """The largest cluster that settings may ask the screen for; scenario files may have more."""
+
+TRIAL_SIZES = (8, 16, MAX_NODES + 1, 256)
+"""The values that are tried in place of larger numbers. They grow slowly at first, because the
+number of nodes may grow much faster than a setting, as in a grid or a tree.
+"""
 
 
 def parse_settings(pairs: list[str], prefix: str = "--set") -> dict[str, Any]:
@@ -50,7 +55,7 @@ def create_nodes(protocol: ProtocolFile, setup: Mapping[str, Any]) -> Nodes:
     numbers = {name: value for name, value in setup.items() if type(value) is int}
     # Building a huge cluster takes long, and a number may be a size or just a timeout.  Smaller
     # values reveal which it is.
-    for cap in (8, 16, MAX_NODES + 1, 256):
+    for cap in TRIAL_SIZES:
         if capped := {name: cap for name, value in numbers.items() if value > cap}:
             smaller: Nodes = []
             with suppress(BadInput):

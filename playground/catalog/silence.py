@@ -19,7 +19,8 @@ def make_silent(role: Any) -> type[Role]:
 
     own = {"start": nothing, "recover": nothing, "__reduce__": _make_reducer(make_silent, role)}
     mute: type[Role] = type("Silent", (role,), own)
-    mute.handlers, mute.layers = {}, ()  # its layers are silent, too
+    mute.handlers = {}
+    mute.layers = ()  # its layers are silent, too
     return mute
 
 

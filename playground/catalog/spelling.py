@@ -26,11 +26,12 @@ SYNONYMS = {word: str(value) for value, word in enumerate(NUMBERS)} | {
 }
 
 BRITISH_SPELLINGS = (
-    (r"(?<=\w{3})is(?=(?:e|ed|er|es|ers|ing|ation|ations|able|ability)\b)", "iz"),
-    (r"(?<=\w{3})our(?=(?:s|ed|ing)?\b)", "or"),
-    (r"(?<=el)l(?=(?:ed|ing)\b)", ""),
-    (r"(?<=dg)e(?=ment)", ""),
+    (r"(?<=\w{3})is(?=(?:e|ed|er|es|ers|ing|ation|ations|able|ability)\b)", "iz"),  # serialise
+    (r"(?<=\w{3})our(?=(?:s|ed|ing)?\b)", "or"),  # neighbour
+    (r"(?<=el)l(?=(?:ed|ing)\b)", ""),  # modelling
+    (r"(?<=dg)e(?=ment)", ""),  # acknowledgement
 )
+"""Patterns of the letters in which a British word differs, and their American replacements."""
 
 CACHE_SIZE = 8192
 """Enough for every name, alias and title."""
@@ -53,7 +54,8 @@ def squeeze(name: str) -> str:
 @lru_cache(CACHE_SIZE)
 def split_words(name: str) -> tuple[str, ...]:
     """Return a name's words in the singular and in American spelling, without fillers."""
-    text = americanize(re.sub(r"['\u2019]s\b", "", _simplify(name)).replace("_", " "))
+    without_possessives = re.sub(r"['\u2019]s\b", "", _simplify(name))
+    text = americanize(without_possessives.replace("_", " "))
     words = [_make_singular(SYNONYMS.get(word, word)) for word in WORD.findall(text)]
     kept = [word for word in words if word not in FILLERS]
     if all(word.isdecimal() for word in kept) and kept:  # "Theorem 1" is not just "1"
@@ -61,6 +63,11 @@ def split_words(name: str) -> tuple[str, ...]:
     if words[:1] == ["of"] and kept:  # as in "OF-Consensus", where it means obstruction-free
         return ("of", *kept)
     return tuple(kept)
+
+
+def has_phrase(text: str, phrase: str) -> bool:
+    """Check whether the words of a phrase stand in a row in a text, in any spelling."""
+    return f" {' '.join(split_words(phrase))} " in f" {' '.join(split_words(text))} "
 
 
 def americanize(text: str) -> str:
@@ -72,9 +79,9 @@ def americanize(text: str) -> str:
 
 def _simplify(name: str) -> str:
     """Remove case and accents, and spell out the symbol for an eventual failure detector."""
-    return re.sub(
-        "[\u0300-\u036f]", "", re.sub("[◇◊⋄♢]|<>", " diamond ", normalize("NFKD", name))
-    ).lower()
+    decomposed = normalize("NFKD", name)  # each accent becomes a combining character of its own
+    spelled_out = re.sub("[◇◊⋄♢]|<>", " diamond ", decomposed)
+    return re.sub("[\u0300-\u036f]", "", spelled_out).lower()
 
 
 def _make_singular(word: str) -> str:

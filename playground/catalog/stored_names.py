@@ -41,7 +41,8 @@ def recognize_script(stored: str) -> str:
     if _was_bundled(path, scenarios.ROOT):
         return _join_name(path)
     for name, file in plugins.find_scripts().items():
-        if _join_name(file) == _join_name(path) and (file == path or not _exists(path.parent)):
+        is_namesake = _join_name(file) == _join_name(path)
+        if is_namesake and (file == path or not _exists(path.parent)):  # else it is another file
             return name
     return stored
 

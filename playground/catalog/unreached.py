@@ -1,9 +1,12 @@
-"""Finds the classes in a protocol file's source that its `setup` cannot create."""
+"""Finds the classes in a protocol file's source that its `setup` cannot create.
+
+Each top-level definition *uses* the names that occur anywhere in it. A class is reached if a chain
+of such uses leads to it from `setup`. In doubt, a class counts as reached.
+"""
 
 from __future__ import annotations
 
 import ast
-from collections.abc import Iterator
 
 from playground.protocol.accidents.sources import name_callee
 
@@ -17,19 +20,26 @@ def find_unreached_classes(tree: ast.Module) -> frozenset[str]:
     classes = {each.name for each in tree.body if isinstance(each, ast.ClassDef)}
     if not any(map(_binds_setup, ast.walk(tree))):
         return frozenset(classes)
-    uses: dict[str, set[str]] = {"setup": set()}
-    for statement in tree.body:
-        mentioned = {each.id for each in ast.walk(statement) if isinstance(each, ast.Name)}
-        for name in [*_list_defined(statement)] or ["setup"]:
-            uses.setdefault(name, set()).update(mentioned)
-        if isinstance(statement, ast.ClassDef) and _may_be_registered(statement):
-            uses["setup"].add(statement.name)
+    uses = _collect_uses(tree)
     reached = set[str]()
     pending = {"setup"}
     while pending:
-        reached.add(name := pending.pop())
+        name = pending.pop()
+        reached.add(name)
         pending |= uses.get(name, set()) - reached
     return frozenset(classes - reached)
+
+
+def _collect_uses(tree: ast.Module) -> dict[str, set[str]]:
+    """Return the names that each top-level definition uses, by the name that it defines."""
+    uses: dict[str, set[str]] = {"setup": set()}
+    for statement in tree.body:
+        mentioned = {each.id for each in ast.walk(statement) if isinstance(each, ast.Name)}
+        user = _find_defined_name(statement) or "setup"
+        uses.setdefault(user, set()).update(mentioned)
+        if isinstance(statement, ast.ClassDef) and _may_be_registered(statement):
+            uses["setup"].add(statement.name)
+    return uses
 
 
 def _binds_setup(node: ast.AST) -> bool:
@@ -39,13 +49,15 @@ def _binds_setup(node: ast.AST) -> bool:
     return False
 
 
-def _list_defined(statement: ast.stmt) -> Iterator[str]:
+def _find_defined_name(statement: ast.stmt) -> str | None:
     match statement:
         case ast.ClassDef(name=name) | ast.FunctionDef(name=name):
-            yield name
+            return name
         case ast.Assign(targets=[ast.Name(id=name)]) | ast.AnnAssign(target=ast.Name(id=name)):
-            yield name
+            return name
+    return None
 
 
 def _may_be_registered(definition: ast.ClassDef) -> bool:
+    """Check for a decorator that might store the class where `setup` finds it."""
     return any(name_callee(each) != "breaks" for each in definition.decorator_list)

@@ -13,6 +13,9 @@ REPLACEMENTS = {
 }  # fmt: skip
 """For each ASCII character, the signs that it stands for."""
 
+_BOX_DRAWINGS = range(0x2500, 0x2580)
+_BLOCK_ELEMENTS = range(0x2580, 0x25A0)
+
 _SIGNS = {sign: char for char, signs in REPLACEMENTS.items() for sign in signs}
 
 _SPELLINGS = str.maketrans(
@@ -36,7 +39,9 @@ def to_ascii(text: str) -> str:
 def _replace_sign(char: str) -> str:
     if char in _SIGNS:
         return _SIGNS[char]
-    if "\u2500" <= char <= "\u259f":  # the remaining box drawings are joints; then come blocks
-        return "+" if char < "\u2580" else "#"
+    if ord(char) in _BOX_DRAWINGS:  # the straight lines are in the table, so this is a joint
+        return "+"
+    if ord(char) in _BLOCK_ELEMENTS:
+        return "#"
     plain = unicodedata.normalize("NFKC", char)  # subscripts and special spaces
     return plain if len(plain) == 1 and plain.isascii() and not char.isalpha() else char

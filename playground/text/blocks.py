@@ -6,10 +6,11 @@ The screen, the slides and each exported format lay them out in their own way.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import groupby
 from pathlib import Path
 from typing import Literal, NamedTuple
 
-from playground.text.styled_text import LINK_PREFIX, Line, line
+from playground.text.styled_text import LINK_PREFIX, Cell, Line, line
 
 BULLET = "·"
 """The bullet of list items. The large font has a glyph for it too."""
@@ -89,6 +90,17 @@ def split_tag(tag: str) -> tuple[str, str]:
         return tag, ""
     style, _, target = tag.removeprefix(LINK_PREFIX).partition(" ")
     return style, target
+
+
+def group_by_link(cells: Line) -> Iterator[tuple[str, Iterator[Cell]]]:
+    """Yield each run of cells that have the same link, after its target or ""."""
+
+    def find_target(cell: Cell) -> str:
+        _, tag = cell
+        _, target = split_tag(tag)
+        return target
+
+    return groupby(cells, find_target)
 
 
 def embolden(cells: Line) -> Line:

@@ -9,7 +9,8 @@ from __future__ import annotations
 from typing import Literal
 
 from playground.protocol import Instant
-from playground.text.notation import ANY_NODE, Tree, groups_text, links_text, name_text
+from playground.text.node_names import ANY_NODE, groups_text, links_text, name_text
+from playground.text.syntax_trees import Tree
 from playground.values import Record, text
 
 Fields = tuple[tuple[str, Tree], ...]

@@ -29,14 +29,21 @@ def change_label(was: object, now: object, brief: bool = False) -> str:
     If the labels omit what has changed, that follows in parentheses: "p1:105 (open {p2} → {})".
     With `brief`, a collection that has only grown shows its new entries however short it is.
     """
-    parts = _diff_entries(was, now)
-    if parts is None or (_are_short(was, now) and not (brief and not parts[1])):
-        old, new = describe(was), describe(now)
-        return f"{old} → {new}" if old != new else f"{new} ({_describe_hidden(was, now)})"
-    added, removed = map(_label_entries, parts)
-    if added == removed:
-        return f"{', '.join(added)} ({_describe_hidden(*reversed(parts))})"
-    return " ".join([*(f"+{each}" for each in added), *(f"-{each}" for each in removed)])
+    if difference := _diff_entries(was, now):
+        added, removed = difference
+        if not _are_short(was, now) or (brief and not removed):
+            return _label_difference(added, removed)
+    old, new = describe(was), describe(now)
+    return f"{old} → {new}" if old != new else f"{new} ({_describe_hidden(was, now)})"
+
+
+def _label_difference(added: Any, removed: Any) -> str:
+    added_labels = _label_entries(added)
+    removed_labels = _label_entries(removed)
+    if added_labels == removed_labels:
+        return f"{', '.join(added_labels)} ({_describe_hidden(removed, added)})"
+    words = [f"+{label}" for label in added_labels] + [f"-{label}" for label in removed_labels]
+    return " ".join(words)
 
 
 def _label_entries(entries: Any) -> list[str]:
@@ -83,15 +90,18 @@ def format_changes(was: object, now: object, show: Show = format_compact) -> tup
 
 def _are_short(was: Any, now: Any) -> bool:
     """Check whether both values are short. Count entries first, to avoid printing long ones."""
-    least = (len(was) + len(now)) * len("k:v," if isinstance(now, Map) else "v,")
-    return (
-        least <= MAX_SHORT_LENGTH
-        and len(format_short(was)) + len(format_short(now)) <= MAX_SHORT_LENGTH
-    )
+    shortest_entry = "k:v," if isinstance(now, Map) else "v,"
+    if (len(was) + len(now)) * len(shortest_entry) > MAX_SHORT_LENGTH:
+        return False
+    return len(format_short(was)) + len(format_short(now)) <= MAX_SHORT_LENGTH
 
 
 def _diff_entries(was: Any, now: Any) -> tuple[Any, Any] | None:
-    """Return the added and removed entries, or None unless both are related collections."""
+    """Return the added and removed entries, or None if the change is not worth showing that way.
+
+    The values must be collections of one kind. A tuple must have grown at its end, like a log, or
+    shrunk at its start, like a queue.
+    """
     added: Any
     removed: Any
     match was, now:
@@ -109,7 +119,12 @@ def _diff_entries(was: Any, now: Any) -> tuple[Any, Any] | None:
             removed = was[: len(was) - len(now)]
         case _:
             return None
-    if len(removed) < len(was) and len(added) < len(now):
+    share_entries = len(removed) < len(was) and len(added) < len(now)
+    if share_entries or (now and (_has_signed_messages(was) or _has_signed_messages(now))):
         return added, removed
-    signed = now and any(format_compact(value) != format_short(value) for value in (was, now))
-    return (added, removed) if signed else None
+    return None
+
+
+def _has_signed_messages(value: object) -> bool:
+    """Check whether a value holds signed messages, which are all that the compact form abridges."""
+    return format_compact(value) != format_short(value)

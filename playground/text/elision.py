@@ -1,4 +1,12 @@
-"""Shorten text to a width without cutting a word or a value in two."""
+"""Shortens text to a width without cutting a word or a value in two.
+
+A cut value could be read as another one, so whole words or entries are left out, and an ellipsis or
+a count such as "+3" stands for them. Each function tries its forms from the most to the least
+informative, and returns the first that fits.
+
+A *label* is the text of a value, such as "term 2 · commit 5", whose parts are joined by
+`SEPARATOR`. A *listing* is the labels of a collection's entries.
+"""
 
 from __future__ import annotations
 
@@ -20,6 +28,9 @@ _WORD = re.compile(r"(?:\([^()\s]*\)|\{[^{}\s]*\}|[^\s,])+")
 _KEY = re.compile(r"^[^\s:=]+[:=]")
 """The key of a map's entry, with its sign."""
 
+_CONNECTIVES = ("·", "→", "★")
+"""Signs that belong to the word after them, so that a shortened line must not end in one."""
+
 
 def elide_line(cells: Line, columns: int) -> Line:
     """Fit a line into `columns`, replacing the words that do not fit with an ellipsis."""
@@ -28,17 +39,18 @@ def elide_line(cells: Line, columns: int) -> Line:
     if columns < 1:
         return ()
     whole = plain_text(cells)
-    end = 0
     if width(whole.rstrip()) <= columns:
         return slice_line(cells, 0, len(whole.rstrip()))
+    end = 0  # of the text that is kept
     for word in _WORD.finditer(whole):
         if width(whole[: word.end()]) + len(" …") > columns:
             break
-        if word[0] not in ("·", "→", "★"):
+        if word[0] not in _CONNECTIVES:
             end = word.end()
     # A field name without its value says nothing: drop "· commit" rather than show "· commit …".
-    head, separator, last = whole[:end].rpartition(SEPARATOR)
-    if separator and " " not in last and not whole.startswith(SEPARATOR, end):
+    head, separator, last_part = whole[:end].rpartition(SEPARATOR)
+    is_part_cut = not whole.startswith(SEPARATOR, end)
+    if separator and is_part_cut and " " not in last_part:
         end = len(head)
     return (*slice_line(cells, 0, end), (" …" if end else "…", "dim"))
 
@@ -60,14 +72,24 @@ def fit_listing(listing: Listing, columns: int) -> str:
     """Format as many whole entries as fit into `columns`, and count the rest."""
     if listing.brackets == "()" and listing.total == 2:  # "(0,+1)" would read as another ballot
         return elide(make_visible(listing.shortened(2)), columns)
-    for count in range(min(len(listing.items), max(columns, 0) // 2 + 1), 0, -1):
+    for count in _count_down_entries(listing, columns):
         if width(shown := make_visible(listing.shortened(count))) <= columns:
             return shown
-    partial = elide(make_visible(listing.shortened(1)), columns)
-    if not re.fullmatch(r"(\+\d+ )?…", partial):
-        return partial
+    start_of_entry = elide(make_visible(listing.shortened(1)), columns)
+    has_no_words = re.fullmatch(r"(\+\d+ )?…", start_of_entry)
+    if not has_no_words:
+        return start_of_entry
     count_only = listing.shortened(0)
     return count_only if width(count_only) <= columns else elide(f"+{listing.total}", columns)
+
+
+def _count_down_entries(listing: Listing, columns: int) -> range:
+    """Return the numbers of entries worth trying, largest first.
+
+    Each entry but the last takes at least two columns, with its separator.
+    """
+    most_that_fit = max(columns, 0) // 2 + 1
+    return range(min(len(listing.items), most_that_fit), 0, -1)
 
 
 def fit_entry(listing: Listing, index: int, columns: int, was: str = "") -> str:
@@ -76,23 +98,30 @@ def fit_entry(listing: Listing, index: int, columns: int, was: str = "") -> str:
     If even that entry is too long, keep the part of it that differs from `was`.
     """
     items = [make_visible(item) for item in listing.items]
-    hidden = listing.total - len(items)
-    earlier, later = (hidden, 0) if listing.keep_end else (0, hidden)
-    for count in range(min(len(items), max(columns, 0) // 2 + 1), 0, -1):
+    for count in _count_down_entries(listing, columns):
         start = max(index - count + 1, 0)
-        before, after = earlier + start, later + len(items) - start - count
-        head, tail = ([f"+{number}"] if number else [] for number in (before, after))
-        inner = listing.separator.join([*head, *items[start : start + count], *tail])
-        if width(shown := f"{listing.brackets[:1]}{inner}{listing.brackets[1:]}") <= columns:
+        shown = _format_window(listing, items[start : start + count], start)
+        if width(shown) <= columns:
             return shown
-    others = " …" if listing.total > 1 else ""
-    if width(items[index] + others) <= columns:
-        return items[index] + others
-    key = "".join(_KEY.findall(items[index]))
-    key = key if width(key) < columns - len("… x") else ""
-    value = items[index].removeprefix(key)
-    old = was.removeprefix(key)
-    return key + fit_change(value, old, columns - width(key))
+    entry = items[index]
+    alone = f"{entry} …" if listing.total > 1 else entry
+    if width(alone) <= columns:
+        return alone
+    key = "".join(_KEY.findall(entry))
+    if width(key) + len("… x") >= columns:  # it would leave no room for the value
+        key = ""
+    return key + fit_change(entry.removeprefix(key), was.removeprefix(key), columns - width(key))
+
+
+def _format_window(listing: Listing, window: list[str], start: int) -> str:
+    """Format the entries from `listing.items[start]` on, between the counts of all others."""
+    unlisted = listing.total - len(listing.items)
+    before = start + unlisted if listing.keep_end else start
+    after = listing.total - before - len(window)
+    head = [f"+{before}"] if before else []
+    tail = [f"+{after}"] if after else []
+    inner = listing.separator.join([*head, *window, *tail])
+    return f"{listing.brackets[:1]}{inner}{listing.brackets[1:]}"
 
 
 def count_common(one: str, other: str) -> int:
@@ -104,22 +133,30 @@ def count_common(one: str, other: str) -> int:
 def fit_change(now: str, was: str, columns: int) -> str:
     """Fit a label into `columns`, dropping its first words if they would hide what has changed."""
     shown = elide(now, columns)
-    common = count_common(now, was)
-    starts = [word.start() for word in _WORD.finditer(now) if word[0] != "·"]
-    changed = next((w for w in _WORD.finditer(now) if w.end() > common and w[0] != "·"), None)
-    if shown == now or changed is None or columns < 1:
+    if shown == now or columns < 1:
         return shown
-    if changed[0] in shown and shown != elide(was, columns):
+    words = [word for word in _WORD.finditer(now) if word[0] != "·"]
+    unchanged = count_common(now, was)
+    changed = next((word for word in words if word.end() > unchanged), None)
+    if changed is None:
         return shown
-    for start in starts[1:]:
-        if start <= changed.start() and width(rest := f"… {now[start : changed.end()]}") <= columns:
-            more = f"… {elide(now[start:], columns - 2)}"
-            return more if more.startswith(rest) else rest
-    word = changed[0]
+    shows_change = changed[0] in shown and shown != elide(was, columns)
+    if shows_change:
+        return shown
+    later_starts = [word.start() for word in words[1:] if word.start() <= changed.start()]
+    for start in later_starts:
+        up_to_change = f"… {now[start : changed.end()]}"
+        if width(up_to_change) <= columns:
+            longer = f"… {elide(now[start:], columns - len('… '))}"
+            return longer if longer.startswith(up_to_change) else up_to_change
+    return _fit_end_of_word(changed[0], columns)
+
+
+def _fit_end_of_word(word: str, columns: int) -> str:
+    """Drop the start of a word that is too long: it is the end of "key:value" that changes."""
     if width(word) <= columns:
         return word
-    # The end of "key:value" is the part that changes. It is cut between two tokens, if possible.
-    tails = [word[token.start() :] for token in re.finditer(r"\w+", word)]
-    tails += [word[start:] for start in range(len(word) + 1)]
-    word = next(tail for tail in tails if width(tail) < columns)
-    return f"…{word}"
+    between_tokens = [token.start() for token in re.finditer(r"\w+", word)]
+    anywhere = range(len(word) + 1)
+    start = next(at for at in (*between_tokens, *anywhere) if width(word[at:]) < columns)
+    return f"…{word[start:]}"

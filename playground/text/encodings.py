@@ -9,6 +9,12 @@ from playground.text.errors import BadInput, Place
 
 MAX_BYTES = 100_000_000
 
+FIRST_READ_BYTES = 50_000
+"""Enough for most files. A read allocates all that it asks for, so the limit is not asked first."""
+
+SAMPLE_BYTES = 200
+"""The start of a file from which its encoding is guessed."""
+
 BYTE_ORDER_MARKS = {
     codecs.BOM_UTF8: "utf-8",
     codecs.BOM_UTF32_LE: "utf-32-le",  # starts with the UTF-16 mark, so test it first
@@ -22,13 +28,18 @@ def read_text(path: Path) -> str:
     """Read a text file, normalising its line endings. Raises BadInput."""
     try:
         with path.open("rb") as file:
-            content = file.read(50_000)  # each read allocates all that it asks for
-            content += file.read(MAX_BYTES) if file.peek() else b""
+            content = file.read(FIRST_READ_BYTES)
+            if file.peek():
+                content += file.read(MAX_BYTES)
     except OSError as error:
         raise BadInput(f"{path} can't be read: {error.strerror}") from None
     if len(content) > MAX_BYTES:
         raise BadInput(f"{path} is too large; the limit is {MAX_BYTES // 1_000_000} MB")
-    return decode(content, str(path)).replace("\r\n", "\n").replace("\r", "\n")
+    return _unify_line_endings(decode(content, str(path)))
+
+
+def _unify_line_endings(text: str) -> str:
+    return text.replace("\r\n", "\n").replace("\r", "\n")
 
 
 def try_read_text(path: Path) -> str:
@@ -47,8 +58,8 @@ def decode(content: bytes, file: str) -> str:
     try:
         return content.decode(encoding)
     except UnicodeDecodeError as failed:
-        before = content[: failed.start].decode(encoding).replace("\r\n", "\n").replace("\r", "\n")
-        place = Place(file, before.count("\n") + 1, len(before) - before.rfind("\n"))
+        before = _unify_line_endings(content[: failed.start].decode(encoding))
+        place = Place(file, line=before.count("\n") + 1, column=len(before) - before.rfind("\n"))
         message = f"this is not valid {encoding.upper()}; is the file truncated?"
         if encoding == "utf-8":
             message = (
@@ -59,8 +70,11 @@ def decode(content: bytes, file: str) -> str:
 
 
 def _guess_encoding(content: bytes) -> str:
-    """Guess the encoding without a byte order mark. Mostly ASCII text has many zeros in UTF-16."""
-    begin = content[:200]
-    if len(begin) > 1 and begin.count(0) * 3 > len(begin):
-        return "utf-16-be" if begin[0] == 0 else "utf-16-le"
+    """Guess the encoding without a byte order mark.
+
+    In UTF-16, every second byte of ASCII text is zero. A third leaves room for other characters.
+    """
+    sample = content[:SAMPLE_BYTES]
+    if len(sample) > 1 and sample.count(0) > len(sample) / 3:
+        return "utf-16-be" if sample[0] == 0 else "utf-16-le"
     return "utf-8"

@@ -10,8 +10,10 @@ from playground.nouns import format_count as format_count
 
 def join_words(words: Iterable[str], conjunction: str = "and") -> str:
     """Join words as in "a, b and c"."""
-    *most, last = [*words] or [""]
-    return f"{', '.join(most)} {conjunction} {last}" if most else last
+    listed = [*words]
+    if len(listed) < 2:
+        return listed[0] if listed else ""
+    return f"{', '.join(listed[:-1])} {conjunction} {listed[-1]}"
 
 
 def add_full_stop(title: str) -> str:

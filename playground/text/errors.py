@@ -53,9 +53,9 @@ def shorten(message: str, limit: int) -> str:
 def describe_unknown(what: str, name: str, known: Iterable[str]) -> str:
     """Describe an unknown name, with the closest match or the valid choices."""
     names = list(known)
-    near = nearest_name(name, names)
-    if near:
-        hint = f"did you mean {near}?"
+    closest = nearest_name(name, names)
+    if closest:
+        hint = f"did you mean {closest}?"
     elif names:
         rest = len(names) - MAX_LISTED_CHOICES
         more = f" and {rest} more" if rest > 0 else ""
@@ -66,8 +66,8 @@ def describe_unknown(what: str, name: str, known: Iterable[str]) -> str:
 
 
 def suggest_choice(name: str, choices: Sequence[str]) -> str:
-    near = nearest_name(name, choices)
-    return f"did you mean {near}?" if near else f"choose from {', '.join(choices)}"
+    closest = nearest_name(name, choices)
+    return f"did you mean {closest}?" if closest else f"choose from {', '.join(choices)}"
 
 
 def describe_unlisted(what: str, name: str, known: Iterable[str], ending: str = "") -> str:
@@ -80,16 +80,19 @@ def describe_unlisted(what: str, name: str, known: Iterable[str], ending: str = 
         return f"{name} is a family, not a {what}; playground list {name} shows its contents"
     if ending and Path(name).is_file():
         return f"{name} is not a {what}; the file name should end in {ending}"
-    beside = ending and Path(name + ending).is_file()
-    near = f"./{name}{ending}" if beside else nearest_name(name, names)
-    hint = f"did you mean {near}?" if near else "playground list shows the names"
+    lacks_suffix = ending and Path(name + ending).is_file()
+    closest = f"./{name}{ending}" if lacks_suffix else nearest_name(name, names)
+    hint = f"did you mean {closest}?" if closest else "playground list shows the names"
     return f"unknown {what} {name!r}; {hint}"
 
 
 def nearest_name(name: str, known: Iterable[str], similarity: float = 0.6) -> str | None:
-    """Return the known name closest to `name`, ignoring case, or None."""
+    """Return the known name closest to `name`, ignoring case, or None.
+
+    `similarity` is the least ratio of difflib that counts as close; the default is difflib's own.
+    """
     from difflib import get_close_matches  # imported late: only errors need it
 
     by_lower = {k.lower(): k for k in known}
-    near = get_close_matches(name.lower(), by_lower, 1, similarity)
-    return by_lower[near[0]] if near else None
+    closest = get_close_matches(name.lower(), by_lower, 1, similarity)
+    return by_lower[closest[0]] if closest else None

@@ -8,7 +8,8 @@ from types import NoneType, UnionType
 from typing import Annotated, Any, Literal, Union, get_args, get_origin
 
 from playground.protocol import Instant, Map, Pid, Signed
-from playground.text.notation import fields_of, has_fields
+from playground.text.notation import fields_of
+from playground.text.value_types import has_fields
 from playground.values import text
 
 

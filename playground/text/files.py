@@ -18,6 +18,8 @@ from playground.text.places import locate
 S = TypeVar("S", bound=msgspec.Struct)
 
 MAX_DEPTH = 60
+"""The deepest nesting of tables and arrays, well below Python's recursion limit."""
+
 TOO_DEEP_MESSAGE = "this TOML is nested too deeply"
 TOO_LONG_MESSAGE = f"a number may have at most {MAX_LENGTH} digits"
 
@@ -58,7 +60,7 @@ def _check_limits(value: object, where: Place, depth: int = 0) -> None:
 def _name_lookalike(char: str) -> str:
     """Name a Unicode lookalike that a word processor put in place of a space or a quote."""
     name = "" if char.isascii() or char.isalnum() else unicodedata.name(char, "")
-    return name and f"; found a {name.lower()} (U+{ord(char):04X})"
+    return f"; found a {name.lower()} (U+{ord(char):04X})" if name else ""
 
 
 def locate_key(source: str, path: Path, *keys: str | int) -> Place:
@@ -67,7 +69,11 @@ def locate_key(source: str, path: Path, *keys: str | int) -> Place:
 
 
 def _validation_error(message: str, source: str, path: Path, kind: type[S]) -> BadInput:
-    """Turn a msgspec validation message into a BadInput with a location."""
+    """Turn a msgspec validation message into a BadInput with a location.
+
+    msgspec has no fields for the problem or its place. Its message has the form "PROBLEM - at
+    `$.step[2].do`".
+    """
     sentence, _, where = message.partition(" - at `")
     keys = _split_path(where.rstrip("`"))
     if unknown := re.fullmatch(r"Object contains unknown field `(.*)`", sentence):
@@ -108,6 +114,7 @@ def _unwrap_type(kind: Any) -> Any:
     if get_origin(kind) is Annotated:
         return _unwrap_type(get_args(kind)[0])
     if get_origin(kind) in (Union, UnionType):
+        # Of several alternatives, a Literal is the one whose values an error can suggest.
         arms = [_unwrap_type(a) for a in get_args(kind) if a is not type(None)]
         return next((a for a in arms if get_origin(a) is Literal), arms[0])
     return kind

@@ -10,9 +10,10 @@ from playground.protocol import Instant
 from playground.text import commands as c
 from playground.text.commands import Command, Fields, Links, Selector
 from playground.text.errors import BadInput, describe_unknown
-from playground.text.notation import ANY_NODE, NAME_PATTERN, Reader, Tree, parse_name, split_at_word
+from playground.text.node_names import ANY_NODE, NAME_PATTERN, parse_name
 from playground.text.numbers import parse_fraction
 from playground.text.quotes import straighten_quotes
+from playground.text.syntax_trees import Reader, Tree, split_at_word
 
 
 def parse(line: str) -> Command:
@@ -42,6 +43,7 @@ _ARROW = r"(?:->|(?<!-)>|\u2192)"
 """The arrow of a link: >, ->, or the character that word processors make of ->."""
 _LINK = re.compile(rf"(\*|{_NAMES})\s*{_ARROW}\s*(\*|{_NAMES})")
 _LAYER = re.compile(r'([\w-]+|"[^"]*"|\w*\([^>]*?\))\.')
+"""One step of the path to a layer, with its dot: a word, a string, a tuple or a record."""
 _KIND = re.compile(r"\*|[\w-]+")
 
 
@@ -71,6 +73,7 @@ _FORGE_HINT = "expected a kind, sender and receiver, as in forge Accept p1>a2 n=
 
 
 def _parse_kind_and_link(rest: str, wanted: str = _SELECTOR_HINT) -> tuple[str, Links, str]:
+    """Parse the start of "Accept p1>a2 n=1". Return the kind, the links and the remaining text."""
     kind = _KIND.match(rest)
     after = rest[kind.end() :].lstrip() if kind else ""
     link = _LINK.match(after)
@@ -101,7 +104,9 @@ def _parse_selector(rest: str) -> Selector:
     if match := _KIND_WITH_WILDCARD.match(rest):
         return Selector(kind=match.group(1), fields=_parse_fields(rest[match.end() :]))
     kind, (srcs, dsts), fields = _parse_kind_and_link(rest)
-    return Selector("", kind, srcs[0], dsts, _parse_fields(fields), srcs[1:])
+    return Selector(
+        kind=kind, src=srcs[0], more_srcs=srcs[1:], dsts=dsts, fields=_parse_fields(fields)
+    )
 
 
 def _message_parser(verb: c.Verb) -> Callable[[str], Command]:
@@ -135,6 +140,7 @@ def _parse_replay(rest: str) -> Command:
 
 
 def _parse_node_event(rest: str, example: str) -> tuple[str, str, Fields]:
+    """Parse "p1 Propose value=A" into the node, the name of the event, and its fields."""
     match = re.match(rf"(\*|{NAME_PATTERN})\s+({_TIMER})", rest)
     if match is None:
         raise BadInput(f"expected a node and an event, as in {example}")
@@ -153,8 +159,11 @@ def _parse_choose(rest: str) -> Command:
 def _parse_ask(rest: str) -> Command:
     first, *later = split_at_word(rest, "then")
     who, what, fields = _parse_node_event(first, "ask p1 Propose value=A")
-    then = (_parse_node_event(f"* {each}", "ask p1 Get then Put value=A") for each in later)
-    return c.AskCommand(who, what, fields, tuple((name, given) for _, name, given in then))
+    then = []
+    for each in later:  # these name no node, so a wildcard takes its place
+        _, name, given = _parse_node_event(f"* {each}", "ask p1 Get then Put value=A")
+        then.append((name, given))
+    return c.AskCommand(who, what, fields, tuple(then))
 
 
 def _parse_crash(rest: str) -> Command:
@@ -173,16 +182,17 @@ def _parse_recover(rest: str) -> Command:
 
 def _parse_corrupt(rest: str) -> Command:
     """Parse `corrupt` for one node, or for all nodes with a given constant, such as a version."""
-    if same := re.fullmatch(r"(\w+)=(\S+)(?:\s+(\w+))?", rest):
-        return c.CorruptCommand(ANY_NODE, same.group(3) or "", (same.group(1), same.group(2)))
+    if by_constant := re.fullmatch(r"(\w+)=(\S+)(?:\s+(\w+))?", rest):
+        constant, value, strategy = by_constant.groups()
+        return c.CorruptCommand(ANY_NODE, strategy or "", alike=(constant, value))
     to = rf"\s+to\s*=\s*({_NAMES})"
     match = re.fullmatch(rf"({NAME_PATTERN})(?:\s+(\w+))?(?:{to})?", rest)
     if match is None:
         raise BadInput("name a node, and optionally its strategy: corrupt a3 silent")
-    who, strategy, deaf = match.groups()
-    if deaf and strategy != "silent":
+    who, strategy, receivers = match.groups()
+    if receivers and strategy != "silent":
         raise BadInput("to= needs the strategy silent, as in corrupt a3 silent to=p1")
-    return c.CorruptCommand(parse_name(who), strategy or "", to=_parse_names(deaf or ""))
+    return c.CorruptCommand(parse_name(who), strategy or "", to=_parse_names(receivers or ""))
 
 
 def _oracle_parser(verb: c.OracleVerb) -> Callable[[str], Command]:
@@ -210,7 +220,10 @@ def _parse_advance(rest: str) -> Command:
 
 def _parse_clock(rest: str) -> Command:
     match = re.fullmatch(
-        rf"(\*|{NAME_PATTERN})(?:\s+rate\s*=\s*({_NUMBER}))?(?:\s+offset\s*=\s*(-?{_NUMBER}))?(\s+strobe)?",
+        rf"(\*|{NAME_PATTERN})"
+        rf"(?:\s+rate\s*=\s*({_NUMBER}))?"
+        rf"(?:\s+offset\s*=\s*(-?{_NUMBER}))?"
+        r"(\s+strobe)?",
         rest,
     )
     if match is None or not any(match.groups()[1:]):

@@ -7,10 +7,17 @@ start-up a third slower.
 from __future__ import annotations
 
 import re
-from itertools import groupby, pairwise
+from itertools import pairwise
 from urllib.parse import quote
 
-from playground.text.blocks import BULLET, Paragraph, embolden, make_link_tag, split_tag
+from playground.text.blocks import (
+    BULLET,
+    Paragraph,
+    embolden,
+    group_by_link,
+    make_link_tag,
+    split_tag,
+)
 from playground.text.styled_text import Cell, Line, line, make_visible, merge_cells, style_prose
 
 WEB_LINK = re.compile(
@@ -41,8 +48,10 @@ def parse_line(text: str) -> Line:
 def spell_out_links(cells: Line) -> Line:
     """Put each link's address after its text, for a place in which it cannot be followed."""
     spelled: list[Cell] = []
-    for target, group in groupby(cells, lambda cell: split_tag(cell[1])[1]):
-        spelled += [(text, split_tag(tag)[0]) for text, tag in group]
+    for target, group in group_by_link(cells):
+        for text, tag in group:
+            style, _ = split_tag(tag)
+            spelled.append((text, style))
         if target:
             spelled.append((f" ({target})", "dim"))
     return tuple(spelled)
@@ -51,22 +60,23 @@ def spell_out_links(cells: Line) -> Line:
 def read_paragraphs(text: str) -> list[Paragraph]:
     """Return the paragraphs, headings, list items and rows of fenced code."""
     paragraphs: list[Paragraph] = []
-    code = False
-    part: list[str] = []
-    for row, after in pairwise([*text.splitlines(), ""]):
+    in_code = False
+    pending: list[str] = []  # the rows of the paragraph that has not ended yet
+    for row, next_row in pairwise([*text.splitlines(), ""]):
         bare = row.strip()
         if bare.startswith(_FENCE):
-            code = not code
-        elif code:
+            in_code = not in_code
+        elif in_code:
             paragraphs.append(Paragraph(line((make_visible(row), "code")), form="code"))
         elif heading := _HEADING.fullmatch(bare):
             paragraphs.append(Paragraph(embolden(_style(heading[1])), form="heading"))
         elif bare:
-            part.append(bare)
-            broken = row.endswith(("  ", "\\"))
-            if broken or _ends_paragraph(after.strip(), item=_ITEM.match(part[0]) is not None):
-                paragraphs.append(_join_rows(part))
-                part = []
+            pending.append(bare)
+            has_hard_break = row.endswith(("  ", "\\"))
+            is_item = _ITEM.match(pending[0]) is not None
+            if has_hard_break or _ends_paragraph(next_row.strip(), after_item=is_item):
+                paragraphs.append(_join_rows(pending))
+                pending = []
     return paragraphs
 
 
@@ -75,6 +85,7 @@ def _style(text: str) -> Line:
     cells = style_prose(text)
     if "](" not in text:
         return cells
+    # With a cell for each character, a link's offsets are indexes. Code is masked: it has no links.
     tagged = [(char, tag) for words, tag in cells for char in words]
     masked = "".join("`" if tag == "code" else char for char, tag in tagged)
     styled: list[Cell] = []
@@ -102,14 +113,13 @@ def _join_rows(rows: list[str]) -> Paragraph:
     return Paragraph(_style(words), mark=BULLET)
 
 
-def _ends_paragraph(row: str, item: bool) -> bool:
+def _ends_paragraph(row: str, after_item: bool) -> bool:
     """Check whether this row ends the preceding paragraph.
 
     A numbered row does so only after a list item or if it is number 1, because a sentence may wrap
     just before a number.
     """
-    begins = _ITEM.fullmatch(row)
-    if begins is not None:
-        mark = begins.group(1)
-        return item or not mark[0].isdigit() or mark[:-1] == "1"
+    if item := _ITEM.fullmatch(row):
+        mark = item.group(1)
+        return after_item or not mark[0].isdigit() or mark[:-1] == "1"
     return not row or row.startswith(_FENCE) or _HEADING.fullmatch(row) is not None

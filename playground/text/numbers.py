@@ -10,6 +10,10 @@ from playground.values import Map
 
 MAX_EXPONENT = float_info.max_10_exp
 MAX_LENGTH = 1000
+"""The most digits of a number, well below the number that Python refuses to convert."""
+
+MAX_COUNT_DIGITS = 20
+"""Enough for any 64-bit number."""
 
 
 def parse_fraction(word: str) -> Fraction:
@@ -18,16 +22,18 @@ def parse_fraction(word: str) -> Fraction:
         raise BadInput(f"a number may have at most {MAX_LENGTH} digits")
     try:
         exponent = int(word.lower().partition("e")[2] or 0)
-        if abs(exponent) <= MAX_EXPONENT and abs(number := Fraction(word)) <= 10**MAX_EXPONENT:
-            return number
+        if abs(exponent) <= MAX_EXPONENT:  # checked first, since Fraction computes the power
+            number = Fraction(word)
+            if abs(number) <= 10**MAX_EXPONENT:
+                return number
     except (ValueError, ZeroDivisionError):
         raise BadInput(f"{word} is not a number, such as 10, 0.5 or 1/3") from None
     raise BadInput(f"{word} is out of range; stay between 1e-{MAX_EXPONENT} and 1e{MAX_EXPONENT}")
 
 
 def is_count(word: str) -> bool:
-    """Check whether a word is a natural number of at most 20 digits."""
-    return word.isdecimal() and len(word) <= 20
+    """Check whether a word is a natural number of at most `MAX_COUNT_DIGITS` digits."""
+    return word.isdecimal() and len(word) <= MAX_COUNT_DIGITS
 
 
 def parse_by_role(option: str, given: str) -> int | Map[str, int]:

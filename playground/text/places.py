@@ -2,6 +2,10 @@
 
 TOML parsers report locations only for syntax errors. This module locates values that parse but are
 invalid, by scanning the text's tables, keys, strings and brackets.
+
+A *key path* leads from the top of the document to a value, as ("step", 2, "do", 0) does to the
+first item of `do` in the third [[step]]. The scanner notes the offset of every path that it passes.
+It validates nothing, and skips any token that it does not expect.
 """
 
 from __future__ import annotations
@@ -9,12 +13,16 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from itertools import pairwise
+from typing import NamedTuple
 
 Path = tuple[str | int, ...]
 
 _TOKEN = re.compile(
     r'''(?P<string>"""(?:\\.|[^\\])*?"""|\'\'\'.*?\'\'\'|"(?:\\.|[^"\\\n])*"|'[^'\n]*')'''
-    r"""|(?P<comment>\#[^\n]*)|(?P<mark>[\[\]{}=,.\n])|(?P<word>[^\s\[\]{}=,.\#"']+)|(?P<blank>\s)""",
+    r"|(?P<comment>\#[^\n]*)"
+    r"|(?P<mark>[\[\]{}=,.\n])"
+    r"""|(?P<word>[^\s\[\]{}=,.\#"']+)"""
+    r"|(?P<blank>\s)",
     re.DOTALL,
 )
 
@@ -40,15 +48,11 @@ def locate(source: str, path: Sequence[str | int]) -> tuple[int, int] | None:
 def locate_lines(source: str, path: Sequence[str | int]) -> list[int]:
     """Return the line in the source (from 1) of each line of the string at a key path."""
     scanner = _TomlScanner(source)
-    key = scanner.read_document().get(tuple(path), 0)
-    strings = (
-        (string, at)
-        for (_, before, _), (kind, string, at) in pairwise(scanner.tokens)
-        if at > key and before == "=" and kind == "string"
-    )
-    string, at = next(strings, ("", key))
-    number = source.count("\n", 0, at) + 1
-    if string[3:4] == "\n":  # TOML drops a line break after the opening quotes
+    key_offset = scanner.read_document().get(tuple(path), 0)
+    value = _find_string_value(scanner.tokens, key_offset)
+    string = value.text
+    number = source.count("\n", 0, value.offset) + 1
+    if string[3:4] == "\n":  # TOML drops a line break after three opening quotes
         string = string.replace("\n", "", 1)
         number += 1
     lines = [number]
@@ -60,84 +64,106 @@ def locate_lines(source: str, path: Sequence[str | int]) -> list[int]:
     return lines
 
 
+def _find_string_value(tokens: list[_Token], key_offset: int) -> _Token:
+    """Return the first string that is assigned after an offset, or else an empty one there."""
+    for before, token in pairwise(tokens):
+        if token.offset > key_offset and before.text == "=" and token.kind == "string":
+            return token
+    return _Token("string", "", key_offset)
+
+
+class _Token(NamedTuple):
+    kind: str  # a group of `_TOKEN`
+    text: str
+    offset: int
+
+
 class _TomlScanner:
     def __init__(self, source: str) -> None:
         self.tokens = [
-            (match.lastgroup or "", match.group(), match.start())
+            _Token(match.lastgroup or "", match.group(), match.start())
             for match in _TOKEN.finditer(source)
             if match.lastgroup not in ("comment", "blank")
         ]
-        self.at = 0
-        self.places: dict[Path, int] = {}
-        self.counts: dict[Path, int] = {}
+        self._position = 0
+        self._offsets: dict[Path, int] = {}
+        self._array_lengths: dict[Path, int] = {}  # of the arrays of tables, so far
 
     def read_document(self) -> dict[Path, int]:
         """Return the offset of every key and item in the text."""
         table: Path = ()
-        while self.at < len(self.tokens):
+        while self._has_more():
             if self._is_at("\n"):
-                self.at += 1
+                self._position += 1
             elif self._is_at("["):
                 table = self._read_header()
             else:
                 self._read_pair(table)
-        return self.places
+        return self._offsets
+
+    def _has_more(self) -> bool:
+        return self._position < len(self.tokens)
+
+    def _peek(self) -> _Token:
+        return self.tokens[self._position]
 
     def _is_at(self, mark: str) -> bool:
-        return self.at < len(self.tokens) and self.tokens[self.at][:2] == ("mark", mark)
+        return self._has_more() and self._peek().text == mark  # only a mark has such a text
 
     def _read_header(self) -> Path:
-        start = self.tokens[self.at][2]
-        self.at += 1
-        array = self._is_at("[")
-        self.at += array
+        """Read [a.b] or [[a.b]], and return the path of the table that it opens."""
+        start = self._peek().offset
+        self._position += 1
+        is_array = self._is_at("[")
+        if is_array:
+            self._position += 1
         keys = self._read_keys()
-        while self.at < len(self.tokens) and not self._is_at("\n"):
-            self.at += 1
-        path = self._resolve(keys[:-1])
-        last: Path = (*path, keys[-1]) if keys else path
-        if array:
-            index = self.counts.get(last, 0)
-            self.counts[last] = index + 1
-            self.places.setdefault(last, start)
-            last = (*last, index)
-        self.places[last] = start
-        return last
+        while self._has_more() and not self._is_at("\n"):
+            self._position += 1
+        path = (*self._resolve(keys[:-1]), *keys[-1:])
+        if is_array:
+            index = self._array_lengths.get(path, 0)
+            self._array_lengths[path] = index + 1
+            self._offsets.setdefault(path, start)
+            path = (*path, index)
+        self._offsets[path] = start
+        return path
 
     def _resolve(self, keys: list[str]) -> Path:
         """Resolve a dotted name, taking the last item of each array of tables."""
         path: Path = ()
         for key in keys:
             path = (*path, key)
-            if path in self.counts:
-                path = (*path, self.counts[path] - 1)
+            if path in self._array_lengths:
+                path = (*path, self._array_lengths[path] - 1)
         return path
 
     def _read_keys(self) -> list[str]:
+        """Read the parts of a dotted name."""
         keys: list[str] = []
-        while self.at < len(self.tokens):
-            kind, text, _ = self.tokens[self.at]
-            if kind == "word":
-                keys.append(text)
-            elif kind == "string":
-                keys.append(text.strip("\"'"))
-            elif text != ".":
+        while self._has_more():
+            token = self._peek()
+            if token.kind == "word":
+                keys.append(token.text)
+            elif token.kind == "string":
+                keys.append(token.text.strip("\"'"))
+            elif token.text != ".":
                 break
-            self.at += 1
+            self._position += 1
         return keys
 
     def _read_pair(self, table: Path) -> None:
-        start = self.tokens[self.at][2]
+        start = self._peek().offset
         keys = self._read_keys()
         path: Path = table
         for key in keys:
             path = (*path, key)
-            self.places.setdefault(path, start)
+            self._offsets.setdefault(path, start)
         if self._is_at("="):
-            self.at += 1
+            self._position += 1
             self._read_value(path)
-        else:
-            self.at += not keys
+        elif not keys:  # an unexpected token
+            self._position += 1
 
     def _read_value(self, path: Path) -> None:
         if self._is_at("["):
@@ -145,23 +171,28 @@ class _TomlScanner:
         elif self._is_at("{"):
             self._read_group(path, "}")
         else:
-            while self.at < len(self.tokens) and self.tokens[self.at][0] in ("word", "string"):
-                self.at += 1
-            while self._is_at("."):  # a number with a fraction
-                self.at += 2
+            while self._has_more() and self._peek().kind in ("word", "string"):
+                self._position += 1
+            while self._is_at("."):  # a number with a fraction: skip the dot and the digits
+                self._position += 2
 
     def _read_group(self, path: Path, closing: str) -> None:
-        self.at += 1
+        """Read an array or an inline table, with its brackets."""
+        self._position += 1
         index = 0
-        while self.at < len(self.tokens) and not self._is_at(closing):
+        while self._has_more() and not self._is_at(closing):
             if self._is_at(",") or self._is_at("\n"):
-                self.at += 1
+                self._position += 1
             elif closing == "}":
                 self._read_pair(path)
             else:
-                self.places[(*path, index)] = self.tokens[self.at][2]
-                before = self.at
-                self._read_value((*path, index))
-                self.at += self.at == before
+                self._read_item((*path, index))
                 index += 1
-        self.at += 1
+        self._position += 1
+
+    def _read_item(self, path: Path) -> None:
+        self._offsets[path] = self._peek().offset
+        before = self._position
+        self._read_value(path)
+        if self._position == before:  # an unexpected token
+            self._position += 1

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 
 from playground.text.errors import BadInput
@@ -24,6 +25,9 @@ _QUOTATION = re.compile(
     rf"|[{_SINGLE_OPENING}](?P<single>[^{_SINGLE_OPENING}]*?)[{_SINGLE_CLOSING}](?!\w)"
     rf"|(?P<unclosed>[{_DOUBLE}{_SINGLE_OPENING}]))"
 )
+"""A string in straight quotes, which stays. Or, where a value can begin, one in typographic double
+quotes, one in typographic single quotes, or an opening mark that is never closed.
+"""
 
 
 def straighten_quotes(line: str) -> str:
@@ -40,3 +44,11 @@ def straighten_quotes(line: str) -> str:
         return match[0] if match["single"] is None else quoted(match["single"])
 
     return line if line.isascii() else _QUOTATION.sub(straighten, line)
+
+
+def parse_string(typed: str) -> str:
+    """Parse a string in double quotes, which has the escapes of JSON. Raises BadInput."""
+    try:
+        return str(json.loads(typed, strict=False))
+    except ValueError:
+        raise BadInput(f"{typed} is not a valid string") from None

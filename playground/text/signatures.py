@@ -22,6 +22,7 @@ def format_abridged(value: object) -> str:
 
 def format_compact(value: object, signers: bool = True) -> str:
     """Format a value like `format_abridged`, without optional spaces, with or without signers."""
+    # `squeeze` also removes the space before "signed", which is not optional.
     return squeeze(text(_abridge(value, signers))).replace(",signed ", ", signed ")
 
 
@@ -32,6 +33,7 @@ def format_labelled(value: object) -> str:
 
 def drop_lone_commas(notation: str) -> str:
     """Write a tuple of one value as "(A)". Only the parser needs the comma in "(A,)"."""
+    # A quoted string is matched and put back, so that its commas stay.
     return re.sub(r'("(?:\\.|[^"\\])*")|,(?=\))', lambda found: found[1] or "", notation)
 
 
@@ -46,6 +48,7 @@ class _Verbatim:
 
 
 def _abridge(value: Any, signers: bool = True) -> Any:
+    """Return a copy of a value with a placeholder for each signed record, at any depth."""
     match value:
         case Signed(Record() as body, by) if not isinstance(body, Signed):
             return _Verbatim(f"{_body_text(body)}, signed {by}" if signers else _body_text(body))
@@ -68,12 +71,15 @@ def _body_text(body: Record) -> str:
     are omitted, because a digest identifies them. A certificate is shown as its size.
     """
     values = [*(parts_of(body) or {}).values()]
-    place = [*takewhile(lambda value: type(value) is int, values)]
-    words = [".".join(map(str, place))] if place else []
-    rest = (value for value in values[len(place) :] if not isinstance(value, Signed))
-    words += [str(len(each)) if _is_proof(each) else format_short(_abridge(each)) for each in rest]
+    numbers = [*takewhile(lambda value: type(value) is int, values)]
+    words = [".".join(map(str, numbers))] if numbers else []
+    for value in values[len(numbers) :]:
+        if _is_certificate(value):
+            words.append(str(len(value)))
+        elif not isinstance(value, Signed):
+            words.append(format_short(_abridge(value)))
     return " ".join([getattr(body, "label", type(body).__name__), *words])
 
 
-def _is_proof(value: Any) -> bool:
+def _is_certificate(value: Any) -> bool:
     return isinstance(value, frozenset) and any(isinstance(part, Signed) for part in value)

@@ -87,9 +87,9 @@ def _control_symbol(char: str) -> str:
     if char in "\t\n\r" or unicodedata.category(char) == "Zs":  # such as a no-break space
         return " "
     code = ord(char)
-    if code < 32:
-        return chr(0x2400 + code)
-    return "␡" if code == 127 else f"\\u{code:04x}"
+    if char < " ":  # Unicode's Control Pictures are in the same order as the characters
+        return chr(ord("␀") + code)
+    return "␡" if char == "\x7f" else f"\\u{code:04x}"
 
 
 def width(string: str) -> int:
@@ -170,6 +170,7 @@ def clip_line(cells: Line, columns: int) -> Line:
     available = columns
     for string, tag in cells:
         if width(string) >= available:
+            # The space stands for the later cells, so even a cell that just fits gets an ellipsis.
             kept.append((clip(f"{string} ", available), tag))
             break
         kept.append((string, tag))
@@ -183,6 +184,7 @@ def wrap(cells: Line, columns: int, indent: int = 0) -> list[Line]:
         return [cells]
     whole = plain_text(cells)
     lines: list[Line] = []
+    # Every line needs room for one character, which may be two columns wide.
     for start, end in _line_breaks(whole, max(columns, indent + 2), indent):
         margin: Line = ((" " * indent, ""),) if indent and lines else ()
         lines.append(margin + slice_line(cells, start, end))
@@ -196,16 +198,20 @@ whole, but a line may break after one that is a map key.
 
 
 def _line_breaks(whole: str, columns: int, indent: int) -> Iterator[tuple[int, int]]:
-    """Yield the start and end offset of each wrapped line."""
+    """Yield the start and end offset of each wrapped line, filling each with as many words as fit.
+
+    The current line is `whole[start:end]`, and takes `used` columns. `word` is what remains to be
+    placed of the current word, so it always begins at `match.end() - len(word)`.
+    """
     start = end = used = 0
     available = columns
     for match in _WORD.finditer(whole):
         word = match.group()
         while used + width(word) > available:
-            if used:
+            if used:  # move the word to the next line, without the spaces before it
                 yield start, end
                 word = word.lstrip()
-            else:
+            else:  # it is longer than a whole line, and must be cut
                 head = _fitting_prefix(word, available)
                 yield match.end() - len(word), match.end() - len(word) + len(head)
                 word = word[len(head) :]
@@ -226,6 +232,7 @@ def word_at(cells: Line, column: int) -> str:
 
 
 def slice_line(cells: Line, start: int, end: int) -> Line:
+    """Return the characters from offset `start` up to `end`, with their tags."""
     cut: list[Cell] = []
     at = 0
     for string, tag in cells:
@@ -237,6 +244,7 @@ def slice_line(cells: Line, start: int, end: int) -> Line:
 
 
 _MARKUP = re.compile(r"\*\*(.+?)\*\*|(?<![\w*])\*(?=\S)(.+?)(?<=\S)\*(?![\w*])|`([^`]+)`")
+"""The groups are the text of **strong emphasis**, of *emphasis* and of `code`."""
 
 
 def style_prose(paragraph: str) -> Line:
@@ -254,6 +262,7 @@ def style_prose(paragraph: str) -> Line:
 
 
 _STRING_OR_SEPARATOR = re.compile(r'("(?:[^"\\]|\\.)*")|([,:]) ')
+"""A quoted string, which is matched so that its spaces stay, or a separator before a space."""
 
 
 def format_short(value: object) -> str:

@@ -220,17 +220,20 @@ def explain_term(term: str) -> Line:
 
 def link_terms(paragraphs: Iterable[Line]) -> list[Line]:
     """Mark the first occurrence of each glossary term as a link."""
-    seen = {"", *EVERYDAY_WORDS}
+    excluded = set(EVERYDAY_WORDS)
+    return [line(*merge_cells(_link_words(paragraph, excluded))) for paragraph in paragraphs]
 
-    def parts(text: str, tag: str) -> Iterator[Cell]:
+
+def _link_words(paragraph: Line, excluded: set[str]) -> Iterator[Cell]:
+    """Yield a cell for each word and each gap. A term that gets a link is added to `excluded`."""
+    for text, tag in paragraph:
         for word in re.split(r"(\w+)", text):
             term = "" if tag == "dim" else term_of(word)
-            yield word, tag if term in seen else f"{LINK_PREFIX}{tag}"
-            seen.add(term)
-
-    return [
-        line(*merge_cells(part for cell in each for part in parts(*cell))) for each in paragraphs
-    ]
+            if term and term not in excluded:
+                excluded.add(term)
+                yield word, f"{LINK_PREFIX}{tag}"
+            else:
+                yield word, tag
 
 
 def linked_terms(lines: Iterable[Line]) -> list[str]:

@@ -1,4 +1,9 @@
-"""Writes files without losing existing content."""
+"""Writes files without losing existing content.
+
+New content is first written to a *draft*, a hidden file beside its target, which is then renamed.
+Each step registers its reversal with an `ExitStack` called `undo`. An error or Ctrl-C runs these in
+reverse order, and success discards them with `pop_all`.
+"""
 
 from __future__ import annotations
 
@@ -89,29 +94,40 @@ def write_folder(folder: Path, files: Mapping[str, bytes], stale: Iterable[Path]
     """Write these files into a folder and delete the `stale` ones, or else change nothing. Other
     files stay, as do permissions and symbolic links. Raises BadInput.
     """
-    replaced: list[Path] = []
+    backups: list[Path] = []
     try:
         with ExitStack() as undo:
             drafts: dict[Path, Path | None] = {}
             for name, data in files.items():
                 path = Path(os.path.realpath(folder / name))
-                for parent in [each for each in reversed(path.parents) if not each.exists()]:
-                    parent.mkdir()
-                    undo.callback(_attempt, parent.rmdir)
+                _make_parents(path, undo)
                 drafts[path] = _write_draft(data, path, undo)
-            for path, draft in (drafts | dict.fromkeys(stale)).items():
+            drafts |= dict.fromkeys(stale)  # nothing takes their place
+            for path, draft in drafts.items():
                 if os.path.lexists(path):
-                    replaced.append(_name_draft(path))
-                    undo.callback(_attempt, replaced[-1].replace, path)
-                    path.replace(replaced[-1])
+                    backups.append(_move_aside(path, undo))
                 if draft:
                     undo.callback(_attempt, path.replace, draft)
                     draft.replace(path)
             undo.pop_all()
     except OSError as error:
         raise BadInput(f"{folder} can't be written, and is unchanged: {error.strerror}") from None
-    for path in replaced:
-        _attempt(path.unlink)
+    for backup in backups:
+        _attempt(backup.unlink)
+
+
+def _make_parents(path: Path, undo: ExitStack) -> None:
+    for parent in [each for each in reversed(path.parents) if not each.exists()]:
+        parent.mkdir()
+        undo.callback(_attempt, parent.rmdir)
+
+
+def _move_aside(path: Path, undo: ExitStack) -> Path:
+    """Rename a file, and return its new path."""
+    backup = _name_draft(path)
+    undo.callback(_attempt, backup.replace, path)
+    path.replace(backup)
+    return backup
 
 
 def _write_draft(data: bytes, path: Path, undo: ExitStack) -> Path:

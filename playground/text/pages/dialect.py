@@ -30,10 +30,12 @@ def _describe(pattern: str, warning: str) -> Undrawn:
 
 UNDRAWN = {
     "html": _describe(
+        # <!-- or </b> or <br> or <a href="x">, but not a bare <b>, which may be a message
         r"<!--|</[a-zA-Z]\w*>|<(?:br|hr) ?/?>|<[a-zA-Z]\w*\s+[\w-]+=[\"'][^<>]*>",
         "HTML is not drawn, and is shown as it is written; use Markdown",
     ),
     "formula": _describe(
+        # $$x$$ or $x$ or \(x\) or \[ x \]
         r"\$\$[^$]+\$\$|\$(?=\S)[^$`]+(?<=\S)\$(?!\w)|\\\(.{1,500}?\\\)|\\\[\s.{1,500}?\\\]",
         "a formula is not drawn, and is shown as it is written; use signs such as ≤, or an image",
     ),
@@ -48,10 +50,12 @@ UNDRAWN = {
         r"(?<!.)\[[ x]\](?= [A-Za-z]{2})", "a checkbox is not drawn, and is shown as brackets"
     ),
     "address": _describe(
+        # [text](my file.png)
         r"(?<![\w\])])!?\[[^\[\]]*\]\([^()<>\"]* [^()<>\"]*\.[A-Za-z]{3,4}\)",
         "an address with a space is not read; write it between < and >",
     ),
     "reference": _describe(
+        # [several words][name]
         r"(?<![\w\])])!?\[[^\[\]]*[a-z] [a-z][^\[\]]*\]\[[\w-]*\]",
         "this link has no definition; add a line such as [name]: https://example.org",
     ),
@@ -60,8 +64,8 @@ UNDRAWN = {
 LIKE_LINKS = ("checkbox", "address", "reference")
 """These count only where there is no valid link, and may also be a list in brackets."""
 
-_INDEXED = re.compile(r"(?<=[\w\])])\[", re.ASCII)
-_PRODUCT = re.compile(r"(?<=[^\W_])\*(?=[^\W_])", re.ASCII)
+_INDEXED = re.compile(r"(?<=[\w\])])\[", re.ASCII)  # the bracket in log[1]
+_PRODUCT = re.compile(r"(?<=[^\W_])\*(?=[^\W_])", re.ASCII)  # the star in 2*f
 _AUTOLINK = re.compile(r"<(?:https?://|mailto:|[\w.+-]+@[\w-]+\.[a-z])", re.IGNORECASE)
 
 
@@ -73,7 +77,13 @@ class _Dialect(MarkdownIt):
 
 @cache
 def make_parser() -> MarkdownIt:
+    """Build the parser from the rules below.
+
+    A rule of markdown-it returns whether it applies at the current position, and if so moves past
+    what it has read. With `silent` it must add no token, because the parser is only looking ahead.
+    """
     parser = _Dialect("commonmark", {"html": False}).enable("table").disable("code")
+    # `alt` lists the blocks that a quotation may interrupt, from which this omits paragraphs.
     parser.block.ruler.at("blockquote", rules_block.blockquote, {"alt": ["blockquote", "list"]})
     parser.block.ruler.at("reference", _read_definition)
     parser.inline.ruler.after("text", "undrawn", _read_undrawn)
@@ -116,6 +126,7 @@ def _read_faulty_link(state: StateInline, silent: bool) -> bool:
 
 
 def _take(name: str, state: StateInline, silent: bool) -> bool:
+    """Read the undrawn notation of this name as a token, if it begins here."""
     found = UNDRAWN[name].pattern.match(state.src, state.pos, state.posMax)
     if found is None:
         return False

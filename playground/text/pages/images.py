@@ -27,8 +27,14 @@ _REMOTE = re.compile(r"[a-z][a-z\d+.-]+:|//", re.IGNORECASE)
 _JPEG_FRAMES = (0xC0, 0xC1, 0xC2)
 """The markers of the segment with the size, in the three codings that browsers read."""
 
+_JPEG_START_OF_SCAN = b"\xff\xda"
+_JPEG_END = b"\xff\xd9"
+
 _ORIENTATION_TAG = 0x112
 """In EXIF data. Its value is 1 for an image that is stored upright."""
+
+_EXIF_ENTRY = "H6xH2x"
+"""The layout of an entry: its tag, its type and count (skipped), and a short value with padding."""
 
 
 def load_image(reference: ImageReference, folder: Path) -> Image:
@@ -52,10 +58,12 @@ def is_turned(image: Image) -> bool:
     _, _, exif = image.data.partition(b"Exif\0\0")
     order = "<" if exif.startswith(b"II") else ">"
     try:
-        [start] = struct.unpack_from(f"{order}I", exif, 4)
-        [count] = struct.unpack_from(f"{order}H", exif, start)
-        entries = exif[start + 2 : start + 2 + 12 * count]
-        values = dict(struct.iter_unpack(f"{order}H6xH2x", entries))
+        # The header gives the offset of a directory: a count of two bytes, and then the entries.
+        [directory] = struct.unpack_from(f"{order}I", exif, 4)
+        [count] = struct.unpack_from(f"{order}H", exif, directory)
+        start = directory + 2
+        entries = exif[start : start + count * struct.calcsize(order + _EXIF_ENTRY)]
+        values = dict(struct.iter_unpack(order + _EXIF_ENTRY, entries))
     except struct.error:  # it has no such data, or that is damaged
         return False
     return bool(values.get(_ORIENTATION_TAG, 0) > 1)
@@ -92,9 +100,13 @@ def _identify(data: bytes, path: Path) -> tuple[ImageFormat, int, int]:
 
 
 def _measure_png(data: bytes) -> tuple[int, int]:
-    """Check the sum of each chunk up to the last, and return the size that the first gives."""
+    """Check the sum of each chunk up to the last, and return the size that the first gives.
+
+    A chunk has a length and a kind, its data, and a checksum of the kind and the data. All but the
+    data take four bytes.
+    """
     kinds: list[bytes] = []
-    at = 8
+    at = 8  # after the signature
     while kinds[-1:] != [b"IEND"]:
         length, kind = struct.unpack_from(">I4s", data, at)
         end = at + 8 + length
@@ -104,12 +116,12 @@ def _measure_png(data: bytes) -> tuple[int, int]:
         at = end + 4
     if kinds[0] != b"IHDR" or b"IDAT" not in kinds:
         raise ValueError("missing chunk")
-    return struct.unpack_from(">II", data, 16)
+    return struct.unpack_from(">II", data, 16)  # the start of the first chunk's data
 
 
 def _measure_jpeg(data: bytes) -> tuple[int, int]:
     """Skip the segments before the frame's. The markers of a scan and of the end must follow it."""
-    at = 2
+    at = 2  # after the marker that starts the image
     while True:
         escape, marker, length = struct.unpack_from(">BBH", data, at)
         if escape != 0xFF:
@@ -117,16 +129,17 @@ def _measure_jpeg(data: bytes) -> tuple[int, int]:
         if marker in _JPEG_FRAMES:
             break
         at += 1 if marker == 0xFF else 2 + length  # a marker may be padded with 0xFF
-    if b"\xff\xd9" not in data[data.index(b"\xff\xda", at) :]:
+    scan = data.index(_JPEG_START_OF_SCAN, at)
+    if _JPEG_END not in data[scan:]:
         raise ValueError("no end")
-    height, width = struct.unpack_from(">HH", data, at + 5)
+    height, width = struct.unpack_from(">HH", data, at + 5)  # after marker, length and precision
     return width, height
 
 
 def _measure_gif(data: bytes) -> tuple[int, int]:
-    if not data.rstrip(b"\0\r\n").endswith(b"\0;"):
+    if not data.rstrip(b"\0\r\n").endswith(b"\0;"):  # an empty block, and the trailer
         raise ValueError("no end")
-    return struct.unpack_from("<HH", data, 6)
+    return struct.unpack_from("<HH", data, 6)  # after the signature
 
 
 _FORMATS: dict[bytes, tuple[ImageFormat, Callable[[bytes], tuple[int, int]]]] = {

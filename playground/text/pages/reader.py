@@ -41,10 +41,11 @@ class _PageReader:
         self._findings = Findings()
 
     def read(self) -> PageText:
-        found: dict[str, Any] = {}
-        tokens = make_parser().parse("\n".join(self._rows), found)
-        self._check_definitions(tokens, found.get("references", {}))
-        for token in tokens:  # emphasis can nest more deeply than a tree can be built
+        environment: dict[str, Any] = {}  # the parser stores the definitions of links here
+        tokens = make_parser().parse("\n".join(self._rows), environment)
+        self._check_definitions(tokens, environment.get("references", {}))
+        # Emphasis can nest more deeply than a tree can be built, so inline tokens stay a flat list.
+        for token in tokens:
             token.meta["inline"] = token.children or []
             token.children = None
         blocks = [*self._read_children(SyntaxTreeNode(tokens), 0)]
@@ -99,6 +100,7 @@ class _PageReader:
                 number = max(int(item.info), number + 1)  # many write "1." before each item
                 head = head._replace(mark=f"{number}{item.markup}", number=number)
             blocks = [*self._read_children(item, depth + 1)]
+            # The item's first paragraph stands beside its mark.
             first = blocks[0] if blocks else None
             if isinstance(first, Paragraph) and not first.mark and first.form != "code":
                 head = head._replace(cells=first.cells)

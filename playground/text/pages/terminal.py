@@ -7,7 +7,7 @@ the page. A table for which there are too few columns is a list.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from itertools import groupby, zip_longest
+from itertools import zip_longest
 from urllib.parse import unquote
 
 from playground.text.blocks import (
@@ -16,6 +16,7 @@ from playground.text.blocks import (
     Paragraph,
     Table,
     convert_to_list,
+    group_by_link,
     split_tag,
 )
 from playground.text.columns import share_width
@@ -58,12 +59,16 @@ def read_for_terminal(text: str) -> list[Paragraph | Table]:
 
 
 def _underline_links(cells: Line) -> Line:
-    return tuple((text, f"{LINK_PREFIX}key" if split_tag(tag)[1] else tag) for text, tag in cells)
+    underlined = []
+    for text, tag in cells:
+        _, target = split_tag(tag)
+        underlined.append((text, f"{LINK_PREFIX}key" if target else tag))
+    return tuple(underlined)
 
 
 def _list_addresses(cells: Line) -> Iterator[str]:
     """Yield the text and the address of each link, unless they are the same."""
-    for target, link in groupby(cells, lambda cell: split_tag(cell[1])[1]):
+    for target, link in group_by_link(cells):
         text = plain_text(link)
         if target and make_visible(unquote(target)).removeprefix("mailto:") != text:
             yield f"{text}: {target}"
@@ -92,6 +97,7 @@ def format_page(text: str, columns: int) -> list[Line]:
 
 
 def _fit_columns(table: Table, columns: int) -> list[int] | None:
+    """Return the width of each column, or None if not even their longest words fit."""
     least = []
     wanted = []
     for column in zip(*table.rows, strict=True):

@@ -1,0 +1,55 @@
+"""Warns of mistakes in a user's protocol that raise no error, but make its results misleading."""
+
+from __future__ import annotations
+
+import inspect
+from contextlib import suppress
+from types import ModuleType
+from typing import TYPE_CHECKING
+
+from playground.catalog.idle_members import warn_of_redefined_functions
+from playground.catalog.injection import describe_foreign_base
+from playground.catalog.lost_messages import warn_of_lost_messages
+from playground.catalog.modules import list_classes, warn_at_line
+from playground.protocol import Role
+from playground.text.notation import fields_of
+from playground.text.value_types import types_in
+
+if TYPE_CHECKING:
+    from playground.catalog.protocol_file import ProtocolFile
+
+
+def warn_of_mistakes(protocol: ProtocolFile) -> None:
+    """Give every warning about the source of a user's protocol, however that was loaded."""
+    _warn_of_addresses(protocol)
+    warn_of_lost_messages(protocol.module, protocol.roles)
+    warn_of_redefined_functions(protocol.module, protocol.roles)
+
+
+def _warn_of_addresses(protocol: ProtocolFile) -> None:
+    """Warn if nodes or messages hold objects that print as memory addresses, which vary by run."""
+    try:
+        field_types = [kind for role in protocol.roles for kind in fields_of(role).values()]
+        kinds = list(types_in(*protocol.events.values(), *field_types))
+    except (NameError, TypeError, AttributeError):  # types that only a type checker understands
+        return
+    for kind in kinds:
+        is_own_class = isinstance(kind, type) and kind.__module__ == protocol.module.__name__
+        if is_own_class and kind.__repr__ is object.__repr__ and not kind.__subclasses__():
+            name = kind.__name__
+            line = 1
+            with suppress(OSError, TypeError):  # an imported module may have no source
+                line = inspect.getsourcelines(kind)[1]
+            problem = f"{name} does not print its contents, so runs can't be saved or repeated"
+            fix = f"make it a Record, as in class {name}(Record): term: int"
+            warn_at_line(protocol.module, f"{problem}; {fix}", protocol.name, line)
+
+
+def warn_of_foreign_strategies(module: ModuleType, honest: type[Role]) -> None:
+    """Warn if a module's Byzantine strategies extend a namesake of `honest`, and not that role."""
+    defined = (c for c in list_classes(module, object) if c.__module__ == module.__name__)
+    for strategy in defined:
+        if mismatch := describe_foreign_base(strategy, [honest]):
+            message = f"the strategies for {honest.__name__} are not used: {mismatch}"
+            warn_at_line(module, message, str(module.__file__), 1)
+            return

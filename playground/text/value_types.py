@@ -1,0 +1,78 @@
+"""Inspects the type annotations of a protocol's fields, and describes them for users."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from enum import Enum
+from fractions import Fraction
+from types import NoneType, UnionType
+from typing import Annotated, Any, Literal, Union, get_args, get_origin
+
+from playground.protocol import Event, Layers, Map, Signed
+from playground.protocol import Record as AnyRecord
+from playground.protocol.typed_values import fields_of
+from playground.values import names_of
+
+TYPE_NAMES = {
+    int: "an integer",
+    str: "a string",
+    bool: "true or false",
+    float: "a number",
+    Fraction: "a number, such as 10, 0.5 or 1/3",
+    Layers: "the name of a protocol",
+    Signed: "a signed value, as in Signed(A, p1)",
+    AnyRecord: "a record",
+}
+"""The descriptions of the types that have a fixed one."""
+
+
+def has_fields(kind: Any) -> bool:
+    """Check whether `kind` is an event class, another record class or a frozen dataclass."""
+    return isinstance(kind, type) and names_of(kind) is not None
+
+
+def classes_in(*kinds: Any) -> dict[str, type[Any]]:
+    """Return the record classes that may appear in values of these types, at any depth."""
+    return {kind.__name__: kind for kind in types_in(*kinds) if has_fields(kind)}
+
+
+def types_in(*kinds: Any) -> Iterator[Any]:
+    """Yield these types and all types nested in them, each once."""
+    known = list(kinds)
+    for kind in known:  # the list grows during the loop
+        yield kind
+        inner = [*get_args(kind), *(fields_of(kind).values() if has_fields(kind) else ())]
+        known += [part for part in inner if part not in known]
+
+
+def describe_type(kind: Any) -> str:
+    """Describe a type for users, as in "an integer" or "(an integer, a string)"."""
+    origin = get_origin(kind)
+    args = get_args(kind)
+    if origin is Signed:
+        return f"a signed value, as in Signed({describe_type(args[0])}(...), p1)"
+    if kind in (NoneType, None):
+        return "-"
+    if kind in TYPE_NAMES:
+        return TYPE_NAMES[kind]
+    if kind is Any:
+        return "any value"
+    if origin is Annotated:
+        return "a node" if "pid" in args[1:] else describe_type(args[0])
+    if origin is Literal:
+        return " or ".join(map(str, args))
+    if origin in (Union, UnionType):
+        return " or ".join(describe_type(a) for a in args)
+    if origin is tuple and args[-1:] == (Ellipsis,):
+        return f"a tuple (...) whose every entry is {describe_type(args[0])}"
+    if origin is tuple:
+        return f"({', '.join(map(describe_type, args))})"
+    if origin is frozenset:
+        return f"a set {{...}} whose every entry is {describe_type(args[0])}"
+    if origin is Map:
+        return f"a map {{{describe_type(args[0])}: {describe_type(args[1])}}}"
+    if isinstance(kind, type) and issubclass(kind, Enum):
+        return " or ".join(member.name for member in kind)
+    if has_fields(kind) and not issubclass(kind, Event):
+        return f"{kind.__name__}({', '.join(fields_of(kind))})"
+    return getattr(kind, "__name__", str(kind))
