@@ -14,5 +14,5 @@ def main() -> None:
         buffer_stdout()
         status = run(sys.argv[1:])
     except KeyboardInterrupt:  # during the imports, before run() can handle it
-        status = 130
+        status = 130  # EXIT_INTERRUPTED, whose module may not have been imported
     sys.exit(status)

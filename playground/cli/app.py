@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Container, Sequence
+from collections.abc import Container, Mapping, Sequence
 from functools import cache
 from importlib import import_module
 from typing import Annotated, Any
@@ -21,7 +21,7 @@ from playground.catalog.entries import KINDS
 from playground.cli import names
 from playground.cli.interrupts import report_exception, report_interrupt
 from playground.cli.opening import open_follower, open_screen
-from playground.cli.out import print_error, print_json, reserve_stdout
+from playground.cli.out import print_json, print_warning, reserve_stdout
 from playground.cli.resolving import is_recognised, join_name, resolve_arguments
 from playground.cli.table import (
     COMMAND_GROUPS,
@@ -52,18 +52,19 @@ class PlaygroundCommand(TyperCommand):
     """The behaviour that all commands share."""
 
     def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
-        if self.name in TAKE_NAMES and not ctx.resilient_parsing and len(args) > 1:
+        if ctx.resilient_parsing:  # during shell completion, which must not report mistakes
+            return super().parse_args(ctx, args)
+        if self.name in TAKE_NAMES and len(args) > 1:
             kinds = COMMANDS[self.name].accepts or KINDS
             args = join_name(args, kinds, several=self._first_argument.nargs != 1)
-        for warning in () if ctx.resilient_parsing else describe_repeats(self, ctx, args):
-            print_error(f"warning: {warning}", 0)
-        passed_on = len(args) - args.index("--") - 1 if "--" in args else 0
+        for warning in describe_repeats(self, ctx, args):
+            print_warning(warning)
+        after_dashes = len(args) - args.index("--") - 1 if "--" in args else 0
         rest = super().parse_args(ctx, args)
-        given = list(ctx.params.get("arguments") or ())
-        if ctx.params.get("bin_") and ctx.params["target"]:
-            given.insert(0, ctx.params["target"])
-        if len(given) > passed_on and not ctx.resilient_parsing:
-            raise BadInput(f"unexpected argument {given[0]!r}; a program's arguments follow --")
+        program_arguments = _list_program_arguments(ctx.params)
+        if len(program_arguments) > after_dashes:
+            stray = program_arguments[0]
+            raise BadInput(f"unexpected argument {stray!r}; a program's arguments follow --")
         return rest
 
     def invoke(self, ctx: Any) -> Any:
@@ -95,6 +96,14 @@ class PlaygroundCommand(TyperCommand):
 
     def format_options(self, ctx: Any, formatter: Any) -> None:
         _write_parameters(self, ctx, formatter)
+
+
+def _list_program_arguments(values: Mapping[str, Any]) -> list[str]:
+    """Return the words that `node` or `fuzz` would pass on to a program."""
+    arguments = list(values.get("arguments") or ())
+    if values.get("bin_") and values["target"]:  # --bin has already named the program
+        arguments.insert(0, values["target"])
+    return arguments
 
 
 def _write_parameters(command: Any, ctx: Any, formatter: Any) -> None:
@@ -146,18 +155,26 @@ class CommandGroup(TyperGroup):
     """A command group that also accepts a scenario or protocol name in place of a command."""
 
     def resolve_command(self, ctx: Any, args: list[str]) -> Any:
-        if args[0] in self.commands or args[0].startswith("-"):
+        word = args[0]
+        if word in self.commands or word.startswith("-"):
             return super().resolve_command(ctx, args)
-        if args[0] == "help":
-            of = " ".join(["playground", *args[1:2], "--help"])
-            raise BadInput(f"unknown command 'help'; try {of}")
-        if args[0] == "version":
+        if word == "help":
+            meant = " ".join(["playground", *args[1:2], "--help"])
+            raise BadInput(f"unknown command 'help'; try {meant}")
+        if word == "version":
             raise BadInput("unknown command 'version'; try playground --version")
-        near = nearest_name(args[0], [name for name, c in self.commands.items() if not c.hidden])
-        is_same = args[0].lower() in (near, f"{near}s")
-        if near and "/" not in args[0] and (is_same or not is_recognised(args[0])):
-            raise BadInput(f"unknown command {args[0]!r}; did you mean {near}?")
+        if command := self._find_mistyped_command(word):
+            raise BadInput(f"unknown command {word!r}; did you mean {command}?")
         return "open", self.commands["open"], args
+
+    def _find_mistyped_command(self, word: str) -> str | None:
+        """Return the command that a word resembles, unless it more likely names something."""
+        visible = [name for name, command in self.commands.items() if not command.hidden]
+        closest = nearest_name(word, visible)
+        if not closest or "/" in word:
+            return None
+        differs_in_form = word.lower() in (closest, f"{closest}s")  # only by case or a plural
+        return closest if differs_in_form or not is_recognised(word) else None
 
     def format_options(self, ctx: Any, formatter: Any) -> None:
         _write_section(formatter, "Start here", FIRST_STEPS)
@@ -212,7 +229,7 @@ def playground(
     menu. Without a terminal, the run is printed as plain text. Use --set for a protocol's sizes,
     options and known bugs: playground raft --set n=5. Each command has its own --help.
     """
-    ctx.obj = resume
+    ctx.obj = resume  # for the command `open`
     if ctx.invoked_subcommand:
         return 0
     if notes or follow:
@@ -237,9 +254,9 @@ def app(used: Container[str]) -> typer.Typer:
         command = _placeholder_command
         if name in used:
             command = getattr(import_module(f"playground.cli.{module}"), function)
-        opens = name == "open"
-        kind = OpenCommand if opens else PlaygroundCommand
-        made.command(name, cls=kind, short_help=entry.help, hidden=opens)(command)
+        is_default = name == "open"
+        kind = OpenCommand if is_default else PlaygroundCommand
+        made.command(name, cls=kind, short_help=entry.help, hidden=is_default)(command)
     return made
 
 
@@ -270,9 +287,10 @@ def main(arguments: list[str]) -> int:
 
 
 def _find_used_commands(arguments: list[str]) -> frozenset[str]:
+    """Return the commands that a command line may run, and that must therefore be imported."""
     if COMPLETION_VARIABLE in os.environ:
         # Typer would render the titles with Rich, which slows down every completion and wraps them.
-        sys.modules["rich"] = None  # type: ignore[assignment]
+        sys.modules["rich"] = None  # type: ignore[assignment]  # None makes its import fail
         return frozenset(COMMANDS)
     words = (argument for argument in arguments if not argument.startswith("-"))
     return frozenset({"open", next(words, "open")})

@@ -13,7 +13,14 @@ from playground.cli import names
 from playground.cli.compare import open_comparison
 from playground.cli.interrupts import PartialResult
 from playground.cli.options import JSON, argument
-from playground.cli.out import print_error, print_json, print_text, print_warning
+from playground.cli.out import (
+    EXIT_BAD_INPUT,
+    EXIT_OK,
+    print_error,
+    print_json,
+    print_text,
+    print_warning,
+)
 from playground.cli.play import open_playback
 from playground.cli.resolving import resolve_name
 from playground.consent import NotAllowed
@@ -47,7 +54,7 @@ def command(file: Files, as_json: JSON = False) -> int:
         raise PartialResult(sentence, _report(results)) from None
     if as_json:
         print_json(_report(results))
-    return 2 if any(result.errors for result in results) else 0
+    return EXIT_BAD_INPUT if any(result.errors for result in results) else EXIT_OK
 
 
 class _Checked(NamedTuple):
@@ -58,7 +65,7 @@ class _Checked(NamedTuple):
     names_checked: bool = True
     mask: Mask = Mask()
     lessons: tuple[_Checked, ...] | None = None  # of a course
-    undrawn: tuple[BadInput, ...] = ()
+    undrawn: tuple[BadInput, ...] = ()  # warnings of Markdown that will not be drawn
 
     @property
     def errors(self) -> list[BadInput]:
@@ -99,7 +106,7 @@ class _Checker:
         if path not in self._scripts:
             result = _check_script(name)
             undrawn = () if result.error else check_narration(script)
-            self._scripts[path] = result._replace(undrawn=(*undrawn,))
+            self._scripts[path] = result._replace(undrawn=tuple(undrawn))
         return self._scripts[path]._replace(file=name)
 
     def _check_course(self, name: str) -> _Checked:
@@ -107,7 +114,7 @@ class _Checker:
         from playground.teaching.undrawn import check_course
 
         file = course.parse(courses.find(name))
-        lessons: dict[object, _Checked] = {}
+        lessons: dict[Path | str, _Checked] = {}  # by file; a missing one by its name
         for place in file.places:
             try:
                 if (script := place.script) and script.resolve() not in lessons:
@@ -115,8 +122,12 @@ class _Checker:
             except BadInput as missing:
                 lessons.setdefault(place.part.play, _Checked(place.part.play, missing))
         names_checked = all(lesson.names_checked for lesson in lessons.values())
-        result = _Checked(name, names_checked=names_checked, lessons=(*lessons.values(),))
-        result = result._replace(undrawn=(*check_course(file),))
+        result = _Checked(
+            name,
+            names_checked=names_checked,
+            lessons=tuple(lessons.values()),
+            undrawn=tuple(check_course(file)),
+        )
         try:
             course.load(file.path)
         except BadInput as bad:
@@ -139,7 +150,7 @@ def _check_script(name: str) -> _Checked:
     try:
         try:
             mask = _validate(name)
-        except NotAllowed:
+        except NotAllowed:  # its protocol is a program
             names_checked = False
             _validate_syntax(name)
     except BadInput as bad:
@@ -156,12 +167,10 @@ def _print_result(result: _Checked, printed: set[str]) -> None:
     for error in map(str, result.errors):
         if error not in printed:
             printed.add(error)
-            print_error(error, 2)
+            print_error(error)
     lessons = result.lessons or ()
-    if broken := sum(lesson.error is not None for lesson in lessons):
-        print_error(
-            f"{result.file}: errors in {broken} of {format_count(len(lessons), 'lesson')}", 2
-        )
+    if broken := sum(1 for lesson in lessons if lesson.error is not None):
+        print_error(f"{result.file}: errors in {broken} of {format_count(len(lessons), 'lesson')}")
     if not result.errors:
         print_text(f"{result.file}: {_describe_success(result)}")
 
@@ -187,18 +196,21 @@ def _report_file(result: _Checked) -> dict[str, Any]:
         "file": result.file,
         "verdict": "fail" if error else "pass",
         "why": error.sentence if error else "",
-        "place": error.place._asdict() if error and error.place else None,
+        "place": _report_place(error) if error else None,
         "names_checked": result.names_checked,
         **result.mask.report(),
     }
     if result.warnings:
         row["undrawn"] = [
-            {"why": each.sentence, "place": each.place._asdict() if each.place else None}
-            for each in result.warnings
+            {"why": each.sentence, "place": _report_place(each)} for each in result.warnings
         ]
     if result.lessons is not None:
         row["lessons"] = [*map(_report_file, result.lessons)]
     return row
+
+
+def _report_place(error: BadInput) -> dict[str, Any] | None:
+    return error.place._asdict() if error.place else None
 
 
 def _validate(name: str) -> Mask:

@@ -10,7 +10,7 @@ from playground.catalog.parts import Until
 from playground.cli import names
 from playground.cli.interrupts import PartialResult
 from playground.cli.options import JSON, UntilOption, Verbose, argument, option
-from playground.cli.out import print_json, print_warning
+from playground.cli.out import EXIT_FAILED, EXIT_OK, print_json, print_warning
 from playground.cli.play import check_speed
 from playground.text.errors import BadInput
 
@@ -59,7 +59,7 @@ def command(
         return print_comparison(side_by_side, speed, until, verbose)
     found = comparison_json(script, side_by_side, until)
     print_json(found)
-    return int(found["verdict"] == "fail")
+    return EXIT_FAILED if found["verdict"] == "fail" else EXIT_OK
 
 
 def open_comparison(script: str, lanes: list[str] | None = None) -> SideBySide:
@@ -103,7 +103,8 @@ def comparison_json(
         for row in side_by_side.play(until):
             step = _row_json(row) | {"step": side_by_side.numbering.number(row.number)}
             if steps and steps[-1]["step"] == step["step"]:  # a further part of that step
-                step["expectations"][:0] = steps.pop()["expectations"]
+                earlier_part = steps.pop()
+                step["expectations"] = earlier_part["expectations"] + step["expectations"]
             steps.append(step)
         ended = side_by_side.end() if side_by_side.done == side_by_side.total else []
     except KeyboardInterrupt:

@@ -14,7 +14,7 @@ from playground.cli.narrate import (
     print_question,
     print_rules,
 )
-from playground.cli.out import print_table
+from playground.cli.out import EXIT_FAILED, EXIT_OK, print_table
 from playground.cli.styled_out import StyledPrinter
 from playground.cli.trace_text import pause
 from playground.session.playback.expectations import Expectation
@@ -88,6 +88,9 @@ class ComparisonPrinter:
     def _print_ending(
         self, tail: list[tuple[str, Expectation]], end: list[tuple[str, Expectation]]
     ) -> int:
+        """Report on the expectations and return the exit status. `tail` are those of the unprinted
+        steps, and `end` the final ones, each with the name of its lane.
+        """
         rows = self._lanes.rows
         out = self._out
         if listed := [(name, e) for name, e in (*tail, *end) if self._verbose or not e.ok]:
@@ -96,9 +99,10 @@ class ComparisonPrinter:
             print_expectation(out, expectation, self._verbose, name)
         for warning in self._lanes.warnings():
             out.print_sentence(add_full_stop(f"Warning: {warning}"), "warn")
-        compared = [e for _, e in (*(each for row in rows for each in row.expectations), *end)]
+        compared = [e for row in rows for _, e in row.expectations]
+        compared += [e for _, e in end]
         out.print_sentence(*count_expectations(compared))
-        return int(not all(e.ok for e in compared))
+        return EXIT_OK if all(e.ok for e in compared) else EXIT_FAILED
 
     def _print_row(self, row: ComparisonRow) -> None:
         step = self._lanes.comparison.step[row.number - 1]
@@ -130,17 +134,18 @@ class ComparisonPrinter:
         """Print each lane's name and facts; lanes with the very same facts are listed once."""
         blocks = {name: _list_facts(view) for name, view in row.views.items()}
         columns = min(max(map(width, blocks)), MAX_LANE_COLUMNS)
-        first = next(iter(blocks.values()))
-        if all(block == first for block in blocks.values()):
-            blocks = {"all": first}
-        for name, (facts, *sides) in blocks.items():
-            broken = row.views.get(name, next(iter(row.views.values()))).alarms
-            mark = (VIOLATION_MARK, "bad") if broken else " "
-            padding = " " * max(columns - width(name), 0)
-            margin = line(mark, " ", (make_visible(name), "name"), f"{padding}  ")
-            self._out.print_facts(margin, facts, columns + 4)
+        indent = columns + 4  # with the mark and the spaces around the name
+        first = next(iter(blocks))
+        are_alike = all(block == blocks[first] for block in blocks.values())
+        headings = {first: "all"} if are_alike else {name: name for name in blocks}
+        for name, heading in headings.items():
+            facts, *sides = blocks[name]
+            mark = (VIOLATION_MARK, "bad") if row.views[name].alarms else " "
+            padding = " " * max(columns - width(heading), 0)
+            margin = line(mark, " ", (make_visible(heading), "name"), f"{padding}  ")
+            self._out.print_facts(margin, facts, indent)
             for side in sides:
-                self._out.print_facts(line(" " * (columns + 4)), side, columns + 4)
+                self._out.print_facts(line(" " * indent), side, indent)
 
 
 def _list_facts(view: LaneSummary) -> list[list[Line]]:
@@ -169,8 +174,8 @@ def _describe_sides(partition_status: PartitionStatus, named: bool) -> Iterator[
         clients = (c for c in partition_status.clients if c.side == status.side)
         wrong = [c.who for c in clients if c.consistent is False]
         whom = f" ({join_words(wrong)})" if wrong and named else ""
-        cut = len(partition_status.sides) > 1
-        who = status.place if cut and not named else status.who
+        is_partitioned = len(partition_status.sides) > 1
+        who = status.place if is_partitioned and not named else status.who
         yield f"{who}: {status.verdict}{whom}"
 
 
@@ -178,13 +183,16 @@ def _print_phases(rows: list[ComparisonRow]) -> None:
     """Print availability and consistency before, during and after each partition, and whether the
     last reads agree.
     """
-    tables: dict[tuple[str, ...], list[list[str]]] = {}
-    for name in rows[0].views if rows else ():
+    if not rows:
+        return
+    tables: dict[tuple[str, ...], list[list[str]]] = {}  # lanes with the same phases share one
+    for name in rows[0].views:
         past = phases(row.views[name].partition_status for row in rows)
         if len(past) > 1:
+            labels = tuple(label for label, _ in past)
             cells = [f"{ANSWERS[s.available]}, {ANSWERS[s.consistent]}" for _, s in past]
             agreed = ANSWERS[rows[-1].views[name].partition_status.agreed]
-            tables.setdefault(tuple(n for n, _ in past), []).append([name, *cells, agreed])
+            tables.setdefault(labels, []).append([name, *cells, agreed])
     for labels, lanes in tables.items():
         print()
         print_table(["Available, consistent?", *labels, "last reads agree?"], lanes)

@@ -1,4 +1,8 @@
-"""Prints a counterexample: its trace, with one line for each fold, and then why it fails."""
+"""Prints a counterexample: its trace, and then why it fails.
+
+A *fold* is a series of steps that the fair schedule takes anyway. One command stands for it, so it
+takes one line. The other parts of a counterexample are ranges of steps, printed one by one.
+"""
 
 from __future__ import annotations
 
@@ -81,6 +85,7 @@ def _abridge(rows: list[TraceRow], indent: int) -> list[TraceRow]:
 
 
 def _stands_out(fact: Line) -> bool:
+    """Check whether a fact has the style of an output, a warning or a violation."""
     return any(tag in ("good", "warn", "bad") for _, tag in fact)
 
 
@@ -93,6 +98,7 @@ def _print_sentences(found: Counterexample) -> None:
 
 
 def _list_sentences(found: Counterexample) -> Iterator[tuple[str, str, str]]:
+    """Yield the number, the command and the narration of each step or fold."""
     commands = script_lines(found.session)
     for part in found.list_parts(unfold=True):
         if isinstance(part, range):

@@ -40,9 +40,9 @@ def _list_courses() -> None:
 
     files = {name: load(path) for name, path in courses.files().items()}
     weeks = enumerate(load(courses.find(courses.SEMESTER)).course.week, 1)
-    after = {name: f"week {number}" for number, week in weeks for name in week.deeper}
+    week_of = {name: f"week {number}" for number, week in weeks for name in week.deeper}
     rows = (
-        (name, str(file.minutes or "-"), after.get(name, ""), file.course.title)
+        (name, str(file.minutes or "-"), week_of.get(name, ""), file.course.title)
         for name, file in files.items()
     )
     print_table(("course", "minutes", "go deeper in", "title"), rows)

@@ -14,7 +14,10 @@ from playground.text.markdown import parse_paragraphs
 from playground.text.pages.terminal import format_table, read_for_terminal, replace_wide_tables
 from playground.text.styled_text import line, plain_text
 
+# The widths of the columns in an index and in a week's outline. A longer text shifts its own row.
 COMMAND_WIDTH = 46
+STAGE_WIDTH = 12
+NAME_WIDTH = 24
 
 
 def print_course(name: str, verbose: bool = False) -> int:
@@ -32,7 +35,8 @@ def print_course(name: str, verbose: bool = False) -> int:
     status = 0
     for number, part in enumerate(parts):
         print_text()
-        if part.week and part.week != (parts[number - 1].week if number else 0):
+        previous_week = parts[number - 1].week if number else 0
+        if part.week and part.week != previous_week:
             print_text(file.name_week(part.week), "bold")
             print_text()
         heading = f"Part {number + 1} of {len(parts)}, {format_count(part.minutes, 'minute')}"
@@ -40,7 +44,7 @@ def print_course(name: str, verbose: bool = False) -> int:
         print_text()
         _print_page(part.text)
         if part.play:
-            status |= _play(CoursePlace(file, number), verbose)
+            status = max(status, _play(CoursePlace(file, number), verbose))
     return status
 
 
@@ -51,9 +55,12 @@ def _print_week(file: CourseFile, week: int) -> None:
     _print_paragraphs(file.describe_week(week), indent=2)
     for place in file.list_week(week):
         name = place.script.stem if place.script else ""
-        print_text(f"{place.part.stage:12} {name:24} {place.title}", indent=2, hang=38)
+        margin = f"{place.part.stage:{STAGE_WIDTH}} {name:{NAME_WIDTH}} "
+        print_text(margin + place.title, indent=2, hang=STAGE_WIDTH + NAME_WIDTH + 2)
     if deeper := file.course.week[week - 1].deeper:
-        print_text(f"{'go deeper':12} {', '.join(deeper)}", indent=2, hang=13)
+        print_text(
+            f"{'go deeper':{STAGE_WIDTH}} {', '.join(deeper)}", indent=2, hang=STAGE_WIDTH + 1
+        )
 
 
 def _print_index(file: CourseFile) -> None:
@@ -92,8 +99,10 @@ def _print_page(text: str, indent: int = 0) -> None:
     for block in replace_wide_tables(read_for_terminal(text), columns):
         if isinstance(block, Table):
             printer = StyledPrinter()
-            for row in ((), *format_table(block, columns), ()):
+            print_text()
+            for row in format_table(block, columns):
                 printer.print_row(line(" " * indent, *row) if row else ())
+            print_text()
         else:
             margin = indent + LEVEL_COLUMNS * block.depth
             hang = len(block.mark) + 1 if block.mark else 0

@@ -19,7 +19,15 @@ from playground.cli import names
 from playground.cli.compare import comparison_json, open_comparison
 from playground.cli.export_names import advise_on_format, describe_misleading_name
 from playground.cli.options import UntilOption, argument, complete_among, option
-from playground.cli.out import is_terminal, print_error, print_text, print_warning
+from playground.cli.out import (
+    EXIT_FAILED,
+    EXIT_OK,
+    is_terminal,
+    print_error,
+    print_notice,
+    print_text,
+    print_warning,
+)
 from playground.cli.play import open_playback, scenario_json
 from playground.cli.table import DECK_FORMATS
 from playground.formats.export.recognition import is_export
@@ -149,7 +157,7 @@ def as_tla(wanted: ExportSubject) -> str:
     stem = (wanted.output or Path(wanted.name)).stem
     name = re.sub(r"\W", "_", stem, flags=re.ASCII)
     if wanted.output and name != stem:
-        print_error(f"TLA+ needs the file name to match the module; rename it to {name}.tla", 0)
+        print_notice(f"TLA+ needs the file name to match the module; rename it to {name}.tla")
     return as_tla(wanted.playback.session, name)
 
 
@@ -193,8 +201,8 @@ def export_deck(wanted: ExportSubject, to: str, force: bool) -> int:
     for warning in deck.warnings:
         print_warning(str(warning))
     for sentence in deck.unmet:
-        print_error(sentence, 1)
-    return int(bool(deck.unmet))
+        print_error(sentence, EXIT_FAILED)
+    return EXIT_FAILED if deck.unmet else EXIT_OK
 
 
 def _write_slides(pages: Sequence[Page], folder: Path, force: bool) -> None:
@@ -251,11 +259,11 @@ def export_text(wanted: ExportSubject, to: str, force: bool) -> int:
         if not is_terminal() and (reconfigure := getattr(sys.stdout, "reconfigure", None)):
             reconfigure(encoding="utf-8")  # these formats require UTF-8 in any locale
         print(written, end="")
-        return 0
+        return EXIT_OK
     if not force:
         refuse_overwrite(output, lambda old: old == written or is_export(old), "an earlier export")
     write_text(written, output, in_place=True)
-    return 0
+    return EXIT_OK
 
 
 def command(

@@ -16,7 +16,15 @@ from playground.cli import search_options as flags
 from playground.cli import search_shared as shared
 from playground.cli.names import complete_any_name
 from playground.cli.options import JSON, SetOptions, Verbose, argument, option
-from playground.cli.out import print_json, print_text
+from playground.cli.out import (
+    EXIT_BAD_INPUT,
+    EXIT_FAILED,
+    EXIT_INTERRUPTED,
+    EXIT_OK,
+    EXIT_UNDECIDED,
+    print_json,
+    print_text,
+)
 from playground.text.english import join_words
 from playground.text.errors import BadInput
 
@@ -29,8 +37,14 @@ DEFAULT_JOBS = 8
 
 DEFAULT_SECONDS = 20.0
 SECONDS_BEFORE_TIMED_RUN = 5.0
+"""The default time for the short random runs of a program, if a timed run follows them."""
 
-STATUS = {"bounded": 0, "violation": 1, "failed": 1, "inconclusive": 3}
+STATUS = {
+    "bounded": EXIT_OK,
+    "violation": EXIT_FAILED,
+    "failed": EXIT_FAILED,
+    "inconclusive": EXIT_UNDECIDED,
+}
 
 Target = Annotated[
     str,
@@ -113,43 +127,69 @@ def command(
         bin_, time_limit, rate, concurrency, latency, availability, topology, nemesis,
         consistency_models,
     )  # fmt: skip
-    words = [*filter(None, [bin_, target]), *(arguments or ())]
-    load = None
+    words = _join_target(bin_, target, arguments)
+    sets = set_ or []
+    timed_run = None
     is_save_given = save is not None
-    if not words:
-        raise BadInput("missing argument 'SCENARIO|PROTOCOL'; try playground fuzz --help")
-    if workload or nodes is not None or given != maelstrom.MaelstromOptions():
+    is_program = bool(workload) or nodes is not None or given != maelstrom.MaelstromOptions()
+    if is_program:
         save = save or Path(f"{Path(words[0]).resolve().stem}_failure.toml")
-        target, set_, load = _resolve_program(words, workload, nodes, set_ or [], given, time)
+        target, sets, timed_run = _resolve_program(words, workload, nodes, sets, given, time)
     elif arguments:
         raise BadInput(f"only a program takes arguments such as {arguments[0]!r}; add --workload")
+
     if time is None:
-        time = SECONDS_BEFORE_TIMED_RUN if load else DEFAULT_SECONDS
+        time = SECONDS_BEFORE_TIMED_RUN if timed_run else DEFAULT_SECONDS
     shared.check_options(time, save, force)
-    if jobs and cluster:
-        raise BadInput("a cluster uses all its workers; leave out --jobs or --cluster")
-    jobs = jobs or min(_count_cores(), DEFAULT_JOBS)
+    jobs = _choose_jobs(jobs, cluster)
+
     try:
         with shared.progress_line(str) as progress, redirect_stdout(sys.stderr):
             session, asked, spent = shared.starting_point(
-                target, set_ or [], ask or [], until, "", Bounds(seconds=time)
+                target, sets, ask or [], until, auth="", bounds=Bounds(seconds=time)
             )
             budget = Budget(max(0.0, time - spent), steps or inf, jobs, cluster)
             scope = Scope(asks=asked, vary=not ask, properties=tuple(property_ or ()), seed=seed)
-            result = fuzz(session, scope, budget, progress, load)
+            result = fuzz(session, scope, budget, progress, timed_run)
     except FailingRun as failing:
         return shared.print_exception(failing, save, verbose, as_json)
-    saved = not result.violation or shared.try_saving(result.save, save)
-    shared.warn_if_unsaved(save, force, bool(result.violation or not is_save_given))
+
+    has_violation = bool(result.violation)
+    saving_failed = has_violation and not shared.try_saving(result.save, save)
+    # A program's default file gets no warning, since the user has not asked for it.
+    shared.warn_if_unsaved(save, force, has_run=has_violation or not is_save_given)
     if as_json:
         print_json(result.report())
     else:
-        _print_result(result, save if saved else None, verbose)
-        shared.print_given(session, not result.violation)
+        _print_result(result, None if saving_failed else save, verbose)
+        shared.print_given(session, is_clean=not has_violation)
         shared.print_mask(session, target)
+    return _choose_status(result, saving_failed)
+
+
+def _join_target(bin_: str, target: str, arguments: list[str] | None) -> list[str]:
+    """Return the name of what to fuzz, followed by a program's arguments. Raises BadInput.
+
+    After --bin, the word that Typer takes for the target is the program's first argument.
+    """
+    words = [word for word in (bin_, target) if word] + list(arguments or ())
+    if not words:
+        raise BadInput("missing argument 'SCENARIO|PROTOCOL'; try playground fuzz --help")
+    return words
+
+
+def _choose_jobs(jobs: int | None, cluster: str) -> int:
+    if jobs and cluster:
+        raise BadInput("a cluster uses all its workers; leave out --jobs or --cluster")
+    return jobs or min(_count_cores(), DEFAULT_JOBS)
+
+
+def _choose_status(result: FuzzResult, saving_failed: bool) -> int:
     if result.stopped == "interrupt":
-        return 130
-    return STATUS[result.verdict] if saved and result.stopped != "cluster" else 2
+        return EXIT_INTERRUPTED
+    if saving_failed or result.stopped == "cluster":
+        return EXIT_BAD_INPUT
+    return STATUS[result.verdict]
 
 
 def _resolve_program(
@@ -162,16 +202,23 @@ def _resolve_program(
 ) -> tuple[str, list[str], Load | None]:
     """Return the protocol name, the settings and the timed run of a program with its arguments."""
     settings = parse_settings(sets)
-    if given.bin and nodes is None and "nodes" not in settings:
-        nodes = maelstrom.DEFAULT_NODES
-    count = settings.get("nodes", node.DEFAULT_NODES) if nodes is None else nodes
-    count = count if isinstance(count, int) else node.DEFAULT_NODES  # setup() refuses any other
-    if given.bin and not given.nemesis and "loss" not in settings:
-        sets = [*sets, "loss=false"]
-    workload, sets = given.select_workload(workload), [*given.list_settings(count), *sets]
-    name, sets = node.resolve_program(words[0], workload, nodes, sets, words[1:])
-    seconds = time or (None if given.bin else DEFAULT_SECONDS)  # --time 0 only skips the short runs
-    return name, sets, given.make_load(count, seconds) if given.wants_timed_run else None
+    if given.bin:  # Maelstrom's defaults apply
+        if nodes is None and "nodes" not in settings:
+            nodes = maelstrom.DEFAULT_NODES
+        if not given.nemesis and "loss" not in settings:
+            sets = [*sets, "loss=false"]
+    node_count = settings.get("nodes") if nodes is None else nodes
+    if not isinstance(node_count, int):  # it is missing, or setup() will refuse it
+        node_count = node.DEFAULT_NODES
+    workload = given.select_workload(workload)
+    sets = [*given.list_settings(node_count), *sets]
+    program, *arguments = words
+    name, sets = node.resolve_program(program, workload, nodes, sets, arguments)
+    if not given.wants_timed_run:
+        return name, sets, None
+    default_seconds = None if given.bin else DEFAULT_SECONDS
+    seconds = time or default_seconds  # --time 0 only skips the short runs
+    return name, sets, given.make_load(node_count, seconds)
 
 
 def _count_cores() -> int:
@@ -201,12 +248,13 @@ def _print_result(result: FuzzResult, save: Path | None, verbose: bool) -> None:
     for hint in found.hints():
         print_text(hint, hang=2)
     if found.is_shown:
-        how = f", {'' if found.minimal else 'partly '}shrunk and confirmed by replay"
-        with redirect_stdout(sys.stderr):
+        heading = "Counterexample"
+        if not found.doubt:
+            shrunk = "shrunk" if found.minimal else "partly shrunk"
+            heading += f", {shrunk} and confirmed by replay"
+        with redirect_stdout(sys.stderr):  # the handlers run again, and may print
             run = found.counterexample
-        print_counterexample(
-            "Counterexample" if found.doubt else f"Counterexample{how}", run, verbose
-        )
+        print_counterexample(heading, run, verbose)
     elif found.timeline:
         print_text()
         print_text("The faults and operations of the run that failed:", "bold")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 import os
 import sys
+from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
@@ -14,12 +15,22 @@ import typer
 from playground.cli import names
 from playground.cli.interrupts import PartialResult
 from playground.cli.options import JSON, argument, option
-from playground.cli.out import print_error, print_json, print_table, result_stream
+from playground.cli.out import (
+    EXIT_BAD_INPUT,
+    EXIT_FAILED,
+    EXIT_OK,
+    print_error,
+    print_json,
+    print_table,
+    print_warning,
+    result_stream,
+)
 from playground.text.english import format_count
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
     from playground.teaching.grading.rows import Row
+    from playground.teaching.grading.submissions import Submission
 
 Files = Annotated[
     list[str] | None,
@@ -57,41 +68,63 @@ def command(
 
     Exits with 0 if all are solved, with 1 if any is not, and with 2 on bad input.
     """
-    from playground.teaching.grading import grader, rows
+    from playground.teaching.grading import grader
     from playground.teaching.grading.submissions import collect
     from playground.teaching.grading.worker import JobLimits
 
+    _check_options(as_json, as_csv, time)
+    challenges = [name for name in challenge or () if name]
+    if not (file or challenges):
+        raise BadInput("missing argument 'FILE...'; try playground grade --help")
+
+    submissions, skipped = collect(file or [], ignore=_is_output)
+    limits = JobLimits(time, steps, memory * 1e6)
+    warnings: list[str] = []
+    rows = grader.grade(submissions, challenges, limits, warnings.append)
+    if not as_csv and _is_one_unreadable_file(rows, submissions):
+        print_error(rows[0].why)
+        if not as_json:
+            return EXIT_BAD_INPUT
+    if not challenges:
+        warnings += grader.warnings(rows)
+    if skipped:
+        others = format_count(len(skipped), "other file")
+        warnings.append(f"skipped {others} next to the solutions, such as {skipped[0]}")
+    return _print_report(rows, warnings, as_json, as_csv)
+
+
+def _check_options(as_json: bool, as_csv: bool, time: float) -> None:
     if as_json and as_csv:
         raise BadInput("--json and --csv can't be combined; choose one")
     if math.isnan(time):
         raise BadInput("--time should be a number of seconds, not nan")
-    chosen = [name for name in challenge or () if name]
-    if not (file or chosen):
-        raise BadInput("missing argument 'FILE...'; try playground grade --help")
-    submissions, skipped = collect(file or [], ignore=_is_output)
-    warnings: list[str] = []
-    found = grader.grade(submissions, chosen, JobLimits(time, steps, memory * 1e6), warnings.append)
-    unreadable = any(row.kind == "unreadable" for row in found)
-    if unreadable and len(found) == 1 and all(s.explicit for s in submissions) and not as_csv:
-        print_error(found[0].why, 2)
-        if not as_json:
-            return 2
-    warnings += [] if chosen else grader.warnings(found)
-    if skipped:
-        others = format_count(len(skipped), "other file")
-        warnings.append(f"skipped {others} next to the solutions, such as {skipped[0]}")
-    graded = [row for row in found if not row.is_skipped]
-    solved = all(row.solved for row in graded)
+
+
+def _is_one_unreadable_file(rows: list[Row], submissions: Sequence[Submission]) -> bool:
+    """Check whether the only file, named by the user, is unreadable. That needs no table."""
+    if len(rows) != 1 or rows[0].kind != "unreadable":
+        return False
+    return all(submission.explicit for submission in submissions)
+
+
+def _print_report(rows: list[Row], warnings: list[str], as_json: bool, as_csv: bool) -> int:
+    """Print the grades and return the exit status. Raises PartialResult after Ctrl-C."""
+    from playground.teaching.grading import rows as row_formats
+
     if as_csv:
-        sys.stdout.buffer.write(rows.as_csv(found))
+        sys.stdout.buffer.write(row_formats.as_csv(rows))
     elif not as_json:
-        _print_rows(found)
+        _print_rows(rows)
     for warning in warnings:
-        print_error(f"warning: {warning}", 0)
-    results = [rows.as_json(row) for row in found]
-    report = {"verdict": "pass" if solved else "fail", "results": results, "warnings": warnings}
-    if len(graded) < len(found):
-        files = format_count(len(found), "file")
+        print_warning(warning)
+    graded = [row for row in rows if not row.is_skipped]
+    report = {
+        "verdict": "pass" if all(row.solved for row in graded) else "fail",
+        "results": [row_formats.as_json(row) for row in rows],
+        "warnings": warnings,
+    }
+    if len(graded) < len(rows):
+        files = format_count(len(rows), "file")
         raise PartialResult(f"Interrupted after {len(graded)} of {files}.", report)
     if as_json:
         print_json(report)
@@ -100,8 +133,8 @@ def command(
 
 def _choose_status(rows: list[Row]) -> int:
     if any(row.kind in ("unreadable", "ungraded") for row in rows):
-        return 2
-    return 0 if all(row.solved for row in rows) else 1
+        return EXIT_BAD_INPUT
+    return EXIT_OK if all(row.solved for row in rows) else EXIT_FAILED
 
 
 def _is_output(path: Path) -> bool:

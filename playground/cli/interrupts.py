@@ -18,7 +18,8 @@ def report_interrupt(interrupt: KeyboardInterrupt) -> dict[str, Any]:
     """Return the JSON of an interrupted command. A failure stands, but a pass is not certain."""
     found = interrupt.report if isinstance(interrupt, PartialResult) else {}
     verdict = found.get("verdict", "pass")
-    verdict = "interrupted" if verdict == "pass" else verdict
+    if verdict == "pass":
+        verdict = "interrupted"
     return {**found, "verdict": verdict, "stopped": "interrupt"}
 
 

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 from pathlib import Path
-from time import perf_counter
 from typing import Annotated
 
 import typer
 
 from playground.cli.interrupts import PartialResult
 from playground.cli.options import JSON, argument, complete_among, option
-from playground.cli.out import print_json
+from playground.cli.out import EXIT_FAILED, EXIT_OK, EXIT_UNDECIDED, print_json
 from playground.text.errors import BadInput, describe_unknown
 
 MODELS = (
@@ -39,7 +38,8 @@ GUARANTEES = (
     "safe",
     "convergent",
 )
-EXIT_STATUS = {True: 0, False: 1, None: 3}
+EXIT_STATUS = {True: EXIT_OK, False: EXIT_FAILED, None: EXIT_UNDECIDED}
+"""The status by whether the guarantee holds."""
 
 
 def complete_file(incomplete: str) -> list[str]:
@@ -115,15 +115,11 @@ def command(
     linearizable, with 1 if not, with 2 on an invalid file, and with 3 if a limit is reached.
     """
     from playground.cli.lincheck_json import report
+    from playground.cli.lincheck_recording import check_recording
     from playground.cli.lincheck_text import print_result
     from playground.formats.jepsen.decoding import open_source
-    from playground.formats.jepsen.hints import find_hints
     from playground.formats.jepsen.loading import load
     from playground.formats.timeline.reading import is_timeline, read_timeline
-    from playground.protocol.consistency.errors import BadHistory
-    from playground.protocol.consistency.guarantees import check_guarantee
-    from playground.protocol.consistency.history import CheckResult
-    from playground.protocol.consistency.linear import InterruptedRefutation
 
     if not time > 0:  # also rejects nan
         raise BadInput("--time needs a number of seconds above 0")
@@ -134,28 +130,14 @@ def command(
         from playground.cli.lincheck_timeline import check_timeline
 
         timeline = read_timeline(source, model, init)
-        return EXIT_STATUS[check_timeline(timeline, guarantee, time, model is None, as_json)]
+        holds = check_timeline(timeline, guarantee, time, guessed=model is None, as_json=as_json)
+        return EXIT_STATUS[holds]
     recording = load(source, model, init, porcupine, strict)
-    result = CheckResult(None, "the check was interrupted")
-    notes = []
-    began = perf_counter()
-    seconds = 0.0
-    interrupted = False
-    try:
-        result = check_guarantee(guarantee, recording.operations, recording.obj, time)
-        seconds = perf_counter() - began
-        notes = find_hints(recording, result, max(time - seconds, 0.1))
-    except BadHistory as bad:
-        raise BadInput(f"{file}: {bad}") from None
-    except KeyboardInterrupt as interrupt:
-        interrupted, seconds = True, seconds or perf_counter() - began
-        if isinstance(interrupt, InterruptedRefutation) and guarantee == "linearizable":
-            result = result if result.holds is False else interrupt.result
-    found = (str(file), recording, guarantee, result, seconds, notes)
+    checked = check_recording(str(file), recording, guarantee, time)
     if not as_json:
-        print_result(*found)
-    if interrupted:
-        raise PartialResult("", report(*found))
+        print_result(checked)
+    if checked.is_interrupted:
+        raise PartialResult("", report(checked))
     if as_json:
-        print_json(report(*found))
-    return EXIT_STATUS[result.holds]
+        print_json(report(checked))
+    return EXIT_STATUS[checked.result.holds]

@@ -4,29 +4,25 @@ from __future__ import annotations
 
 from typing import Any
 
+from playground.cli.lincheck_recording import CheckedRecording
 from playground.formats.jepsen.edn import Keyword, Symbol
 from playground.formats.jepsen.loading import Recording
-from playground.protocol.consistency.history import UNKNOWN, CheckResult, Operation
+from playground.protocol.consistency.history import UNKNOWN, Operation
 from playground.protocol.consistency.linear import LinearizabilityResult
 from playground.values import Map, text
 
 
-def report(
-    name: str,
-    recording: Recording,
-    guarantee: str,
-    result: CheckResult,
-    seconds: float,
-    hints: list[str],
-) -> dict[str, Any]:
-    linear = (
-        result
-        if isinstance(result, LinearizabilityResult)
-        else LinearizabilityResult(None, prefix=result.operations)
-    )
+def report(checked: CheckedRecording) -> dict[str, Any]:
+    recording = checked.recording
+    guarantee = checked.guarantee
+    result = checked.result
+    if isinstance(result, LinearizabilityResult):
+        linear = result
+    else:  # the other guarantees have the same keys, most of them empty
+        linear = LinearizabilityResult(None, prefix=result.operations)
     verdict = {True: guarantee, False: f"not {guarantee}", None: "unknown"}
     return {
-        "file": name,
+        "file": checked.file,
         "model": recording.model,
         "guessed": recording.guessed,
         "notation": recording.notation,
@@ -37,13 +33,13 @@ def report(
         "skipped": list(recording.skipped),
         "unchecked_reads": len(recording.unchecked),
         "ordered_by": recording.order,
-        "seconds": round(seconds, 6),
+        "seconds": round(checked.seconds, 6),
         "configurations": linear.tried,
         "clash": result.clash or None,
         "possible": [edn_to_json(state) for state in linear.possible],
-        "shortest": None if linear.holds is not False else linear.shortest,
+        "shortest": linear.shortest if linear.holds is False else None,
         "prefix": [operation_json(op, recording) for op in linear.prefix] or None,
-        "hints": hints,
+        "hints": checked.hints,
         "order": [operation_json(op, recording) for op in linear.order] if linear.holds else None,
     }
 

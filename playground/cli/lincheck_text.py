@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from playground.cli.lincheck_json import edn_to_json
+from playground.cli.lincheck_recording import CheckedRecording
 from playground.cli.out import escape_controls, print_text
 from playground.formats.jepsen.loading import Recording
 from playground.protocol.consistency.guarantees import GUARANTEES
@@ -15,27 +16,22 @@ MAX_DRAWN_OPERATIONS = 24
 """The maximum number of operations to draw. The JSON output has all of them."""
 
 
-def print_result(
-    name: str,
-    recording: Recording,
-    guarantee: str,
-    result: CheckResult,
-    seconds: float,
-    hints: list[str],
-) -> None:
-    _print_header(name, recording)
-    meaning = GUARANTEES[guarantee].meaning
+def print_result(checked: CheckedRecording) -> None:
+    recording = checked.recording
+    result = checked.result
+    _print_header(checked.file, recording)
+    meaning = GUARANTEES[checked.guarantee].meaning
     if result.holds is None:
-        late = f"there was {result.clash}; allow more with --time S"
-        print_text(f"Unknown: {late if result.exhausted else result.clash}.", "warn")
+        out_of_time = f"there was {result.clash}; allow more with --time S"
+        print_text(f"Unknown: {out_of_time if result.exhausted else result.clash}.", "warn")
     elif result.holds:
-        print_text(f"{capitalise(meaning)} ({seconds:.2f} seconds).", "good")
+        print_text(f"{capitalise(meaning)} ({checked.seconds:.2f} seconds).", "good")
     else:
-        print_text(f"Not {meaning} ({seconds:.2f} seconds).", "bad")
+        print_text(f"Not {meaning} ({checked.seconds:.2f} seconds).", "bad")
         print_text(f"{capitalise(result.clash)}.")
         if isinstance(result, LinearizabilityResult):
-            _describe_prefix(recording, result)
-    for hint in hints:
+            _print_prefix(recording, result)
+    for hint in checked.hints:
         print_text(hint, "warn")
     if result.holds is False:
         _draw(recording, result)
@@ -64,14 +60,15 @@ def _draw(recording: Recording, result: CheckResult) -> None:
         return
     print_text()
     print_text("Each operation takes effect between its [ and ]; > marks a pending operation.")
-    near = select_operations(operations, MAX_DRAWN_OPERATIONS)
-    for row in draw_operations(near, recording.lines.__getitem__, operations[-1]):
+    drawn = select_operations(operations, MAX_DRAWN_OPERATIONS)
+    for row in draw_operations(drawn, recording.lines.__getitem__, operations[-1]):
         print(escape_controls(row))
-    if hidden := len(operations) - len(near):
+    if hidden := len(operations) - len(drawn):
         print_text(f"Not drawn: {format_count(hidden, 'earlier or concurrent operation')}.")
 
 
-def _describe_prefix(recording: Recording, result: LinearizabilityResult) -> None:
+def _print_prefix(recording: Recording, result: LinearizabilityResult) -> None:
+    """Print up to where the history must be read to see that it is not linearizable."""
     clash = result.prefix[-1]
     line = recording.lines[clash.responded or 0]
     about = f" on {edn_to_json(clash.key)}" if clash.key is not None else ""

@@ -57,8 +57,9 @@ def _print_timeline(timeline: Timeline, guessed: bool) -> None:
     print_text(f"{file}: {operations} of {clients}; the model is {timeline.model}{inferred}.")
     print_text()
     width = terminal_width()
-    for line in draw_timeline(timeline, width and width - 2):
-        print(escape_controls(f"  {line}"))
+    margin = "  "
+    for line in draw_timeline(timeline, width - len(margin) if width else width):
+        print(escape_controls(margin + line))
     print_text()
 
 
@@ -83,28 +84,34 @@ def _print_answer(timeline: Timeline, guarantee: str, answer: Answer) -> None:
 
 
 def _print_results(timeline: Timeline, meaning: str, verdict: Verdict) -> None:
+    """Print the results that each ? can have, and which of them are possible together."""
     is_single = len(timeline.asked) == 1
-    condition = "? is one of these results" if is_single else "the ? have these results"
-    print_text(
-        f"{capitalise(meaning)} {'exactly' if is_single else 'only'} if {condition}.", "good"
-    )
+    if is_single:
+        print_text(f"{capitalise(meaning)} exactly if ? is one of these results.", "good")
+    else:
+        print_text(f"{capitalise(meaning)} only if the ? have these results.", "good")
     separate = [verdict.list_results(index) for index in range(len(timeline.asked))]
     for bar, results in zip(timeline.asked, separate, strict=True):
         print_text(f"{locate_bar(bar)} can return: {_list_values(results)}", hang=2)
     count = len(verdict.outcomes)
     combinations = prod(map(len, separate))
     if not is_single:
-        print_text(
-            "Each list is for one ? alone, and every combination of them is possible."
-            if count == combinations
-            else f"Each list is for one ? alone. Together, only {count:,} of their "
-            f"{combinations:,} combinations {'is' if count == 1 else 'are'} possible."
-        )
+        print_text(_describe_combinations(count, combinations))
     if count <= MAX_PRINTED_ORDERS:
         _print_orders(timeline, verdict)
     elif count < combinations:
         joint = (f"({_list_values(results)})" for results in verdict.outcomes)
         print_text(" ".join(joint), indent=2)
+
+
+def _describe_combinations(possible: int, total: int) -> str:
+    if possible == total:
+        return "Each list is for one ? alone, and every combination of them is possible."
+    verb = "is" if possible == 1 else "are"
+    return (
+        f"Each list is for one ? alone. Together, only {possible:,} of their {total:,} "
+        f"combinations {verb} possible."
+    )
 
 
 def _print_orders(timeline: Timeline, verdict: Verdict) -> None:

@@ -19,7 +19,7 @@ def report(
     verdict = answer.verdict
     encoder = _Encoder(timeline, guarantee)
     explanation = " ".join(describe_conflict(timeline, guarantee, answer))
-    order = verdict.outcomes.get(())
+    order = verdict.outcomes.get(())  # the key holds the result of each ?, so this is without any
     return {
         "file": timeline.bars[0].place.file,
         "model": timeline.model,
@@ -65,7 +65,7 @@ class _Encoder:
             return [self.encode_value(part) for part in value]
         if not isinstance(value, str) or self.timeline.model == "kv":
             return None if value is UNKNOWN else value
-        if re.fullmatch(r"0|-?[1-9][0-9]{0,14}", value):
+        if re.fullmatch(r"0|-?[1-9][0-9]{0,14}", value):  # up to 15 digits are exact in a double
             return int(value)
         return None if value == NOTHING else value
 

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import Annotated
+from typing import Annotated, NamedTuple
 
 import typer
 
 from playground.catalog import entries, not_included, resolver
 from playground.catalog.entries import Entry
 from playground.cli.options import JSON, argument
-from playground.cli.out import print_error, print_json, print_text
+from playground.cli.out import print_json, print_notice, print_text
 from playground.text.english import format_count
 from playground.text.errors import BadInput
 
@@ -21,6 +21,14 @@ All = Annotated[bool, typer.Option("--all", help="Show every lesson under its pr
 
 SECTIONS = ("protocols", "scenarios", "comparisons", "courses", "challenges")
 """The keys of the JSON object."""
+
+INDENT = 2
+
+
+class _Row(NamedTuple):
+    entry: Entry
+    indent: int = 0
+    remark: str = ""
 
 
 def command(words: Filter = None, unfold: All = False, as_json: JSON = False) -> None:
@@ -38,19 +46,25 @@ def command(words: Filter = None, unfold: All = False, as_json: JSON = False) ->
     if not found:
         raise BadInput(_describe_miss(query, installed))
     if caveat := _describe_caveat(query, installed):
-        print_error(caveat, 0)
-    rows = [*_arrange(found, installed, unfold or bool(query))]
-    width = max(indent + len(entry.name) for entry, indent, _ in rows)
-    family = ""
-    for entry, indent, remark in rows:
-        if not query and entry.family != family:
-            print_text(family := entry.family, "bold")
-        text = f"{entry.name.ljust(width - indent)}  {entry.headline}{remark}"
-        style = "bold" if query and entry.kind == "protocol" else ""
-        print_text(text, style, indent + (0 if query else 2), hang=width - indent + 2)
+        print_notice(caveat)
+    _print_rows([*_arrange(found, installed, unfold or bool(query))], by_family=not query)
     if not query and not unfold:
         print_text()
         print_text("playground list FILTER shows lessons, as in playground list paxos.", "dim")
+
+
+def _print_rows(rows: list[_Row], by_family: bool) -> None:
+    """Print names and titles in two columns: under their families, or with protocols in bold."""
+    name_width = max(row.indent + len(row.entry.name) for row in rows)
+    margin = INDENT if by_family else 0
+    family = ""
+    for entry, indent, remark in rows:
+        if by_family and entry.family != family:
+            family = entry.family
+            print_text(family, "bold")
+        name = f"{entry.name.ljust(name_width - indent)}  "
+        style = "bold" if entry.kind == "protocol" and not by_family else ""
+        print_text(f"{name}{entry.headline}{remark}", style, margin + indent, hang=len(name))
 
 
 def _select(installed: list[Entry], query: str) -> list[Entry]:
@@ -65,8 +79,8 @@ def _select(installed: list[Entry], query: str) -> list[Entry]:
 def _describe_miss(query: str, installed: list[Entry]) -> str:
     if lacking := not_included.find_mention(query):
         return lacking.describe()
-    near = resolver.suggest(query, installed)
-    hint = f"did you mean {near}?" if near else "playground list --all shows everything"
+    closest = resolver.suggest(query, installed)
+    hint = f"did you mean {closest}?" if closest else "playground list --all shows everything"
     return f"nothing fits {query!r}; {hint}"
 
 
@@ -81,25 +95,28 @@ def _describe_caveat(query: str, installed: list[Entry]) -> str:
     return f"nothing is called {query!r}; these entries have similar words"
 
 
-def _arrange(
-    found: Sequence[Entry], installed: Sequence[Entry], unfold: bool
-) -> Iterator[tuple[Entry, int, str]]:
-    """Yield each entry with its indentation and a remark. Lessons follow their protocol or are
-    counted. Among the matches of a filter, a protocol ranks as high as its best lesson.
-    """
+def _arrange(found: Sequence[Entry], installed: Sequence[Entry], unfold: bool) -> Iterator[_Row]:
+    """Yield a row for each entry. Lessons follow their protocol, or are only counted."""
     protocols = {entry.name: entry for entry in installed if entry.kind == "protocol"}
     lessons = entries.group_lessons([*protocols.values(), *found])
-    above = {lesson: protocols[name] for name, own in lessons.items() for lesson in own}
-    filtered = len(found) < len(installed)
-    tops = (above.get(entry, entry) for entry in found if filtered or entry not in above)
-    for entry in dict.fromkeys(tops):
+    protocol_of = {lesson: protocols[name] for name, own in lessons.items() for lesson in own}
+    is_filtered = len(found) < len(installed)
+    if is_filtered:  # a protocol ranks as high as its best lesson
+        top_level = [protocol_of.get(entry, entry) for entry in found]
+    else:
+        top_level = [entry for entry in found if entry not in protocol_of]
+    for entry in dict.fromkeys(top_level):
         own = lessons.get(entry.name, [])
-        yield entry, 0, f" ({format_count(len(own), 'lesson')})" if own and not unfold else ""
-        yield from ((lesson, 2, "") for lesson in own if unfold)
+        if unfold or not own:
+            yield _Row(entry)
+            yield from (_Row(lesson, INDENT) for lesson in own)
+        else:
+            yield _Row(entry, remark=f" ({format_count(len(own), 'lesson')})")
 
 
 def _report(found: Sequence[Entry]) -> dict[str, list[dict[str, str]]]:
     report: dict[str, list[dict[str, str]]] = {section: [] for section in SECTIONS}
+    # Courses keep their teaching order, and the other entries are sorted by name.
     for entry in sorted(found, key=lambda entry: "" if entry.kind == "course" else entry.name):
         family = entry.name.split("/")[0]
         row = {"name": entry.name, "family": family, "title": entry.headline}

@@ -19,6 +19,7 @@ DEFAULT_NODES = 5
 
 MAX_REQUESTS = 200_000
 MAX_SECONDS = 3_600
+"""The limits of a timed run, which bound the history that has to be kept and checked."""
 
 
 Bin = Annotated[
@@ -89,6 +90,7 @@ class MaelstromOptions:
             raise BadInput(str(error)) from None
 
     def list_settings(self, nodes: int) -> list[str]:
+        """Return the options as settings of the program's set-up, such as "loss=true"."""
         if self.nemesis and set(map(str.strip, self.nemesis.split(","))) != {"partition"}:
             raise BadInput(f"the only --nemesis is partition, not {self.nemesis!r}")
         settings = [f"topology={self.topology}"] if self.topology else []
@@ -99,7 +101,7 @@ class MaelstromOptions:
         return settings
 
     def make_load(self, nodes: int, seconds: float | None) -> Load:
-        """`seconds` is the time limit if none is given; None stands for Maelstrom's."""
+        """Return the timed run. It lasts for --time-limit, or `seconds`, or Maelstrom's default."""
         from playground.maelstrom.timed.schedule import Load
 
         limit = next(s for s in (self.time_limit, seconds, Load.time_limit) if s is not None)
@@ -119,7 +121,8 @@ class MaelstromOptions:
             raise BadInput(
                 f"--concurrency takes a number, or one like 2n, not {self.concurrency!r}"
             )
-        return int(given[1]) * (nodes if given[2] else 1)
+        number, per_node = given.groups()
+        return int(number) * nodes if per_node else int(number)
 
     def _parse_availability(self) -> float:
         text = {"total": "1", "": "0"}.get(self.availability, self.availability)

@@ -77,6 +77,7 @@ def describe_tail(numbering: Numbering) -> str:
 
 
 def _describe_expected(e: Expectation) -> str:
+    """Put an expectation into words. `what` and `expected` are its key and value in the script."""
     name, _, kind = e.what.partition(".")
     if name in ("in_flight", "messages"):
         done = "in flight" if name == "in_flight" else "sent"

@@ -120,12 +120,18 @@ def _copy_programs(folder: Path) -> None:
         with _create_all([folder]):
             shutil.copytree(PROGRAMS, folder, ignore=shutil.ignore_patterns("__*"))
     except OSError as error:
-        # A shutil.Error has a source, a target and a reason for each file.
-        why = error.strerror or re.sub(r"^\[\w+ \d+\] |: .*", "", error.args[0][0][2])
-        raise BadInput(f"{folder} can't be written: {why}") from None
+        raise BadInput(f"{folder} can't be written: {_describe_copy_error(error)}") from None
     print_text(f"Created {folder}, with example programs for Maelstrom's workloads. Try these:")
     print_text(f"playground node {folder / 'broadcast.py'} --workload broadcast", indent=2)
     print_text(f"playground fuzz {folder / 'broadcast_no_retry.py'} --workload broadcast", indent=2)
+
+
+def _describe_copy_error(error: OSError) -> str:
+    if error.strerror:
+        return error.strerror
+    # A shutil.Error has only a text for each file, such as "[Errno 28] No space left: 'path'".
+    _source, _target, reason = error.args[0][0]
+    return re.sub(r"^\[\w+ \d+\] |: .*", "", reason)
 
 
 def _new_file_path(name: str, ending: str) -> Path:
@@ -164,6 +170,7 @@ def _write_scenario(path: Path, protocol: str) -> None:
     loaded = load(resolve_name(protocol, ("protocol",)))
     print_warning(loaded.find_mask({}).describe("file"))
     scenario = outline(loaded)
+    # A scenario names a protocol file by its path from the scenario's own folder.
     if scenario.protocol.lower().endswith(".py") and not Path(scenario.protocol).is_absolute():
         with suppress(ValueError):  # on another Windows drive
             beside = os.path.relpath(Path(scenario.protocol).resolve(), path.parent.resolve())
@@ -183,5 +190,8 @@ def _create_all(paths: Collection[Path]) -> Iterator[None]:
     except BaseException:
         for path in paths:
             with suppress(OSError):
-                (shutil.rmtree if path.is_dir() else Path.unlink)(path)
+                if path.is_dir():
+                    shutil.rmtree(path)
+                else:
+                    path.unlink()
         raise

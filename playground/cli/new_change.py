@@ -37,6 +37,7 @@ RESTART = '''def recover(self) -> None:
 class Method(NamedTuple):
     """A method that a change can override.
 
+    owner     the class that defines it
     function  None for the `recover` of a role without one
     role      a role of the nodes that has this method
     setting   what gives the nodes that role, such as "prevote=true"; "" for the default set-up
@@ -63,23 +64,33 @@ def list_methods(protocol: ProtocolFile) -> list[Method]:
     """Return the methods that nodes run, by default or with one option, with base classes first."""
     methods: dict[tuple[type, str], Method] = {}
     for role, setting in _find_roles(protocol).items():
-        for owner in (base for base in reversed(role.__mro__) if base not in Role.__mro__):
-            for name, member in vars(owner).items():
-                if _is_rule(owner, name, member) and not find_rival(owner, name, role):
-                    methods.setdefault((owner, name), Method(owner, name, member, role, setting))
-        restarts = any(name == "recover" and issubclass(role, owner) for owner, name in methods)
-        if not restarts:
+        for method in _list_running_methods(role, setting):
+            methods.setdefault((method.owner, method.name), method)
+        has_recover = any(name == "recover" and issubclass(role, owner) for owner, name in methods)
+        if not has_recover:
             methods[role, "recover"] = Method(role, "recover", None, role, setting)
     owners = list(dict.fromkeys(owner for owner, _ in methods))
     return sorted(methods.values(), key=lambda method: owners.index(method.owner))
 
 
-def _is_rule(owner: type, name: str, member: object) -> bool:
-    is_written = isinstance(member, FunctionType) and member.__name__ == name
-    return is_written and issubclass(owner, Role) and not name.startswith("__")
+def _list_running_methods(role: type[Role], setting: str) -> Iterator[Method]:
+    """Yield a role's methods, also the inherited ones that no subclass hides completely."""
+    for owner in reversed(role.__mro__):
+        if owner is Role or not issubclass(owner, Role):
+            continue
+        for name, member in vars(owner).items():
+            if _is_written_method(name, member) and not find_rival(owner, name, role):
+                yield Method(owner, name, member, role, setting)
+
+
+def _is_written_method(name: str, member: object) -> bool:
+    """Check for a function that is defined under this name, and is no special method."""
+    is_special = name.startswith("__")
+    return isinstance(member, FunctionType) and member.__name__ == name and not is_special
 
 
 def _find_roles(protocol: ProtocolFile) -> dict[type[Role], str]:
+    """Return the roles that nodes can have, each with the first setting that creates it, or ""."""
     options = [f"{name}={v}" for name in protocol.parameters for v in list_values(protocol, name)]
     roles: dict[type[Role], str] = {}
     for setting in ("", *options):
@@ -96,7 +107,8 @@ def print_methods(methods: Sequence[Method]) -> None:
         needs = f", with --set {own[0].setting}" if own[0].setting else ""
         print_text(f"{owner.__name__}{needs}", "bold")
         for method in own:
-            print_text(f"{method.name}: {method.rule}".removesuffix(": "), indent=2, hang=4)
+            text = f"{method.name}: {method.rule}" if method.rule else method.name
+            print_text(text, indent=2, hang=4)
     print_text()
 
 
@@ -105,26 +117,38 @@ def find_method(methods: Sequence[Method], typed: str) -> Method:
     role, _, name = typed.strip().removesuffix("()").rpartition(".")
     named = [method for method in methods if method.name == name]
     if role:
-        declared = [each for each in named if each.owner.__name__.lower() == role.lower()]
-        named = declared or [each for each in named if _is_inherited_by(each, role)][-1:]
-    found = [method for method in named if not method.setting] or named
+        named = _select_for_role(named, role)
+    in_default_setup = [method for method in named if not method.setting]
+    found = in_default_setup or named
     if len(found) > 1:
         choices = join_words((method.title for method in found), "or")
         raise BadInput(f"several roles have a method {name}; write {choices}")
     if not found:
-        near = nearest_name(typed, [each.title if role else each.name for each in methods])
-        hint = f"did you mean {near}?" if near else "choose one from the list"
+        closest = nearest_name(typed, [each.title if role else each.name for each in methods])
+        hint = f"did you mean {closest}?" if closest else "choose one from the list"
         raise BadInput(f"unknown method {typed!r}; {hint}")
     return found[0]
 
 
-def _is_inherited_by(method: Method, name: str) -> bool:
-    heirs = (base for base in method.role.__mro__ if issubclass(base, method.owner))
-    return any(base.__name__.lower() == name.lower() for base in heirs)
+def _select_for_role(namesakes: list[Method], role: str) -> list[Method]:
+    """Return the method that the role of this name defines, or else the one that it inherits."""
+    if defined := [each for each in namesakes if each.owner.__name__.lower() == role.lower()]:
+        return defined
+    inherited = [each for each in namesakes if _is_inherited_by(each, role)]
+    return inherited[-1:]  # base classes come first, so the last one overrides the others
+
+
+def _is_inherited_by(method: Method, role: str) -> bool:
+    subclasses = (base for base in method.role.__mro__ if issubclass(base, method.owner))
+    return any(base.__name__.lower() == role.lower() for base in subclasses)
 
 
 class Draft:
-    """The source of a file with a subclass for each role of the chosen methods."""
+    """The source of a file with a subclass for each role of the chosen methods.
+
+    The file begins with `from PROTOCOL import *`. Whatever else the copied methods use is imported
+    by name, under an alias if that name is taken. `_names` holds the file's globals so far.
+    """
 
     def __init__(self, protocol: ProtocolFile, path: Path, methods: Sequence[Method]) -> None:
         self._protocol = protocol
@@ -136,7 +160,8 @@ class Draft:
         stem = path.stem.title().replace("_", "")
         self._classes: dict[type[Role], str] = {}
         for owner in owners:
-            name = self._find_free(stem + (owner.__name__.lstrip("_") if owners[1:] else ""))
+            suffix = owner.__name__.lstrip("_") if len(owners) > 1 else ""
+            name = self._find_free(stem + suffix)
             self._classes[owner] = name
             self._names[name] = None
 
@@ -164,6 +189,7 @@ class Draft:
         return f"class {name}({base}):\n" + textwrap.indent("\n".join(copies), "    ").rstrip()
 
     def _copy(self, method: Method, base: str) -> str:
+        """Return the source of a method for a subclass of `base`, and import its globals."""
         if method.function is None:
             return RESTART
         function = inspect.unwrap(method.function)

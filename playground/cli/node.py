@@ -56,11 +56,13 @@ def resolve_program(
     program = _narrow_folder(program, workload)
     consent.allow(Path(program), arguments)
     name = program_name(workload, program, arguments)
-    return name, sets if nodes is None else [*sets, f"nodes={nodes}"]
+    if nodes is not None:
+        sets = [*sets, f"nodes={nodes}"]
+    return name, sets
 
 
 def _narrow_folder(program: str, workload: str) -> str:
-    """Name the program that a project has for the workload, so that reports and saved runs do."""
+    """For a project's folder, return its program for the workload, which reports then name."""
     if os.name != "posix" or not os.path.isdir(program):  # noqa: PTH112 - it never raises
         return program
     from playground.maelstrom.errors import CannotRun

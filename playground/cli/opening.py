@@ -7,11 +7,12 @@ from __future__ import annotations
 
 import os
 import sys
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any, Literal
 
 from playground.catalog import comparisons, courses, resolver, scenarios
-from playground.catalog.entries import KINDS
+from playground.catalog.entries import KINDS, Entry
 from playground.catalog.parts import Until
 from playground.cli.out import is_dumb_terminal, is_in_browser, print_warning
 from playground.cli.resolving import resolve_name
@@ -19,6 +20,7 @@ from playground.cli.table import COMMANDS, COMPLETION_VARIABLE
 from playground.text.errors import BadInput
 
 DEFAULT_SCENARIO = "consensus/px_duel"
+"""What is printed in place of the menu, where there is no terminal."""
 
 
 def can_open_directly(arguments: list[str]) -> bool:
@@ -53,34 +55,57 @@ def open_screen(
 
     An unknown name raises BadInput before the screen opens, and an ambiguous one filters the menu.
     """
-    if resume and name is not None:
+    if name is None:
+        return _open(None, resume, until, setup)
+    if resume:
         raise BadInput("--resume continues the last session, so it takes no name")
-    typed = name
+    wants_protocol = bool(setup) and not _is_exact(name)
     try:
-        if name is not None:
-            name = resolve_name(name, ("protocol",) if setup and not _is_exact(name) else KINDS)
+        exact_name = resolve_name(name, ("protocol",) if wants_protocol else KINDS)
     except resolver.AmbiguousName as ambiguous:
-        in_menu = all(each.kind != "protocol" or "/" in each.name for each in ambiguous.candidates)
-        if setup or until is not None or not in_menu or not has_terminal():
+        has_options = bool(setup) or until is not None  # the menu would lose them
+        if has_options or not _menu_lists_all(ambiguous.candidates) or not has_terminal():
             raise
         from playground.tui.launch import run
 
-        return run(query=typed or "")
-    if setup and name is not None:
-        _check_setup(name, setup)
+        return run(query=name)
+    if setup:
+        _check_setup(exact_name, setup)
+    return _open(exact_name, resume, until, setup, typed=name)
+
+
+def _menu_lists_all(candidates: Sequence[Entry]) -> bool:
+    """Check that no candidate is a protocol file in the working directory, which the menu omits."""
+    return all(entry.kind != "protocol" or "/" in entry.name for entry in candidates)
+
+
+def _open(
+    name: str | None,
+    resume: bool,
+    until: Until | None,
+    setup: dict[str, Any] | None,
+    typed: str = "",
+) -> int:
+    """Open an exact name, or the menu. `typed` is how the user wrote that name."""
     if not has_terminal():
         if resume:
             raise BadInput("a session can only be resumed on a terminal")
-        if sys.stdout.isatty() and sys.stderr.isatty():
-            # The user is at a terminal and probably expected the screen.
-            dumb = "this terminal can't move the cursor"
-            why = dumb if sys.stdin.isatty() else "stdin is not a terminal"
-            sys.stderr.write(f"playground: {why}, so the run is printed as plain text.\n")
+        _explain_plain_text()
         return _play_as_text(DEFAULT_SCENARIO if name is None else name, until, setup or {})
     from playground.tui.launch import run
 
     notice = resolver.describe_opened(typed, name) if typed and name and typed != name else ""
     return run(name, resume, until, setup=setup, notice=notice)
+
+
+def _explain_plain_text() -> None:
+    """Say why there is no screen, if the user is at a terminal and so probably expected one."""
+    if sys.stdout.isatty() and sys.stderr.isatty():
+        if sys.stdin.isatty():
+            why = "this terminal can't move the cursor"
+        else:
+            why = "stdin is not a terminal"
+        sys.stderr.write(f"playground: {why}, so the run is printed as plain text.\n")
 
 
 def _check_setup(name: str, setup: dict[str, Any]) -> None:
@@ -118,13 +143,19 @@ def _play_as_text(name: str, until: Until | None, setup: dict[str, Any]) -> int:
         return print_playback(open_playback(name), until=until)
     if until is not None:
         raise BadInput("--until needs a terminal or a scenario")
+    return _play_workload(name, setup)
+
+
+def _play_workload(name: str, setup: dict[str, Any]) -> int:
+    """Print the run of a protocol's default workload, by making a scenario of it."""
     from playground.catalog.catalog import load
     from playground.catalog.scenario import dump, parse
     from playground.cli.play_text import PlaybackPrinter
     from playground.session.playback.outline import outline
     from playground.session.playback.playback import Playback
 
-    scenario = outline(protocol := load(name), setup)
+    protocol = load(name)
+    scenario = outline(protocol, setup)
     print_warning(protocol.find_mask(setup).describe())
     here = Path(Path(name).name)  # the protocol's path starts at the working directory
     return PlaybackPrinter(Playback(parse(dump(scenario), here))).play()

@@ -1,4 +1,4 @@
-"""Command output: plain text with control characters escaped.
+"""Command output: plain text with control characters escaped, and the exit statuses.
 
 On a terminal, text is wrapped and coloured, unless NO_COLOR is set. In a pipe it is plain, and each
 paragraph is one line.
@@ -18,7 +18,22 @@ from typing import Any, TextIO
 from playground.text.english import format_count, join_words
 from playground.text.errors import shorten
 
+EXIT_OK = 0
+EXIT_FAILED = 1  # an expectation or a property
+EXIT_BAD_INPUT = 2
+EXIT_UNDECIDED = 3  # a check reached its limits
+EXIT_INTERNAL_ERROR = 3
+EXIT_INTERRUPTED = 130  # as a shell reports SIGINT
+EXIT_PIPE_CLOSED = 141  # as a shell reports SIGPIPE
+
 MAX_ERROR_LENGTH = 1200
+"""An error may quote input of any length. A longer one loses its middle."""
+
+MAX_COLUMNS = 100
+"""Text is wrapped at this width even on a wider terminal, because long lines are hard to read."""
+
+MIN_TEXT_COLUMNS = 20
+"""The least room for text beside an indentation, however narrow the terminal is."""
 
 STYLES = {
     "bold": "1", "dim": "2", "good": "32", "bad": "31", "warn": "33", "refusal": "31",
@@ -53,8 +68,9 @@ def is_terminal(stream: TextIO | None = None) -> bool:
 
 def is_dumb_terminal() -> bool:
     """Check for a terminal without cursor control. An unset TERM counts, except on Windows."""
-    name = os.environ.get("TERM", "" if os.name != "nt" else "windows")
-    return name in ("", "dumb", "unknown")
+    if "TERM" not in os.environ:
+        return os.name != "nt"
+    return os.environ["TERM"] in ("", "dumb", "unknown")
 
 
 def is_in_browser() -> bool:
@@ -72,7 +88,7 @@ def colour_text(text: str, style: str, stream: TextIO | None = None) -> str:
 
 def terminal_width() -> int | None:
     """Return the width to wrap text at, or None if the output is not a terminal."""
-    return min(shutil.get_terminal_size().columns, 100) if is_terminal() else None
+    return min(shutil.get_terminal_size().columns, MAX_COLUMNS) if is_terminal() else None
 
 
 def print_text(text: str = "", style: str = "", indent: int = 0, hang: int = 0) -> None:
@@ -83,7 +99,7 @@ def print_text(text: str = "", style: str = "", indent: int = 0, hang: int = 0) 
     if width is not None and len(line) > width:
         line = textwrap.fill(
             escape_controls(text),
-            max(width, indent + hang + 20),
+            max(width, indent + hang + MIN_TEXT_COLUMNS),
             initial_indent=margin,
             subsequent_indent=margin + " " * hang,
             break_on_hyphens=False,
@@ -98,7 +114,7 @@ def print_table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> None:
     widths = [max(map(len, column)) for column in zip(*lines, strict=True)]
     for i, row in enumerate(lines):
         cells = (c.ljust(w) for c, w in zip(row, widths, strict=True))
-        print(colour_text("  ".join(cells).rstrip(), "" if i else "bold"))
+        print(colour_text("  ".join(cells).rstrip(), "bold" if i == 0 else ""))
 
 
 def describe_cost(cost: Mapping[str, Any]) -> str:
@@ -139,19 +155,25 @@ def print_json(value: Any) -> None:
     print(json.dumps(value, indent=2 if is_terminal(stream) else None), file=stream)
 
 
-def print_error(sentence: str, status: int) -> int:
+def print_error(sentence: str, status: int = EXIT_BAD_INPUT) -> int:
     """Print one sentence on stderr and return `status`."""
-    line = " ".join(escape_controls(shorten(sentence, MAX_ERROR_LENGTH)).splitlines())
-    try:
-        print(colour_text("playground: ", "bad", sys.stderr) + line, file=sys.stderr, flush=True)
-    except OSError:  # the status must get through, even if stderr is on a full disk
-        discard_output(sys.stderr)
+    print_notice(sentence)
     return status
 
 
+def print_notice(sentence: str) -> None:
+    """Print one sentence on stderr, after the program's name."""
+    line = " ".join(escape_controls(shorten(sentence, MAX_ERROR_LENGTH)).splitlines())
+    try:
+        print(colour_text("playground: ", "bad", sys.stderr) + line, file=sys.stderr, flush=True)
+    except OSError:  # the exit status must get through, even if stderr is on a full disk
+        discard_output(sys.stderr)
+
+
 def print_warning(sentence: str, about: str = "") -> None:
+    """Print a warning on stderr, after the name of what it is about, unless it is empty."""
     if sentence:
-        print_error(f"warning: {about and f'{about}: '}{sentence}", 0)
+        print_notice(f"warning: {about}: {sentence}" if about else f"warning: {sentence}")
 
 
 def discard_output(stream: TextIO) -> None:
@@ -168,7 +190,9 @@ def buffer_stdout() -> None:
     if stream is None:  # the process started with stdout closed
         sys.stdout = os.fdopen(os.open(os.devnull, os.O_WRONLY), "w", encoding="utf-8")
     elif isinstance(getattr(stream, "buffer", None), io.FileIO):
-        sys.stdout = os.fdopen(stream.fileno(), "w", 1, stream.encoding, closefd=False)
+        sys.stdout = os.fdopen(
+            stream.fileno(), "w", buffering=1, encoding=stream.encoding, closefd=False
+        )
 
 
 def escape_unencodable() -> None:

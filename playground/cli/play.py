@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+from math import isnan
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
 
@@ -11,7 +12,15 @@ from playground.catalog.parts import Until
 from playground.cli import names
 from playground.cli.interrupts import PartialResult, report_interrupt
 from playground.cli.options import JSON, Seed, UntilOption, Verbose, argument, option
-from playground.cli.out import MAX_ERROR_LENGTH, print_error, print_json, print_warning
+from playground.cli.out import (
+    EXIT_BAD_INPUT,
+    EXIT_FAILED,
+    EXIT_OK,
+    MAX_ERROR_LENGTH,
+    print_error,
+    print_json,
+    print_warning,
+)
 from playground.text.errors import BadInput, shorten
 
 if TYPE_CHECKING:
@@ -48,7 +57,7 @@ def command(
 
 
 def check_speed(speed: float | None, unit: str) -> None:
-    if speed != speed:  # nan passes the check of the range
+    if speed is not None and isnan(speed):  # nan passes the check of the range
         raise BadInput(f"--speed should be a number of {unit} per second, not nan")
 
 
@@ -67,16 +76,20 @@ def _print_several(
     for name in names:
         try:
             printer = PlaybackPrinter(open_playback(name, seed), speed, verbose)
-            if printer.play(until):
-                failed.append(f"{name}: {count_expectations(printer.compared)[0]}")
+            if printer.play(until) != EXIT_OK:
+                sentence, _ = count_expectations(printer.compared)
+                failed.append(f"{name}: {sentence}")
         except BadInput as bad:
             sys.stdout.flush()
-            print_error(str(bad), 2)
+            print_error(str(bad))
             why = shorten(str(bad), MAX_ERROR_LENGTH)
-            unplayable.append(why if bad.place and bad.place.file == name else f"{name}: {why}")
+            names_file = bad.place and bad.place.file == name
+            unplayable.append(why if names_file else f"{name}: {why}")
         print()
     print_summary(len(names), failed, unplayable)
-    return 2 if unplayable else int(bool(failed))
+    if unplayable:
+        return EXIT_BAD_INPUT
+    return EXIT_FAILED if failed else EXIT_OK
 
 
 def _print_json(names: list[str], until: Until | None, seed: int | None) -> int:
@@ -89,11 +102,11 @@ def _print_json(names: list[str], until: Until | None, seed: int | None) -> int:
 
     try:
         results.extend(scenario_json(name, until, seed) for name in names)
-    except KeyboardInterrupt as interrupt:
+    except KeyboardInterrupt as interrupt:  # `results` has those that were finished
         results.append({"scenario": names[len(results)], **report_interrupt(interrupt)})
         raise PartialResult(str(interrupt), report()) from None
     print_json(report())
-    return int(report()["verdict"] == "fail")
+    return EXIT_FAILED if report()["verdict"] == "fail" else EXIT_OK
 
 
 def scenario_json(name: str, until: Until | None = None, seed: int | None = None) -> dict[str, Any]:

@@ -15,11 +15,12 @@ from playground.cli.narrate import (
     print_question,
     print_rules,
 )
-from playground.cli.out import describe_cost, terminal_width
+from playground.cli.out import EXIT_FAILED, EXIT_OK, describe_cost, terminal_width
 from playground.cli.styled_out import PIPE_COLUMNS, StyledPrinter
 from playground.cli.trace_text import TracePrinter
 from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import Playback, PlayedStep
+from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import FAILURES
 from playground.session.waiting import list_unanswered, summarize_unanswered
@@ -85,7 +86,7 @@ class PlaybackPrinter:
             self._print_checks(unprinted)
         except KeyboardInterrupt:
             raise KeyboardInterrupt(f"Interrupted at step {playback.place}.") from None
-        return int(not all(e.ok for e in self.compared))
+        return EXIT_OK if all(e.ok for e in self.compared) else EXIT_FAILED
 
     def _print_opening(self) -> None:
         scenario = self._playback.scenario
@@ -103,8 +104,9 @@ class PlaybackPrinter:
 
     def _print_step(self, played: PlayedStep) -> None:
         self._print_narration(played)
-        if (back := played.taken.start - 1) < self._last:
-            text = f"Back to event {back}." if back else "Back to the start."
+        origin = played.taken.start - 1
+        if origin < self._last:  # the script has undone events
+            text = f"Back to event {origin}." if origin else "Back to the start."
             self._out.print_sentence(text, "warn", indent=2)
         self._last = played.taken.stop - 1
         self._trace.print_steps(played.taken)
@@ -119,15 +121,21 @@ class PlaybackPrinter:
 
         A saved counterexample has a step for each event, narrated by that event's sentences.
         """
-        events = self._playback.session.past(played.taken if len(played.taken) == 1 else range(0))
-        repeats = not self._verbose and any(narrate(e) == played.step.say.strip() for e in events)
-        bare = repeats and all(e.ok for e in played.expectations)
-        if not (bare and self._in_saved_run):
+        is_redundant = not self._verbose and self._only_narrates_event(played)
+        # A series of such steps shares one heading, except where an expectation fails.
+        shares_heading = is_redundant and all(e.ok for e in played.expectations)
+        if not (shares_heading and self._in_saved_run):
             print()
             place = self._playback.place
-            heading = f"From step {place}:" if bare else f"Step {place}."
-            self._out.print_prose("" if repeats else played.step.say, heading, "bold")
-        self._in_saved_run = bare
+            heading = f"From step {place}:" if shares_heading else f"Step {place}."
+            self._out.print_prose("" if is_redundant else played.step.say, heading, "bold")
+        self._in_saved_run = shares_heading
+
+    def _only_narrates_event(self, played: PlayedStep) -> bool:
+        if len(played.taken) != 1:
+            return False
+        events = self._playback.session.past(played.taken)
+        return any(narrate(event) == played.step.say.strip() for event in events)
 
     def _print_state(self) -> None:
         playback = self._playback
@@ -159,26 +167,32 @@ class PlaybackPrinter:
     def _summarize(self) -> Iterator[tuple[str, str]]:
         """Yield sentences on the verdicts, requests, assumptions and cost, each with its style."""
         session = self._playback.session
-        titles = full_titles(session.properties)
-        words: dict[str, list[str]] = {}
-        for name, word in session.verdicts().items():
-            words.setdefault(word, []).append(titles[name])
-        for text, names in words.items():
-            if text != "violated":
-                style = "warn" if text in ("blocked", "livelock") else ""
-                yield f"{text.capitalize()}: {join_words(names)}.", style
-        rows = property_rows(session, session.verdicts())
-        for row in (row for row in rows if row.is_alarm):
-            yield f"Violated: {titles[row.name]}, {row.blame.clause()}.", "bad"
-        if waived := [titles[row.name] for row in rows if row.waived]:
-            yield f"{capitalise(WAIVED_VERDICT)}: {join_words(waived)}.", ""
+        yield from _describe_verdicts(session)
         unanswered = [(each, "") for each in list_unanswered(session.state, event_text)]
         yield from ((sentence, "warn") for sentence in summarize_unanswered(unanswered))
-        if left := session.outside():
-            yield f"Outside the model: {join_words(left)}.", "warn"
+        if breaches := session.outside():
+            yield f"Outside the model: {join_words(breaches)}.", "warn"
         else:
             yield "All assumptions hold.", ""
         yield describe_cost(cost(session.state)), ""
+
+
+def _describe_verdicts(session: Session) -> Iterator[tuple[str, str]]:
+    """Yield sentences with their styles: one for each verdict, but one for each violation."""
+    titles = full_titles(session.properties)
+    by_verdict: dict[str, list[str]] = {}
+    for name, verdict in session.verdicts().items():
+        if verdict != "violated":
+            by_verdict.setdefault(verdict, []).append(titles[name])
+    for word, properties in by_verdict.items():
+        style = "warn" if word in ("blocked", "livelock") else ""
+        yield f"{word.capitalize()}: {join_words(properties)}.", style
+    rows = property_rows(session, session.verdicts())
+    for row in rows:
+        if row.is_alarm:
+            yield f"Violated: {titles[row.name]}, {row.blame.clause()}.", "bad"
+    if waived := [titles[row.name] for row in rows if row.waived]:
+        yield f"{capitalise(WAIVED_VERDICT)}: {join_words(waived)}.", ""
 
 
 def _spell_why_command(playback: Playback) -> str:
@@ -187,10 +201,11 @@ def _spell_why_command(playback: Playback) -> str:
     path = playback.file.path
     if path.suffix.lower() != ".toml":  # a protocol's default workload has no file
         return ""
-    broken = session.state.list_alarms()
+    alarms = session.state.list_alarms()
     rows = property_rows(session, session.verdicts())
-    failed = any(row.word in FAILURES and not row.waived for row in rows)
-    if not failed or (broken[0].step if broken else session.state.step) > MAX_STEPS:
+    has_failed = any(row.word in FAILURES and not row.waived for row in rows)
+    steps_to_explain = alarms[0].step if alarms else session.state.step
+    if not has_failed or steps_to_explain > MAX_STEPS:
         return ""
     installed = scenarios.exists(path.stem) and scenarios.find(path.stem) == path
     words = ["playground why", quote(path.stem if installed else str(path))]

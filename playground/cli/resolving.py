@@ -8,13 +8,14 @@ from contextlib import redirect_stdout
 from itertools import takewhile
 from typing import Any
 
-from playground.catalog import comparisons, entries, not_included, resolver
+from playground.catalog import comparisons, not_included, resolver
 from playground.catalog.entries import KINDS
-from playground.cli.out import print_error, print_text
+from playground.cli.out import print_error, print_notice, print_text
 from playground.cli.table import COMMANDS, DECK_FORMATS
 from playground.text.errors import BadInput
 
 MAX_CANDIDATES = 20
+"""The most meanings of an ambiguous name that are listed, so that they fit on a screen."""
 
 
 def resolve_name(name: str, kinds: Collection[str] = KINDS) -> str:
@@ -22,7 +23,7 @@ def resolve_name(name: str, kinds: Collection[str] = KINDS) -> str:
     entry = resolver.resolve(name, kinds)
     if entry is None:
         return name
-    print_error(resolver.describe_choice(name, entry), 0)
+    print_notice(resolver.describe_choice(name, entry))
     return entry.name
 
 
@@ -52,9 +53,14 @@ def _resolve_comparison(values: dict[str, Any], argument: str) -> None:
     if not resolver.is_file(name):  # a text file may have any name
         has_protocols = bool(script and words)
         name = resolve_name(name, ("scenario", "comparison") if has_protocols else ("comparison",))
+    # After a comparison, the words select its columns. After a protocol, the command refuses them.
     if not comparisons.exists(name) and (script or resolver.find_exact_kind(name) != "protocol"):
         words = [resolve_name(word, ("protocol",)) for word in words]
-    values.update({"script": name, argument: words} if script else {argument: [name, *words]})
+    if script:
+        values["script"] = name
+        values[argument] = words
+    else:
+        values[argument] = [name, *words]
 
 
 def join_name(arguments: Sequence[str], kinds: Collection[str], several: bool) -> list[str]:
@@ -65,9 +71,10 @@ def join_name(arguments: Sequence[str], kinds: Collection[str], several: bool) -
     words = [*takewhile(lambda word: not word.startswith("-"), arguments)]
     if len(words) < 2 or any(resolver.is_path(word) or resolver.is_file(word) for word in words):
         return [*arguments]
-    exact = [bool(resolver.find_exact_kind(word)) for word in words]
+    if all(map(resolver.find_exact_kind, words)):
+        return [*arguments]
     has_script = any(word.startswith("--script") for word in arguments)
-    if all(exact) or (several and (comparisons.exists(words[0]) or has_script)):
+    if several and (comparisons.exists(words[0]) or has_script):  # the words are columns
         return [*arguments]
     if _is_one_name(words, kinds, several):
         return [" ".join(words), *arguments[len(words) :]]
@@ -75,8 +82,8 @@ def join_name(arguments: Sequence[str], kinds: Collection[str], several: bool) -
 
 
 def _is_one_name(words: Sequence[str], kinds: Collection[str], several: bool) -> bool:
-    own = [entry for end in (".toml", ".py") for entry in entries.list_local(end) if entry.aliases]
-    listed = [*entries.list_installed(), *own]
+    """Check whether words are more likely one name than a name each."""
+    listed = resolver.list_nameable()
     name = " ".join(words)
     if resolver.match_whole_name(name, listed) or not_included.find(name):
         return True
@@ -98,7 +105,7 @@ def is_recognised(name: str) -> bool:
 
 def print_candidates(ambiguous: resolver.AmbiguousName) -> int:
     """List what an ambiguous name may mean on stderr, and return the exit status."""
-    status = print_error(f"{ambiguous}:", 2)
+    status = print_error(f"{ambiguous}:")
     shown = ambiguous.candidates[:MAX_CANDIDATES]
     width = max(len(entry.name) for entry in shown)
     with redirect_stdout(sys.stderr):

@@ -14,7 +14,16 @@ from pathlib import Path
 
 from playground.catalog.resolver import AmbiguousName
 from playground.cli import confirm, opening, resolving
-from playground.cli.out import discard_output, escape_controls, escape_unencodable, print_error
+from playground.cli.out import (
+    EXIT_BAD_INPUT,
+    EXIT_INTERNAL_ERROR,
+    EXIT_INTERRUPTED,
+    EXIT_PIPE_CLOSED,
+    discard_output,
+    escape_controls,
+    escape_unencodable,
+    print_error,
+)
 from playground.cli.table import COMPLETION_VARIABLE
 from playground.text.errors import BadInput
 
@@ -34,17 +43,17 @@ def run(arguments: list[str]) -> int:
     except AmbiguousName as ambiguous:
         return resolving.print_candidates(ambiguous)
     except BadInput as bad:
-        return print_error(str(bad), 2)
+        return print_error(str(bad))
     except KeyboardInterrupt as interrupted:
-        return print_error(str(interrupted) or "Interrupted.", 130)
+        return print_error(str(interrupted) or "Interrupted.", EXIT_INTERRUPTED)
     except BrokenPipeError:
         discard_output(sys.stdout)
-        return 141
+        return EXIT_PIPE_CLOSED
     except OSError as failed:
         discard_output(sys.stdout)
         if os.name == "nt" and failed.errno == errno.EINVAL and not failed.filename:
-            return 141  # how Windows reports a closed pipe
-        return print_error(f"{failed.filename or 'the output'} can't be used: {failed.strerror}", 2)
+            return EXIT_PIPE_CLOSED  # how Windows reports a closed pipe
+        return print_error(f"{failed.filename or 'the output'} can't be used: {failed.strerror}")
     except Exception as bug:  # noqa: BLE001 - users get one sentence, not a traceback
         return _report_bug(bug)
     return status
@@ -56,15 +65,16 @@ def _dispatch(arguments: list[str]) -> int:
         return opening.open_screen(arguments[0] if arguments else None)
     from playground.cli import app
 
-    gc.enable()
+    gc.enable()  # `main` has disabled it for the imports
     return app.main(arguments)
 
 
 def _warn_of_config(error: BaseException | None) -> None:
+    """Check the config file after a command that has ended normally, or with bad input."""
     if COMPLETION_VARIABLE not in os.environ and isinstance(error, BadInput | None):
         from playground.cli.config_check import warn_of_invalid_config
 
-        warn_of_invalid_config(str(error))
+        warn_of_invalid_config(reported=error)
 
 
 def _report_bug(bug: Exception) -> int:
@@ -75,7 +85,7 @@ def _report_bug(bug: Exception) -> int:
         traceback.print_exception(bug)
     frames = [f for f in traceback.extract_tb(bug.__traceback__) if Path(f.filename).is_file()]
     last = frames[-1]
-    ours = Path(last.filename).resolve().is_relative_to(PACKAGE_FOLDER)
+    is_internal = Path(last.filename).resolve().is_relative_to(PACKAGE_FOLDER)
     message = f"{last.filename}:{last.lineno}: {type(bug).__name__}: {escape_controls(str(bug))}"
     hint = " (a bug; PLAYGROUND_TRACEBACK=1 shows the traceback)"
-    return print_error(message + hint, 3 if ours else 2)
+    return print_error(message + hint, EXIT_INTERNAL_ERROR if is_internal else EXIT_BAD_INPUT)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from contextlib import redirect_stdout
 from dataclasses import replace
 from pathlib import Path
@@ -15,13 +15,22 @@ from playground.cli import search_options as flags
 from playground.cli import search_shared as shared
 from playground.cli import search_way
 from playground.cli.options import JSON, Asks, SetOptions, Target, Verbose
-from playground.cli.out import print_json, print_text
+from playground.cli.out import (
+    EXIT_BAD_INPUT,
+    EXIT_FAILED,
+    EXIT_INTERRUPTED,
+    EXIT_OK,
+    print_json,
+    print_text,
+)
 from playground.search.option_table import OPTIONS
 from playground.text.errors import BadInput
 from playground.text.shell import quote
 
 if TYPE_CHECKING:
     from playground.portfolio.outcome import PortfolioOutcome
+    from playground.search.options import SearchOptions
+    from playground.search.outcome import SearchOutcome
 
 
 @flags.with_search_options
@@ -51,16 +60,12 @@ def command(
     """
     from playground.portfolio.check import check_protocol
     from playground.search.failing_run import FailingRun
-    from playground.search.options import GIVEN_INPUTS, SearchOptions
 
     shared.check_options(given["time"], save, force)
-    values = {name: OPTIONS[name].read(value) for name, value in given.items()}
-    typed = frozenset(name for name in given if _is_typed(ctx, name))
-    if ask:
-        typed |= {GIVEN_INPUTS}
-    options = SearchOptions.of(values, properties=tuple(property_ or ()), given=typed)
+    options = _read_options(ctx, given, tuple(property_ or ()), has_inputs=bool(ask))
     if do and way is None:
         raise BadInput("--do needs --way; otherwise put the commands in a scenario")
+    # A search begins before the script by default, and --way after it.
     start = until if way is None or _is_typed(ctx, "until") else None
     session, asked, spent = shared.starting_point(
         target, set_ or [], ask or [], start, auth, options.bounds
@@ -80,34 +85,52 @@ def command(
     return _report(ctx, found, save, verbose, as_json)
 
 
+def _read_options(
+    ctx: typer.Context, given: Mapping[str, Any], properties: tuple[str, ...], has_inputs: bool
+) -> SearchOptions:
+    """Convert the flags of the option table, and note which of them the user has typed."""
+    from playground.search.options import GIVEN_INPUTS, SearchOptions
+
+    values = {name: OPTIONS[name].read(value) for name, value in given.items()}
+    typed = frozenset(name for name in given if _is_typed(ctx, name))
+    if has_inputs:
+        typed |= {GIVEN_INPUTS}
+    return SearchOptions.of(values, properties=properties, given=typed)
+
+
 def _report(
     ctx: typer.Context, found: PortfolioOutcome, save: Path | None, verbose: bool, as_json: bool
 ) -> int:
     """Save and print the outcome, and return the exit status."""
     session = found.search.session
-    saved = not found.result.violation or shared.try_saving(found.save, save)
-    shared.warn_if_unsaved(save, ctx.params["force"], found.result.violation is not None)
-    again = _spell_command(ctx, found)
+    has_violation = found.result.violation is not None
+    saving_failed = has_violation and not shared.try_saving(found.save, save)
+    shared.warn_if_unsaved(save, ctx.params["force"], has_run=has_violation)
+    repeating_command = _spell_command(ctx, found)
     if as_json:
         report = found.report()
-        if again:
-            report["auto"]["command"] = again
+        if repeating_command:
+            report["auto"]["command"] = repeating_command
         if ctx.params["fast"]:  # scripts that pass it may read this key
             report["odds_of_a_miss"] = 0.0
         print_json(report)
     else:
-        _print_result(found, save if saved else None, _spell_fuzz(ctx), verbose)
-        if again and found.result.violation:
+        _print_result(found, None if saving_failed else save, _spell_fuzz(ctx), verbose)
+        if repeating_command and has_violation:
             print_text()
             print_text("To repeat this search:")
-            print(f"  {again}")  # unwrapped, so that it can be pasted
-        shared.print_given(session, not found.result.violation)
+            print(f"  {repeating_command}")  # unwrapped, so that it can be pasted
+        shared.print_given(session, is_clean=not has_violation)
         shared.print_mask(session, ctx.params["target"])
+    return _choose_status(found, saving_failed)
+
+
+def _choose_status(found: PortfolioOutcome, saving_failed: bool) -> int:
     if found.is_interrupted:
-        return 130
-    if found.result.stopped == "cluster":
-        return 2
-    return int(found.result.violation is not None) if saved else 2
+        return EXIT_INTERRUPTED
+    if saving_failed or found.result.stopped == "cluster":
+        return EXIT_BAD_INPUT
+    return EXIT_OK if found.result.violation is None else EXIT_FAILED
 
 
 def _is_typed(ctx: typer.Context, name: str) -> bool:
@@ -121,10 +144,16 @@ def _spell_typed(ctx: typer.Context, names: Collection[str]) -> list[str]:
     for flag in ctx.command.params:
         if flag.name and flag.name in names and _is_typed(ctx, flag.name):
             value = ctx.params[flag.name]
-            for each in value if isinstance(value, list | tuple) else [value]:
-                text = f"{each:g}" if isinstance(each, float) else str(each)
-                words += [flag.opts[0]] if each is True else [flag.opts[0], text]
+            repetitions = value if isinstance(value, list | tuple) else [value]
+            for each in repetitions:
+                words += _spell_flag(flag.opts[0], each)
     return words
+
+
+def _spell_flag(flag: str, value: object) -> list[str]:
+    if value is True:
+        return [flag]
+    return [flag, f"{value:g}" if isinstance(value, float) else str(value)]
 
 
 def _spell_fuzz(ctx: typer.Context, *further: str) -> str:
@@ -134,31 +163,42 @@ def _spell_fuzz(ctx: typer.Context, *further: str) -> str:
 
 
 def _spell_command(ctx: typer.Context, outcome: PortfolioOutcome) -> str:
-    """Return the command that repeats the search that --auto reports, or "" without --auto."""
-    from playground.search.counterexample import spell_action
+    """Return the command that repeats the search that --auto reports, or "" without --auto.
 
+    Where no other command can do the same, it is the one that the user has typed.
+    """
     found = outcome.search
     if found.auto is None:
         return ""
-    words = ["playground", "search", ctx.params["target"]]
-    kept = ctx.params.keys() - {"target", "save", "force", "as_json"}
-    if outcome.finding and ctx.params["auth"]:  # fuzz has no such flag
-        return " ".join(map(quote, [*words, *_spell_typed(ctx, kept)]))
-    if outcome.finding:
+    if outcome.finding and not ctx.params["auth"]:  # fuzz has no such flag
         fuzz = _spell_fuzz(ctx, "ask", "property_", "time", "seed", "verbose")
         chosen = () if ctx.params["property_"] else found.options.properties
         return " ".join([fuzz, *(f"--property {name}" for name in chosen)])
-    if found.options.asks == () and found.auto.inputs:  # no flag asks for a search without inputs
-        return " ".join(map(quote, [*words, *_spell_typed(ctx, kept)]))
+    repeated = ctx.params.keys() - {"target", "save", "force", "as_json"}
+    omits_all_inputs = found.options.asks == () and found.auto.inputs  # no flag asks for that
+    if outcome.finding or omits_all_inputs:
+        options = _spell_typed(ctx, repeated)
+    else:
+        options = _spell_reported_search(ctx, found, repeated - {"auto"})
+    return " ".join(map(quote, ["playground", "search", ctx.params["target"], *options]))
+
+
+def _spell_reported_search(ctx: typer.Context, found: SearchOutcome, kept: set[str]) -> list[str]:
+    """Return the `kept` flags as they were typed, and flags for what --auto has chosen."""
+    from playground.search.counterexample import spell_action
+
+    assert found.auto is not None
     reported = found.auto.reported
     has_own_inputs = bool(reported.asks) or reported.inputs < found.auto.inputs
-    words += _spell_typed(ctx, kept - {"auto", "ask" if has_own_inputs else ""})
-    words += [word for name, text in reported.list_options() for word in (f"--{name}", text)]
+    words = _spell_typed(ctx, kept - {"ask"} if has_own_inputs else kept)
+    for name, value in reported.list_options():
+        words += [f"--{name}", value]
     if found.options.only_owed and (broken := found.result.violation):
         words += ["--property", broken.property.name]
-    for ask in found.options.asks if has_own_inputs else ():
-        words += ["--ask", spell_action(found.session, ask).removeprefix("ask ")]
-    return " ".join(map(quote, words))
+    if has_own_inputs:
+        for ask in found.options.asks:
+            words += ["--ask", spell_action(found.session, ask).removeprefix("ask ")]
+    return words
 
 
 def _print_result(outcome: PortfolioOutcome, save: Path | None, fuzz: str, verbose: bool) -> None:
@@ -181,8 +221,7 @@ def _print_result(outcome: PortfolioOutcome, save: Path | None, fuzz: str, verbo
     if broken := outcome.result.violation:
         with redirect_stdout(sys.stderr):
             run = (outcome.finding or found).counterexample
-        heading = "Shrunk counterexample" if run.padded or outcome.finding else broken.heading()
-        if outcome.finding and not outcome.finding.minimal:
-            heading = broken.heading()
+        is_shrunk = outcome.finding.minimal if outcome.finding else run.padded
+        heading = "Shrunk counterexample" if is_shrunk else broken.heading()
         print_counterexample(heading, run, verbose)
         shared.print_saved(save)

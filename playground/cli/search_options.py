@@ -27,11 +27,12 @@ def with_search_options(command: C) -> C:
     own = [p for p in declared.parameters.values() if p.kind != p.VAR_KEYWORD]
     flags = []
     for name, row in OPTIONS.items():
-        kind: Any = int | None if row.default is None else type(row.default)
+        kind: Any = (int | None) if row.default is None else type(row.default)
         hint = Annotated[kind, make_flag(row)]
         flags.append(Parameter(name, Parameter.KEYWORD_ONLY, default=row.default, annotation=hint))
     # Typer reads both the signature and the annotations.
-    command.__signature__ = declared.replace(parameters=[*own, *flags])  # type: ignore[attr-defined]
+    extended = declared.replace(parameters=[*own, *flags])
+    command.__signature__ = extended  # type: ignore[attr-defined]  # a function takes any attribute
     command.__annotations__ = {p.name: p.annotation for p in (*own, *flags)}
     return command
 

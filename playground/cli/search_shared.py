@@ -7,15 +7,16 @@ import sys
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, nullcontext, redirect_stdout
 from dataclasses import replace
+from math import isnan
 from pathlib import Path
 from time import monotonic
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING, NamedTuple, TypeVar
 
 from playground.catalog import scenarios
 from playground.catalog.parts import Until
 from playground.catalog.settings import parse_settings
 from playground.cli.interrupts import report_exception
-from playground.cli.out import is_terminal, print_error, print_json, print_text
+from playground.cli.out import is_terminal, print_error, print_json, print_text, print_warning
 from playground.text.errors import BadInput
 from playground.text.shell import quote
 from playground.text.writing import refuse_overwrite
@@ -35,7 +36,7 @@ def check_options(time: float, save: Path | None, force: bool) -> None:
     """Reject options that would otherwise fail only after the search."""
     from playground.search.save_run import is_saved_run
 
-    if time != time:
+    if isnan(time):
         raise BadInput("--time should be a number of seconds, not nan")
     if save is None:
         return
@@ -49,43 +50,70 @@ def check_options(time: float, save: Path | None, force: bool) -> None:
         refuse_overwrite(save, is_saved_run, "a run saved by a search")
 
 
+class StartingPoint(NamedTuple):
+    """The session to search from.
+
+    asks           the inputs that the search may submit
+    seconds_spent  the part of the time limit that setting up a large cluster has used
+    """
+
+    session: Session
+    asks: tuple[Ask, ...]
+    seconds_spent: float = 0.0
+
+
 def starting_point(
     target: str, sets: list[str], lines: list[str], until: Until | None, auth: str, bounds: Bounds
-) -> tuple[Session, tuple[Ask, ...], float]:
-    """Return the session to search from, the inputs that the search may submit, and the seconds
-    of the time limit that setting up a large cluster has used. If `until` is None, it starts at
-    the end of a scenario's script.
-    """
-    from playground.catalog import catalog, scenario
-    from playground.catalog.program_names import is_program
-    from playground.search.inputs import parse_inputs, remaining_inputs
-    from playground.search.outcome import is_large
-    from playground.session.playback.playback import Playback
-    from playground.session.session import Session
+) -> StartingPoint:
+    """Set up a protocol, or play a scenario up to a step. Raises BadInput.
 
+    `sets` and `lines` are the values of --set and --ask. If `until` is None, the whole script is
+    played.
+    """
     if not scenarios.exists(target):
         if until:
             raise BadInput(f"{target} is a protocol and has no steps; leave out --until")
-        protocol = catalog.load(target)
-        began = monotonic()
-        # A program has few nodes, and its first build takes long whatever their number.
-        with nullcontext() if is_program(target) else _limit_setup(sets, bounds):
-            session = Session(protocol, parse_settings(sets))
-            if auth:
-                session = Session(protocol, session.setup, _with_auth(session, auth))
-            asked = parse_inputs(session, lines)
-        return session, asked, monotonic() - began if is_large(session) else 0.0
+        return _start_protocol(target, sets, lines, auth, bounds)
     if auth:
         raise BadInput(f"{target} is a scenario and has its own model; leave out --auth")
     if sets:
         raise BadInput(f"{target} is a scenario and has its own setup; leave out --set")
-    playback = Playback(scenario.load(scenarios.find(target)))
+    return _start_scenario(target, lines, until)
+
+
+def _start_protocol(
+    name: str, sets: list[str], lines: list[str], auth: str, bounds: Bounds
+) -> StartingPoint:
+    from playground.catalog import catalog
+    from playground.catalog.program_names import is_program
+    from playground.search.inputs import parse_inputs
+    from playground.search.outcome import is_large
+    from playground.session.session import Session
+
+    protocol = catalog.load(name)
+    began = monotonic()
+    # A program has few nodes, and its first build takes long whatever their number.
+    with nullcontext() if is_program(name) else _limit_setup(sets, bounds):
+        session = Session(protocol, parse_settings(sets))
+        if auth:
+            session = Session(protocol, session.setup, _with_auth(session, auth))
+        asks = parse_inputs(session, lines)
+    seconds_spent = monotonic() - began if is_large(session) else 0.0
+    return StartingPoint(session, asks, seconds_spent)
+
+
+def _start_scenario(name: str, lines: list[str], until: Until | None) -> StartingPoint:
+    from playground.catalog import scenario
+    from playground.search.inputs import parse_inputs, remaining_inputs
+    from playground.session.playback.playback import Playback
+
+    playback = Playback(scenario.load(scenarios.find(name)))
     if until is not None:
-        playback.numbering.check(until, target)
+        playback.numbering.check(until, name)
     for _ in playback.play(until):
         pass
-    asked = parse_inputs(playback.session, lines) if lines else remaining_inputs(playback)
-    return playback.session, asked, 0.0
+    asks = parse_inputs(playback.session, lines) if lines else remaining_inputs(playback)
+    return StartingPoint(playback.session, asks)
 
 
 @contextmanager
@@ -117,8 +145,8 @@ def _with_auth(session: Session, given: str) -> Model:
     model = session.world.rules.model
     if given not in AUTHS:
         raise BadInput(f"--auth should be one of {', '.join(AUTHS)}, not {given!r}")
-    worse = AUTHS.index(given) < AUTHS.index(model.auth)
-    lost = tuple(p.name for p in session.properties if worse and "auth" in p.needs)
+    is_weaker = AUTHS.index(given) < AUTHS.index(model.auth)
+    lost = tuple(p.name for p in session.properties if is_weaker and "auth" in p.needs)
     return replace(model, auth=given, gives_up=(*model.gives_up, *lost))
 
 
@@ -180,7 +208,7 @@ def print_exception(failing: FailingRun, save: Path | None, verbose: bool, as_js
     from playground.search.save_run import save_failing_run
     from playground.session.given import MAYBE_UNREACHABLE
 
-    status = print_error(str(failing), 2)
+    status = print_error(str(failing))
     if as_json:
         print_json(report_exception(failing, failing.trace))
     with redirect_stdout(sys.stderr):
@@ -206,16 +234,16 @@ def try_saving(save: Callable[[Path], None], path: Path | None) -> bool:
             with redirect_stdout(sys.stderr):
                 save(path)
     except BadInput as bad:
-        print_error(str(bad), 2)
+        print_error(str(bad))
         return False
     return True
 
 
 def warn_if_unsaved(save: Path | None, force: bool, has_run: bool) -> None:
     if save is not None and not has_run:
-        print_error(f"warning: --save has no effect: there is no violation to write to {save}", 0)
+        print_warning(f"--save has no effect: there is no violation to write to {save}")
     if force and save is None:
-        print_error("warning: --force has no effect without --save", 0)
+        print_warning("--force has no effect without --save")
 
 
 def print_saved(save: Path | None) -> None:

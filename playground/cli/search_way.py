@@ -8,7 +8,16 @@ from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 from playground.cli import search_shared as shared
-from playground.cli.out import print_error, print_json, print_text
+from playground.cli.out import (
+    EXIT_BAD_INPUT,
+    EXIT_FAILED,
+    EXIT_INTERRUPTED,
+    EXIT_OK,
+    EXIT_UNDECIDED,
+    print_json,
+    print_text,
+    print_warning,
+)
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
@@ -16,7 +25,7 @@ if TYPE_CHECKING:
     from playground.search.possibility import Possibility
     from playground.session.session import Session
 
-STATUS = {"possible": 0, "impossible": 1, "unknown": 3}
+STATUS = {"possible": EXIT_OK, "impossible": EXIT_FAILED, "unknown": EXIT_UNDECIDED}
 
 
 class Question(NamedTuple):
@@ -39,21 +48,24 @@ def answer(
         raise BadInput("a run to a condition can't be saved as a test; use a .toml file")
     with shared.progress_line(shared.format_progress) as progress, redirect_stdout(sys.stderr):
         _run_commands(session, question.commands)
-        found = find_way(session, question.condition, question.options, progress)
-        report = found.report()  # replays the run, whose handlers may print
-    is_possible = found.answer == "possible"
-    saved = not is_possible or shared.try_saving(lambda path: write(found.scenario(), path), save)
-    if save is not None and not is_possible:
-        print_error(f"warning: --save has no effect: there is no run to write to {save}", 0)
+        way = find_way(session, question.condition, question.options, progress)
+        report = way.report()  # replays the run, whose handlers may print
+    is_possible = way.answer == "possible"
+    saving_failed = False
+    if is_possible:
+        saving_failed = not shared.try_saving(lambda path: write(way.scenario(), path), save)
+    elif save is not None:
+        print_warning(f"--save has no effect: there is no run to write to {save}")
     if as_json:
         print_json(report)
     else:
-        _print_answer(found, verbose)
-        shared.print_saved(save if is_possible and saved else None)
+        _print_answer(way, verbose)
+        if is_possible and not saving_failed:
+            shared.print_saved(save)
         shared.print_mask(session, question.target)
-    if found.found.result.stopped == "interrupt":
-        return 130
-    return STATUS[found.answer] if saved else 2
+    if way.found.result.stopped == "interrupt":
+        return EXIT_INTERRUPTED
+    return EXIT_BAD_INPUT if saving_failed else STATUS[way.answer]
 
 
 def _run_commands(session: Session, commands: tuple[str, ...]) -> None:
@@ -64,16 +76,17 @@ def _run_commands(session: Session, commands: tuple[str, ...]) -> None:
             raise BadInput(f"--do {line!r}: {error.sentence}") from None
 
 
-def _print_answer(found: Possibility, verbose: bool) -> None:
+def _print_answer(way: Possibility, verbose: bool) -> None:
     from playground.cli.counterexample_text import describe_length, print_trace
     from playground.model_checker.result import HEADINGS
     from playground.search.sentences import describe_effort
 
-    shared.print_sentences([*found.describe(), *describe_effort(found.found)])
-    reached = found.found.result.violation
-    shared.print_given(found.found.session, is_clean=reached is None)
-    if reached and found.run.script:
+    search = way.found
+    shared.print_sentences([*way.describe(), *describe_effort(search)])
+    reached = search.result.violation  # the search takes the condition for a violation
+    shared.print_given(search.session, is_clean=reached is None)
+    if reached and way.run.script:
         print_text()
         heading = HEADINGS[reached.minimal].format("run")
-        print_text(f"{heading}, {describe_length(found.run)}:", "bold")
-        print_trace(found.run, verbose)
+        print_text(f"{heading}, {describe_length(way.run)}:", "bold")
+        print_trace(way.run, verbose)

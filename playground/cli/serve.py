@@ -61,10 +61,9 @@ def command(
 
     address = Address.of(host, port, public_url)
     shared = SharedFiles()
-    title = name
     if name.lower().endswith(SUFFIXES):
         shared = collect([name])
-        name = title = shared.listed[0]
+        name = shared.listed[0]
     elif name:
         check(name)
     check_settings()
@@ -82,7 +81,8 @@ def command(
         sys.stdout.flush()
 
     served = Followers() if follow else Visitors(name, shared)
-    asyncio.run(Server(address, served, limit, title or "Protocol Playground", _report).run(ready))
+    title = name or "Protocol Playground"
+    asyncio.run(Server(address, served, limit, title, _report).run(ready))
 
 
 def _report(problem: str) -> None:

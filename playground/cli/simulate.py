@@ -12,13 +12,13 @@ import typer
 from playground.catalog.settings import parse_settings
 from playground.cli.interrupts import PartialResult
 from playground.cli.options import JSON, Asks, Protocol, SetOptions, complete_among, option
-from playground.cli.out import is_terminal, print_json, print_warning
+from playground.cli.out import EXIT_FAILED, EXIT_OK, is_terminal, print_json, print_warning
 from playground.text.english import format_count
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.numbers import parse_by_role
 
 if TYPE_CHECKING:
-    from playground.session.simulate import Policy, RunResult, Summary
+    from playground.session.simulate import Plan, Policy, RunResult, Summary
 
 SCHEDULES: tuple[Policy, ...] = ("fifo", "live", "random", "rounds")
 
@@ -84,45 +84,65 @@ def command(
     from playground.catalog.catalog import load
     from playground.cli.simulate_text import print_summaries
     from playground.session.schedule import Odds
-    from playground.session.simulate import Plan, Summary, run
+    from playground.session.simulate import Plan
     from playground.session.simulate_setups import variations
 
-    for name, odd in (("loss", loss), ("duplicate", duplicate)):
-        if not 0 <= odd <= 1:  # also rejects nan
-            raise BadInput(f"--{name} should be a probability from 0 to 1, not {odd}")
+    _check_probability("--loss", loss)
+    _check_probability("--duplicate", duplicate)
     if schedule not in SCHEDULES:
         raise BadInput(describe_unknown("schedule", schedule, SCHEDULES))
     odds = Odds(loss, duplicate, parse_by_role("--crash", crash))
     plan = Plan(load(protocol), parse_settings(set_ or []), tuple(ask or ()), schedule, odds)
     plans = variations(plan, vary)
-    outcomes: dict[str, list[RunResult]] = {name: [] for name in plans}
-    total = runs * len(plans)
+    summaries = _run_plans(plans, seed, runs)
+
     drawn = histogram or ()
-    with suppress(KeyboardInterrupt), _show_progress(total) as advance:
-        # The set-ups take turns, so that an interrupted comparison has results for each.
-        for number in range(runs):
-            for name, each in plans.items():
-                outcomes[name].append(run(each, seed + number))
-                advance()
-    done = sum(map(len, outcomes.values()))
-    summaries = {n: Summary.of(plans[n], seed, found) for n, found in outcomes.items() if found}
     for summary in summaries.values():
         print_warning(summary.mask.describe())
     if summaries and not as_json:
         print_summaries(plan, summaries, drawn, verbose)
+    done = sum(len(summary.outcomes) for summary in summaries.values())
+    total = runs * len(plans)
     if done < total:
         report = _report(summaries, vary, drawn) if summaries and as_json else {}
         raise PartialResult(f"Interrupted after {done} of {format_count(total, 'run')}.", report)
     if as_json:
         print_json(_report(summaries, vary, drawn))
-    return int(any(summary.bug for summary in summaries.values()))
+    return EXIT_FAILED if _has_bug(summaries) else EXIT_OK
+
+
+def _check_probability(flag: str, value: float) -> None:
+    if not 0 <= value <= 1:  # also rejects nan
+        raise BadInput(f"{flag} should be a probability from 0 to 1, not {value}")
+
+
+def _run_plans(plans: Mapping[str, Plan], first_seed: int, runs: int) -> dict[str, Summary]:
+    """Run each set-up `runs` times, or until Ctrl-C, and summarize those that have run."""
+    from playground.session.simulate import Summary, run
+
+    outcomes: dict[str, list[RunResult]] = {name: [] for name in plans}
+    with suppress(KeyboardInterrupt), _show_progress(runs * len(plans)) as advance:
+        # The set-ups take turns, so that an interrupted comparison has results for each.
+        for seed in range(first_seed, first_seed + runs):
+            for name, plan in plans.items():
+                outcomes[name].append(run(plan, seed))
+                advance()
+    return {
+        name: Summary.of(plans[name], first_seed, results)
+        for name, results in outcomes.items()
+        if results
+    }
+
+
+def _has_bug(summaries: Mapping[str, Summary]) -> bool:
+    return any(summary.bug for summary in summaries.values())
 
 
 def _report(summaries: Mapping[str, Summary], vary: str, drawn: Sequence[str]) -> dict[str, Any]:
-    if not vary:
+    if not vary:  # the only set-up has no name
         return summaries[""].report(drawn)
     return {
-        "verdict": "fail" if any(summary.bug for summary in summaries.values()) else "pass",
+        "verdict": "fail" if _has_bug(summaries) else "pass",
         "vary": vary,
         "setups": {name: summary.report(drawn) for name, summary in summaries.items()},
     }

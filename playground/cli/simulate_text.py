@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from math import ceil
 
 from playground.cli.out import describe_cost, print_table, print_text
 from playground.protocol.measures import Number
@@ -26,7 +27,7 @@ def print_summaries(
     plan: Plan, summaries: Mapping[str, Summary], drawn: Iterable[str] = (), verbose: bool = False
 ) -> None:
     """Print one summary, or several side by side, and histograms of the `drawn` measures."""
-    if "" in summaries:
+    if "" in summaries:  # without --vary, the only set-up has no name
         _print_summary(plan, summaries[""], verbose)
     else:
         _print_side_by_side(plan, summaries)
@@ -38,8 +39,8 @@ def print_summaries(
 def _print_side_by_side(plan: Plan, summaries: Mapping[str, Summary]) -> None:
     first = next(iter(summaries.values()))
     fewer = [name for name, s in summaries.items() if len(s.outcomes) < len(first.outcomes)]
-    cut = f"; one run fewer for {join_words(fewer)}" if fewer else ""  # after Ctrl-C
-    print_text(f"{_describe_runs(plan, first)}, for each set-up{cut}.", "bold")
+    remark = f"; one run fewer for {join_words(fewer)}" if fewer else ""  # after Ctrl-C
+    print_text(f"{_describe_runs(plan, first)}, for each set-up{remark}.", "bold")
     print_text()
     verdicts = [summary.verdicts() for summary in summaries.values()]
     rows = [
@@ -97,9 +98,11 @@ def _draw_histogram(name: str, series: Mapping[str, Sequence[Number]]) -> None:
     for bar in bars:
         low = _format_number(bar.low)
         value = low if bar.high is None else f"{low} to <{_format_number(bar.high)}"
-        drawn = ("█" * -(-count * width // longest) for count in bar.counts)
-        cells = (f"{n:>{digits}} {b}" for n, b in zip(bar.counts, drawn, strict=True))
-        rows.append([value, *cells])
+        cells = [value]
+        for count in bar.counts:
+            length = ceil(count * width / longest)  # rounded up, so that a single run shows
+            cells.append(f"{count:>{digits}} {'█' * length}")
+        rows.append(cells)
     print_table([name, *(setup or "count" for setup in series)], rows)
 
 
@@ -185,9 +188,12 @@ def _print_cost(summary: Summary) -> None:
     if len(summary.outcomes) == 1:
         print_text(describe_cost(cost))
         return
-    spreads = {"messages": cost["total"], "delays": cost["delays"]}
-    spreads["disk writes"] = cost["stable_writes"]
-    spreads |= cost["messages"]
+    spreads = {
+        "messages": cost["total"],
+        "delays": cost["delays"],
+        "disk writes": cost["stable_writes"],
+        **cost["messages"],
+    }
     rows = [[name, *(f"{each[n]:g}" for n in STATISTICS)] for name, each in spreads.items()]
     print_table(["cost", *STATISTICS], rows)
 
@@ -218,14 +224,14 @@ def _print_frequency(summary: Summary, name: str) -> BrokenInRun:
     The example is the first violation within the model's assumptions, if there is one.
     """
     violations = [v for v in summary.violations if v.property == name]
-    first = min(violations, key=lambda v: not v.blame.bug)
+    bugs = [v for v in violations if v.blame.bug]
+    first = (bugs or violations)[0]
     label = summary.labels.get(name, "")
     runs = len(summary.outcomes)
     title = f"The property {quote_full_title(name, label)}"
     if runs > 1:
-        bugs = sum(v.blame.bug for v in violations)
         often = f"{title} was violated in {len(violations)} of {runs} runs"
-        print_text(f"{often}, in {bugs} of them inside its model.", "bad" if bugs else "warn")
+        print_text(f"{often}, in {len(bugs)} of them inside its model.", "bad" if bugs else "warn")
     else:
         print_text(f"{title} was violated.", "bad" if first.blame.bug else "warn")
     print_text(f"With seed {first.seed}: {first.why}.", indent=2, hang=2)

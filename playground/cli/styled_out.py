@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
 from playground import config
-from playground.cli.out import colour_text, escape_controls, terminal_width
+from playground.cli.out import MIN_TEXT_COLUMNS, colour_text, escape_controls, terminal_width
 from playground.text.ascii import spell_in_ascii
 from playground.text.errors import BadInput
 from playground.text.markdown import parse_paragraphs
@@ -17,8 +17,6 @@ from playground.views.hues import Hues
 PIPE_COLUMNS = 100
 """The width up to which facts share a line when the output is not a terminal."""
 
-MIN_TEXT_COLUMNS = 20
-"""The least room for text beside an indentation, however narrow the terminal is."""
 
 NEEDED_SIGNS = "→←·…✗✓₁"
 """The signs that an encoding must have; otherwise all signs are spelled in ASCII."""
@@ -35,7 +33,8 @@ class StyledPrinter:
 
     def print_line(self, cells: Line, hang: int = 0) -> None:
         """Print a line. If it is wrapped, the later parts are indented by `hang` columns."""
-        cells, columns = self._spell(cells), terminal_width()
+        cells = self._spell(cells)
+        columns = terminal_width()
         parts = wrap(cells, max(columns, hang + MIN_TEXT_COLUMNS), hang) if columns else [cells]
         for part in parts:
             self.print_row(part)
@@ -50,7 +49,10 @@ class StyledPrinter:
     def print_prose(self, markdown: str, heading: str = "", style: str = "") -> None:
         """Print Markdown in `style`, with a heading at the start of its first paragraph."""
         head = line((heading, "heading"))
-        for paragraph in parse_paragraphs(markdown) or ([()] if heading else []):
+        paragraphs = parse_paragraphs(markdown)
+        if heading and not paragraphs:
+            self.print_line(head)
+        for paragraph in paragraphs:
             painted = self.hues.paint(paragraph, prose=True)
             cells = ((text, style if tag in ("", "strong") else tag) for text, tag in painted)
             self.print_line(line(*head, " " if head and paragraph else "", *cells))

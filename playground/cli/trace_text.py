@@ -38,7 +38,11 @@ class TracePrinter:
 
     def _print_sentences(self, steps: range) -> None:
         for step in self._session.past(steps):
-            style = "bad" if step.alarms else "warn" if step.outside else ""
+            style = ""
+            if step.alarms:
+                style = "bad"
+            elif step.outside:
+                style = "warn"
             print_text(f"{step.n}. {narrate(step)}", style, indent=2, hang=len(str(step.n)) + 2)
             pause(self._speed)
 

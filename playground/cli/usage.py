@@ -36,7 +36,10 @@ def describe_repeats(command: Any, ctx: Any, arguments: list[str]) -> Iterator[s
 
 
 def describe_usage_error(bad: typer.TyperException) -> str:
-    """Turn a Typer usage error into one sentence that points to --help."""
+    """Turn a Typer usage error into one sentence that points to --help.
+
+    Apart from an unknown option, Typer's errors have only a message, so that is reworded.
+    """
     ctx = getattr(bad, "ctx", None)
     message = bad.format_message().rstrip(".")
     if isinstance(bad, NoSuchOption) and ctx:
@@ -56,14 +59,20 @@ def long_flags(option: Any) -> list[str]:
 
 
 def _suggest_flag(typed: str, flags: Collection[str], command: str) -> str:
-    fault = next((spellings for spellings in FAULT_FLAGS if typed in spellings), ())
+    """Return advice in parentheses for a flag that a command does not have, or ""."""
+    # In a command that has no bound on timers, a timeout can only mean its time limit.
     if typed.startswith("--timeout") and "--time" in flags and "--timers" not in flags:
         return " (did you mean --time?)"
-    if same := [flag for flag in flags if flag in fault]:
-        return f" (did you mean {same[0]}?)"
-    if fault and command == "fuzz":
+    for spellings in FAULT_FLAGS:
+        if typed in spellings:
+            return _advise_on_fault(spellings, flags, command)
+    closest = nearest_name(typed.lstrip("-"), [flag.lstrip("-") for flag in flags])
+    return f" (did you mean --{closest}?)" if closest else ""
+
+
+def _advise_on_fault(spellings: Collection[str], flags: Collection[str], command: str) -> str:
+    if accepted := [flag for flag in flags if flag in spellings]:
+        return f" (did you mean {accepted[0]}?)"
+    if command == "fuzz":
         return " (fuzz injects every fault that the model allows; search takes bounds on them)"
-    if fault:
-        return " (search takes a bound on this kind of fault)"
-    near = nearest_name(typed.lstrip("-"), [flag.lstrip("-") for flag in flags])
-    return f" (did you mean --{near}?)" if near else ""
+    return " (search takes a bound on this kind of fault)"
