@@ -20,7 +20,7 @@ from playground.session.resolve import Resolver
 from playground.text.commands import AskCommand
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
-from playground.text.notation import name_text
+from playground.text.node_names import name_text
 
 Properties: TypeAlias = str | Property | Iterable[str | Property] | None
 Inputs: TypeAlias = str | Ask | Iterable[str | Ask] | None
@@ -80,13 +80,14 @@ def _match_property(given: Property, protocol: ProtocolFile) -> Property:
 
 
 def _is_from_copy(given: Property, protocol: ProtocolFile) -> bool:
+    """Check whether a property comes from another import of the protocol's file."""
     if given.each and given.each not in protocol.roles:
         return any(role.__name__ == given.each.__name__ for role in protocol.roles)
-    home = getattr(given.check, "__globals__", {})
-    if home is vars(protocol.module) or not home.get("__file__"):
+    its_globals = getattr(given.check, "__globals__", {})
+    if its_globals is vars(protocol.module) or not its_globals.get("__file__"):
         return False
     own_file = getattr(protocol.module, "__file__", None) or ""
-    return Path(home["__file__"]).resolve() == Path(own_file).resolve()
+    return Path(its_globals["__file__"]).resolve() == Path(own_file).resolve()
 
 
 def read_inputs(given: object, protocol: ProtocolFile | None, world: core.World) -> list[core.Ask]:
@@ -109,7 +110,7 @@ def _read_input(given: str | Ask, protocol: ProtocolFile | None, world: core.Wor
         resolver.node(given[0])
         if not any(_is_namesake(asked, protocol) for asked in given[1:]):
             return start_client(*given)
-        given = _spell_input(given)
+        given = _spell_input(given)  # parsing it again yields the protocol's own classes
     command = parse(f"ask {given}")
     assert isinstance(command, AskCommand)
     return resolver.ask(command)
@@ -127,7 +128,7 @@ def _spell_input(ask: Ask) -> str:
 
 def _list_inputs(given: object) -> list[str | Ask]:
     items = _list_items(given)
-    if _is_ask(items):
+    if _is_ask(items):  # one tuple, and not a collection of them
         return [tuple(items)]
     for each in items:
         if not isinstance(each, str) and not _is_ask(each):

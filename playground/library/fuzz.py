@@ -57,7 +57,9 @@ def fuzz(
     scope = Scope(
         asks=inputs or parse_inputs(session), vary=not inputs, properties=names, seed=seed
     )
-    budget = campaign.Budget(seconds or inf, steps or (inf if seconds else DEFAULT_STEPS))
+    if steps is None and seconds is None:
+        steps = DEFAULT_STEPS
+    budget = campaign.Budget(seconds or inf, steps or inf)
     result = campaign.fuzz(session, scope, budget)
     if result.stopped == "interrupt":  # an interrupted test must not pass
         raise KeyboardInterrupt

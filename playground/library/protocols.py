@@ -109,6 +109,7 @@ class LibraryProtocol(ProtocolFile):
         if not self.takes_anything:
             return super()._convert_argument(name, given, kind)
         if isinstance(given, str | list | dict) and kind not in (None, Any):
+            # It may be meant as notation. If it already has the right type, it is kept as it is.
             with suppress(BadInput):
                 read = super()._convert_argument(name, given, kind)
                 return given if type(read) is type(given) else read
@@ -132,4 +133,6 @@ def extend_protocol(protocol: ProtocolFile, properties: tuple[Property, ...]) ->
     if program_names.is_program(protocol.name):
         raise BadInput(f"a program has only its workload's properties, and not {added[0].name}")
     takes_anything = isinstance(protocol, LibraryProtocol) and protocol.takes_anything
-    return LibraryProtocol(protocol.name, protocol.module, (), added, takes_anything)
+    return LibraryProtocol(
+        protocol.name, protocol.module, added=added, takes_anything=takes_anything
+    )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from os import PathLike
 from time import monotonic
@@ -53,6 +53,21 @@ EMPTY_SELECTION_WARNING = "no property was checked, because `properties` is empt
 
 class BadSearch(BadInput, SearchError):
     """An invalid search. Programs catch it as SearchError, or as BadInput like those of `fuzz`."""
+
+
+@dataclass(frozen=True)
+class _Request:
+    """The arguments of `search`, apart from its start.
+
+    selected  the properties that the caller has chosen; None if it has left that open
+    """
+
+    selected: tuple[Property, ...] | None
+    faults: Faults | None
+    options: SearchOptions
+    setup: Mapping[str, Any]
+    asks: Inputs
+    progress: Callable[[Progress], None]
 
 
 def search(
@@ -117,16 +132,16 @@ def search(
         check_setup(setup)
         protocol = None if isinstance(start, World) else _read_searchable(start)
         selected = None if properties is None else read_properties(properties, protocol)
+        request = _Request(selected, faults, options, setup, asks, progress)
         if protocol is None:
             assert isinstance(start, World)
-            result = _search_world(start, selected, faults, options, asks, progress)
+            result = _search_world(start, request)
         else:
             protocol.find_mask(setup).warn()
-            run = _run_auto if auto else _search_protocol
-            result = run(protocol, selected, faults, options, setup, asks, progress)
+            result = _run_auto(protocol, request) if auto else _search_protocol(protocol, request)
     if protocol is not None:
         result = replace(result, warning=_describe_vacuity(protocol, selected, auto))
-    if fast and not auto:
+    if fast and not auto:  # programs that pass it may read the odds of a missed state
         result = replace(result, odds=0.0)
     used_setup = dict(setup)  # the caller may change its own before saving
     saver = result.saver or (lambda path: _save(result, protocol, used_setup, path))
@@ -173,38 +188,36 @@ def _describe_vacuity(
     return "" if selected is None or auto else EMPTY_SELECTION_WARNING
 
 
-def _search_world(
-    world: World, selected: tuple[Property, ...] | None, faults: Faults | None,
-    options: SearchOptions, asks: Inputs, progress: Callable[[Progress], None],
-) -> Result:  # fmt: skip
-    if options.auto:
+def _search_world(world: World, request: _Request) -> Result:
+    if request.options.auto:
         raise BadInput("auto needs a protocol's module, name or path, not a world")
-    checked = selected or ()
-    liveness = not options.walks and all(p.kind == "eventually" for p in checked)
-    first = Start(world, _add_inputs(faults, read_inputs(asks, None, world)))
-    verify = _make_verifier(world, checked, liveness, named=selected is not None)
-    return _drive(first, verify, options, progress)
+    checked = request.selected or ()
+    liveness = not request.options.walks and all(p.kind == "eventually" for p in checked)
+    faults = _add_inputs(request.faults, read_inputs(request.asks, None, world))
+    verify = _make_verifier(world, checked, liveness, is_selected=request.selected is not None)
+    return _drive(Start(world, faults), verify, request)
 
 
-def _search_protocol(
-    protocol: ProtocolFile, selected: tuple[Property, ...] | None, faults: Faults | None,
-    options: SearchOptions, setup: Mapping[str, Any], asks: Inputs,
-    progress: Callable[[Progress], None],
-) -> Result:  # fmt: skip
-    named = selected is not None
-    checked = protocol.properties if selected is None else selected
-    goals_only = all(p.kind == "eventually" for p in checked)
-    liveness = named and (goals_only or any(p not in protocol.properties for p in checked))
-    nodes = protocol.setup(setup)
-    world = begin(nodes, protocol.model(nodes), (o for p in checked for o in p.sees))
-    world = add_past(world, nodes, read_given(protocol, nodes, setup))
-    faults = _add_inputs(faults, _choose_inputs(asks, protocol, nodes, world))
+def _search_protocol(protocol: ProtocolFile, request: _Request) -> Result:
+    if request.selected is None:
+        checked = protocol.properties
+        liveness = False
+    else:
+        checked = request.selected
+        has_only_goals = all(p.kind == "eventually" for p in checked)
+        has_foreign_property = any(p not in protocol.properties for p in checked)
+        liveness = has_only_goals or has_foreign_property
+    nodes = protocol.setup(request.setup)
+    observers = (observer for p in checked for observer in p.sees)
+    world = begin(nodes, protocol.model(nodes), observers)
+    world = add_past(world, nodes, read_given(protocol, nodes, request.setup))
+    faults = _add_inputs(request.faults, _choose_inputs(request.asks, protocol, nodes, world))
     forging = None
-    if faults.forgeries != 0 and not faults.forgeable:
-        forging = Session(protocol, setup)
+    if faults.forgeries != 0 and not faults.forgeable:  # the caller has not said what to forge
+        forging = Session(protocol, request.setup)
         faults = replace(faults, forgeable=select_forgeries(forging))
-    verify = _make_verifier(world, checked, liveness, named)
-    return _drive(Start(world, faults), verify, options, progress, [protocol.module], forging)
+    verify = _make_verifier(world, checked, liveness, is_selected=request.selected is not None)
+    return _drive(Start(world, faults), verify, request, [protocol.module], forging)
 
 
 def _choose_inputs(asks: Inputs, protocol: ProtocolFile, nodes: Nodes, world: World) -> list[Ask]:
@@ -219,22 +232,32 @@ def _add_inputs(faults: Faults | None, inputs: Sequence[Ask]) -> Faults:
 
 
 def _make_verifier(
-    world: World, checked: tuple[Property, ...], liveness: bool, named: bool
+    world: World, checked: tuple[Property, ...], liveness: bool, is_selected: bool
 ) -> Callable[[Driver], Finding]:
+    """Return the check for a driver to run. Properties that the caller has selected are required
+    even if the model does not guarantee them.
+    """
+
     def is_required(p: Property) -> bool:
-        return named or is_guaranteed(world.rules.model, p)
+        return is_selected or is_guaranteed(world.rules.model, p)
 
     return lambda driver: driver.verify(checked, liveness, is_required)
 
 
 def _drive(
-    first: Start, verify: Callable[[Driver], Finding], options: SearchOptions,
-    progress: Callable[[Progress], None], homes: Sequence[ModuleType] = (),
+    first: Start,
+    verify: Callable[[Driver], Finding],
+    request: _Request,
+    homes: Sequence[ModuleType] = (),
     forging: Session | None = None,
-) -> Result:  # fmt: skip
-    """Run one search, here or on a cluster. `forging` supplies the forgeries of a second pass."""
-    local = options.make_driver(lambda: [first], progress)
-    with _use_cluster(options.cluster, local, [*homes]) as driver:
+) -> Result:
+    """Run one search, here or on a cluster.
+
+    homes    the protocol's modules, which a cluster's workers must import
+    forging  supplies the forgeries of a second pass
+    """
+    local = request.options.make_driver(lambda: [first], request.progress)
+    with _use_cluster(request.options.cluster, local, [*homes]) as driver:
         if forging is None:
             found = driver.retry_past_failures(verify)
         else:
@@ -246,33 +269,38 @@ def _drive(
     return result
 
 
-def _run_auto(
-    protocol: ProtocolFile, selected: tuple[Property, ...] | None, faults: Faults | None,
-    options: SearchOptions, setup: Mapping[str, Any], asks: Inputs,
-    progress: Callable[[Progress], None],
-) -> Result:  # fmt: skip
+def _run_auto(protocol: ProtocolFile, request: _Request) -> Result:
     """Run the methods of `--auto` in a session, which can choose traitors."""
-    named = selected or ()
-    limits = vars(faults or Faults())
-    changed = {name: each for name, each in limits.items() if each != getattr(Faults, name)}
-    if other := {"crash_points", "extra", "forgeable", "past"}.intersection(changed):
-        raise BadInput(f"auto can't be combined with Faults.{min(other)}; leave it out")
-    given = {"horizon" if name == "until" else name: value for name, value in changed.items()}
-    session = Session(extend_protocol(protocol, named), setup)
-    inputs = _choose_inputs(asks, protocol, session.nodes, session.world)
-    chosen = options.given.union(given, () if asks is None else [GIVEN_INPUTS])
-    options = replace(
-        options, properties=[p.name for p in named], given=chosen, asks=tuple(inputs), **given
-    )
-    found = check_protocol(session, options, progress)
-    if (broken := found.result.violation) is None:
+    selected = request.selected or ()
+    bounds = _read_fixed_bounds(request.faults or Faults())
+    session = Session(extend_protocol(protocol, selected), request.setup)
+    inputs = _choose_inputs(request.asks, protocol, session.nodes, session.world)
+    given = request.options.given.union(bounds)
+    if request.asks is not None:
+        given |= {GIVEN_INPUTS}
+    names = [p.name for p in selected]
+    options = replace(request.options, properties=names, given=given, asks=tuple(inputs), **bounds)
+
+    found = check_protocol(session, options, request.progress)
+    if found.result.violation is None:
         if found.is_interrupted:
             raise KeyboardInterrupt
         return found.result
-    whole = replace(broken, trace=found.actions)  # with the choice of traitors
+    # The session's actions include the choice of traitors, so the run starts at its world.
+    violation = replace(found.result.violation, trace=found.actions)
     fuzzed = found.random.result if found.random and found.finding else None
-    saver = fuzzed.save if fuzzed else None
-    return replace(found.result, start=session.world, violation=whole, saver=saver)
+    saver = fuzzed.save if fuzzed else None  # the fuzzer saves its own findings
+    return replace(found.result, start=session.world, violation=violation, saver=saver)
+
+
+def _read_fixed_bounds(faults: Faults) -> dict[str, Any]:
+    """Return the bounds that differ from their defaults, by their names in `SearchOptions`."""
+    changed = {name: each for name, each in vars(faults).items() if each != getattr(Faults, name)}
+    if unsupported := {"crash_points", "extra", "forgeable", "past"}.intersection(changed):
+        raise BadInput(f"auto can't be combined with Faults.{min(unsupported)}; leave it out")
+    if "until" in changed:
+        changed["horizon"] = changed.pop("until")
+    return changed
 
 
 def _save(
@@ -304,6 +332,6 @@ def _use_cluster(address: str, driver: Driver, homes: list[ModuleType]) -> Itera
     from playground.model_checker.cluster.distribute import search as distribute
 
     with connect(address, driver.symmetry) as cluster:
-        there = partial(distribute, cluster, homes=homes)
-        driver = replace(driver, distribute=there, workers=len(cluster.workers))
+        search_on_cluster = partial(distribute, cluster, homes=homes)
+        driver = replace(driver, distribute=search_on_cluster, workers=len(cluster.workers))
         yield replace(driver, review=cluster.review, began=monotonic())

@@ -1,4 +1,8 @@
-"""Undoes what mail programs, chats and learning platforms do to a link."""
+"""Undoes what mail programs, chats and learning platforms do to a link.
+
+They escape its `&` for HTML, percent-encode a value or the whole query a second time, append a
+query of their own, wrap it, and take the punctuation after it for a part of it.
+"""
 
 from __future__ import annotations
 
@@ -8,11 +12,16 @@ from urllib.parse import parse_qsl, unquote, unquote_plus
 from playground.text.grammar import COMMAND_WORDS
 
 ESCAPED_SEPARATOR = re.compile(r"&(?:(?:amp|#0*38|#x26)(?:;|%3B))+", re.IGNORECASE)
+"""An `&` that was escaped for HTML, perhaps repeatedly, as in `&amp;amp;`."""
+
 OTHER_SEPARATOR = re.compile(r"#|\?(?=[\w.-]+=)|%23(?=run(?:=|%3D))")
 """The start of the fragment, also if it was encoded, and a second query that was appended."""
 
 ENCODED_QUERY = re.compile(r"(?:^|&)open(?:%3D|=[^&]*%26\w+(?:=|%3D))", re.IGNORECASE)
+"""A query in which the `=` or the `&` after the key `open` has been percent-encoded."""
+
 ENCODED_COMMAND = re.compile(rf"(?:{'|'.join(COMMAND_WORDS)}|seed)(?:\+|%20)")
+"""A command whose first space is still encoded."""
 
 SENTENCE_END = re.compile(r"(?:[.,;:!?]|%3E|>|%20|%C2%A0|\s)\Z")
 BRACKETS = {")": "(", "]": "[", "}": "{"}
@@ -40,10 +49,8 @@ def _strip_punctuation(suffix: str) -> str:
     for _ in range(MAX_PUNCTUATION):
         last = suffix[-1:]
         text = unquote(suffix)
-        if last in BRACKETS and text.count(last) > text.count(BRACKETS[last]):
-            suffix = suffix[:-1]
-        else:
-            suffix = SENTENCE_END.sub("", suffix)
+        is_unmatched_bracket = last in BRACKETS and text.count(last) > text.count(BRACKETS[last])
+        suffix = suffix[:-1] if is_unmatched_bracket else SENTENCE_END.sub("", suffix)
     return suffix
 
 

@@ -16,6 +16,8 @@ from playground.text.errors import BadInput
 from playground.web.link_repair import read_pairs
 
 MAX_COMMANDS = 2000
+"""Anybody can write a link, so this and the other limits bound the work of opening one."""
+
 MAX_LENGTH = 200_000
 """Characters of a link's parameters, after decompression."""
 
@@ -26,6 +28,10 @@ TYPO_SIMILARITY = 0.8
 """How close an unknown parameter must be to a known one to get a warning."""
 
 MAX_CHECKED_PARAMETERS = 50
+"""The unknown parameters that are compared with the known ones."""
+
+MAX_QUOTED_LENGTH = 20
+"""The characters of a key or a value that a message repeats."""
 
 
 @dataclass(frozen=True)
@@ -51,11 +57,11 @@ class Link:
 
     def suffix(self) -> str:
         """Return what follows the address of the page."""
-        if len(whole := self.query()) <= MAX_READABLE_LENGTH or not self.do:
+        whole = self.query()
+        if len(whole) <= MAX_READABLE_LENGTH or not self.do:
             return f"?{whole}" if whole else ""
         # Web servers limit the length of a query, but never see a fragment.
-        packed = urlsafe_b64encode(zlib.compress(Link(do=self.do).query().encode(), 9))
-        return f"?{replace(self, do=()).query()}#run={packed.decode().rstrip('=')}"
+        return f"?{replace(self, do=()).query()}#run={_compress(Link(do=self.do).query())}"
 
     def query(self) -> str:
         given = {key: value for key in KEYS if (value := getattr(self, key)) not in ("", None)}
@@ -74,25 +80,35 @@ def parse(suffix: str) -> Link:
     Unknown parameters are ignored, since hosts and mail programs add their own.
     """
     found: dict[str, Any] = {}
-    pairs = [pair for pair in _parse_pairs(suffix) if pair[0] in KEYS]
-    half = pairs[: len(pairs) // 2]
-    repeated = pairs == half * 2 and "open" in dict(half)  # a redirect has appended the query again
-    for key, value in half if repeated else pairs:
+    pairs = [(key, value) for key, value in _parse_pairs(suffix) if key in KEYS]
+    for key, value in _drop_repetition(pairs):
         if key in _LIST_KEYS:
             found.setdefault(key, []).append(value)
         elif key in found:
             raise BadInput(f"{key} is given twice")
-        elif key in _NUMBER_KEYS and not _names_part(key, value):
-            if not re.fullmatch("[0-9]{1,6}", value):
-                raise BadInput(f"{key} must be a whole number, not {value[:20]!r}")
-            found[key] = int(value)
         else:
-            found[key] = value
+            found[key] = _parse_value(key, value)
     if len(found.get("do", ())) > MAX_COMMANDS:
         raise BadInput(f"a link may hold at most {MAX_COMMANDS:,} commands")
     if found and not found.get("open"):
         raise BadInput("it does not say what to open; add one such as open=px_duel")
-    return Link(**found | {key: tuple(found.get(key, ())) for key in _LIST_KEYS})
+    for key in _LIST_KEYS:
+        found[key] = tuple(found.get(key, ()))
+    return Link(**found)
+
+
+def _drop_repetition(pairs: list[tuple[str, str]]) -> list[tuple[str, str]]:
+    """Return the parameters once, if a redirect has appended the whole query again."""
+    half = pairs[: len(pairs) // 2]
+    return half if pairs == half * 2 and "open" in dict(half) else pairs
+
+
+def _parse_value(key: str, value: str) -> int | str:
+    if key not in _NUMBER_KEYS or _names_part(key, value):
+        return value
+    if not re.fullmatch("[0-9]{1,6}", value):
+        raise BadInput(f"{key} must be a whole number, not {value[:MAX_QUOTED_LENGTH]!r}")
+    return int(value)
 
 
 def _names_part(key: str, value: str) -> bool:
@@ -109,13 +125,20 @@ def names_target(suffix: str) -> bool:
 
 def describe_typo(suffix: str) -> str:
     """Return a warning about an ignored parameter that looks like a misspelling, or ""."""
-    unknown = [pair for pair in read_pairs(suffix[:MAX_LENGTH]) if pair[0] not in KEYS]
+    unknown = [(key, value) for key, value in read_pairs(suffix[:MAX_LENGTH]) if key not in KEYS]
     for key, value in unknown[:MAX_CHECKED_PARAMETERS]:
-        for near in get_close_matches(key[:20].lower(), KEYS, 1, TYPO_SIMILARITY):
-            fits = value.isdecimal() if near in _NUMBER_KEYS else near == "open" or "=" in value
-            if fits:
-                return f"The link's parameter {key[:20]!r} was ignored; did you mean {near}?"
+        typed = key[:MAX_QUOTED_LENGTH]
+        closest = get_close_matches(typed.lower(), KEYS, 1, TYPO_SIMILARITY)
+        if closest and _suits_key(value, closest[0]):
+            return f"The link's parameter {typed!r} was ignored; did you mean {closest[0]}?"
     return ""
+
+
+def _suits_key(value: str, key: str) -> bool:
+    """Check whether a value looks meant for a key, and not like one that a host has added."""
+    if key in _NUMBER_KEYS:
+        return value.isdecimal()
+    return key == "open" or "=" in value
 
 
 def _parse_pairs(suffix: str) -> list[tuple[str, str]]:
@@ -124,9 +147,14 @@ def _parse_pairs(suffix: str) -> list[tuple[str, str]]:
     pairs = []
     for key, value in read_pairs(suffix):
         pairs += parse_qsl(_unpack(value)) if key == "run" else [(key, value)]
-        if len(pairs) > 2 * MAX_COMMANDS:
+        if len(pairs) > 2 * MAX_COMMANDS:  # `parse` applies the exact limit
             raise BadInput("it is too long")
     return pairs
+
+
+def _compress(query: str) -> str:
+    packed = zlib.compress(query.encode(), zlib.Z_BEST_COMPRESSION)
+    return urlsafe_b64encode(packed).decode().rstrip("=")
 
 
 def _unpack(packed: str) -> str:

@@ -61,28 +61,43 @@ def collect(names: Sequence[str], root: Path | None = None) -> SharedFiles:
     folder.  Only the former stay the same when more files are shared later.
     """
     given = list(dict.fromkeys(map(_resolve_file, names)))
-    # `*.py` also matches known bugs, traitors and helper modules, which are no protocols.
-    modules = [path for path in given if path.suffix.lower() == ".py"]
-    needed = {other for path in modules for other in _find_dependencies(path)}
-    listed = [path for path in given if path not in needed or not _is_helper(path)]
+    if not given:
+        return SharedFiles()
+    listed = _omit_helpers(given)
     for path in listed:
         check(str(path))
+    paths = _add_dependencies(given)
+    root = _choose_root(paths, root)
+    return SharedFiles(
+        listed=tuple(path.relative_to(root).as_posix() for path in listed),
+        files={path.relative_to(root).as_posix(): path for path in paths},
+    )
+
+
+def _omit_helpers(given: list[Path]) -> list[Path]:
+    """Leave out the known bugs, traitors and helper modules that a pattern like `*.py` matches."""
+    modules = [path for path in given if path.suffix.lower() == ".py"]
+    imported = {other for path in modules for other in _find_dependencies(path)}
+    return [path for path in given if not (path in imported and _is_helper(path))]
+
+
+def _add_dependencies(given: list[Path]) -> list[Path]:
+    """Return these files, and all that they need directly or indirectly."""
     found = dict.fromkeys(given)
     waiting = list(given)
     while waiting:
         new = [other for other in _find_dependencies(waiting.pop()) if other not in found]
         found |= dict.fromkeys(new)
         waiting += new
-    if not found:
-        return SharedFiles()
+    return [*found]
+
+
+def _choose_root(paths: list[Path], preferred: Path | None) -> Path:
     try:
-        common = Path(os.path.commonpath([path.parent for path in found]))
+        common = Path(os.path.commonpath([path.parent for path in paths]))
     except ValueError:
         raise BadInput("the files are on different drives; put them into one folder") from None
-    if root is None or not common.is_relative_to(root):
-        root = common
-    inside = {path: path.relative_to(root).as_posix() for path in found}
-    return SharedFiles(tuple(inside[path] for path in listed), {n: p for p, n in inside.items()})
+    return preferred if preferred is not None and common.is_relative_to(preferred) else common
 
 
 def check(name: str) -> None:
@@ -135,19 +150,22 @@ def _is_helper(path: Path) -> bool:
 
 def _find_dependencies(path: Path) -> Iterator[Path]:
     """Yield the files that this one names or imports.  Raises BadInput."""
-    python = path.suffix.lower() == ".py"
-    for name in _python_names(path) if python else _toml_names(path):
+    is_python = path.suffix.lower() == ".py"
+    names = _python_names(path) if is_python else _toml_names(path)
+    for name in names:
         if not name.lower().endswith(SUFFIXES):
             continue
         beside = _make_absolute(path.parent / name)
-        if not os.path.isfile(beside) or Path(name).is_absolute():  # noqa: PTH113 - never raises
-            if not python and os.path.isfile(name):  # noqa: PTH113
-                raise BadInput(f"{path.name} names {name}; give that path relative to {path.name}")
-        elif beside != path:
-            yield beside
+        if os.path.isfile(beside) and not Path(name).is_absolute():  # noqa: PTH113 - never raises
+            if beside != path:
+                yield beside
+        elif not is_python and os.path.isfile(name):  # noqa: PTH113
+            # It opens on this machine, but would not in a visitor's folder.
+            raise BadInput(f"{path.name} names {name}; give that path relative to {path.name}")
 
 
 def _python_names(path: Path) -> Iterator[str]:
+    """Yield the names that a module's siblings, imports and layers would have as files."""
     yield from (f"{path.stem}{ending}.py" for ending in SIBLING_SUFFIXES)
     try:
         tree = parse_python(read_text(path))
@@ -166,17 +184,18 @@ def _python_names(path: Path) -> Iterator[str]:
 
 def _toml_names(path: Path) -> Iterator[str]:
     try:
-        return _find_names(tomllib.loads(read_text(path)), False)
+        return _find_names(tomllib.loads(read_text(path)), under_file_key=False)
     except (ValueError, RecursionError):  # `check` reports it, with its line
         return iter(())
 
 
-def _find_names(value: Any, names: bool) -> Iterator[str]:
+def _find_names(value: Any, under_file_key: bool) -> Iterator[str]:
+    """Yield the strings in a TOML value that stand under one of `FILE_KEYS`, at any depth."""
     if isinstance(value, dict):
         for key, inner in value.items():
-            yield from _find_names(inner, names or key in FILE_KEYS)
+            yield from _find_names(inner, under_file_key or key in FILE_KEYS)
     elif isinstance(value, list):
         for inner in value:
-            yield from _find_names(inner, names)
-    elif names and isinstance(value, str):
+            yield from _find_names(inner, under_file_key)
+    elif under_file_key and isinstance(value, str):
         yield value

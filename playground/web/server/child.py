@@ -16,9 +16,13 @@ from playground.children import make_command
 TERMINAL_VARIABLES = {"TERM": "xterm-256color", "COLORTERM": "truecolor"}
 
 MAX_LINE_BYTES = 2**26
+"""The longest message from a child. One may hold a whole file to download."""
+
 START_TIMEOUT = 120.0
+"""Seconds that a child has for its first message."""
+
 GRACE_SECONDS = 3.0
-"""Seconds that a child has for its first message, and to exit before it is killed."""
+"""Seconds that a child has to exit before it is killed."""
 
 
 class ChildFailed(Exception):

@@ -13,15 +13,21 @@ NARROW_SIZE = (80, 24)
 """The sizes in which the lecture is rendered.  The page scales one of them to its window."""
 
 CLEAR_SEQUENCE = b"\x1b[?25l\x1b[?7l\x1b[0m\x1b[2J"
+"""No cursor, no wrapping, the default style, and an empty screen."""
 
 
 class FrameFeed:
-    """The latest frame of one size.  A slow viewer skips frames, and so delays nobody."""
+    """The latest frame of one size.  A slow viewer skips frames, and so delays nobody.
+
+    Frames are numbered from 1. A viewer that has seen the previous one gets only the difference,
+    and any other the whole frame.
+    """
 
     def __init__(self, width: int, height: int) -> None:
         self._rows: list[str] = []
         self._number = 0
-        self._whole = self._difference = b""
+        self._whole = b""
+        self._difference = b""
         self._changed = asyncio.Event()
         self.rendering = asyncio.create_task(self._render(width, height))
         self._failure: ChildFailed | None = None
@@ -42,8 +48,8 @@ class FrameFeed:
         self._difference = _diff_frames(rows, self._rows)
         self._rows = rows
         self._number += 1
-        changed, self._changed = self._changed, asyncio.Event()
-        changed.set()
+        self._changed.set()  # wakes the viewers that are waiting; they next wait on a new event
+        self._changed = asyncio.Event()
 
     async def show(self, viewer: Viewer) -> None:
         """Keep the viewer up to date.  Raises ChildFailed."""
@@ -52,7 +58,8 @@ class FrameFeed:
             if seen == self._number:
                 await self._changed.wait()
                 continue
-            data = self._difference if seen and seen + 1 == self._number else self._whole
+            has_previous_frame = seen > 0 and seen + 1 == self._number
+            data = self._difference if has_previous_frame else self._whole
             seen = self._number
             await viewer.socket.send_bytes(data)
         raise self._failure
@@ -61,6 +68,7 @@ class FrameFeed:
 def _diff_frames(rows: list[str], before: list[str]) -> bytes:
     """Return the output that turns one frame into the next."""
     pairs = enumerate(zip_longest(rows, before[: len(rows)]), 1)
+    # Each row that differs follows the sequence that moves the cursor to its start.
     changed = (f"\x1b[{number};1H{row}" for number, (row, old) in pairs if row != old)
     return "".join(changed).encode(errors="replace")
 
@@ -81,7 +89,8 @@ class Followers:
             await run_until_first(until_resized(), self._feed_for(viewer).show(viewer))
 
     def _feed_for(self, viewer: Viewer) -> FrameFeed:
-        is_wide = viewer.width >= WIDE_SIZE[0] and viewer.height >= WIDE_SIZE[1]
+        width, height = WIDE_SIZE
+        is_wide = viewer.width >= width and viewer.height >= height
         size = WIDE_SIZE if is_wide else NARROW_SIZE
         if size not in self._feeds or self._feeds[size].rendering.done():
             self._feeds[size] = FrameFeed(*size)

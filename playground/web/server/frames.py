@@ -25,6 +25,7 @@ class FrameApp(Playground):
     def __init__(self, page: Page, config: Config) -> None:
         super().__init__(config=config, first=Audience)
         silent = Page(lambda *_: None, page.arrival)
+        # Textual declares a class, but only calls it.
         self.driver_class = partial(PageDriver, silent)  # type: ignore[assignment]
         self._page = page
         self._due = False

@@ -31,10 +31,13 @@ HEARTBEAT_SECONDS = 30.0
 that has vanished."""
 
 MAX_MESSAGE_BYTES = 2**20
+"""The longest message from a page, such as pasted text."""
+
 MAX_REQUEST_LINE = 2**16
 """A link is part of the request for a socket."""
 
 MAX_REPORTS = 100
+"""The problems that are remembered as reported. Visitors can cause any number of different ones."""
 
 
 class Server:
@@ -75,13 +78,15 @@ class Server:
         runner = web.AppRunner(self.application(), access_log=None, shutdown_timeout=5)
         await runner.setup()
         stop = asyncio.Event()
-        host, port = (self._address.host, self._address.port)
+        host, port = self._address.host, self._address.port
+        # None listens on all interfaces. asyncio would restrict "::" to IPv6.
+        interface = None if host in ("", "::") else host
         for name in ("SIGINT", "SIGTERM", "SIGHUP"):
             with suppress(NotImplementedError, AttributeError):  # Windows
                 asyncio.get_running_loop().add_signal_handler(getattr(signal, name), stop.set)
         try:
-            try:  # asyncio would restrict "::" to IPv6
-                await web.TCPSite(runner, None if host == "::" else host or None, port).start()
+            try:
+                await web.TCPSite(runner, interface, port).start()
             except (OSError, UnicodeError) as error:
                 why = _describe_error(error)
                 raise BadInput(f"port {port} of {host} can't be used: {why}") from None
@@ -113,7 +118,8 @@ class Server:
         )
         await socket.prepare(request)
         viewer = Viewer(socket, request.query)
-        if sum(not other.socket.closed for other in self._present) >= self._limit:
+        connected = sum(1 for other in self._present if not other.socket.closed)
+        if connected >= self._limit:
             self._report_once(f"refused a viewer beyond {self._limit}; --viewers raises the limit")
             full = f"This server is full: its limit of viewers is {self._limit}."
             await viewer.end(full, WSCloseCode.TRY_AGAIN_LATER)
@@ -125,8 +131,8 @@ class Server:
             pass
         except ChildFailed as failure:
             self._report_once(f"the app of a viewer has ended: {failure}")
-            told = "The app has ended unexpectedly. The terminal of the server says why."
-            await viewer.end(told, WSCloseCode.INTERNAL_ERROR)
+            notice = "The app has ended unexpectedly. The terminal of the server says why."
+            await viewer.end(notice, WSCloseCode.INTERNAL_ERROR)
         finally:
             self._present.remove(viewer)
         return socket
@@ -159,6 +165,7 @@ def _describe_error(error: OSError | UnicodeError) -> str:
     number = getattr(error, "errno", None)
     if number == errno.EADDRINUSE:
         return "it is in use; choose another with --port"
+    # A failed look-up of the name has a negative number.
     if isinstance(error, UnicodeError) or number in (None, errno.EADDRNOTAVAIL) or number < 0:
         return "that is not a name or an address of this machine"
     return os.strerror(number).lower()

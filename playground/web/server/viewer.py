@@ -13,6 +13,9 @@ from typing import Any
 
 from aiohttp import WSMsgType, web
 
+MAX_REASON_BYTES = 120
+"""A WebSocket's closing frame has room for 123 bytes of text."""
+
 
 class Viewer:
     def __init__(self, socket: web.WebSocketResponse, query: Mapping[str, str]) -> None:
@@ -46,7 +49,8 @@ class Viewer:
         """Close the socket, and have the page say why."""
         with suppress(ConnectionError):
             await self.send("ended", sentence)
-        await self.socket.close(code=code, message=sentence.encode("ascii", "replace")[:120])
+        reason = sentence.encode("ascii", "replace")[:MAX_REASON_BYTES]
+        await self.socket.close(code=code, message=reason)
 
 
 async def run_until_first(*work: Coroutine[Any, Any, None]) -> None:

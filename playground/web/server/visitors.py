@@ -25,6 +25,7 @@ MAX_DOWNLOADS = 50
 """Files that may wait for their download."""
 
 RELAYED_KINDS = ("place", "keys", "copy", "link")
+"""The app's messages that the page gets unchanged."""
 
 
 class Visitors:
@@ -93,6 +94,7 @@ class Visitors:
                 self._present.remove(home)
 
     def _prune(self, root: Path) -> None:
+        """Delete the visitors' folders beyond the `MAX_FOLDERS` most recent, unless in use."""
         with suppress(OSError):
             homes = [home for home in root.iterdir() if re.fullmatch("[0-9a-f]{32}", home.name)]
             for home in sorted(homes, key=lambda home: home.stat().st_mtime)[:-MAX_FOLDERS]:

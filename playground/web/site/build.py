@@ -33,6 +33,9 @@ SCRIPTS = ("shell.css", "shell.js", "site.js", "storage.js", "searchers.js", "py
 UNUSED_FILES = re.compile(r"pygments/(lexers/(?!__init__|_mapping|python|special)|formatters/)")
 """Parts of the libraries that the app never imports, and that would add a megabyte."""
 
+MAX_REASON_LENGTH = 300
+"""The characters of an error from Node.js that the message repeats."""
+
 
 def build(folder: Path, shared: SharedFiles, say: Callable[[str], None]) -> int:
     """Write the site into the folder, and return its size in bytes.  Raises BadInput."""
@@ -123,7 +126,8 @@ def _rehearse(
             errors = done.stderr.decode(errors="replace").strip()
             if os.environ.get("PLAYGROUND_TRACEBACK"):
                 say(errors)
-            reason = errors.rpartition("\n")[2][:300] or f"status {done.returncode}"
+            last_line = errors.rpartition("\n")[2]
+            reason = last_line[:MAX_REASON_LENGTH] or f"status {done.returncode}"
             raise BadInput(f"the app does not run under Node.js (20 or newer is needed): {reason}")
         if problem := (out / "problem.txt").read_text(encoding="utf-8"):
             raise BadInput(problem)
@@ -145,7 +149,7 @@ def _write(folder: Path, assets: Mapping[str, bytes], pyodide: object) -> None:
     index = page.substitute(assets=name, settings=settings).encode()
     write_folder(folder, files | {"index.html": index})
     pages = map(try_read_text, folder.glob("*.html"))
-    needed = {old for kept in pages for old in ASSETS_PATTERN.findall(kept)}
+    needed = {name for text in pages for name in ASSETS_PATTERN.findall(text)}
     for old in replaced - needed:
         shutil.rmtree(folder / old, ignore_errors=True)
 

@@ -18,23 +18,29 @@ def pack(files: Mapping[str, bytes]) -> bytes:
 
 
 def compress(content: bytes) -> bytes:
-    """Not every host compresses, so the page gets gzip and unpacks it itself."""
-    return gzip.compress(content, 6, mtime=0)
+    """Compress with gzip, which the page unpacks itself, since not every host compresses."""
+    return gzip.compress(content, compresslevel=6, mtime=0)  # without a time, builds are equal
 
 
 def with_bytecode(files: Mapping[str, bytes], bytecode: Mapping[str, bytes]) -> dict[str, bytes]:
-    """Add bytecode to the files, and drop the sources that it replaces."""
-    inside = f"{STANDARD_LIBRARY}/"
+    """Add bytecode to the files, and drop the sources that it replaces: `x.pyc` replaces `x.py`."""
     merged = {path: content for path, content in files.items() if f"{path}c" not in bytecode}
-    merged |= {path: content for path, content in bytecode.items() if not path.startswith(inside)}
+    in_library = f"{STANDARD_LIBRARY}/"
+    merged |= {path: code for path, code in bytecode.items() if not path.startswith(in_library)}
+    merged[STANDARD_LIBRARY] = _compile_library(files[STANDARD_LIBRARY], bytecode)
+    return dict(sorted(merged.items()))
+
+
+def _compile_library(archive: bytes, bytecode: Mapping[str, bytes]) -> bytes:
+    """Return the standard library's zip file, with bytecode for the sources that have some."""
     library = io.BytesIO()
     with (
-        zipfile.ZipFile(io.BytesIO(files[STANDARD_LIBRARY])) as old,
+        zipfile.ZipFile(io.BytesIO(archive)) as old,
         zipfile.ZipFile(library, "w") as new,  # not compressed, which makes imports faster
     ):
         for name in old.namelist():
-            if (code := bytecode.get(f"{inside}{name}c")) is not None:
+            if (code := bytecode.get(f"{STANDARD_LIBRARY}/{name}c")) is not None:
                 new.writestr(zipfile.ZipInfo(f"{name}c"), code)
             else:
                 new.writestr(zipfile.ZipInfo(name), old.read(name))
-    return dict(sorted((merged | {STANDARD_LIBRARY: library.getvalue()}).items()))
+    return library.getvalue()

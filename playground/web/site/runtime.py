@@ -95,7 +95,7 @@ def cache_folder() -> Path:
 def fetch(say: Callable[[str], None]) -> None:
     """Make sure that the cache holds every pinned file.  Raises BadInput."""
     for pins, command in (((PYODIDE, XTERM, FIT_ADDON), _npm_command), (WHEELS, _pip_command)):
-        if missing := [pin for pin in pins if not _has_pinned_hash(cache_folder() / pin.file, pin)]:
+        if missing := _list_missing(pins):
             words = command()
             say(f"Fetching {', '.join(pin.requirement for pin in missing)} ...")
             _download(words, missing)
@@ -141,15 +141,18 @@ def _download(command: Sequence[str], pins: Sequence[Pin]) -> None:
                 Path(folder, pin.file).replace(cache_folder() / pin.file)
             elif Path(folder, pin.file).exists():
                 raise BadInput(f"{pin.file} does not have its pinned checksum, so it is not used")
-    if missing := [
-        pin.requirement for pin in pins if not _has_pinned_hash(cache_folder() / pin.file, pin)
-    ]:
+    if missing := [pin.requirement for pin in _list_missing(pins)]:
         raise BadInput(f"could not fetch {', '.join(missing)}: {_error_lines(done.stderr)}")
+
+
+def _list_missing(pins: Sequence[Pin]) -> list[Pin]:
+    return [pin for pin in pins if not _has_pinned_hash(cache_folder() / pin.file, pin)]
 
 
 def _error_lines(errors: str) -> str:
     """Return the first lines that npm or pip marked as errors."""
     lines = [line.strip() for line in errors.splitlines() if line.strip()]
+    # The mark is at the start, as in "npm error" and "ERROR:".
     marked = [line for line in lines if "error" in line.lower()[:12]] or lines[-1:]
     return "; ".join(marked[:3]) or "no such file arrived"
 

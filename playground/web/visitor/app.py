@@ -56,10 +56,12 @@ class VisitorApp(Playground):
         except BadInput as error:
             self._initial = FirstScreen(problem=f"This link can't be opened: {error.brief}")
         super().__init__(self._initial.session, config, first=self._initial.screen)
+        # Textual declares a class, but only calls it.
         self.driver_class = partial(PageDriver, page)  # type: ignore[assignment]
         self._place: dict[str, str] = {}
         self._keys: list[Hint] = []
-        self._start: tuple[object, Link] = None, Link()  # a session, and the link to its start
+        self._linked_session: object = None
+        self._start_link = Link()  # of that session; kept, because every frame needs it
 
     def on_mount(self) -> None:
         if self._initial.problem:
@@ -93,9 +95,10 @@ class VisitorApp(Playground):
         elif not opened.journal.writing and self._place:  # an example, on top of the real session
             return self._place
         else:
-            if self._start[0] is not opened:
-                self._start = opened, link_to_start(opened)
-            link = self._start[1]
+            if self._linked_session is not opened:
+                self._start_link = link_to_start(opened)
+                self._linked_session = opened
+            link = self._start_link
             journal = opened.journal.path.name
         address = replace(link, until=None, do=()).suffix()
         if link.open and self._lecture is not None:
@@ -110,6 +113,7 @@ class VisitorApp(Playground):
     # ---- actions
 
     async def on_from_page(self, event: FromPage) -> None:
+        """Handle an upload, a touch key, or a button of the toolbar: link, menu or save."""
         if event.kind == "upload":
             self._upload(event.value["name"], b64decode(event.value["base64"]))
         elif event.value.startswith(KEY_PREFIX):
@@ -136,8 +140,10 @@ class VisitorApp(Playground):
         try:
             if self.opened is not None:
                 link = link_to_run(self.opened, self._host)
-            elif (link := link_to_screens(self.screen_stack)).open in self._host.own_files():
-                raise BadInput(f"only you have {link.open}; send that file instead of a link")
+            else:
+                link = link_to_screens(self.screen_stack)
+                if link.open in self._host.own_files():
+                    raise BadInput(f"only you have {link.open}; send that file instead of a link")
         except BadInput as error:
             self._show_error(error.sentence)
         else:
@@ -164,7 +170,10 @@ class VisitorApp(Playground):
         self._page.send("copy", text)
 
     async def run_action(self, action: Any, *args: Any, **kwargs: Any) -> bool:
-        """Every key and button ends here.  ctrl+c would suggest the key that quits."""
+        """Run the action of any key or button, unless a visitor does not have it.
+
+        `help_quit` is Textual's answer to ctrl+c, which would suggest the key that quits.
+        """
         if action in (*self._host.hidden, "help_quit"):
             return True
         return await super().run_action(action, *args, **kwargs)

@@ -67,6 +67,7 @@ class VisitorHost(Host):
         with suppress(UnicodeError):  # it may have been saved before the class's files moved
             content = relocate_source(content.decode(), self.shared).encode()
         paths = chain([given], (given.with_stem(f"{given.stem}_{n}") for n in count(2)))
+        # The first name that is free, or that this very file has from an earlier upload.
         path = next(p for p in paths if not p.exists() or p.read_bytes() == content)
         if not path.exists():
             self.check_save(path)

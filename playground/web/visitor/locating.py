@@ -27,6 +27,7 @@ from playground.web.visitor.host import VisitorHost
 from playground.web.visitor.opening import NEXT_COMMAND, NEXT_PART_COMMAND
 
 if TYPE_CHECKING:
+    from playground.session.playback.playback import Playback
     from playground.tui.screens import compare, course, menu
 else:
     compare = lazy_import("playground.tui.screens.compare")
@@ -43,14 +44,20 @@ def link_to_screens(stack: Sequence[Screen[Any]]) -> Link:
             part = name_place(screen.place) if isinstance(screen, course.Page) else None
             return Link(_link_name(screen.place.file.path), part)
         if isinstance(screen, compare.Compare):
-            lanes = screen.side_by_side
-            left = screen.narrator.left
-            done = lanes.done if left is None else left
-            onward = NEXT_COMMAND if lanes.numbering.steps == lanes.total else NEXT_PART_COMMAND
-            turns = tuple(onward if turn.complete else turn.heading for turn in lanes.turns[done:])
-            until = lanes.numbering.until(done)
-            return replace(_link_to_script(lanes.path, screen.place), until=until, do=turns)
+            return _link_to_comparison(screen)
     return Link()
+
+
+def _link_to_comparison(screen: compare.Compare) -> Link:
+    """Return a link that plays the script up to where the run left it, and then the later turns."""
+    lanes = screen.side_by_side
+    left_at = screen.narrator.left
+    done = lanes.done if left_at is None else left_at
+    has_parts = lanes.numbering.steps != lanes.total
+    next_command = NEXT_PART_COMMAND if has_parts else NEXT_COMMAND
+    turns = tuple(next_command if turn.complete else turn.heading for turn in lanes.turns[done:])
+    script = _link_to_script(lanes.path, screen.place)
+    return replace(script, until=lanes.numbering.until(done), do=turns)
 
 
 def link_to_start(opened: OpenSession) -> Link:
@@ -66,20 +73,28 @@ def link_to_run(opened: OpenSession, host: VisitorHost) -> Link:
 
     session = opened.session
     playback = opened.playback
-    link = replace(link_to_start(opened), until=0)
-    first = 0
+    link = link_to_start(opened)
     if playback is None or link.open in host.own_files():  # nobody else has that file
         link = replace(_link_to_protocol(session), until=0)
+        scripted_events = 0
     else:
-        done = 0
-        for taken, _ in playback.executed:  # as far as the run is the script's
-            if taken.start != first + 1:
-                break
-            done, first = done + 1, taken.stop - 1
+        done, scripted_events = _measure_scripted_prefix(playback)
         link = replace(link, until=playback.numbering.until(done))
-    if session.state.step - first > MAX_COMMANDS:
+    if session.state.step - scripted_events > MAX_COMMANDS:
         raise BadInput(f"a link holds at most {MAX_COMMANDS:,} events; save the run instead")
-    return replace(link, do=tuple(script_lines(session)[first:]))
+    return replace(link, do=tuple(script_lines(session)[scripted_events:]))
+
+
+def _measure_scripted_prefix(playback: Playback) -> tuple[int, int]:
+    """Return how many steps of the script were played without a gap, and their events."""
+    done = 0
+    events = 0
+    for taken, _ in playback.executed:
+        if taken.start != events + 1:
+            break
+        done += 1
+        events = taken.stop - 1
+    return done, events
 
 
 def _link_to_script(path: Path, part: CoursePlace | None) -> Link:
@@ -88,24 +103,32 @@ def _link_to_script(path: Path, part: CoursePlace | None) -> Link:
 
 def _link_to_protocol(session: Session) -> Link:
     name = session.protocol.name
-    usual, actual = (
-        msgspec.to_builtins(assumptions_of(model))
-        for model in (session.protocol.model(session.nodes), session.world.rules.model)
+    return Link(
+        _link_name(Path(name)) if name.lower().endswith(".py") else name,
+        set=_spell_setup(session),
+        model=_spell_model(session),
     )
-    model = (f"{key}={json.dumps(v)}" for key, v in actual.items() if v != usual.get(key))
+
+
+def _spell_model(session: Session) -> tuple[str, ...]:
+    """Return NAME=JSON for each assumption in which a session differs from its protocol."""
+    usual = msgspec.to_builtins(assumptions_of(session.protocol.model(session.nodes)))
+    actual = msgspec.to_builtins(assumptions_of(session.world.rules.model))
+    return tuple(f"{key}={json.dumps(v)}" for key, v in actual.items() if v != usual.get(key))
+
+
+def _spell_setup(session: Session) -> tuple[str, ...]:
+    """Return NAME=VALUE for each setting and each given variable."""
     settings, stated = split_setup(session.protocol, session.setup)
     setup = {k: as_notation(v) if isinstance(v, list | dict) else v for k, v in settings.items()}
     setup |= {name: spell_given(session.protocol, name, value) for name, value in stated.items()}
-    return Link(
-        _link_name(Path(name)) if name.lower().endswith(".py") else name,
-        set=tuple(format_settings(setup)),
-        model=tuple(model),
-    )
+    return tuple(format_settings(setup))
 
 
 def _link_name(path: Path) -> str:
     """Return the name by which a link opens this file."""
-    path, here = path.resolve(), Path.cwd().resolve()
+    path = path.resolve()
+    here = Path.cwd().resolve()
     if path.is_relative_to(here):
         return path.relative_to(here).as_posix()
     others = {file.resolve(): name for name, file in plugins.find_scripts().items()}

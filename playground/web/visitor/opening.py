@@ -52,7 +52,13 @@ MAX_SECONDS = 10.0
 
 NEXT_COMMAND = "next"
 NEXT_PART_COMMAND = "next part"
-"""In a link to a comparison, a step of its script."""
+"""In a link to a comparison, a step of its script, and one part of such a step."""
+
+MAX_QUOTED_LENGTH = 80
+"""The characters of a name from a link that are looked up for a suggestion, or repeated."""
+
+PLAIN_NAME = r"[A-Za-z0-9_-]{1,80}(/[A-Za-z0-9_-]{1,80})?"
+"""The pattern of a name with an optional family. Without dots, it cannot lead to another folder."""
 
 
 @dataclass(frozen=True)
@@ -89,9 +95,9 @@ def open_link(link: Link, host: VisitorHost, journal: str = "") -> FirstScreen:
 
 def _open_named(link: Link, host: VisitorHost) -> FirstScreen:
     name = _resolve_name(link.open, host)
-    exact = Path(link.open).stem == Path(name).stem
+    is_exact = Path(link.open).stem == Path(name).stem
     first = _open_exact(name, link) if link.part is None else _open_part(name, link, host)
-    return first if exact else replace(first, notice=resolver.describe_opened(link.open, name))
+    return first if is_exact else replace(first, notice=resolver.describe_opened(link.open, name))
 
 
 def _open_part(name: str, link: Link, host: VisitorHost) -> FirstScreen:
@@ -107,7 +113,9 @@ def _open_part(name: str, link: Link, host: VisitorHost) -> FirstScreen:
     installed = resolver.find_exact_kind(lesson) in ("scenario", "comparison")
     if not installed and lesson not in (*host.shared, *host.own_files()):
         contents = _open_course(name, None, Link(name))
-        return replace(contents, problem=f"This course has no part {wanted.text[:80]!r}.")
+        return replace(
+            contents, problem=f"This course has no part {wanted.text[:MAX_QUOTED_LENGTH]!r}."
+        )
     first = _open_exact(lesson, link)
     return replace(first, notice=f"{wanted.lesson} is not in this course, so it opened alone")
 
@@ -117,7 +125,8 @@ def _open_exact(name: str, link: Link, part: CoursePlace | None = None) -> First
         if part is None or part.script is None:
             return _open_course(name, part, link)
         name = str(part.script)
-        link = replace(link, until=part.part.start if link.until is None else link.until)
+        if link.until is None:
+            link = replace(link, until=part.part.start)
     if comparisons.exists(name):
         return _open_comparison(name, part, link)
     opened = _open_scenario(name, link) if scenarios.exists(name) else _open_protocol(name, link)
@@ -144,28 +153,41 @@ def _resume(journal: str, host: VisitorHost) -> tuple[OpenSession | None, str]:
 
 def _resolve_name(name: str, host: VisitorHost) -> str:
     """Return the file or the included name that is meant.  No other path gets past this."""
-    files = [*host.shared, *host.own_files()]
-    short = {Path(file).stem: file for file in reversed(host.listed)}
-    if name in files or name in short:
-        return short.get(name, name)
-    if re.fullmatch(r"[A-Za-z0-9_-]{1,80}(/[A-Za-z0-9_-]{1,80})?", name):
+    by_stem = _index_by_stem(host.listed)
+    if name in by_stem:
+        return by_stem[name]
+    if name in (*host.shared, *host.own_files()):
+        return name
+    if re.fullmatch(PLAIN_NAME, name):
         if resolver.find_exact_kind(name):
             return name
         if name in courses.files():
             return f"{courses.NAME_PREFIX}{name}"
     if moved := find_moved(name, host.shared):
         return moved[0]
-    listed = [*entries.list_installed(), *(entries.describe_file(*f) for f in host.files().items())]
+    return _resolve_inexact_name(name, host)
+
+
+def _resolve_inexact_name(name: str, host: VisitorHost) -> str:
+    """Look for a name among aliases and titles.  Raises AmbiguousName, or BadInput with a hint."""
+    listed = entries.list_installed()
+    listed += [entries.describe_file(file, family) for file, family in host.files().items()]
     found = [] if resolver.is_path(name) else resolver.find_candidates(name, listed)
     if len(found) > 1:
         raise resolver.AmbiguousName(name, found)
     if found:
         return found[0].name
-    if lacking := not_included.find_mention(name[:80]):
+    typed = name[:MAX_QUOTED_LENGTH]
+    if lacking := not_included.find_mention(typed):
         raise BadInput(lacking.describe())
-    near = nearest_name(name[:80], short) or resolver.suggest(name[:80], listed)
-    hint = f"; did you mean {near}?" if near else ""
-    raise BadInput(f"nothing is called {name[:80]!r} here{hint}")
+    closest = nearest_name(typed, _index_by_stem(host.listed)) or resolver.suggest(typed, listed)
+    hint = f"; did you mean {closest}?" if closest else ""
+    raise BadInput(f"nothing is called {typed!r} here{hint}")
+
+
+def _index_by_stem(files: Sequence[str]) -> dict[str, str]:
+    """Return the files by their names without folder and suffix. Of namesakes, the first stays."""
+    return {Path(file).stem: file for file in reversed(files)}
 
 
 def _warn_if_ambiguous(name: str, host: VisitorHost) -> str:
@@ -214,17 +236,19 @@ def _open_comparison(name: str, part: CoursePlace | None, link: Link) -> FirstSc
     _refuse_keys(link, name, "set", "model")
     lanes = open_comparison(name, link.until)
 
-    def turn(line: str, deadline: float) -> None:
+    def take_turn(line: str, deadline: float) -> None:
         task = lanes.begin(None if line in (NEXT_COMMAND, NEXT_PART_COMMAND) else line)
         try:
             _finish(task, deadline)
         finally:
             lanes.finish(task)
-        if line == NEXT_COMMAND and isinstance(lanes.numbering.until(lanes.done), str):
-            turn(line, deadline)  # the step has another part
+        if line == NEXT_COMMAND and lanes.numbering.is_within_step(lanes.done):
+            take_turn(line, deadline)
 
-    problem = _replay(link.do, turn, lambda: max(s.state.step for s in lanes.sessions.values()))
-    problem = problem or _warn_if_short(link, lanes.numbering)
+    def count_events() -> int:
+        return max(session.state.step for session in lanes.sessions.values())
+
+    problem = _replay(link.do, take_turn, count_events) or _warn_if_short(link, lanes.numbering)
     return FirstScreen(screen=partial(Compare, lanes, part), problem=problem)
 
 
@@ -260,13 +284,13 @@ def _parse_assumptions(pairs: Sequence[str]) -> Assumptions:
 
 
 def _replay(
-    lines: Sequence[str], run: Callable[[str, float], None], step: Callable[[], int]
+    lines: Sequence[str], run: Callable[[str, float], None], count_events: Callable[[], int]
 ) -> str:
     """Run the lines until one fails or a bound is reached, and say why it stopped."""
     deadline = monotonic() + MAX_SECONDS
     for number, line in enumerate(lines, 1):
         try:
-            _check_length(line, step())
+            _check_length(line, count_events())
             run(line, deadline)
         except BadInput as error:
             return f"The link stops at command {number} of {len(lines)}: {error.sentence}"
@@ -280,7 +304,8 @@ def _run_command(session: Session, line: str, deadline: float) -> None:
     _finish(LongTask(line, 0, execute_all(session, [parse(line)], refuse)), deadline)
 
 
-def _check_length(lines: str, step: int) -> None:
+def _check_length(lines: str, events: int) -> None:
+    """Raise BadInput if these commands may take a run that has so many events beyond the bounds."""
     for line in lines.splitlines():
         try:
             command = parse(line)
@@ -288,7 +313,8 @@ def _check_length(lines: str, step: int) -> None:
             continue
         if isinstance(command, c.RunCommand) and command.policy == "bivalent":
             raise BadInput("run bivalent searches at every event, which a link may not ask for")
-        if (step := step + estimate_steps(command)) > MAX_STEPS:
+        events += estimate_steps(command)
+        if events > MAX_STEPS:
             raise BadInput(f"a link replays at most {MAX_STEPS:,} events")
 
 

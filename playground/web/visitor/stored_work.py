@@ -21,7 +21,7 @@ from playground.text.errors import BadInput
 from playground.text.writing import write_text
 
 FILE_VALUE = re.compile(r"""(?<!solves)(?<! )( *= *["'])([^"'\n]+\.(?:py|toml))(?=["'])""")
-"""A TOML value that names a file to load."""
+"""A TOML value that names a file to load. That of `solves` only names a challenge."""
 
 
 def find_moved(name: str, shared: Sequence[str]) -> list[str]:
@@ -30,6 +30,7 @@ def find_moved(name: str, shared: Sequence[str]) -> list[str]:
     if ".." in old or name.startswith("/") or not old:
         return []
     paths = {each: PurePosixPath(each).parts for each in shared}
+    # Under another root, one of the two paths is the end of the other.
     found = [each for each, new in paths.items() if new[-len(old) :] == old[-len(new) :]]
     return sorted(found, key=lambda each: abs(len(paths[each]) - len(old)))
 
@@ -53,20 +54,25 @@ def relocate_source(source: str, shared: Sequence[str]) -> str:
 def relocate_all(own: Sequence[str], shared: Sequence[str]) -> None:
     """Point a visitor's own files and journals to where the shared files are now."""
     for path in map(Path, own):
-        if (new := relocate_source(old := try_read_text(path), shared)) != old:
+        old = try_read_text(path)
+        new = relocate_source(old, shared)
+        if new != old:
             with suppress(BadInput):
                 write_text(new, path)
     for path in folder().glob("*.journal"):
         with suppress(OSError, ValueError, KeyError, TypeError, AttributeError, BadInput):
             header, lines = read(path)  # opening a damaged one reports it
-            if (moved := _relocate_header(header, own, shared)) != header and not is_alive(path):
+            moved = _relocate_header(header, own, shared)
+            if moved != header and not is_alive(path):
                 rewrite(path, moved, lines)
 
 
 def _relocate_header(
     header: dict[str, Any], own: Sequence[str], shared: Sequence[str]
 ) -> dict[str, Any]:
-    if (script := header["scenario"]) is None:
+    """Return a journal's header with the present paths of the files that it names."""
+    script = header["scenario"]
+    if script is None:  # free play
         setup = {
             name: relocate(value, shared) if str(value).endswith(".py") else value
             for name, value in header["setup"].items()
@@ -79,8 +85,9 @@ def _relocate_header(
     if find_script(header).exists():
         return header
     # Two weeks may each have a task.toml; the journal's copy tells which one it played.
-    same = [name for name in shared if try_read_text(Path(name)) == header["source"]]
-    return header | {"scenario": relocate(relocate(script, same), shared)}
+    identical = [name for name in shared if try_read_text(Path(name)) == header["source"]]
+    script = relocate(script, identical)
+    return header | {"scenario": relocate(script, shared)}  # if none of those fits
 
 
 def adopt_correction(journal: Path, own: Sequence[str]) -> tuple[Path | None, str]:
@@ -116,5 +123,8 @@ def _describe_run(script: Scenario) -> object:
 
 def _limit_script(line: str, total: int) -> str:
     """Keep a journal's position in the script within it, after final hints were removed."""
-    place = re.fullmatch(f"{SCRIPT_PREFIX}([0-9]{{1,9}}) (.*)", line)
-    return f"{SCRIPT_PREFIX}{min(int(place[1]), total)} {place[2]}" if place else line
+    found = re.fullmatch(f"{SCRIPT_PREFIX}([0-9]{{1,9}}) (.*)", line)
+    if not found:
+        return line
+    position, rest = found.groups()
+    return f"{SCRIPT_PREFIX}{min(int(position), total)} {rest}"

@@ -22,10 +22,15 @@ LECTURE_KEYS = ("forward", "back", "leave")
 
 
 def list_touch_keys(screen: Screen[Any]) -> list[Hint]:
-    lecture = hasattr(screen, "action_leave")
-    keys = [(a.key, a.label, a.id) for a in LECTURE_ACTIONS if lecture and a.id in LECTURE_KEYS]
-    bars = (bar for bar in screen.query(Buttons) if bar.display)
-    return keys + [hint for bar in bars for hint in bar.list_hints(COLUMNS) if hint[2]]
+    keys: list[Hint] = []
+    is_lecture = hasattr(screen, "action_leave")
+    if is_lecture:
+        keys += [(a.key, a.label, a.id) for a in LECTURE_ACTIONS if a.id in LECTURE_KEYS]
+    for bar in screen.query(Buttons):
+        if bar.display:
+            hints = bar.list_hints(COLUMNS)
+            keys += [(key, label, action) for key, label, action in hints if action]
+    return keys
 
 
 def press_touch_key(screen: Screen[Any], action: str) -> None:

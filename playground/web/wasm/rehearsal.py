@@ -45,7 +45,7 @@ async def rehearse(out: str) -> str:
         except BadInput as error:
             return f"{name} does not work in a browser: {error}"
     Path(out, "picture.svg").write_text(await _render_picture(manifest), encoding="utf-8")
-    for _ in lazy.load():
+    for _ in lazy.load():  # imports the modules that the first screen has put off
         pass
     import_module("playground.web.wasm.searcher")
     for name, bytecode in _compile_modules():
@@ -57,12 +57,13 @@ async def rehearse(out: str) -> str:
 
 async def _render_picture(manifest: dict[str, list[str]]) -> str:
     page = Page(lambda *_: None, PICTURE_ARRIVAL)
-    hosts.current = host = BrowserHost(page, manifest)
+    host = BrowserHost(page, manifest)
+    hosts.current = host
     app = VisitorApp(page, host, Config())
     async with app.run_test(size=(PICTURE_ARRIVAL.width, PICTURE_ARRIVAL.height)) as pilot:
         await pilot.pause()
         svg = app.export_screenshot(title=app.TITLE, simplify=True)
-        await pilot.press("ctrl+p")
+        await pilot.press("ctrl+p")  # so that the command palette's modules are imported, too
     return re.sub(r"@font-face\s*{[^}]*}", "", svg)  # Rich takes its font from another host
 
 
@@ -74,16 +75,24 @@ def _compile_modules() -> Iterator[tuple[str, bytes]]:
     """
     with zipfile.ZipFile(STANDARD_LIBRARY) as library:
         for name, module in sorted(sys.modules.items()):
-            file = (type(module) is ModuleType and vars(module).get("__file__")) or ""
-            if file.endswith(".py") and file.startswith(PACKAGES):
+            file = _find_source_file(module)
+            if file.startswith(PACKAGES):
                 source = Path(file).read_bytes()
-            elif file.endswith(".py") and file.startswith(STANDARD_LIBRARY):
+            elif file.startswith(STANDARD_LIBRARY):
                 source = library.read(file.removeprefix(f"{STANDARD_LIBRARY}/"))
             else:
                 continue
-            ours = name.partition(".")[0] in OWN_PACKAGES
-            # Pyodide builds its own interface from docstrings.
-            docstrings = ours or "pyodide" in name
-            code = compile(source, file, "exec", dont_inherit=True, optimize=0 if docstrings else 2)
-            path = importlib.util.cache_from_source(file) if ours else f"{file}c"
+            is_ours = name.partition(".")[0] in OWN_PACKAGES
+            # Level 2 drops docstrings, from which Pyodide builds its own interface.
+            level = 0 if is_ours or "pyodide" in name else 2
+            code = compile(source, file, "exec", dont_inherit=True, optimize=level)
+            path = importlib.util.cache_from_source(file) if is_ours else f"{file}c"
             yield path, importlib.util.MAGIC_NUMBER + UNCHECKED_PYC_HEADER + marshal.dumps(code)
+
+
+def _find_source_file(module: object) -> str:
+    """Return the .py file of a plain module, or "". `sys.modules` also holds other objects."""
+    if type(module) is not ModuleType:
+        return ""
+    file = vars(module).get("__file__") or ""
+    return file if file.endswith(".py") else ""

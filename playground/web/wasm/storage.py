@@ -26,7 +26,9 @@ class Storage:
                 path = path.with_stem(f"{path.stem}_yours")
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_bytes(text.encode(BYTE_ENCODING, "replace"))
+        # A file's stamp is its size and time. These are the stamps of what the storage holds.
         self._seen = {name: stamp for name, stamp in self._file_stamps() if name in stored}
+        # A file that had to be renamed is then reported as deleted under its old name.
         self._seen |= dict.fromkeys(self._shared & stored.keys(), (0, 0))
 
     def changes(self) -> dict[str, str | None]:
