@@ -71,9 +71,9 @@ def import_bundled(name: str) -> ModuleType:
     family = name.rpartition(".")[0]
     for parent in ("protocols", family):
         package = importlib.import_module(parent)
-        ours = str(ROOT.joinpath(*parent.split(".")))
-        if ours not in (folders := getattr(package, "__path__", [])):
-            package.__path__ = [*folders, ours]
+        bundled_folder = str(ROOT.joinpath(*parent.split(".")))
+        if bundled_folder not in (folders := getattr(package, "__path__", [])):
+            package.__path__ = [*folders, bundled_folder]
     return import_from_package(name, name)
 
 
@@ -201,10 +201,10 @@ def _choose_name(path: Path, again: bool) -> str:
     """
     plain = f"{path.stem}_protocol" if path.stem in RESERVED_MODULES else path.stem
     member = find_member(path)
-    if member is None or member.root == ROOT.resolve():
+    if member is None or member.root == ROOT.resolve():  # in no package, or a bundled protocol
         return plain
     if member.top in RESERVED_MODULES or member.top in sys.stdlib_module_names:
-        return plain
+        return plain  # its package would shadow that module
     is_needed = needs_package(path, member)
     if is_needed and (rival := find_rival(member, ROOT.resolve())):
         raise BadInput(
@@ -212,7 +212,7 @@ def _choose_name(path: Path, again: bool) -> str:
             "already imported; load each copy in a process of its own"
         )
     if member.name in sys.modules:
-        if not _is_from_file(sys.modules[member.name], path):
+        if not _is_from_file(sys.modules[member.name], path):  # another file has the dotted name
             return plain
         if not again:
             return member.name

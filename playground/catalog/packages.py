@@ -34,6 +34,7 @@ def find_member(path: Path) -> Member | None:
     """Return a file as a module of its package, or None if it is in none."""
     path = path.resolve()
     root = path.parent
+    # Go up to the first folder that is no package.
     while root.name.isidentifier() and ((root / "__init__.py").is_file() or _is_shared(root)):
         root = root.parent
     names = path.with_suffix("").relative_to(root).parts

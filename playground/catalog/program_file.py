@@ -87,7 +87,7 @@ class ProgramFile(ProtocolFile):
         if not (isinstance(node, Node) and isinstance(message, JsonMessage)) or node.stopped:
             return ()
         line = line_of(envelope.src, envelope.dst, message)
-        if node.past is None or line in node.past.children:
+        if node.past is None or line in node.past.children:  # its reaction needs no new trial
             return ()
         return (
             f"{node.pid} reads {line[:MAX_SHOWN_LENGTH]}",

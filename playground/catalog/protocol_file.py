@@ -1,4 +1,15 @@
-"""A loaded protocol: what its module defines, and checked calls of its functions."""
+"""A loaded protocol: what its module defines, and checked calls of its functions.
+
+A protocol declares nothing explicitly. Its roles, events and properties are found among the globals
+of its module, on first use. Three things may extend it:
+
+known bugs  subclasses of its roles in the sibling module `<name>_wrong`
+strategies  those in `<name>_traitor`, for Byzantine nodes
+changes     subclasses in the file itself that no node runs by default (see `changes.py`)
+
+The setting `bug` selects a known bug or changes. Methods that only return a constant are there for
+`ProgramFile` to override.
+"""
 
 from __future__ import annotations
 

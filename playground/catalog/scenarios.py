@@ -38,9 +38,9 @@ class ScriptKind(NamedTuple):
 
     def files(self) -> dict[str, Path]:
         """Return the bundled files by short name, then those of other packages by full name."""
-        ours = {path.stem: path for path in sorted((ROOT / self.folder).glob("*.toml"))}
+        bundled = {path.stem: path for path in sorted((ROOT / self.folder).glob("*.toml"))}
         others = plugins.find_scripts().items()
-        return ours | {name: path for name, path in others if has_pattern(self.header, path)}
+        return bundled | {name: path for name, path in others if has_pattern(self.header, path)}
 
     def qualify(self, name: str) -> str:
         """Return the full name for a key of `files`."""
@@ -70,8 +70,8 @@ def files() -> dict[str, Path]:
     """Return the file of each scenario by name, without comparisons, courses and bundled
     challenges.
     """
-    ours = (path for path in ROOT.glob("*/*.toml") if _is_family(path.parent))
-    lessons = (path for path in ours if path.parent.name != CHALLENGES)
+    bundled = (path for path in ROOT.glob("*/*.toml") if _is_family(path.parent))
+    lessons = (path for path in bundled if path.parent.name != CHALLENGES)
     return dict(sorted((_index_by_name(lessons) | plugin_files()).items()))
 
 

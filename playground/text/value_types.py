@@ -38,11 +38,13 @@ def classes_in(*kinds: Any) -> dict[str, type[Any]]:
 
 def types_in(*kinds: Any) -> Iterator[Any]:
     """Yield these types and all types nested in them, each once."""
-    known = list(kinds)
-    for kind in known:  # the list grows during the loop
+    found = list(kinds)
+    for kind in found:  # the list grows during the loop
         yield kind
-        inner = [*get_args(kind), *(fields_of(kind).values() if has_fields(kind) else ())]
-        known += [part for part in inner if part not in known]
+        nested = [*get_args(kind)]
+        if has_fields(kind):
+            nested += fields_of(kind).values()
+        found += [part for part in nested if part not in found]
 
 
 def describe_type(kind: Any) -> str:
@@ -63,16 +65,20 @@ def describe_type(kind: Any) -> str:
         return " or ".join(map(str, args))
     if origin in (Union, UnionType):
         return " or ".join(describe_type(a) for a in args)
-    if origin is tuple and args[-1:] == (Ellipsis,):
-        return f"a tuple (...) whose every entry is {describe_type(args[0])}"
-    if origin is tuple:
-        return f"({', '.join(map(describe_type, args))})"
-    if origin is frozenset:
-        return f"a set {{...}} whose every entry is {describe_type(args[0])}"
-    if origin is Map:
-        return f"a map {{{describe_type(args[0])}: {describe_type(args[1])}}}"
+    if origin in (tuple, frozenset, Map):
+        return _describe_collection(origin, args)
     if isinstance(kind, type) and issubclass(kind, Enum):
         return " or ".join(member.name for member in kind)
     if has_fields(kind) and not issubclass(kind, Event):
         return f"{kind.__name__}({', '.join(fields_of(kind))})"
     return getattr(kind, "__name__", str(kind))
+
+
+def _describe_collection(origin: type, args: tuple[Any, ...]) -> str:
+    if origin is Map:
+        return f"a map {{{describe_type(args[0])}: {describe_type(args[1])}}}"
+    if origin is frozenset:
+        return f"a set {{...}} whose every entry is {describe_type(args[0])}"
+    if args[-1:] == (Ellipsis,):
+        return f"a tuple (...) whose every entry is {describe_type(args[0])}"
+    return f"({', '.join(map(describe_type, args))})"
