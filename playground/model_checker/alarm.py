@@ -28,7 +28,7 @@ GRACE_TICKS = {"seconds": 7, "memory": 3}
 MEMORY_SLACK = 50_000_000
 """The bytes by which the process may outgrow the limit, which the regular checks only estimate."""
 
-_pauses: list[None] = []
+_pauses: list[None] = []  # one item for each `pause_alarms` that is open, in any thread
 
 
 class Alarm:
@@ -42,7 +42,7 @@ class Alarm:
         self._deadline = None if seconds is None else monotonic() + seconds
         self._memory = memory
         self._baseline: int | None = None
-        self._overdue = 0
+        self._overdue_ticks = 0
 
     @contextmanager
     def watch(self, wanted: bool = True) -> Iterator[None]:
@@ -57,6 +57,7 @@ class Alarm:
             nonlocal ticked, long_call
             if process_time() - ticked < TICK_SECONDS:
                 return
+            # Ticks keep their rhythm, but after a long gap at most one is made up for.
             ticked = max(ticked + TICK_SECONDS, process_time() - TICK_SECONDS)
             place = watchdog.find_long_call(thread)
             try:
@@ -80,13 +81,16 @@ class Alarm:
 
     def tick(self) -> None:
         """Raise KeyboardInterrupt if a limit is overrun."""
-        late = self._deadline is not None and monotonic() >= self._deadline
-        full = self._is_full()
-        self._overdue = self._overdue + 1 if (late or full) and not _pauses else 0
-        cause: Cause = "memory" if full else "seconds"
-        if self._overdue > GRACE_TICKS[cause]:
+        is_late = self._deadline is not None and monotonic() >= self._deadline
+        is_full = self._is_full()
+        if (is_late or is_full) and not _pauses:
+            self._overdue_ticks += 1
+        else:
+            self._overdue_ticks = 0
+        cause: Cause = "memory" if is_full else "seconds"
+        if self._overdue_ticks > GRACE_TICKS[cause]:
             self.cause = cause
-            self._overdue = 0
+            self._overdue_ticks = 0
             raise KeyboardInterrupt
 
     def _is_full(self) -> bool:

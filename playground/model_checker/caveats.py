@@ -26,7 +26,8 @@ def describe_untried(
 ) -> tuple[str, ...]:
     """Return phrases such as "no crashes" for the bounds that are tighter than the model."""
     found = [
-        *_describe_node_bounds(start, faults),
+        *_describe_crash_bounds(start, faults),
+        *_describe_byzantine_bounds(start, faults),
         *_describe_link_bounds(start, faults, copies, liveness),
     ]
     if faults.timers is not None and sets_timers(result):
@@ -57,6 +58,7 @@ def sets_timers(result: Result) -> bool:
     if result.behaviour is None:
         return True
     bodies = (body for node in result.behaviour.bodies for body in node)
+    # The options of a pending choice are stored as timers, and do not count.
     return any(len(body.timers) > len(body.options) for body in bodies)
 
 
@@ -69,10 +71,16 @@ def do_losses_matter(start: World, liveness: bool) -> bool:
     return bool(waits or liveness or in_flight_indices(start.rules.observed))
 
 
-def _describe_node_bounds(start: World, faults: Faults) -> Iterator[str]:
+def count_tolerated_down(start: World) -> int:
+    """Return how many nodes may be down at once. A crash may take the place of a traitor."""
+    unused_traitors = max(0, tolerated_traitors(start) - len(start.corrupt))
+    return tolerated_crashes(start) + unused_traitors
+
+
+def _describe_crash_bounds(start: World, faults: Faults) -> Iterator[str]:
     model = start.rules.model
     crashes = total_crashes(faults.crashes)
-    allowed = tolerated_crashes(start) + max(0, tolerated_traitors(start) - len(start.corrupt))
+    allowed = count_tolerated_down(start)
     # The model bounds the nodes that are down at once: with recovery, crashes are unlimited.
     if allowed and not isinstance(faults.crashes, int):
         for role, most in faults.crashes.items():
@@ -83,6 +91,9 @@ def _describe_node_bounds(start: World, faults: Faults) -> Iterator[str]:
         yield _format_count(faults.crash_points or 0, "crash point") + " per step"
     if model.recovery and faults.recoveries < crashes + len(start.down):
         yield limit_count(faults.recoveries, "recovery", "recoveries")
+
+
+def _describe_byzantine_bounds(start: World, faults: Faults) -> Iterator[str]:
     if len(start.corrupt) < tolerated_traitors(start):
         yield limit_count(len(start.corrupt), "traitor")
     if faults.forgeries is None:
@@ -106,13 +117,13 @@ def _describe_link_bounds(
 
 
 def _describe_detector_bounds(start: World, faults: Faults, liveness: bool) -> Iterator[str]:
-    given = sum(isinstance(a, Ask) and isinstance(a.input, Oracle) for a in faults.extra)
+    oracle_events = [a for a in faults.extra if isinstance(a, Ask) and isinstance(a.input, Oracle)]
     reports = None if liveness else faults.reports
     if reports:
         yield _format_count(reports, "detector report")
     handled = {kind for node in start.nodes.values() for kind in detector_inputs(node).values()}
-    if given or reports == 0:
-        yield _format_count(given, "oracle event")
+    if oracle_events or reports == 0:
+        yield _format_count(len(oracle_events), "oracle event")
     elif handled != {Accuse}:  # which alone declares a perfect detector
         yield "no failure detector mistakes"
 

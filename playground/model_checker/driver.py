@@ -1,4 +1,19 @@
-"""Runs the searches that answer one request. The CLI, the screen and the library all use it."""
+"""Runs the searches that answer one request. The CLI, the screen and the library all use it.
+
+No single search answers "do these properties hold?". `Driver.verify` runs up to three passes, each
+of them from every `Start`, and stops at the first violation that the request cares about:
+
+1. Safety: a breadth-first search, or random walks, for a state or step that violates a property.
+2. Liveness: for each goal, a search for a dead end or a livelock (`liveness.goals`).
+3. Lasting goals: if the result is still complete, a short search for a goal that is lost again.
+
+Which passes run is decided first, in a `_Plan`. They share one time limit, and their results are
+merged into one.
+
+The invariant is that a result never claims more than was checked. If pass 1 or 2 is cut off, the
+result is not complete. A result without a violation lists in `untried` the checks that were left
+out, and the bounds that are tighter than the model (`caveats`).
+"""
 
 from __future__ import annotations
 
@@ -22,6 +37,8 @@ from playground.model_checker.result import (
     Result,
     SkippedCheck,
     Violation,
+    cap_states,
+    is_final,
     mark_interrupted,
     merge_results,
 )
@@ -44,6 +61,11 @@ forever after reaching its goal, so this search is capped.
 HONEST_STATES = 50_000
 """The state limit when checking whether an exception also occurs without forgeries."""
 
+EXCEPTION_SEARCH_SHARE = 0.5
+"""The part of the time limit for the safety pass if there are only goals. That pass can then find
+nothing but exceptions, and must leave time for the goals.
+"""
+
 
 class Start(NamedTuple):
     """The starting point of a search. Each choice of Byzantine nodes has its own.
@@ -63,6 +85,34 @@ class Finding(NamedTuple):
 
     result: Result
     prefix: tuple[Action, ...] = ()
+
+
+class _Plan(NamedTuple):
+    """The passes that a request needs.
+
+    only_goals       there is a goal, and no safety property
+    are_goals_named  the user asked for the goals, so livelocks count, and so do failures in runs
+                     that the goals' own assumptions exclude
+    """
+
+    properties: tuple[Property, ...]
+    goals: tuple[Property, ...]
+    only_goals: bool
+    checks_safety: bool
+    checks_liveness: bool
+    are_goals_named: bool
+
+    def list_skipped_checks(self) -> Iterator[str]:
+        if self.are_goals_named:
+            yield "only a short search for livelocks"
+        elif self.checks_liveness:
+            yield SkippedCheck.LIVELOCKS
+        if not self.properties:
+            yield SkippedCheck.PROPERTIES
+        if self.goals and not self.checks_liveness:
+            yield SkippedCheck.LIVENESS
+        if self.are_goals_named and not self.checks_safety:
+            yield SkippedCheck.SAFETY
 
 
 @dataclass(frozen=True)
@@ -87,6 +137,13 @@ class Driver:
     review: Callable[[Result], Result] = lambda result: result
     began: float = field(default_factory=monotonic)
 
+    def with_time_share(self, share: float) -> Driver:
+        """Return a driver that may use only this part of the time limit."""
+        seconds = self.bounds.seconds
+        if seconds is None or seconds <= 0:  # the error for a negative bound quotes it as given
+            return self
+        return replace(self, bounds=replace(self.bounds, seconds=seconds * share))
+
     def retry_past_failures(self, ask: Callable[[Driver], Finding]) -> Finding:
         """Run the search `ask`, and retry it if a forged message makes a handler or property raise.
 
@@ -98,13 +155,13 @@ class Driver:
             return ask(self)
         except (Raised, PropertyRaised) as error:
             starts = list(self.starts())
-            honest = [*map(_without_forgeries, starts)]
+            honest_starts = [_without_forgeries(start) for start in starts]
             trace = error.actions if isinstance(error, Raised) else ()
-            if honest == starts or (trace and Forge not in map(type, trace)):
+            is_honest_run = bool(trace) and Forge not in map(type, trace)
+            if honest_starts == starts or is_honest_run:
                 raise
-        found = ask(
-            replace(self, starts=lambda: honest, bounds=_cap_states(self.bounds, HONEST_STATES))
-        )
+        honest_bounds = cap_states(self.bounds, HONEST_STATES)
+        found = ask(replace(self, starts=lambda: honest_starts, bounds=honest_bounds))
         if found.result.stopped == "interrupt":
             return found
         tampered = [s._replace(world=replace_record(s.world, tampered=True)) for s in starts]
@@ -119,72 +176,100 @@ class Driver:
     ) -> Finding:
         """Check the properties, and state the limits of a result without a violation.
 
-        liveness  also search for dead ends and livelocks of the goals among them
-        required  if any other property breaks, the search notes that and continues without it
-        only_owed  of those, report only dead ends within the goal's own assumptions
+        liveness   also search for dead ends and livelocks of the goals among them
+        required   if any other property breaks, the search notes that and continues without it
+        only_owed  for goals, report only dead ends within the goal's own assumptions
 
-        If there are only goals, they are searched in that way even without `liveness`, because
+        If there are only goals, their dead ends are searched for even without `liveness`, because
         nothing else could fail.
         """
+        plan = self._make_plan(properties, liveness, only_owed)
+        found = self._run_passes(plan, required)
+        if found.result.violation is not None:
+            return found
+        return Finding(self._add_caveats(found.result, plan))
+
+    def _make_plan(
+        self, properties: tuple[Property, ...], liveness: bool, only_owed: bool
+    ) -> _Plan:
         goals = tuple(p for p in properties if p.kind == "eventually")
         only_goals = bool(goals) and goals == properties
         if only_goals and self.walks:
             raise SearchError("walks can't check a goal, and there is no other property; use fuzz")
-        named = liveness and bool(goals) and not (self.walks or only_owed)
-        safety = not (liveness and only_goals)
-        liveness = only_goals or (liveness and bool(goals) and not self.walks)
-        first = self
-        if only_goals and (seconds := self.bounds.seconds):  # this pass only finds exceptions
-            first = replace(self, bounds=replace(self.bounds, seconds=min(seconds, seconds / 2)))
-        found = first._check_required(properties, required) if safety else None
+        is_liveness_requested = liveness and bool(goals) and not self.walks
+        return _Plan(
+            properties,
+            goals,
+            only_goals,
+            checks_safety=not (liveness and only_goals),
+            checks_liveness=is_liveness_requested or only_goals,
+            are_goals_named=is_liveness_requested and not only_owed,
+        )
+
+    def _run_passes(self, plan: _Plan, required: Callable[[Property], bool]) -> Finding:
+        found = None
+        if plan.checks_safety:
+            driver = self.with_time_share(EXCEPTION_SEARCH_SHARE) if plan.only_goals else self
+            found = driver._check_required(plan.properties, required)
+            if is_final(found.result):
+                return found
         try:
-            if found is None or (liveness and not _is_final(found.result)):
-                found = self._check_liveness(goals, found.result if found else None, not named)
+            if plan.checks_liveness:
+                found = self._check_liveness(plan, found.result if found else None)
+            assert found is not None  # every plan has one of the first two passes
             if found.result.complete:
-                missed = found.result.never_reached
-                lasting = [g for g in goals if g.lasting and g.name not in missed]
-                found = self._check_lasting([*filter(required, lasting)], found.result, named)
+                unreached = found.result.never_reached
+                lasting = [g for g in plan.goals if g.lasting and g.name not in unreached]
+                promised = [goal for goal in lasting if required(goal)]
+                found = self._check_lasting(promised, found.result, plan.are_goals_named)
         except KeyboardInterrupt:
-            found = Finding(mark_interrupted(found.result if found else None))
-        result = found.result
-        if result.violation is not None:
-            return found
-        world, faults, *_ = next(self._starts())
-        if world.corrupt and result.complete:  # a traitor's inputs come in the runs with others
-            faults = replace(faults, extra=max((s.faults.extra for s in self.starts()), key=len))
-        faults = replace(faults, timers=None) if only_goals else faults
-        gaps = describe_untried(world, faults, self.copies, result, liveness)
-        if liveness:
-            gaps += ("only a short search for livelocks" if named else SkippedCheck.LIVELOCKS,)
-        gaps += () if properties else (SkippedCheck.PROPERTIES,)
-        gaps += (SkippedCheck.LIVENESS,) if goals and not liveness else ()
-        gaps += () if safety or not named else (SkippedCheck.SAFETY,)
+            return Finding(mark_interrupted(found.result if found else None))
+        return found
+
+    def _add_caveats(self, result: Result, plan: _Plan) -> Result:
+        """Add what the searches left out, and what they assumed, to a result without violation."""
+        start = next(self._starts())
+        faults = start.faults
+        if start.world.corrupt and result.complete:
+            # A traitor gets no inputs, but it got them in the searches with other traitors.
+            most_inputs = max((each.faults.extra for each in self.starts()), key=len)
+            faults = replace(faults, extra=most_inputs)
+        if plan.only_goals:  # the search for a goal does not bound timeouts
+            faults = replace(faults, timers=None)
+        bounds = describe_untried(start.world, faults, self.copies, result, plan.checks_liveness)
+        untried = (*result.untried, *bounds, *plan.list_skipped_checks())
         assumed = unchecked_assumptions(result, self.symmetry)
-        return Finding(replace(result, untried=(*result.untried, *gaps), assumed=assumed))
+        return replace(result, untried=untried, assumed=assumed)
 
     def check_safety(self, properties: tuple[Property, ...]) -> Finding:
         """Search from every start until a safety property breaks."""
         began = monotonic()
-        busy = 0
+        busy_workers = 0
         result = None
+        searches: Iterable[tuple[Start, Callable[[], Result]]]
         searches = ((start, self._launch(start, properties)) for start in self._starts())
         try:
-            for start, search in list(searches) if self.distribute else searches:
+            if self.distribute:
+                searches = list(searches)  # launch them all before waiting for the first
+            for start, search in searches:
                 with _prefix_traces(start):
                     part = _note_coverage(search(), start)
-                result, busy = merge_results(result, part), busy + part.workers
-                if _is_final(part) or (part.stopped == "seconds" and not self.distribute):
+                result = merge_results(result, part)
+                busy_workers += part.workers
+                if is_final(part) or (part.stopped == "seconds" and not self.distribute):
                     break
         except KeyboardInterrupt:
             result = mark_interrupted(result)
         assert result is not None
-        if self.distribute:  # the searches ran in parallel
-            result = replace(result, seconds=monotonic() - began, workers=min(busy, self.workers))
+        if self.distribute:  # the searches ran in parallel, so their times do not add up
+            workers = min(busy_workers, self.workers)
+            result = replace(result, seconds=monotonic() - began, workers=workers)
         return Finding(result, start.prefix)
 
     def _check_required(
         self, properties: tuple[Property, ...], required: Callable[[Property], bool]
     ) -> Finding:
+        """Check safety, and begin again without each property that breaks but is not required."""
         given_up = list[Violation]()
         while True:
             result, prefix = self._search_with_time(properties)
@@ -199,40 +284,46 @@ class Driver:
         never advance, so search again with time steps of 1.
         """
         found = self.check_safety(properties)
-        world, faults, *_ = next(self._starts())
-        if not world.time or faults.grain or not found.result.complete or sets_timers(found.result):
+        first = next(self._starts())
+        time = first.world.time
+        if not time or not found.result.complete:
             return found
-        until = world.time.now + TIME_HORIZON if faults.until is None else faults.until
+        if first.faults.grain or sets_timers(found.result):  # time did advance
+            return found
+        until = time.now + TIME_HORIZON if first.faults.until is None else first.faults.until
         starts = [
             start._replace(faults=replace(start.faults, grain=Instant(1), until=until))
             for start in self._starts()
         ]
-        finer = replace(self, starts=lambda: starts, bounds=_cap_states(self.bounds, UNIT_STEPS))
+        finer = replace(self, starts=lambda: starts, bounds=cap_states(self.bounds, UNIT_STEPS))
         again = finer.check_safety(properties)
-        return again if _is_final(again.result) else found
+        return again if is_final(again.result) else found
 
-    def _check_liveness(
-        self, goals: tuple[Property, ...], result: Result | None, only_owed: bool
-    ) -> Finding:
-        missed = dict[str, None]()
-        gaps = dict[str, None]()
+    def _check_liveness(self, plan: _Plan, result: Result | None) -> Finding:
+        """Search from every start for a dead end or a livelock of each goal, and merge the results
+        into `result`, which is that of the safety pass.
+        """
+        # Each search concerns one goal, so these are united here. The dicts are ordered sets.
+        never_reached = dict[str, None]()
+        untried = dict[str, None]()
         for start in self._starts():
-            faults = replace(start.faults, timers=None)
-            for goal in goals:
+            faults = replace(start.faults, timers=None)  # a spent budget would look like a dead end
+            for goal in plan.goals:
                 with _prefix_traces(start):
                     part = find_liveness_violation(
                         start.world, goal, faults, self._remaining_bounds(), copies=self.copies,
-                        progress=self.progress, only_owed=only_owed,
+                        progress=self.progress, only_owed=not plan.are_goals_named,
                     )  # fmt: skip
-                missed |= dict.fromkeys(part.never_reached)
-                gaps |= dict.fromkeys(part.untried)
+                never_reached |= dict.fromkeys(part.never_reached)
+                untried |= dict.fromkeys(part.untried)
                 result = merge_results(result, _note_coverage(part, start))
-                excused = {each.property.name: each for each in reversed(result.not_promised)}
                 result = replace(
-                    result, never_reached=(*missed,), untried=(*gaps,),
-                    not_promised=(*excused.values(),),
-                )  # fmt: skip
-                if _is_final(part):
+                    result,
+                    never_reached=tuple(never_reached),
+                    untried=tuple(untried),
+                    not_promised=_keep_first_per_property(result.not_promised),
+                )
+                if is_final(part):
                     return Finding(result, start.prefix)
             if part.stopped == "seconds":
                 break
@@ -245,17 +336,19 @@ class Driver:
         Unless the user `named` the goals, runs that violate an assumption or have a Byzantine node
         are ignored.
         """
+        if not goals:
+            return Finding(result)
         notes = dict[str, None]()
-        for start in self._starts() if goals else ():
+        max_states = NAMED_GOAL_STATES if named else UNNAMED_GOAL_STATES
+        for start in self._starts():
             faults = replace(start.faults, timers=None) if named else start.faults
-            bounds = _cap_states(
-                self._remaining_bounds(), NAMED_GOAL_STATES if named else UNNAMED_GOAL_STATES
-            )
+            bounds = cap_states(self._remaining_bounds(), max_states)
             with _prefix_traces(start):
                 part = find_lost_goal(start.world, goals, faults, bounds, self.copies)
-            if part.violation and not named and (part.violation.outside or start.world.corrupt):
+            is_excused = part.violation and (part.violation.outside or start.world.corrupt)
+            if is_excused and not named:
                 continue
-            if _is_final(part):
+            if is_final(part):
                 return Finding(merge_results(result, part), start.prefix)
             if named and not part.complete:
                 notes["only short runs checked for a goal that is lost again"] = None
@@ -265,20 +358,22 @@ class Driver:
 
     def _launch(self, start: Start, properties: tuple[Property, ...]) -> Callable[[], Result]:
         """Prepare a search. On a cluster it starts now, otherwise when its result is requested."""
-        what = start.world, properties, start.faults, self._remaining_bounds()
-        how: dict[str, Any] = {
+        arguments = start.world, properties, start.faults, self._remaining_bounds()
+        options: dict[str, Any] = {
             "exact": self.exact,
             "copies": self.copies,
             "progress": self.progress,
         }
         if self.distribute:
-            return partial(self.distribute(*what, walks=self.walks, seed=self.seed, **how).result)
+            launched = self.distribute(*arguments, walks=self.walks, seed=self.seed, **options)
+            return partial(launched.result)
         if self.walks:
-            return partial(walk, *what, walks=self.walks, seed=self.seed, **how)
-        how |= {"symmetry": self.symmetry, "proof_work": self.proof_work}
-        return partial(run, *what, prove=True, **how)
+            return partial(walk, *arguments, walks=self.walks, seed=self.seed, **options)
+        options |= {"symmetry": self.symmetry, "proof_work": self.proof_work}
+        return partial(run, *arguments, prove=True, **options)
 
     def _starts(self) -> Iterator[Start]:
+        """Yield the starts. One that does not bound its crash points gets all of them."""
         for start in self.starts():
             points = start.faults.crash_points
             points = ALL_CRASH_POINTS if points is None else points
@@ -296,12 +391,9 @@ def _without_forgeries(start: Start) -> Start:
     return start._replace(faults=replace(start.faults, forgeries=0, extra=extra))
 
 
-def _cap_states(bounds: Bounds, states: int) -> Bounds:
-    return replace(bounds, states=min(states, bounds.states or states))
-
-
-def _is_final(result: Result) -> bool:
-    return result.violation is not None or result.stopped == "interrupt"
+def _keep_first_per_property(violations: tuple[Violation, ...]) -> tuple[Violation, ...]:
+    by_name = {each.property.name: each for each in reversed(violations)}
+    return tuple(by_name.values())
 
 
 def _note_coverage(result: Result, start: Start) -> Result:

@@ -1,4 +1,9 @@
-"""The entry point of exhaustive search, which restarts it when an assumption fails."""
+"""The entry point of exhaustive search, which restarts it when an assumption fails.
+
+A search is fast because it guesses: that node states and counters fit into few bits, and that some
+nodes are interchangeable. Each guess is tested during the search. If one proves false, the visited
+worlds are discarded, and the search begins again with a wider field or with less symmetry.
+"""
 
 from __future__ import annotations
 
@@ -60,42 +65,43 @@ def run(
     widths = Widths().widen("body").widen("ghost")
     clock = time.monotonic()
     prover = Prover(properties, proof_work)
-    unlike = set[tuple[Pid, Pid]]()
-    interchanged = ""
+    unlike_pairs = set[tuple[Pid, Pid]]()
+    symmetry_report = ""
     while True:
         try:
             space = DetectorSpace(behaviour, faults, exact, copies, widths, pairs=pairs)
-            names = None
+            reduction = None
             if symmetry:
-                names, interchanged = _choose_symmetry(space, symmetry, unlike)
-            search = Search(space, properties, bounds, progress, clock, names)
+                reduction, symmetry_report = _choose_symmetry(space, symmetry, unlike_pairs)
+            search = Search(space, properties, bounds, progress, clock, reduction)
             search.prover = prover if prove and not exact and bounds.depth is None else None
             result = prover.complete_result(search.run())
-            return replace(result, symmetry=interchanged, is_symmetric=names is not None)
+            return replace(result, symmetry=symmetry_report, is_symmetric=reduction is not None)
         except Overflow as overflow:
-            widths = widths.widen(str(overflow))
-        except AsymmetricProperty as name:
+            widths = widths.widen(overflow.field)
+        except AsymmetricProperty as asymmetric:
             symmetry = ""
-            interchanged = f"none, as the property {name} distinguishes the nodes"
+            symmetry_report = f"none, as the property {asymmetric.name} distinguishes the nodes"
         except AsymmetricNodes as found:
             if symmetry != AUTO_SYMMETRY:
                 raise
-            unlike.add(found.pair)
+            unlike_pairs.add(found.pair)
             behaviour = Behaviour(start)  # drop states caused by the false symmetry
             if bounds.seconds is not None and time.monotonic() - clock > bounds.seconds / 2:
                 symmetry = ""
-                interchanged = "none was found in half of the time"
+                symmetry_report = "none was found in half of the time"
 
 
 def _choose_symmetry(
-    space: Space, role: str, unlike: set[tuple[Pid, Pid]]
+    space: Space, role: str, unlike_pairs: set[tuple[Pid, Pid]]
 ) -> tuple[Symmetry | None, str]:
     """Return the symmetry to use, if any, and its description for the report."""
-    if role == AUTO_SYMMETRY and why_inapplicable(space):
-        return None, f"none, as {why_inapplicable(space)}"
-    group = (
-        detect_group(space, unlike) if role == AUTO_SYMMETRY else symmetric_nodes(space.start, role)
-    )
+    if role != AUTO_SYMMETRY:
+        group = symmetric_nodes(space.start, role)
+    elif obstacle := why_inapplicable(space):
+        return None, f"none, as {obstacle}"
+    else:
+        group = detect_group(space, unlike_pairs)
     if not group:
         return None, "none, as no two nodes behave alike"
     kind = DetectedSymmetry if role == AUTO_SYMMETRY else Symmetry

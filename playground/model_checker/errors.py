@@ -22,8 +22,8 @@ class Raised(SearchError):
     actions  the whole trace from the start of the search, ending with `moment`
     """
 
-    def __init__(self, said: str, moment: Action) -> None:
-        super().__init__(said)
+    def __init__(self, message: str, moment: Action) -> None:
+        super().__init__(message)
         self.moment: tuple[Action, ...] = (moment,)
         self.actions: tuple[Action, ...] = ()
 
@@ -40,16 +40,17 @@ class PropertyRaised(SearchError):
 class AsymmetricNodes(SearchError):
     """Two nodes that were assumed to be interchangeable behave differently."""
 
-    def __init__(self, said: str, pair: tuple[Pid, Pid]) -> None:
-        super().__init__(said)
+    def __init__(self, message: str, pair: tuple[Pid, Pid]) -> None:
+        super().__init__(message)
         self.pair = pair
 
 
 class AsymmetricProperty(Exception):
-    """A property's verdict changes when supposedly interchangeable nodes are swapped.
+    """The verdict of the property `name` changes when interchangeable nodes are swapped."""
 
-    The exception's message is the name of the property.
-    """
+    def __init__(self, name: str) -> None:
+        super().__init__(name)
+        self.name = name
 
 
 class UnsupportedModel(Exception):

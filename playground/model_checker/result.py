@@ -122,12 +122,12 @@ class Violation:
         property is nondeterministic.
         """
         found = cls._replay(start, broken, trace, minimal)
-        easier = trace if minimal == "circle" else reorder(start, trace)
-        if easier != trace:
+        readable_trace = trace if minimal == "circle" else reorder(start, trace)
+        if readable_trace != trace:
             with suppress(CoreMismatch, NotEnabled):
-                same = cls._replay(start, broken, easier, minimal)
-                if set(same.outside) <= set(found.outside):
-                    return same
+                reordered = cls._replay(start, broken, readable_trace, minimal)
+                if set(reordered.outside) <= set(found.outside):
+                    return reordered
         return found
 
     @classmethod
@@ -135,7 +135,8 @@ class Violation:
         cls, start: World, broken: Property, trace: tuple[Action, ...], minimal: Minimality
     ) -> Violation:
         worlds = [start]
-        breaches = [*filter(None, [find_excess_faults(start)])]
+        initial_breach = find_excess_faults(start)
+        breaches = [initial_breach] if initial_breach else []
         rebooted = frozenset[Pid]()
         for action in trace:
             done = perform(worlds[-1], action)
@@ -291,10 +292,21 @@ class Result:
         broken = self.violation
         head = f"{broken.property.name} is violated: {broken.why()}"
         steps = "\n".join(f"  {i}. {format_action(a)}" for i, a in enumerate(broken.trace, 1))
-        left = f"\nit violates assumptions: {', '.join(broken.outside)}" if broken.outside else ""
-        if broken.verdict == LOST_GOAL_VERDICT and not left:
+        if broken.outside:
+            head += f"\nit violates assumptions: {', '.join(broken.outside)}"
+        elif broken.verdict == LOST_GOAL_VERDICT:
             head += f"\nthis is {LOST_GOAL_HINT}"
-        return f"{head}{left}\n{broken.heading()}:\n{steps}"
+        return f"{head}\n{broken.heading()}:\n{steps}"
+
+
+def cap_states(bounds: Bounds, states: int) -> Bounds:
+    """Return the bounds with a limit of at most this many states."""
+    return replace(bounds, states=min(states, bounds.states or states))
+
+
+def is_final(result: Result) -> bool:
+    """Return whether no further search should follow: it found a violation, or was interrupted."""
+    return result.violation is not None or result.stopped == "interrupt"
 
 
 def mark_interrupted(result: Result | None) -> Result:
@@ -312,11 +324,7 @@ def merge_results(before: Result | None, result: Result) -> Result:
     if before is None:
         return result
     if result.behaviour is not None and before.behaviour is not None:
-        result.behaviour.effective |= before.behaviour.effective
-        result.behaviour.forged |= before.behaviour.forged
-        result.behaviour.collisions.merged |= before.behaviour.collisions.merged
-        earlier = [*before.behaviour.earlier, before.behaviour]
-        result.behaviour.earlier = earlier[:MAX_COVERAGE_SEARCHES]
+        _inherit_coverage(result.behaviour, before.behaviour)
     bounded = result.violation is None and "bounded" in (before.outcome, result.outcome)
     return replace(
         result,
@@ -339,6 +347,13 @@ def merge_results(before: Result | None, result: Result) -> Result:
         cycle=before.cycle or result.cycle,
         workers=max(before.workers, result.workers),
     )
+
+
+def _inherit_coverage(later: Behaviour, earlier: Behaviour) -> None:
+    later.effective |= earlier.effective
+    later.forged |= earlier.forged
+    later.collisions.merged |= earlier.collisions.merged
+    later.earlier = [*earlier.earlier, earlier][:MAX_COVERAGE_SEARCHES]
 
 
 def format_action(action: Action) -> str:

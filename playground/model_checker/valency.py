@@ -44,19 +44,21 @@ def find_valence(
     """Search for a path to one decision, then for a path to a different one. Only decisions that
     the world observes count. Raises the same errors as `run`.
     """
-    seen = decisions(world.rules.observed)
+    observations = decisions(world.rules.observed)
     values: list[Any] = []
     while len(values) < 2:
-        wanted = _no_other_decision(seen, tuple(values), world.corrupt)
+        # A violation of this property is a run to a decision that is not known yet.
+        nothing_new = _no_other_decision(observations, tuple(values), world.corrupt)
         result = None
         if world.corrupt:  # forgeries have too many orders for an exhaustive search
-            result = walk(world, [wanted], faults, bounds, walks=WALK_COUNT, progress=progress)
+            result = walk(world, [nothing_new], faults, bounds, walks=WALK_COUNT, progress=progress)
         if result is None or result.violation is None:
-            result = run(world, [wanted], faults, bounds, progress=progress)
+            result = run(world, [nothing_new], faults, bounds, progress=progress)
         if result.violation is None:
             return Valence(tuple(values), result.complete)
         values += sorted(
-            _decided_values(result.violation.world, seen, world.corrupt) - set(values), key=repr
+            _decided_values(result.violation.world, observations, world.corrupt) - set(values),
+            key=repr,
         )
     return Valence(tuple(sorted(values[:2], key=repr)), True)
 

@@ -1,6 +1,10 @@
 """Hands out tasks to the workers that answer and that run this process's code.
 
 The exchange runs in a thread of its own, and every call has a timeout, so the caller never blocks.
+In that thread, `_watch` lists the workers once a second and keeps one `_drive` coroutine for each.
+A driver takes tasks from a shared queue, and polls its worker until the answer arrives. If the
+worker is lost, the driver puts its task back, so a task is always waiting, running or finished.
+A worker with other code is *refused*, and gets no new driver.
 """
 
 from __future__ import annotations
@@ -19,9 +23,10 @@ from typing import Any
 
 from playground.model_checker.cluster import relay
 from playground.model_checker.cluster.job import main_imports
-from playground.model_checker.cluster.runner import Work, greet
+from playground.model_checker.cluster.runner import Work
 from playground.model_checker.cluster.schedulers import START_HINT, DaskScheduler, Scheduler
 from playground.model_checker.cluster.sources import describe_difference, hash_new_modules
+from playground.model_checker.cluster.worker import greet
 from playground.model_checker.errors import SearchError
 from playground.model_checker.result import Bound, Result
 
@@ -110,20 +115,28 @@ class Cluster:
         """Return what went wrong, once the open calls are answered or overdue. If the time is up
         and no worker answers, the cluster has failed.
         """
+        silent = self._find_silent()
+        if self._scheduler.address in silent:
+            self._problems.clear()  # all calls pass through it, so the workers are not to blame
+            self._note(self._scheduler.address, "stopped answering")
+            answering = set[str]()
+        else:
+            for worker in sorted(silent):
+                self._note(worker, "stopped answering")
+            answering = self._ready - silent
+        if is_late and not answering:
+            self.failure = self.failure or "no worker answers"
+        return self._list_problems()
+
+    def _find_silent(self) -> set[str]:
+        """Wait briefly for the calls that are open now, and return who has not answered one."""
         calls = self._calls.copy()
         while calls and not self.failure:
             if monotonic() > max(since for _, since in calls.values()) + GRACE_SECONDS:
                 break
             sleep(IDLE_SECONDS)
             calls = {key: call for key, call in calls.items() if key in self._calls}
-        silent = {who for who, _ in calls.values() if not self.failure}
-        if self._scheduler.address in silent:
-            self._problems.clear()  # all calls pass through it
-        for who in {self._scheduler.address} & silent or sorted(silent):
-            self._note(who, "stopped answering")
-        if is_late and (self._scheduler.address in silent or not self._ready - silent):
-            self.failure = self.failure or "no worker answers"
-        return self._list_problems()
+        return set() if self.failure else {who for who, _ in calls.values()}
 
     def review(self, result: Result) -> Result:
         """Add what went wrong to a search's result. Raises SearchError if it covered nothing."""
@@ -154,12 +167,15 @@ class Cluster:
             runner.run(asyncio.wait([self._main]))
 
     async def _ask(self, who: str, call: Awaitable[Any]) -> Any:
-        """Await a call. Raises OSError. Ticks count, so that time spent suspended does not."""
+        """Await a call. Raises OSError. The timeout counts waits of a second, instead of reading
+        the clock, so that time in which this process is suspended does not count.
+        """
         future = asyncio.ensure_future(call)
         self._calls[future] = who, monotonic()
         try:
             for _ in range(SILENCE_TIMEOUT):
-                if (await asyncio.wait([future], timeout=1))[0]:
+                done, _pending = await asyncio.wait([future], timeout=1)
+                if done:
                     return future.result()
                 if who not in (self._scheduler.address, *self._listed):
                     raise ConnectionError
@@ -209,7 +225,8 @@ class Cluster:
     async def _drive(self, worker: str) -> None:
         """Start a child on a worker, and give it tasks until it is lost or refused."""
         name = os.urandom(8).hex()
-        task = Task(-1, pickle.dumps(greet))
+        greeting = Task(-1, pickle.dumps(greet))
+        task = greeting
 
         async def call(function: Callable[..., Any], *given: Any) -> Any:
             return await self._ask(worker, self._scheduler.call(worker, function, name, *given))
@@ -228,8 +245,10 @@ class Cluster:
                         await self._run_task(worker, call, task)
         except Exception as error:  # noqa: BLE001 - a worker with other code may raise anything
             self._ready.discard(worker)
-            if task.is_running and task.number >= 0:
-                task.is_running, task.losses = False, task.losses + isinstance(error, OSError)
+            if task.is_running and task is not greeting:
+                task.is_running = False
+                if isinstance(error, OSError):  # the worker was lost, and not refused
+                    task.losses += 1
                 self._waiting.put_nowait(task)
             if task.losses >= MAX_LOSSES:
                 self.failure = f"one task has cost {MAX_LOSSES} workers; check their memory"
@@ -257,15 +276,20 @@ class Cluster:
         limit = inf
         while task.answer is None:
             if task.limit < limit:
-                messages.append(limit := task.limit)
-            replies, messages = await call(relay.poll, messages, POLL_SECONDS), []
+                limit = task.limit
+                messages.append(limit)
+            replies = await call(relay.poll, messages, POLL_SECONDS)
+            messages = []
             if replies is None:
                 raise ChildProcessError("lost its process, which was killed, suspended or crashed")
             for python, sources, kind, data in replies:
                 if (difference := describe_difference(python, sources)) or kind == "failure":
                     raise _Refused(difference or data.decode())
                 task.worker = worker
-                setattr(task, kind, data)
+                if kind == "report":
+                    task.report = data
+                else:
+                    task.answer = data
         task.is_running = False
 
 

@@ -81,13 +81,15 @@ def _walk_blocks(cluster: Cluster, properties: int, walks: int, seed: int) -> It
     """Yield one block of walks per worker, because each worker must first build its own caches. A
     walk depends only on the seed and its number, not on the worker.
     """
-    size = -(-walks // len(cluster.workers))
+    size = -(-walks // len(cluster.workers))  # rounded up
     for first in range(0, walks, size):
         count = min(size, walks - first)
         yield Share(tuple(range(properties)), count, first, seed)
 
 
 class DistributedSearch:
+    """A running search that consists of one task for each share of a job."""
+
     def __init__(
         self, cluster: Cluster, job: Job, sent: bytes, shares: list[Share], bounds: Bounds,
         progress: Callable[[Progress], None],
@@ -95,13 +97,13 @@ class DistributedSearch:
         self._cluster = cluster
         self._job = job
         self._bounds = bounds
-        self._tell = progress
+        self._report_progress = progress
         self._began = time.monotonic()
         self._tasks = {
             share: cluster.submit(partial(execute, sent, share, bounds)) for share in shares
         }
-        self._left = dict(self._tasks)
-        self._heard: dict[Share, Progress] = {}
+        self._unfinished = dict(self._tasks)
+        self._reports: dict[Share, Progress] = {}
         self._found: dict[Share, Findings] = {}
         weakref.finalize(self, _stop, self._tasks.values())  # another search may settle the matter
 
@@ -111,35 +113,38 @@ class DistributedSearch:
         deadline = self._began + (inf if self._bounds.seconds is None else self._bounds.seconds)
         try:
             self._collect()
-            while self._left and not self._cluster.failure and time.monotonic() < deadline:
+            while self._unfinished and not self._cluster.failure and time.monotonic() < deadline:
                 time.sleep(IDLE_SECONDS)
                 self._collect()
-                self._tell(self._progress())
-            if self._left:
+                self._report_progress(self._progress())
+            if self._unfinished:
                 stopped = "cluster" if self._cluster.failure else "seconds"
         except (KeyboardInterrupt, Stopped):
             stopped = "interrupt"
         self._cluster.stopped = stopped or self._cluster.stopped
-        _stop(self._left.values())
-        ends = min(time.monotonic(), deadline) + GRACE_SECONDS
-        while self._left and not self._cluster.failure and time.monotonic() < ends:
-            if not any(task.is_running or task.answer for task in self._left.values()):
+        _stop(self._unfinished.values())
+        self._await_stopped_tasks(ends=min(time.monotonic(), deadline) + GRACE_SECONDS)
+        return self._merge_results(stopped)
+
+    def _await_stopped_tasks(self, ends: float) -> None:
+        """Wait for the answers of tasks that were told to stop, which say what they covered."""
+        while self._unfinished and not self._cluster.failure and time.monotonic() < ends:
+            if not any(task.is_running or task.answer for task in self._unfinished.values()):
                 break
             time.sleep(IDLE_SECONDS)
             self._collect()
-        return self._merge_results(stopped)
 
     def _collect(self) -> None:
         """Read what has arrived. A search that is repeated keeps what its first attempt covered."""
-        for share, task in list(self._left.items()):
+        for share, task in list(self._unfinished.items()):
             if task.answer is not None:
                 self._found[share] = unpickle_findings(task.answer)
-                self._heard[share] = _progress_of(self._found[share].result)
-                self._left.pop(share, None)
+                self._reports[share] = _progress_of(self._found[share].result)
+                self._unfinished.pop(share, None)
                 self._cancel_needless(share)
             elif task.report is not None:
-                heard = pickle.loads(task.report)
-                self._heard[share] = max(heard, self._heard.get(share, heard))
+                report = pickle.loads(task.report)
+                self._reports[share] = max(report, self._reports.get(share, report))
 
     def _cancel_needless(self, share: Share) -> None:
         """If this search found a violation, stop work that cannot improve on it: cancel random
@@ -148,19 +153,19 @@ class DistributedSearch:
         broken = self._found[share].broken
         if broken is None:
             return
-        for other, task in list(self._left.items()):
-            if other.first > share.first or not broken[1]:
-                self._left.pop(other).limit = 0
+        for other, task in list(self._unfinished.items()):
+            if other.first > share.first or not broken.trace:
+                self._unfinished.pop(other).limit = 0
             elif not share.walks:
-                task.limit = min(task.limit, len(broken[1]))
+                task.limit = min(task.limit, len(broken.trace))
 
     def _progress(self) -> Progress:
-        heard = self._heard.values()
+        reports = self._reports.values()
         return Progress(
-            states=sum(p.states for p in heard),
-            transitions=sum(p.transitions for p in heard),
-            depth=max((p.depth for p in heard), default=0),
-            frontier=sum(p.frontier for p in heard),
+            states=sum(p.states for p in reports),
+            transitions=sum(p.transitions for p in reports),
+            depth=max((p.depth for p in reports), default=0),
+            frontier=sum(p.frontier for p in reports),
             seconds=time.monotonic() - self._began,
         )
 
@@ -172,8 +177,9 @@ class DistributedSearch:
             found.add_coverage(behaviour)
         results = [self._result(share) for share in shares]
         whole = reduce(merge_results, results)
-        if any(share.walks for share in shares):  # they begin in the same world
-            whole = replace(whole, states=whole.transitions + bool(self._heard))
+        if any(share.walks for share in shares):
+            initial_worlds = 1 if self._reports else 0  # all walks begin in the same one
+            whole = replace(whole, states=initial_worlds + whole.transitions)
         else:  # each has properties of its own
             whole = replace(
                 whole,
@@ -181,37 +187,40 @@ class DistributedSearch:
                 unseen=tuple(name for each in results for name in each.unseen),
             )
         violation = self._best_violation()
+        if violation:
+            whole = replace(whole, outcome="violation", violation=violation, stopped=None)
+        elif stopped:
+            whole = replace(whole, outcome="bounded", stopped=stopped)
+        # A task that has begun but not answered may have run handlers that no other has.
+        is_coverage_partial = not self._unfinished.keys().isdisjoint(self._reports)
         return replace(
             whole,
-            outcome="violation" if violation else "bounded" if stopped else whole.outcome,
-            violation=violation,
-            stopped=None if violation else stopped or whole.stopped,
             seconds=time.monotonic() - self._began,
             calls=behaviour.calls,
             workers=len({task.worker for task in self._tasks.values() if task.worker}),
-            behaviour=None if self._left.keys() & self._heard.keys() else behaviour,
+            behaviour=None if is_coverage_partial else behaviour,
         )
 
     def _result(self, share: Share) -> Result:
         """Return a search's result, or its last progress report if it returned none."""
         if share in self._found:
             return self._found[share].result
-        far = self._heard.get(share, Progress(0, 0, 0, 0, 0))
+        progress = self._reports.get(share, Progress(0, 0, 0, 0, 0))
         return Result(
-            "bounded", self._job.start, far.states, far.transitions, far.depth, far.frontier,
-            far.seconds, 0,
+            "bounded", self._job.start, progress.states, progress.transitions, progress.depth,
+            progress.frontier, progress.seconds, calls=0,
         )  # fmt: skip
 
     def _best_violation(self) -> Violation | None:
         """Return the violation of the lowest-numbered walk, or the one with the shortest trace."""
-        broken = [
-            (share.first, len(found.broken[1]), *found.broken)
-            for share, found in self._found.items()
-            if found.broken is not None
-        ]
+        broken = {share: found.broken for share, found in self._found.items() if found.broken}
         if not broken:
             return None
-        _, _, place, trace, minimal = min(broken, key=lambda each: each[:3])
+
+        def rank(share: Share) -> tuple[int, int, int]:
+            return share.first, len(broken[share].trace), broken[share].place
+
+        place, trace, minimal = broken[min(broken, key=rank)]
         return Violation.of(self._job.start, self._job.properties[place], trace, minimal)
 
 

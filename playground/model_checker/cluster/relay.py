@@ -14,6 +14,9 @@ from playground.children import Child
 CLIENT_TIMEOUT = 60
 """The seconds without a poll after which the client is assumed to be gone."""
 
+IDLE_SECONDS = 0.02
+"""The time between two looks for a child's replies."""
+
 _children: dict[str, Child] = {}
 _idle_seconds: dict[str, int] = {}
 
@@ -48,11 +51,16 @@ async def poll(name: str, messages: Sequence[object], seconds: float) -> list[An
         while True:
             while child.is_ready():
                 replies.append(child.receive())
-            if monotonic() >= ends or (replies and replies[-1][2] != "report"):
+            if monotonic() >= ends or (replies and _ends_task(replies[-1])):
                 return replies
-            await asyncio.sleep(0.02)
+            await asyncio.sleep(IDLE_SECONDS)
     except (KeyError, EOFError, psutil.Error):
         return None
+
+
+def _ends_task(reply: tuple[str, object, str, bytes]) -> bool:
+    _python, _sources, kind, _data = reply
+    return kind != "report"
 
 
 def stop(name: str) -> None:

@@ -1,6 +1,8 @@
 """The child process that runs a worker's tasks. It is new for each command, so no module is stale.
 
-It receives pickled tasks, and numbers that limit the running one. Each reply names its code.
+It receives pickled tasks, and numbers that limit the running one. Each reply is a tuple of the
+Python version, the hashes of newly loaded modules, its kind and its data. With the first two, the
+client checks that the child runs the same code.
 """
 
 from __future__ import annotations
@@ -13,7 +15,7 @@ from math import inf
 from typing import Literal
 
 from playground.children import connect_to_parent
-from playground.model_checker.cluster.sources import PYTHON, hash_new_modules
+from playground.model_checker.cluster.sources import PYTHON, hash_new_modules, is_own_module
 from playground.model_checker.errors import SearchError
 
 Tell = Callable[[bytes], float]
@@ -32,13 +34,13 @@ def serve() -> None:
     sys.stdout = sys.stderr  # what a protocol prints must not mix with the report
     warnings.simplefilter("ignore", UserWarning)  # the client has loaded the same, and has warned
     # Other modules that are loaded by now belong to the installation, not to a task.
-    unsent = {n: s for n, s in hash_new_modules().items() if n.partition(".")[0] == "playground"}
+    unsent = {name: source for name, source in hash_new_modules().items() if is_own_module(name)}
 
     def reply(kind: Literal["report", "answer", "failure"], data: bytes) -> None:
         parent.send((PYTHON, {**unsent, **hash_new_modules()}, kind, data))
         unsent.clear()
 
-    def tell(report: bytes) -> float:
+    def send_report(report: bytes) -> float:
         nonlocal limit
         reply("report", report)
         while parent.is_ready():
@@ -49,15 +51,8 @@ def serve() -> None:
         if isinstance(work := parent.receive(), bytes):  # a limit may come after its task's end
             try:
                 limit = inf
-                reply("answer", pickle.loads(work)(tell))
+                reply("answer", pickle.loads(work)(send_report))
             except SearchError as error:
                 reply("failure", str(error).encode())
             except Exception as error:  # noqa: BLE001 - the client reports it in one sentence
                 reply("failure", f"failed with {type(error).__name__}: {error}".encode())
-
-
-def greet(_: Tell) -> bytes:
-    """The first task of a child. It loads the engine before a time limit begins."""
-    import playground.model_checker.cluster.worker  # noqa: F401
-
-    return b""

@@ -42,15 +42,17 @@ class Scheduler:
     async def call(self, worker: str, function: Callable[..., Any], *given: Any) -> Any:
         """Call a function on a worker. Raises OSError if that can't be reached."""
         result = function(*given)
-        return result and await result
+        return None if result is None else await result  # only a coroutine function has a result
 
     async def close(self) -> None:
         pass
 
 
 class DaskScheduler(Scheduler):
-    """Work does not travel as Dask tasks: the scheduler would keep those with a silent worker for
-    five minutes, and move them to workers that nobody has checked. Raises SearchError.
+    """The workers of a Dask cluster. Raises SearchError if its scheduler can't be reached.
+
+    Work does not travel as Dask tasks: the scheduler would keep those with a silent worker for
+    five minutes, and move them to workers that nobody has checked.
     """
 
     def __init__(self, address: str) -> None:

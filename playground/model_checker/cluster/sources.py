@@ -1,4 +1,10 @@
-"""Hashes of the code that a process has loaded, by which a worker proves that it is the same."""
+"""Hashes of the code that a process has loaded, by which a worker proves that it is the same.
+
+Jobs name their classes and functions, and carry no code. A worker with another version of a file
+would therefore search another protocol, without any error. So each process hashes the source of
+every module that it loads, apart from the standard library and LIBRARIES. A worker sends its new
+hashes with each reply, and the client compares them with its own before it uses that reply.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +16,7 @@ from importlib.machinery import SourceFileLoader
 from importlib.util import find_spec
 from pathlib import Path
 from types import CodeType, FunctionType, ModuleType
-from typing import Any
+from typing import Any, NamedTuple
 
 from playground.core.persistent import CopiedMap, PersistentMap
 from playground.protocol import Property
@@ -26,7 +32,16 @@ PYTHON = "Python {}.{} {} the package immutables".format(
 LIBRARIES = {"msgspec", "platformdirs", "psutil", "tomli", "tomli_w", "typing_extensions"}
 """The playground's own dependencies, whose versions change no result."""
 
-_hashed: dict[str, tuple[Any, tuple[str, bytes]]] = {}
+
+class _HashedModule(NamedTuple):
+    """A module's hash. Its `spec` is another object once the module has been loaded again."""
+
+    spec: object
+    file: str
+    digest: bytes
+
+
+_hashed: dict[str, _HashedModule] = {}
 _outdated: dict[str, bool] = {}  # compiling again for each worker would hold up all the others
 
 
@@ -38,15 +53,22 @@ def hash_new_modules() -> Sources:
     for name, names in _list_modules():
         spec = names.get("__spec__")
         file = names["__file__"]
-        if name not in _hashed or _hashed[name][0] is not spec or _hashed[name][1][0] != file:
+        known = _hashed.get(name)
+        if known is None or known.spec is not spec or known.file != file:
             source = getattr(names.get("__loader__"), "source", None)  # a protocol file keeps it
-            new[name] = file, _hash(file, source)
-            _hashed[name] = spec, new[name]
+            digest = _hash(file, source)
+            new[name] = file, digest
+            _hashed[name] = _HashedModule(spec, file, digest)
             _outdated.pop(name, None)
     return new
 
 
+def is_own_module(name: str) -> bool:
+    return name.partition(".")[0] == "playground"
+
+
 def _list_modules() -> Iterator[tuple[str, dict[str, Any]]]:
+    """Yield the name and the globals of each loaded module that is to be hashed."""
     for name, module in sys.modules.copy().items():
         package = name.partition(".")[0]
         is_standard = package in sys.stdlib_module_names or name.startswith("_sysconfigdata")
@@ -77,34 +99,45 @@ def _has_other_functions(name: str, file: str) -> bool:
         codes = [compile(Path(file).read_bytes(), file, "exec", dont_inherit=True)]
     except (OSError, SyntaxError):
         return True
-    for code in codes:
+    for code in codes:  # the list grows, so this reaches all nested functions
         codes += [inner for inner in code.co_consts if isinstance(inner, CodeType)]
+    loaded = _list_loaded_code(module)
+    return any(code.co_filename == file and code not in codes for code in loaded)
+
+
+def _list_loaded_code(module: ModuleType) -> list[CodeType]:
+    """Return the code of a module's functions, methods and properties."""
     values = [*vars(module).values()]
     values += [member for v in values if isinstance(v, type) for member in vars(v).values()]
     values += [v.check for v in values if isinstance(v, Property)]
-    own = [v.__code__ for v in values if isinstance(v, FunctionType)]
-    return any(code.co_filename == file and code not in codes for code in own)
+    return [v.__code__ for v in values if isinstance(v, FunctionType)]
 
 
 def describe_difference(python: str, theirs: Sources) -> str:
     """Say how a worker's code differs from this process's, with the remedy, or return ""."""
     if python != PYTHON:
         return f"runs {python}, but this command runs {PYTHON}; use the same on both"
-    for name, (file, digest) in theirs.items():
-        if name in _hashed:
-            own, expected = _hashed[name][1]
-            if name not in _outdated:
-                _outdated[name] = _has_other_functions(name, own)
-            expected = b"" if _outdated.get(name) else expected
-        else:
-            own = file
-            with suppress(ImportError, ValueError):
-                own = getattr(find_spec(name), "origin", None) or file
-            expected = _hash(own)
-        if digest != expected and name.partition(".")[0] == "playground":
+    for name, (their_file, their_digest) in theirs.items():
+        own_file, own_digest = _find_own_source(name, their_file)
+        if their_digest == own_digest:
+            continue
+        if is_own_module(name):
             return f"has another version of the playground ({name} differs); install this one there"
-        if digest != expected:
-            if _hash(own) != expected:
-                return f"can't load {own} as it was before its last edit; start again"
-            return f"has another version of {own}; copy this one to {file} there"
+        if _hash(own_file) != own_digest:
+            return f"can't load {own_file} as it was before its last edit; start again"
+        return f"has another version of {own_file}; copy this one to {their_file} there"
     return ""
+
+
+def _find_own_source(name: str, their_file: str) -> tuple[str, bytes]:
+    """Return the file and hash of a module as this process has loaded it, or would load it. The
+    hash is empty if the loaded code is no longer that of the file.
+    """
+    if known := _hashed.get(name):
+        if name not in _outdated:
+            _outdated[name] = _has_other_functions(name, known.file)
+        return known.file, b"" if _outdated.get(name) else known.digest
+    file = their_file
+    with suppress(ImportError, ValueError):
+        file = getattr(find_spec(name), "origin", None) or their_file
+    return file, _hash(file)

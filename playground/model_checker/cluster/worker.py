@@ -15,7 +15,8 @@ from playground.model_checker.cluster.runner import REPORT_SECONDS, Tell
 from playground.model_checker.engine import run
 from playground.model_checker.errors import Raised, SearchError, Stopped
 from playground.model_checker.exhaustive.coverage import MAX_RERUNS
-from playground.model_checker.packed.behaviour import Behaviour, Body
+from playground.model_checker.packed.behaviour import Behaviour
+from playground.model_checker.packed.body import Body
 from playground.model_checker.result import Bounds, Minimality, Progress, Result
 from playground.model_checker.walks.walk import walk
 from playground.protocol import Instant, Message, Role
@@ -33,26 +34,40 @@ class Share(NamedTuple):
     seed: int = 0
 
 
+class BrokenProperty(NamedTuple):
+    """A picklable violation. `place` is the index of the property in the job."""
+
+    place: int
+    trace: tuple[Action, ...]
+    minimal: Minimality
+
+
 class Findings(NamedTuple):
     """The picklable result of a worker's search.
 
     result     the result without the parts that cannot be pickled
-    broken     the violated property's index in the job, the trace, and its minimality
-    questions  the node transitions explored, up to one more than the coverage limit
+    calls      the node transitions explored, up to one more than the coverage limit
     effective  the (role, event type) pairs that had an effect
     """
 
     result: Result
-    broken: tuple[int, tuple[Action, ...], Minimality] | None
-    questions: list[tuple[int, Body, Action, Instant | None]]
+    broken: BrokenProperty | None
+    calls: list[tuple[int, Body, Action, Instant | None]]
     effective: set[tuple[type[Role], type[Event]]]
     forged: set[type[Message]]
 
     def add_coverage(self, behaviour: Behaviour) -> None:
         behaviour.effective |= self.effective
         behaviour.forged |= self.forged
-        for question in self.questions:
-            behaviour.record_call(*question)
+        for call in self.calls:
+            behaviour.record_call(*call)
+
+
+def greet(_: Tell) -> bytes:
+    """Do nothing, as the first task of a child. Unpickling this function imports this module, and
+    so loads the engine before a time limit begins.
+    """
+    return b""
 
 
 def execute(sent: bytes, share: Share, bounds: Bounds, tell: Tell) -> bytes:
@@ -70,7 +85,7 @@ def _search(job: Job, share: Share, bounds: Bounds, tell: Tell) -> Result:
     reported = -inf
     limit = inf
 
-    def hear(progress: Progress) -> None:
+    def report_progress(progress: Progress) -> None:
         nonlocal reported, limit
         if monotonic() - reported >= REPORT_SECONDS:
             reported = monotonic()
@@ -82,11 +97,11 @@ def _search(job: Job, share: Share, bounds: Bounds, tell: Tell) -> Result:
     if share.walks:
         return walk(
             job.start, properties, job.faults, bounds, walks=share.walks, first=share.first,
-            seed=share.seed, exact=job.exact, copies=job.copies, progress=hear,
+            seed=share.seed, exact=job.exact, copies=job.copies, progress=report_progress,
         )  # fmt: skip
     return run(
         job.start, properties, job.faults, bounds, exact=job.exact, copies=job.copies, prove=True,
-        progress=hear,
+        progress=report_progress,
     )  # fmt: skip
 
 
@@ -97,7 +112,7 @@ def _collect_findings(job: Job, result: Result) -> Findings:
     broken = None
     if violation is not None:
         place = job.properties.index(violation.property)
-        broken = place, violation.trace, violation.minimal
+        broken = BrokenProperty(place, violation.trace, violation.minimal)
     return Findings(
         replace(result, start=job.start, violation=None, behaviour=None),
         broken,
@@ -114,6 +129,8 @@ def unpickle_findings(answer: bytes) -> Findings:
         return found
     if isinstance(found, SearchError):
         raise found
-    raised = Raised(found[0], found[1][-1])
-    _, raised.moment, raised.actions = found
+    message, moment, actions = found  # the parts of a `Raised`, which can't be unpickled itself
+    raised = Raised(message, moment[-1])
+    raised.moment = moment
+    raised.actions = actions
     raise raised

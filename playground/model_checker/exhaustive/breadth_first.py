@@ -1,4 +1,13 @@
-"""The main loop of the exhaustive breadth-first search."""
+"""The main loop of the exhaustive breadth-first search.
+
+The search expands one *level* at a time: all worlds at the same distance from the first. `seen`
+maps each visited world to its parent, so the parents of the first violation form a shortest trace.
+
+A level is expanded in *chunks*, so that the inner loop (`advance`) does nothing but compute
+successors. Properties are checked after each chunk, and then come the bounds, the prover and the
+caches. The invariant is that between chunks every world in `seen` has been checked. If a limit or
+Ctrl-C ends a chunk early, its new worlds are removed again, so the result counts none unchecked.
+"""
 
 from __future__ import annotations
 
@@ -36,6 +45,8 @@ checking a world may take time quadratic in the number of nodes.
 POLL_SECONDS = 0.25
 """The time after which the limits on time and memory are also checked within a chunk."""
 
+POINTER_BYTES = 8
+
 PROOF_THRESHOLD = 20_000
 """The number of visited states at which the search starts to share its time with the prover."""
 
@@ -44,8 +55,18 @@ class _BoundReached(Exception):
     """Ends a search in the middle of a chunk."""
 
 
+def _choose_chunk_size(nodes: int) -> int:
+    scaled = CHUNK_SIZE * LARGE_CLUSTER**2 // nodes**2
+    return max(1, min(scaled, CHUNK_SIZE))
+
+
 class Search:
-    """An exact breadth-first search that stores each visited world as one integer."""
+    """An exact breadth-first search that stores each visited world as one integer.
+
+    clock     the monotonic time from which its time limit counts
+    frontier  the number of worlds that are found but not yet expanded
+    broken    the first violation
+    """
 
     def __init__(
         self,
@@ -62,7 +83,7 @@ class Search:
         self.advance = symmetry.advance if symmetry else space.network.advance
         self.properties = properties
         self.bounds = bounds
-        self.tell = progress
+        self.report_progress = progress
         self.clock = clock
         self.checks = Checks(space, properties, self._symmetric_images)
         self.seen: ParentMap = {self.first: None}
@@ -111,12 +132,13 @@ class Search:
     def explore(self) -> None:
         """Expand level by level until a violation, a bound, or the end of the state space."""
         behaviour = self.space.behaviour
-        idle, behaviour.poll = behaviour.poll, self._poll
+        outer_poll = behaviour.poll
+        behaviour.poll = self._poll
         try:
             with suppress(_BoundReached):
                 self._expand_levels()
         finally:
-            behaviour.poll = idle
+            behaviour.poll = outer_poll
 
     def _expand_levels(self) -> None:
         self.broken = self.checks.check_worlds(self.level)
@@ -130,10 +152,7 @@ class Search:
 
     def _expand(self, level: list[int]) -> int:
         """Expand one level, and return the number of new worlds."""
-        space = self.space
-        chunk = min(
-            CHUNK_SIZE, max(1, CHUNK_SIZE * LARGE_CLUSTER**2 // len(space.behaviour.pids) ** 2)
-        )
+        chunk = _choose_chunk_size(len(self.space.pids))
         new: list[int] = []
         checked = 0
         for at in range(0, len(level), chunk):
@@ -176,8 +195,9 @@ class Search:
 
     def _forget_worlds(self, unchecked: list[int]) -> None:
         """Remove the worlds of an unfinished chunk, so that they do not count as explored."""
-        for world in unchecked if self.broken is None else ():
-            self.seen.pop(world, None)
+        if self.broken is None:  # else the trace may need them
+            for world in unchecked:
+                self.seen.pop(world, None)
 
     def check(self, expanded: list[int], new: list[int]) -> PackedViolation | None:
         """Return the first property violation by a step from the `expanded` worlds or in the `new`
@@ -224,7 +244,7 @@ class Search:
             self.stopped = "states"
         states = self.states + (self.prover.states if self.prover else 0)
         now = time.monotonic() - self.clock
-        self.tell(Progress(states, self.transitions, self.depth, self.frontier, now))
+        self.report_progress(Progress(states, self.transitions, self.depth, self.frontier, now))
 
     def _check_resources(self) -> None:
         bounds = self.bounds
@@ -256,7 +276,7 @@ class Search:
 
     def estimate_bytes(self) -> int:
         world = sys.getsizeof(next(reversed(self.seen)))
-        worlds = sys.getsizeof(self.seen) + len(self.seen) * world + 8 * self.frontier
+        worlds = sys.getsizeof(self.seen) + len(self.seen) * world + POINTER_BYTES * self.frontier
         return worlds + self.space.behaviour.bytes + self.space.bytes
 
     def _build_violation(self, broken: PackedViolation) -> Violation:

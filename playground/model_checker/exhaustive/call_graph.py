@@ -1,4 +1,10 @@
-"""Which methods of a role some code may call, read from its bytecode."""
+"""Which methods of a role some code may call, read from its bytecode.
+
+Tracing lines is slow, so coverage traces a handler only while it may still reach a line that has
+not run. The analysis goes by names: a method may call every method whose name occurs in its code.
+It must never miss a callee. So it gives up if `self` is passed on, or if an attribute may run code
+that it can't read.
+"""
 
 from __future__ import annotations
 
@@ -37,26 +43,37 @@ def find_callees(
     certain. It is certain as long as `self` is used only to name its attributes, and none of them
     is among the `holders` of other roles.
     """
-    attributes = list(list_attributes(role))
-    visible = dict(reversed(attributes))
+    unvisited = list(list_attributes(role))
+    visible = dict(reversed(unvisited))  # what each name means on an instance
     names = {method, *_IMPLICIT_METHODS}
-    inherited = set[str]()
-    found: list[FunctionType] = []
-    while named := [
-        (n, v) for n, v in attributes if n in (names if v is visible[n] else inherited)
-    ]:
-        attributes = [each for each in attributes if each not in named]
+    super_names = set[str]()  # the names in methods that use `super`
+
+    def is_named(name: str, value: object) -> bool:
+        is_overridden = value is not visible[name]
+        return name in (super_names if is_overridden else names)
+
+    callees: list[FunctionType] = []
+    while named := [attribute for attribute in unvisited if is_named(*attribute)]:
+        unvisited = [attribute for attribute in unvisited if attribute not in named]
         for _, value in named:
-            if isinstance(value, FunctionType):
-                code = value.__code__
-                if not code.co_argcount or _is_passed_on(code.co_varnames[0], code):
-                    return None
-                found.append(value)
-                names.update(used := set(_list_names(code)))
-                inherited.update(used if "super" in used else ())
-            elif hasattr(value, "__get__") and not isinstance(value, staticmethod | classmethod):
+            if _may_hide_calls(value):
                 return None
-    return found if names.isdisjoint({"blank", *holders}) else None  # `blank` runs `initially`
+            if isinstance(value, FunctionType):
+                callees.append(value)
+                used = set(_list_names(value.__code__))
+                names.update(used)
+                if "super" in used:
+                    super_names.update(used)
+    return callees if names.isdisjoint({"blank", *holders}) else None  # `blank` runs `initially`
+
+
+def _may_hide_calls(attribute: object) -> bool:
+    """Return whether an attribute of a class may call methods that its own code does not name."""
+    if isinstance(attribute, FunctionType):
+        code = attribute.__code__
+        return not code.co_argcount or _is_passed_on(code.co_varnames[0], code)
+    is_descriptor = hasattr(attribute, "__get__")
+    return is_descriptor and not isinstance(attribute, staticmethod | classmethod)
 
 
 @lru_cache(maxsize=1024)
@@ -66,6 +83,7 @@ def _is_passed_on(variable: str, code: CodeType) -> bool:
     steps = [i for i in dis.get_instructions(code) if i.opname not in ("COPY", "EXTENDED_ARG")]
     for step, following in pairwise(steps):
         if step.opcode in (*dis.haslocal, *dis.hasfree) and step.opname not in _CELL_OPERATIONS:
+            # Since Python 3.13, one instruction may load two variables.
             *first, last = step.argval if isinstance(step.argval, tuple) else [step.argval]
             accessed = following.opname in _ATTRIBUTE_OPERATIONS
             if variable in first or (last == variable and not accessed):

@@ -1,4 +1,10 @@
-"""Coverage of a search. Without it, "no violation" might only mean that nothing happened."""
+"""Coverage of a search. Without it, "no violation" might only mean that nothing happened.
+
+A search runs its handlers untraced, and caches each distinct call. Afterwards those calls are run
+again under a `LineTracer`, which starts with all lines of the roles' methods and strikes out each
+one that runs. The first line of a method stands for its call, which tells a method that was never
+called from a branch that was never taken.
+"""
 
 from __future__ import annotations
 
@@ -59,9 +65,10 @@ def find_idle_handlers(behaviour: Behaviour) -> tuple[str, ...]:
 
 def find_unforged_kinds(behaviour: Behaviour) -> tuple[str, ...]:
     """Return the message types that correct nodes handle but that were never forged."""
-    honest = [b[0].role for b in behaviour.bodies if b[0].role.pid not in behaviour.start.corrupt]
-    taken = (e for node in honest for part in kinds(node) for e in part.handlers)
-    messages = dict.fromkeys(e for e in taken if issubclass(e, Message))
+    honest = [node for node in _first_states(behaviour) if node.pid not in behaviour.start.corrupt]
+    parts = (part for node in honest for part in kinds(node))
+    handled = (event for part in parts for event in part.handlers)
+    messages = dict.fromkeys(e for e in handled if issubclass(e, Message))
     return tuple(e.__name__ for e in messages if e not in behaviour.forged)
 
 
@@ -82,7 +89,9 @@ def find_unrun_lines(
                 each.rerun(tracer.run_call, tracer.trace)
     except KeyboardInterrupt:  # the search is over, and its verdict is still to be printed
         return ()
-    return (tracer.list_all_lines if uncalled else tracer.list_unrun_lines)(tracer.unrun)
+    if uncalled:
+        return tracer.list_all_lines(tracer.unrun)
+    return tracer.list_unrun_lines(tracer.unrun)
 
 
 class LineTracer:
@@ -105,6 +114,7 @@ class LineTracer:
         self._is_recording = False
         find_missing = self._missing.get
 
+        # The functions for `sys.settrace`: `enter` runs at each call, and `follow` at each line.
         def follow(frame: FrameType, _event: str, _arg: Any) -> Any:
             self._missing[id(frame.f_code)].discard(frame.f_lineno)
             return frame.f_trace
@@ -143,11 +153,12 @@ class LineTracer:
     def trace(self, work: Callable[..., T], *given: Any) -> T:
         """Call a function, and record the lines that run until it ends."""
         if self._monitored == get_ident():
-            outer, self._is_recording = self._is_recording, True
+            was_recording = self._is_recording
+            self._is_recording = True
             try:
                 return work(*given)
             finally:
-                self._is_recording = outer
+                self._is_recording = was_recording
         before = sys.gettrace()
         sys.settrace(self._enter)
         try:
@@ -218,7 +229,8 @@ class LineTracer:
 
 
 def _holds_roles(value: object) -> bool:
-    return any(isinstance(v, Role) for v in (value.values() if isinstance(value, Map) else [value]))
+    members = value.values() if isinstance(value, Map) else [value]
+    return any(isinstance(member, Role) for member in members)
 
 
 def _claim_tool_id() -> int | None:

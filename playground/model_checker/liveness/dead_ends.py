@@ -1,4 +1,12 @@
-"""Decides whether one world is a dead end for a goal, and whether that is the protocol's fault."""
+"""Decides whether one world is a dead end for a goal, and whether that is the protocol's fault.
+
+`find_prospect` searches all orders of messages and timers from the world. Only a complete search
+proves a dead end, so one that runs into its limit leaves the question open.
+
+A dead end is *owed*, and so a bug, unless `find_exemption` excuses it. Either the run is outside
+the goal's assumptions, or a client has a reason to repeat its request, and doing so reaches the
+goal. The latter is tested by one random run with a fixed seed, so the answer is reproducible.
+"""
 
 from __future__ import annotations
 
@@ -79,9 +87,9 @@ def find_prospect(world: World, goal: Property, recoveries: int = 0) -> Prospect
     if world.timers and model.timing == "async" and not counts_messages:
         # Links that duplicate and reorder only add runs, and they make retransmissions finite.
         rules = values.replace(world.rules, model=replace(model, links=()))
-        loose = values.replace(world, rules=rules, network=reduce(Bag.put, world.network, Bag()))
+        relaxed = values.replace(world, rules=rules, network=reduce(Bag.put, world.network, Bag()))
         try:
-            if _search_goal(loose, goal, recoveries, copies=True) == "dead_end":
+            if _search_goal(relaxed, goal, recoveries, copies=True) == "dead_end":
                 return "dead_end"
         except Raised:  # in a run that the model may exclude
             pass
@@ -103,10 +111,12 @@ def _search_goal(world: World, goal: Property, recoveries: int, copies: bool) ->
                 return "reachable"
             return "unproved" if search.stopped else "dead_end"
         except Overflow as overflow:
-            widths = widths.widen(str(overflow))
+            widths = widths.widen(overflow.field)
 
 
 class _SearchForGoal(Search):
+    """A search that stops as soon as the goal holds."""
+
     def check(self, expanded: list[int], new: list[int]) -> PackedViolation | None:
         super().check(expanded, new)
         if self.checks.reached:
@@ -129,21 +139,23 @@ def find_exemption(
     had.
     """
     model = start.rules.model
-    left = list_violated_assumptions(start, trace)
-    left |= {breach.assumption for breach in [find_excess_faults(start)] if breach}
+    violated = list_violated_assumptions(start, trace)
+    if initial_breach := find_excess_faults(start):
+        violated.add(initial_breach.assumption)
     faults = list_excuses(trace, start.down, end.down, end.corrupt)
-    if left & goal.needs or faults & goal.excuses or goal.name in model.gives_up:
+    if violated & goal.needs or faults & goal.excuses or goal.name in model.gives_up:
         return "not_promised"
     asks = [action for action in inputs if isinstance(action, Ask)]
-    gone = end.corrupt if model.recovery else end.corrupt | end.down
-    if asks and all(ask.pid in gone for ask in asks):
+    failed_for_good = end.corrupt if model.recovery else end.corrupt | end.down
+    if asks and all(ask.pid in failed_for_good for ask in asks):
         return "not_promised"
     if faults & NODE_FAULTS:
         return "failed_node" if _do_retries_help(end, goal, asks) else None
-    if has_refusal(start, trace):
-        return "refused_request" if _do_retries_help(end, goal, asks) else None
-    ignored = list_ignored(start, trace, asks)
-    return "refused_request" if ignored and _do_retries_help(end, goal, ignored) else None
+    if not has_refusal(start, trace):
+        asks = list_ignored(start, trace, asks)
+        if not asks:
+            return None
+    return "refused_request" if _do_retries_help(end, goal, asks) else None
 
 
 def _is_refusal(node_steps: Iterable[NodeStep]) -> bool:
@@ -184,21 +196,31 @@ def _do_retries_help(world: World, goal: Property, asks: Sequence[Ask]) -> bool:
 
 
 def _is_reached_by_retries(world: World, goal: Property, asks: Sequence[Ask]) -> bool:
+    """Recover the crashed nodes or announce a view without them, and then repeat the requests up
+    to RETRIES times. Check whether the fault-free steps in between reach the goal.
+    """
     random = Random(0)
-    for pid in sorted(world.down) if world.rules.model.recovery else ():
-        world = step(world, Recover(pid))
-    up = [pid for pid in world.rules.pids if pid not in world.down]
-    members = tuple(pid for pid in up if can_handle(world.nodes[pid], NewView))
-    views = [Ask(pid, NewView(members)) for pid in members[:1] if world.down]
-    for requests in (views, *[asks] * RETRIES):
+    if world.rules.model.recovery:
+        for pid in sorted(world.down):
+            world = step(world, Recover(pid))
+    batches = [_list_view_changes(world)] + [asks] * RETRIES
+    for requests in batches:
         for ask in (*oracle_reports(world), *requests):
             if ask.pid not in world.down | world.corrupt | world.choosing:
                 world = step(world, ask)
         for _ in range(RETRY_STEPS):
             if goal(world):
                 return True
-            if not (actions := [*enabled_actions(world), *required_inputs(world)]):
+            actions = [*enabled_actions(world), *required_inputs(world)]
+            if not actions:
                 break
             deliveries = [action for action in actions if isinstance(action, Deliver)]
             world = step(world, random.choice(deliveries or actions))
     return False
+
+
+def _list_view_changes(world: World) -> Sequence[Ask]:
+    """Return the input that removes the crashed nodes from the group, if the protocol has views."""
+    up = [pid for pid in world.rules.pids if pid not in world.down]
+    members = tuple(pid for pid in up if can_handle(world.nodes[pid], NewView))
+    return [Ask(members[0], NewView(members))] if members and world.down else []

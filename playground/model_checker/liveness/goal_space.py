@@ -11,7 +11,7 @@ from playground.core.client_programs import owed_input
 from playground.model_checker.faults import Faults
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.packed.detector_space import DetectorSpace
-from playground.model_checker.packed.networks import Move, StepCache, Steps, Table, Widths
+from playground.model_checker.packed.networks import ALL_BITS, Move, StepCache, Steps, Table, Widths
 from playground.protocol import Pid
 
 
@@ -30,8 +30,10 @@ class GoalSpace(DetectorSpace):
         super().__init__(behaviour, faults, copies=copies, widths=widths, goal=True)
         self._most_down = most_down
         self._counted = [self.pids.index(pid) for pid in counted_nodes(self.start)]
-        self._harmless = [StepCache(self._fault_free_steps(i)) for i in range(len(self.pids))]
-        self._harmless_to_all = StepCache(
+        self._fault_free_caches = [
+            StepCache(self._fault_free_steps(i)) for i in range(len(self.pids))
+        ]
+        self._fault_free_common = StepCache(
             lambda world: self._compile_moves(_filter_fault_free(self.common_moves(world))),
             remember=False,
         )
@@ -42,20 +44,21 @@ class GoalSpace(DetectorSpace):
         """
         if crashed is None:
             return self.pack(world)
-        budget = self._crash[self.pids.index(crashed)]
+        budget = self._crash_budgets[self.pids.index(crashed)]
         assert budget is not None
         return self.pack(world) - (1 << budget.at)
 
     def has_too_many_down(self, world: int) -> bool:
         if self._most_down >= len(self._counted):
             return False
-        return sum(self._detector_state(i, world)[0] for i in self._counted) > self._most_down
+        down = sum(1 for i in self._counted if self._detector_state(i, world).is_down)
+        return down > self._most_down
 
     def fault_free_table(self) -> Table:
         """Return the transition table without crashes, losses, duplicates, forgeries and drift."""
-        own = [(self.mask(i), situations) for i, situations in enumerate(self._harmless)]
-        everybody = [(-1, self._harmless_to_all)] if self.rounds or self.timed else []
-        return own + everybody + self._report_table
+        own = [(self.mask(i), cache) for i, cache in enumerate(self._fault_free_caches)]
+        common = [(ALL_BITS, self._fault_free_common)] if self.rounds or self.timed else []
+        return own + common + self._report_table
 
     def _first_moves(self, i: int, bits: int) -> Iterator[Move]:
         yield from super()._first_moves(i, bits)
@@ -64,7 +67,7 @@ class GoalSpace(DetectorSpace):
         if body.down or body.options or body.program or pid in self.start.corrupt:
             return
         if (owed := owed_input(body.role)) is not None:
-            yield from self._event_moves(i, bits, self.bodies[i].of(bits), Ask(pid, owed), 0)
+            yield from self._event_moves(i, bits, self.body_fields[i].of(bits), Ask(pid, owed), 0)
 
     def _report_moves(self, i: int, asks: tuple[Ask, ...], bits: int) -> Iterator[Move]:
         return _filter_fault_free(super()._report_moves(i, asks, bits))

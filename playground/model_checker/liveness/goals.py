@@ -1,51 +1,67 @@
-"""Checks that a goal remains reachable, by searching for a dead end or a livelock."""
+"""Checks that a goal remains reachable, by searching for a dead end or a livelock.
+
+A *dead end* is a world from which no fault-free path reaches the goal (`dead_end_search`). A
+*livelock* is a fair cycle that avoids a goal which may well be reachable (`livelock`). The state
+space is often infinite, so the cheap searches come first:
+
+1. a shallow search for a dead end;
+2. random walks that look for a livelock;
+3. if timers may fill the network, a search that keeps one copy of each message;
+4. the full search for a dead end, with the time that is left.
+
+Each of them reports only real failures, so their order decides only which one is found, and when.
+"""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from dataclasses import replace
-from functools import partial
 from math import inf
 
-from playground.core import Recover, World
-from playground.core.assumptions import counted_nodes, tolerated_traitors
-from playground.core.crash_bounds import tolerated_crashes, total_crashes
-from playground.model_checker.alarm import pause_alarms
-from playground.model_checker.caveats import sets_timers
-from playground.model_checker.exhaustive.breadth_first import Search
+from playground.core import World
+from playground.core.assumptions import counted_nodes
+from playground.core.crash_bounds import total_crashes
+from playground.model_checker.caveats import count_tolerated_down, sets_timers
 from playground.model_checker.faults import Faults
+from playground.model_checker.liveness.dead_end_search import (
+    SHALLOW_STATES,
+    DeadEndQuery,
+    search_dead_end,
+)
 from playground.model_checker.liveness.dead_ends import is_dead_end, is_owed
-from playground.model_checker.liveness.goal_space import GoalSpace
-from playground.model_checker.liveness.initial_states import InitialState, initial_states
+from playground.model_checker.liveness.initial_states import initial_states
 from playground.model_checker.liveness.livelock import TIME_EXTENSION, find_livelock
-from playground.model_checker.liveness.rank_shifts import ShiftDetector
 from playground.model_checker.packed.behaviour import Behaviour
-from playground.model_checker.packed.networks import Move, Overflow, Widths
-from playground.model_checker.properties.checks import PackedViolation
-from playground.model_checker.result import Bounds, Progress, Result, Violation
+from playground.model_checker.result import (
+    Bounds,
+    Progress,
+    Result,
+    Violation,
+    cap_states,
+    is_final,
+)
 from playground.model_checker.start import narrow_observations, validate_bounds
-from playground.model_checker.traces.trace import find_path
-from playground.protocol import Clash, Property
+from playground.protocol import Property
 
 LIVELOCK_SHARE = 5.0
-"""The livelock search gets the time limit divided by this number."""
+"""The livelock search, with its extension, gets at most the time limit divided by this number."""
 
-SHALLOW_STATES = 2_000
-"""The number of states in the first, shallow search for a dead end."""
+MAX_LIVELOCK_SECONDS = 1.0
+"""The most time for the livelock search, before its extension. It runs for every goal, and finds
+nothing in a correct protocol.
+"""
+
+SINGLE_COPY_SHARE = 0.5
+SINGLE_COPY_STATES = 300_000
+"""The limit of the search with one copy of each message, which may be infinite too: this part of
+the remaining time or, without a time limit, this number of states.
+"""
 
 EXACT_STATES = 30_000
 """The states after which a goal that was not named is left to the search with one copy of each
 message, if that was complete.
 """
-
-MAX_SUSPECTS = 12
-"""How many possible dead ends one search examines: the nearest, and as many of the quietest."""
-
-MAX_CERTAIN = 500
-"""How many certain dead ends one search examines for one that is within the goal's assumptions."""
-
-BLOCKED_VERDICT = Clash("blocked: it is unreachable from here")
 
 
 def find_liveness_violation(
@@ -65,39 +81,63 @@ def find_liveness_violation(
     """
     began = time.monotonic()
 
-    def search(most: int | None, share: float = 1, single: bool = False) -> Result:
-        left = bounds.seconds and max(0.0, bounds.seconds - (time.monotonic() - began)) * share
-        states = min(filter(None, (most, bounds.states)), default=bounds.states)
+    def search(max_states: int | None, time_share: float = 1, single: bool = False) -> Result:
+        limits = _narrow_bounds(bounds, began, max_states, time_share)
         return find_dead_end(
-            start, goal, faults, replace(bounds, states=states, seconds=left), copies=copies,
-            progress=progress, only_owed=only_owed, single=single,
+            start, goal, faults, limits, copies=copies, progress=progress, only_owed=only_owed,
+            single=single,
         )  # fmt: skip
 
-    result = search(SHALLOW_STATES)
-    if result.violation is not None or result.stopped == "interrupt":
-        return result
-    limit = inf if bounds.seconds is None else bounds.seconds
-    seconds = min(1.0, limit / LIVELOCK_SHARE / TIME_EXTENSION)
-    asked = next(initial_states(start, faults))
+    shallow = search(SHALLOW_STATES)
+    if is_final(shallow):
+        return shallow
     try:
-        cycle = None if only_owed else find_livelock(asked.world, goal, Bounds(seconds=seconds))
+        livelock = None if only_owed else _find_livelock_after_inputs(start, goal, faults, bounds)
     except KeyboardInterrupt:
-        return replace(result, outcome="bounded", stopped="interrupt")
-    is_open = result.stopped == "states"
+        return replace(shallow, outcome="bounded", stopped="interrupt")
+
+    has_more_states = shallow.stopped == "states"
     # A timer that polls or retransmits fills the network without end, so no world would ever be
     # known to be a dead end. With one copy of each message, the states are often finite.
-    may_fill = not copies and start.rules.model.timing == "async" and sets_timers(result)
-    if is_open and may_fill and (cycle is None or is_dead_end(cycle.world, goal)):
-        single = search(None if bounds.seconds else 10 * EXACT_STATES, 1 / 2, single=True)
-        if single.violation is not None or single.stopped == "interrupt":
+    may_fill_network = not copies and start.rules.model.timing == "async" and sets_timers(shallow)
+    tries_single_copies = has_more_states and may_fill_network
+    # If the goal is unreachable from a livelock, the dead end that leads there explains more.
+    if tries_single_copies and (livelock is None or is_dead_end(livelock.world, goal)):
+        max_states = None if bounds.seconds else SINGLE_COPY_STATES
+        single = search(max_states, SINGLE_COPY_SHARE, single=True)
+        if is_final(single):
             return single
         if single.complete and only_owed:
             exact = search(EXACT_STATES)
             return single if exact.stopped == "states" else exact
-    if cycle is not None:
-        cycle = replace(cycle, trace=(*asked.actions, *cycle.trace))
-        return replace(result, outcome="violation", stopped=None, violation=cycle)
-    return search(None) if is_open and (bounds.states or inf) > SHALLOW_STATES else result
+
+    if livelock is not None:
+        return replace(shallow, outcome="violation", stopped=None, violation=livelock)
+    if has_more_states and (bounds.states or inf) > SHALLOW_STATES:
+        return search(None)
+    return shallow
+
+
+def _narrow_bounds(
+    bounds: Bounds, began: float, max_states: int | None, time_share: float
+) -> Bounds:
+    """Return the bounds with at most these states, and with a share of the time that is left."""
+    if bounds.seconds:
+        seconds_left = max(0.0, bounds.seconds - (time.monotonic() - began))
+        bounds = replace(bounds, seconds=seconds_left * time_share)
+    return bounds if max_states is None else cap_states(bounds, max_states)
+
+
+def _find_livelock_after_inputs(
+    start: World, goal: Property, faults: Faults, bounds: Bounds
+) -> Violation | None:
+    limit = inf if bounds.seconds is None else bounds.seconds
+    seconds = min(MAX_LIVELOCK_SECONDS, limit / LIVELOCK_SHARE / TIME_EXTENSION)
+    after_inputs = next(initial_states(start, faults))
+    livelock = find_livelock(after_inputs.world, goal, Bounds(seconds=seconds))
+    if livelock is None:
+        return None
+    return replace(livelock, trace=(*after_inputs.actions, *livelock.trace))
 
 
 def find_dead_end(
@@ -123,185 +163,29 @@ def find_dead_end(
     start = narrow_observations(start, (goal,))
     validate_bounds(start, faults, bounds, copies)
     behaviour = Behaviour(start)
-    search = partial(
-        _search_dead_end, behaviour, goal, faults, bounds, copies, progress, time.monotonic(),
-        only_owed, single,
-    )  # fmt: skip
-    allowed = tolerated_crashes(start) + max(0, tolerated_traitors(start) - len(start.corrupt))
+    clock = time.monotonic()
+    query = DeadEndQuery(
+        behaviour, goal, faults, bounds, copies, progress, clock, only_owed, single
+    )
+    tolerated = count_tolerated_down(start)
     down = len(start.down.intersection(counted_nodes(start)))
-    if total_crashes(faults.crashes) + down > allowed >= down:
-        inside = search(allowed)
+    may_leave_crash_bound = down <= tolerated < down + total_crashes(faults.crashes)
+    if may_leave_crash_bound:
+        inside = search_dead_end(query, most_down=tolerated)
         if inside.violation or inside.stopped:
             return inside
-        if only_owed and "crash bound" in goal.needs:  # more crashes can only add a mention
-            shallow = replace(bounds, states=SHALLOW_STATES)
-            beyond = _search_dead_end(
-                behaviour, goal, faults, shallow, copies, progress, time.monotonic(), False, single,
-                len(start.nodes),
-            ).violation  # fmt: skip
-            mention = (beyond,) if beyond and not is_owed(start, beyond, faults.requests) else ()
-            return replace(inside, not_promised=inside.not_promised or mention)
-    return search(len(start.nodes))
+        if only_owed and "crash bound" in goal.needs:  # more crashes can't show a bug
+            excused = _find_excused_dead_end(query)
+            return replace(inside, not_promised=inside.not_promised or excused)
+    return search_dead_end(query, most_down=len(start.nodes))
 
 
-def _search_dead_end(
-    behaviour: Behaviour, goal: Property, faults: Faults, bounds: Bounds, copies: bool,
-    progress: Callable[[Progress], None], clock: float, only_owed: bool, single: bool,
-    most_down: int,
-) -> Result:  # fmt: skip
-    """Search for a dead end with at most `most_down` nodes down at once."""
-    initial = list(initial_states(behaviour.start, faults))
-    behaviour.note(initial[0].node_steps)
-    widths = Widths()
-    while True:
-        try:
-            space = GoalSpace(behaviour, replace(faults, extra=()), copies, widths, most_down)
-            begin = partial(_Search, space, goal, initial, faults, only_owed, single)
-            result = begin(bounds, progress, clock).run()
-            if not (result.complete and result.shifted):
-                return result
-            # Merging shifted worlds is wrong if a round is compared with a limit, so look for one.
-            further = replace(bounds, states=2 * result.states + SHALLOW_STATES)
-            plain = begin(further, progress, clock)
-            plain.merges = False
-            again = plain.run()
-            return again if again.stopped in (None, "interrupt") else result
-        except Overflow as overflow:
-            widths = widths.widen(str(overflow))
-
-
-class _Search(Search):
-    """Explores all worlds up to the goal, then computes which of them can reach it."""
-
-    space: GoalSpace
-    merges = True
-
-    def __init__(
-        self,
-        space: GoalSpace,
-        goal: Property,
-        initial: Sequence[InitialState],
-        faults: Faults,
-        only_owed: bool,
-        single: bool,
-        bounds: Bounds,
-        progress: Callable[[Progress], None],
-        clock: float,
-    ) -> None:
-        super().__init__(space, (goal,), bounds, progress, clock, None)
-        self.goal = goal
-        self.faults = faults
-        self.only_owed = only_owed
-        self.single = single
-        self.excused: tuple[Violation, ...] = ()
-        self.gaps: dict[str, None] = {}
-        self.skipped: set[int] = set()
-        self.first = space.pack_initial(initial[0].world, None)
-        self.shifts = ShiftDetector(space)
-        self.cycle = 0
-        self.viable: set[int] = set()
-        self.initial = {space.pack_initial(b.world, b.crashed): b.actions for b in initial}
-        self.level = list(self.initial)[:1]  # a crash during an input counts as one step
-        self.seen = dict.fromkeys(self.level)
-
-    def run(self) -> Result:
-        result = super().run()
-        result = replace(result, not_promised=self.excused, untried=(*self.gaps,))
-        return replace(result, shifted=len(self.shifts.same), cycle=self.cycle)
-
-    def explore(self) -> None:
-        super().explore()
-        self.cycle = self.shifts.cycle(self.seen, self.viable)
-        self.viable.update(self.level)  # unexplored worlds may lead to the goal
-        self.broken = self._choose_dead_end(self._find_dead_ends())
-
-    def _choose_dead_end(self, dead: list[int]) -> PackedViolation | None:
-        """Return the first dead end that is certain and, if that is asked for, owed."""
-        if self.skipped:
-            self.gaps["1 copy of a message in flight"] = None
-            nearest = dead[:MAX_SUSPECTS]
-            rest = dead[MAX_SUSPECTS:]
-            # An old message can hinder the proof, in which it may arrive any number of times.
-            rest.sort(key=lambda world: (world & self.space.traffic).bit_count())
-            suspects = nearest + rest[:MAX_SUSPECTS]
-        else:
-            known = set(dead)
-            dead = [world for world in dead if self.seen[world] not in known]
-            suspects = dead[:MAX_CERTAIN]
-        for world in suspects:
-            broken = PackedViolation(self.goal, BLOCKED_VERDICT, world)
-            if not (self.skipped or self.only_owed):
-                return broken
-            found = self._build_violation(broken)
-            left = self.faults.recoveries - sum(isinstance(a, Recover) for a in found.trace)
-            if self.skipped and not is_dead_end(found.world, self.goal, left):
-                self.stopped = self.stopped or "states"  # so the goal may or may not be reachable
-            elif self.only_owed and not is_owed(self.space.start, found, self.faults.requests):
-                self.excused = self.excused or (found,)
-            else:
-                return broken
-        if len(suspects) < len(dead):
-            self.stopped = self.stopped or "dead ends"
-        return None
-
-    def _expand(self, level: list[int]) -> int:
-        """Expand a level, skipping worlds where a lasting goal holds or too many are down."""
-        beyond = {world for world in level if self._is_settled(world)}
-        self.viable |= beyond
-        if (spans := self.space.spans) is not None:
-            self.viable.update(world for world in level if spans.is_cut_off(world))
-        unsettled = [world for world in level if world not in beyond]
-        if self.single and self.depth:
-            self.skipped.update(filter(self.space.network.has_equal_messages, unsettled))
-            unsettled = [world for world in unsettled if world not in self.skipped]
-        new = super()._expand(
-            self.shifts.drop_repeats(unsettled, self.depth) if self.merges else unsettled
-        )
-        if not self.depth:
-            crashed = [world for world in self.initial if world not in self.seen]
-            self.seen |= dict.fromkeys(crashed)
-            self.level += crashed
-            new += len(crashed)
-        return new
-
-    def _is_settled(self, world: int) -> bool:
-        if self.checks.holds(self.goal, world):
-            self.viable.add(world)
-            return self.goal.lasting
-        return self.space.has_too_many_down(world)
-
-    @pause_alarms()
-    def _find_dead_ends(self) -> list[int]:
-        """Propagate reachability backwards to a fixed point, and return the other worlds."""
-        viable = self.viable
-        space = self.space
-        unknown = [
-            world for world in self.seen if world not in viable and world not in self.skipped
-        ]
-        spread = True
-        while spread:
-            table = space.fault_free_table()
-            spread = False
-            left = []
-            for world in reversed(unknown):
-                like = self.shifts.same.get(world, world)
-                steps = (s for mask, situations in table for s in situations[like & mask])
-                if like in viable or any(space.network.after(like, s) in viable for s in steps):
-                    viable.add(world)
-                    spread = True
-                else:
-                    left.append(world)
-            unknown = left[::-1]
-        return unknown
-
-    def path(self, world: int) -> list[Move]:
-        """Return the moves to this world, starting with the inputs as one move."""
-        moves = find_path(self.space, self.seen, world)
-        while (before := self.seen[world]) is not None:
-            world = before
-        return [Move(self.initial[world], 0), *moves]
-
-    def _build_violation(self, broken: PackedViolation) -> Violation:
-        found = super()._build_violation(broken)
-        own = f"; {found.verdict}" if isinstance(found.verdict, Clash) else ""
-        return replace(found, verdict=Clash(BLOCKED_VERDICT + own), is_dead_end=True)
+def _find_excused_dead_end(query: DeadEndQuery) -> tuple[Violation, ...]:
+    """Look briefly for a dead end beyond the crash bound, which a report mentions as no bug."""
+    start = query.behaviour.start
+    bounds = replace(query.bounds, states=SHALLOW_STATES)
+    shallow = replace(query, bounds=bounds, clock=time.monotonic(), only_owed=False)
+    found = search_dead_end(shallow, most_down=len(start.nodes)).violation
+    if found is None or is_owed(start, found, query.faults.requests):
+        return ()
+    return (found,)

@@ -29,18 +29,20 @@ def initial_states(start: World, faults: Faults) -> Iterator[InitialState]:
     """
     asks = sequence_inputs([action for action in faults.extra if isinstance(action, Ask)])
     yield _apply_inputs(InitialState(start), asks)
-    able = crashable_nodes(start, faults.crashes)
-    for n, ask in enumerate(asks) if able else ():
+    crashable = crashable_nodes(start, faults.crashes)
+    if not crashable:
+        return
+    for n, ask in enumerate(asks):
         before = _apply_inputs(InitialState(start), asks[:n])
-        if ask.pid not in able - before.world.down - before.world.corrupt:
+        if ask.pid not in crashable - before.world.down - before.world.corrupt:
             continue
         effects = sum(len(list(h.effects)) for h in perform(before.world, ask).node_steps)
-        for k in faults.points(effects)[1:effects]:
-            crash = Crash(ask.pid, k)
+        inner_points = faults.points(effects)[1:effects]  # after some effects, but not after all
+        for point in inner_points:
+            crash = Crash(ask.pid, point)
             world = step(step(before.world, crash), ask)
-            yield _apply_inputs(
-                InitialState(world, (*before.actions, crash, ask), ask.pid), asks[n + 1 :]
-            )
+            interrupted = InitialState(world, (*before.actions, crash, ask), crashed=ask.pid)
+            yield _apply_inputs(interrupted, asks[n + 1 :])
 
 
 def _apply_inputs(begun: InitialState, asks: Iterable[Ask]) -> InitialState:
@@ -50,5 +52,7 @@ def _apply_inputs(begun: InitialState, asks: Iterable[Ask]) -> InitialState:
             continue
         done = perform(world, ask)
         if done.world != world:
-            world, actions, node_steps = done.world, (*actions, ask), node_steps + done.node_steps
+            world = done.world
+            actions += (ask,)
+            node_steps += done.node_steps
     return InitialState(world, actions, crashed, node_steps)

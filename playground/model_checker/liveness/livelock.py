@@ -1,7 +1,12 @@
 """Finds livelocks: runs that cycle forever although every message arrives and every timer fires.
 
-Ballots only grow, so worlds are compared modulo the ranks of their ballots
-(`playground.core.ranks`).
+The search takes random walks that never step into a world where the goal holds, until a walk comes
+back to an earlier world. Ballots only grow, so worlds are compared modulo the ranks of their
+ballots (`playground.core.ranks`). Once a cycle is known, later walks are cut off before its length,
+so each further one is shorter.
+
+A cycle counts only if it is *fair*: it handles everything that is pending at its start. Otherwise
+any protocol would have a livelock, in which a timer fires forever while a message waits.
 """
 
 from __future__ import annotations
@@ -43,6 +48,12 @@ that contains such a choice does not count as a livelock.
 TIME_EXTENSION = 5
 """The factor by which the time limit is extended until a first cycle is found."""
 
+NEWEST_FIRST_SHARE = 0.6
+ORDERED_SHARE = 0.9
+"""The share of steps that prefer the newest message, and of those that prefer the newest or the
+oldest. Order lets one exchange finish, and the remaining steps let a timer interrupt it.
+"""
+
 
 class Lasso(NamedTuple):
     """A trace whose last `length` steps form a cycle."""
@@ -69,7 +80,7 @@ def find_livelock(
     began = time.monotonic()
     best: Lasso | None = None
     for _ in range(walks):
-        steps = len(best.trace) - 1 if best else bounds.depth or WALK_STEPS
+        steps = len(best.trace) - 1 if best else (bounds.depth or WALK_STEPS)
         best = _walk(start, goal, random, steps) or best
         extension = TIME_EXTENSION if best is None else 1
         if bounds.seconds is not None and time.monotonic() - began > bounds.seconds * extension:
@@ -87,18 +98,19 @@ def _walk(start: World, goal: Property, random: Random, steps: int) -> Lasso | N
     actions = list[Action]()
     cycles = CycleDetector()
     cycles.visit(0, start)
-    ages = dict.fromkeys(start.network, 0)
+    sent_at = dict.fromkeys(start.network, 0)  # the step in which each message first appeared
     choices = 0
     for n in range(1, steps + 1):
-        taken = _pick_avoiding_step(worlds[-1], goal, ages, random)
+        taken = _pick_avoiding_step(worlds[-1], goal, sent_at, random)
         if taken is None:
             return None
         action, world = taken
-        choices += _is_choice(action)
+        if _is_choice(action):
+            choices += 1
         if choices > MAX_CHOICES * len(world.nodes):
             return None
         for envelope in set(world.network):
-            ages[envelope] = ages.get(envelope, n)
+            sent_at.setdefault(envelope, n)
         actions.append(action)
         worlds.append(world)
         first = cycles.visit(n, world).since
@@ -108,19 +120,20 @@ def _walk(start: World, goal: Property, random: Random, steps: int) -> Lasso | N
 
 
 def _pick_avoiding_step(
-    world: World, goal: Property, ages: dict[Envelope, int], random: Random
+    world: World, goal: Property, sent_at: dict[Envelope, int], random: Random
 ) -> tuple[Action, World] | None:
     """Pick a step that avoids the goal, if any. It usually delivers the newest or the oldest
     message, so that one exchange advances before another interferes.
     """
     possible = [*enabled_actions(world), *crash_reports(world)]
     random.shuffle(possible)
-    age = {a: ages[a.envelope] if isinstance(a, Deliver) else 0 for a in possible}
     draw = random.random()
-    if draw < 0.6:
-        possible.sort(key=lambda a: (not isinstance(a, Deliver), -age[a]))
-    elif draw < 0.9:
-        possible.sort(key=lambda a: (not isinstance(a, Deliver), age[a]))
+    if draw < ORDERED_SHARE:
+        deliveries = [action for action in possible if isinstance(action, Deliver)]
+        others = [action for action in possible if not isinstance(action, Deliver)]
+        newest_first = draw < NEWEST_FIRST_SHARE
+        deliveries.sort(key=lambda delivery: sent_at[delivery.envelope], reverse=newest_first)
+        possible = [*deliveries, *others]
     for action in possible:
         after = step(world, action)
         if not goal(after):
@@ -137,10 +150,15 @@ def _is_fair(world: World, cycle: Sequence[Action]) -> bool:
     asked = {action.pid for action in cycle if isinstance(action, Ask)}
     if any(ask.pid not in asked for ask in (*next_inputs(world), *required_inputs(world))):
         return False
-    arrived = Counter(a.envelope for a in cycle if isinstance(a, Deliver))
-    fired = {(a.pid, a.timer) for a in cycle if isinstance(a, Fire)}
+    fired = {(action.pid, action.timer) for action in cycle if isinstance(action, Fire)}
+    return world.timers <= fired and _delivers_all(world, cycle)
+
+
+def _delivers_all(world: World, cycle: Sequence[Action]) -> bool:
+    """Return whether the cycle delivers every copy of the messages that can arrive at its start."""
+    arrived = Counter(action.envelope for action in cycle if isinstance(action, Deliver))
     waiting = [e for e in set(world.network) if why_undeliverable(world, e) is None]
-    return world.timers <= fired and all(arrived[e] >= world.network.count(e) for e in waiting)
+    return all(arrived[e] >= world.network.count(e) for e in waiting)
 
 
 def _is_choice(action: Action) -> bool:

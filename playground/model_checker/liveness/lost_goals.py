@@ -31,17 +31,22 @@ def find_lost_goal(
             space = DetectorSpace(behaviour, faults, copies=copies, widths=widths)
             return _Search(space, tuple(goals), bounds, lambda _: None, clock, None).run()
         except Overflow as overflow:
-            widths = widths.widen(str(overflow))
+            widths = widths.widen(overflow.field)
 
 
 class _Search(Search):
+    """A search for a step from a world in which a goal holds to one in which it does not."""
+
     def check(self, expanded: list[int], new: list[int]) -> PackedViolation | None:
         space = self.space
         holds = self.checks.holds
         table = space.table()
         for goal in self.properties:
-            for world in (world for world in expanded if holds(goal, world)):
-                for step in (s for mask, situations in table for s in situations[world & mask]):
+            for world in expanded:
+                if not holds(goal, world):
+                    continue
+                steps = (step for mask, cache in table for step in cache[world & mask])
+                for step in steps:
                     after = space.network.after(world, step)
                     if not holds(goal, after):
                         return PackedViolation(

@@ -1,4 +1,10 @@
-"""Detects worlds that repeat with higher ballots or rounds, so that a goal search terminates."""
+"""Detects worlds that repeat with higher ballots or rounds, so that a goal search terminates.
+
+Two proposers that outbid each other never reach the same world twice, but the world with ballots 3
+and 4 behaves like the one with 1 and 2. So each world gets a key in which such numbers are only
+ranked (`core.ranks`), and only the first world with a key is expanded. This assumes that the
+protocol compares these numbers only with each other, which the verdict says.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +37,9 @@ class ShiftDetector:
         self.same = dict[int, int]()
         self._space = space
         self._first = dict[object, int]()
-        self._others = ~sum(body.mask for body in space.bodies) & ~space.traffic | space.history
+        # The bits that are compared as they are, such as the budgets, the facts and the history.
+        all_bodies = sum(field.mask for field in space.body_fields)
+        self._unranked = ~(all_bodies | space.traffic) | space.history
         roles = Counter(type(node) for node in space.start.nodes.values())
         # Leaders may take turns, as in "view mod n"; traitors have a class of their own.
         traitors = range(len(space.start.corrupt) + 1)
@@ -42,11 +50,9 @@ class ShiftDetector:
         if depth < MIN_DEPTH or len(level) > MAX_LEVEL_SIZE or self._space.timed:
             return level
         for world in level:
-            form = (
-                shift_invariant_key(self._space.unpack(world), self._period),
-                world & self._others,
-            )
-            if (first := self._first.setdefault(form, world)) != world:
+            ranked = shift_invariant_key(self._space.unpack(world), self._period)
+            first = self._first.setdefault((ranked, world & self._unranked), world)
+            if first != world:
                 self.same[world] = first
         return [world for world in level if world not in self.same]
 
@@ -55,7 +61,8 @@ class ShiftDetector:
         for world, first in self.same.items():
             steps = 0
             while world not in reached and (before := seen[world]) is not None:
-                world, steps = before, steps + 1
+                world = before
+                steps += 1
                 if world == first:
                     return steps
         return 0

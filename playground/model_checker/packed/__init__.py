@@ -10,7 +10,7 @@ Rules
    and positions never change, so a world that was packed earlier stays valid.
 3. A node's reaction to an event is computed by `core.perform`, on a world in which only that node
    is up, and is cached (`behaviour`). No handler is interpreted here.
-4. The moves of node i depend only on the bits under `Space.mask(i)`: its state, its facts, its
+4. The moves of node i depend only on the bits under `mask(i)` (`moves`): its state, its facts, its
    inbox, the budgets, the time and its inputs. With signed forgeries the mask also covers the facts
    of all nodes, and with a link capacity the messages that the node has sent. The end of a round
    and the passing of time concern all nodes, and are computed apart (`rounds`, `time_steps`).
@@ -35,7 +35,7 @@ Unless a search is `exact`, it leaves out moves that cannot change what a safety
 A delivery without effect, and a loss, are covered by the run in which the message stays in flight.
 A duplicate or forgery is delivered as it is made, since making it earlier changes no node. These
 reductions are off where something waits for a message or counts it: FIFO links, rounds, bounded
-delays, goals, capacities and properties of messages in flight (`Space.patient`). Even there,
+delays, goals, capacities and properties of messages in flight (`patient`). Even there,
 duplicates and forgeries are delivered at once if their copies in flight are not counted.
 `crash_points` has the argument for crashes within a step.
 

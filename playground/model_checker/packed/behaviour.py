@@ -3,6 +3,10 @@
 A node sees only its own fields and the event, so its part of a step is the result of `core.perform`
 on a world that contains nothing else, and can be cached. A new transition is computed twice to
 check that the handler is deterministic.
+
+Throughout, `i` is the index of a node, and `body` is one of its states (`Body`) or the number of
+that state. The invariant is that numbers never change their meaning, so a cached `Reaction` stays
+valid for the whole search.
 """
 
 from __future__ import annotations
@@ -10,9 +14,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
-from functools import lru_cache
-from itertools import chain
-from sys import getsizeof
+from itertools import chain, product
 from typing import Any, NamedTuple, TypeVar
 
 from playground.core import (
@@ -27,17 +29,18 @@ from playground.core import (
     World,
     perform,
 )
-from playground.core.clocks import Clock, Time
+from playground.core.clocks import Time
 from playground.core.errors import nondeterminism_message
 from playground.core.handling import RunCall, delivery_steps, is_ignored, run_handlers
 from playground.core.layers import RECOVER, LayerCall, call_for
 from playground.core.network import Network
-from playground.core.world import ClientProgram
+from playground.core.world import Rules
 from playground.model_checker.errors import Raised, SearchError
-from playground.model_checker.packed.fields import Facts
+from playground.model_checker.packed.body import Body as Body  # TEMPORARY
+from playground.model_checker.packed.fields import SIGNATURES, Facts
 from playground.model_checker.packed.identity import Collisions, Numbering
 from playground.model_checker.packed.networks import Traces
-from playground.protocol import Choice, Event, Instant, Message, Pid, Role, Timer
+from playground.protocol import Choice, Event, Instant, Message, Pid, Role
 from playground.protocol import Tick as TickEvent
 from playground.protocol.channels import Arrived, opened
 from playground.protocol.containment import describe_exception
@@ -69,37 +72,6 @@ REACTION_BYTES = 700
 """The estimated bytes of a cached transition, including the steps compiled from it."""
 
 
-TimerDeadline = tuple[Timer, Instant]
-"""A timer and its due time on the node's local clock."""
-
-
-class Body(NamedTuple):
-    """One node's part of a world. In an untimed model, `clock` is None and `due` is empty."""
-
-    role: Role
-    timers: frozenset[Timer] = frozenset()
-    down: bool = False
-    crash_point: int | None = None
-    clock: Clock | None = None
-    due: frozenset[TimerDeadline] = frozenset()
-    program: ClientProgram | None = None
-
-    @property
-    def options(self) -> tuple[Timer, ...]:
-        if not _has_options(self.timers):
-            return ()
-        return tuple(sorted((t for t in self.timers if isinstance(t.bare, Choice)), key=repr))
-
-    def local_time(self, now: Instant | None) -> Instant:
-        if now is None or self.clock is None:
-            raise AttributeError(f"{self.role.pid} has no clock: timing is not timed")
-        return self.clock.shows(now)
-
-    def due_time(self, timer: Timer) -> Instant:
-        """Return the local time at which a timer is due."""
-        return next(when for t, when in self.due if t == timer)
-
-
 class Reaction(NamedTuple):
     """A node's transition: the index of its next state, its observations and messages, and the
     number of its effects, after any of which it may crash.
@@ -111,6 +83,19 @@ class Reaction(NamedTuple):
     sent: tuple[Envelope, ...]
     effects: int
 
+
+class _Performed(NamedTuple):
+    """What `core.perform` did to an isolated node."""
+
+    after: Body
+    facts: Facts
+    traced: Traces
+    sent: tuple[Envelope, ...]
+    node_steps: tuple[NodeStep, ...]
+
+
+Call = tuple[int, int, Action, Instant | None]
+"""A transition by its cause: the node's index, the number of its state, the action and the time."""
 
 Reactions = dict[tuple[int, Action, Instant | None], Reaction]
 """The transition cache, keyed by node state, action and time."""
@@ -127,46 +112,49 @@ class Behaviour:
     """
 
     def __init__(self, start: World, trusting: bool = False) -> None:
-        self._trusting = trusting
-        self.poll: Callable[[], None] = lambda: None
-        self._ignored = set[Action]()  # deliveries that had no effect last time
         self.start = start
         self.pids = start.rules.pids
-        unbounded = replace(start.rules.model, capacity=None)  # a node cannot see its links
-        # A trace may omit events depending on earlier ones, which a single node cannot know. So
-        # record every event here, and let the history filter them.
-        heard = tuple(
-            Trace(o.kind, o.of) if isinstance(o, Trace) else o for o in start.rules.observed
-        )
-        self._rules = replace_record(start.rules, model=unbounded, observed=heard)
-        self._auth = unbounded.auth if unbounded.auth in ("mac", "sig") else None
+        self.poll: Callable[[], None] = lambda: None
+        self._trusting = trusting
+
+        # The world around an isolated node.
+        self._rules = _isolate_rules(start.rules)
+        auth = start.rules.model.auth
+        self._auth = auth if auth in ("mac", "sig") else None
         self._is_plain = not (start.tampered or start.cuts)
-        self._ids = [Numbering() for _ in self.pids]
-        self.bodies: list[list[Body]] = [ids.values for ids in self._ids]
-        self.earlier: list[Behaviour] = []  # of the same search with other traitors, for coverage
-        self.collisions = Collisions()
-        self.collisions.check(e.message for e in start.network)
-        self._calls = [0 for _ in self.pids]
-        self.effective: set[tuple[type[Role], type[Event]]] = set()
-        self.forged: set[type[Message]] = set()
         self._empty: Network = type(start.network)()
+        self._clocks = start.time.clocks if start.time else None
+
+        # An observation is a set of facts, which is kept per node, or a trace, which is global.
         observed = start.rules.observed
         self._sets = [k for k, o in enumerate(observed) if not isinstance(o, Trace)]
         self._traces = [k for k, o in enumerate(observed) if isinstance(o, Trace)]
         self.traces = [o for o in observed if isinstance(o, Trace)]
         self._unseen = tuple(o.none for o in observed)
         self.no_facts, self.no_traces = self.split_observations(self._unseen, frozenset())
-        self._uncached: set[int] = set()
+
+        # Records for the report of coverage and assumptions.
+        self.earlier: list[Behaviour] = []  # of the same search with other traitors
+        self.effective: set[tuple[type[Role], type[Event]]] = set()
+        self.forged: set[type[Message]] = set()
+        self.collisions = Collisions()
+        self.collisions.check(e.message for e in start.network)
+        self._calls = [0] * len(self.pids)
+        self._cached_calls: list[Call] = []
+        self._remote_calls: dict[Call, None] = {}  # made in other processes
+
+        # The states and their caches. Each node's initial state has the number 0.
+        self._ids = [Numbering() for _ in self.pids]
+        self.bodies: list[list[Body]] = [ids.values for ids in self._ids]
         self._reactions: list[Reactions] = [{} for _ in self.pids]
-        self._asked: list[tuple[int, int, Action, Instant | None]] = []  # the cached transitions
-        self._elsewhere: dict[tuple[int, int, Action, Instant | None], None] = {}
+        self._uncached: set[int] = set()
+        self._ignored = set[Action]()  # deliveries that had no effect last time
         self._parts: dict[tuple[int, int, type[Role]], list[tuple[Any, bool]]] = {}
-        self._clocks = start.time.clocks if start.time else None
         for i, body in enumerate(self.split(start)):
             self.body_id(i, body)
 
     def split(self, world: World) -> list[Body]:
-        return [self._extract_body(world, pid) for pid in self.pids]
+        return [Body.of(world, pid) for pid in self.pids]
 
     @property
     def calls(self) -> int:
@@ -184,7 +172,7 @@ class Behaviour:
         """The estimated memory of the node states and their cached transitions."""
         held = 0
         for bodies, reactions in zip(self.bodies, self._reactions, strict=True):
-            held += len(bodies) * (INDEX_BYTES + _estimate_bytes(bodies[-1]))
+            held += len(bodies) * (INDEX_BYTES + bodies[-1].estimate_bytes())
             held += len(reactions) * REACTION_BYTES
         return held
 
@@ -208,8 +196,8 @@ class Behaviour:
 
     def join_observations(self, facts: Facts, traced: Traces) -> tuple[Any, ...]:
         """Join sets and traces into `World.ghosts`, without signatures."""
-        parts = dict(zip(self._sets, facts[:-1], strict=True))
-        parts |= dict(zip(self._traces, traced, strict=True))  # type: ignore[arg-type]
+        parts: dict[int, object] = dict(zip(self._sets, facts[:SIGNATURES], strict=True))
+        parts.update(zip(self._traces, traced, strict=True))
         return tuple(parts[k] for k in sorted(parts))
 
     def react(self, i: int, body: int, action: Action, now: Instant | None = None) -> Reaction:
@@ -221,7 +209,7 @@ class Behaviour:
             reaction = self._compute_reaction(i, body, action, now)
             if i not in self._uncached:
                 self._reactions[i][key] = reaction
-                self._asked.append((i, *key))
+                self._cached_calls.append((i, *key))
         return reaction
 
     def discard(self, i: int, body: int, action: Action, now: Instant | None) -> Reaction:
@@ -233,14 +221,14 @@ class Behaviour:
         world = perform(replace_record(before, tampered=True), action).world
         # A preset crash still happens, and may be observed.
         facts, traced = self.split_observations(world.ghosts, world.spoken)
-        after = self.body_id(i, self._extract_body(world, self.pids[i]))
+        after = self.body_id(i, Body.of(world, self.pids[i]))
         return Reaction(after, facts if any(facts) else None, traced if any(traced) else (), (), 0)
 
     def forget(self, i: int) -> None:
         """Stop caching this node's transitions, and check only a sample for determinism."""
         self._uncached.add(i)
         self._reactions[i].clear()
-        self._asked = [question for question in self._asked if question[0] != i]
+        self._cached_calls = [call for call in self._cached_calls if call[0] != i]
 
     def with_crash_point(self, i: int, body: int, after: int) -> int:
         """Return the same state with a crash point after `after` effects of the next step."""
@@ -257,24 +245,27 @@ class Behaviour:
 
     def cached_calls(self) -> Iterator[tuple[int, Body, Action, Instant | None]]:
         """Yield (node, state, action, time) for each cached transition."""
-        return ((i, self.bodies[i][body], action, now) for i, body, action, now in self._asked)
+        return (
+            (i, self.bodies[i][body], action, now) for i, body, action, now in self._cached_calls
+        )
 
-    def calls_since(self, count: int) -> list[tuple[int, int, Action, Instant | None]]:
+    def calls_since(self, count: int) -> list[Call]:
         """Return the cached transitions after the first `count`, with states as indices."""
-        return self._asked[count:]
+        return self._cached_calls[count:]
 
     def record_call(self, i: int, body: Body, action: Action, now: Instant | None) -> None:
         """Record, for coverage, a transition that another process has explored."""
-        question = self.body_id(i, body), action, now
-        if question not in self._reactions[i] and (i, *question) not in self._elsewhere:
-            self._elsewhere[i, *question] = None
-            self._calls[i] += isinstance(action, HANDLER_ACTIONS)
+        key = self.body_id(i, body), action, now
+        if key not in self._reactions[i] and (i, *key) not in self._remote_calls:
+            self._remote_calls[i, *key] = None
+            if isinstance(action, HANDLER_ACTIONS):
+                self._calls[i] += 1
 
     def rerun(self, run: RunCall, trace: Callable[..., object]) -> None:
         """Repeat every recorded transition to measure line coverage: only its handlers, through
         `run`, or else all of it, through `trace`.
         """
-        for i, number, action, now in [*self._asked, *self._elsewhere]:
+        for i, number, action, now in [*self._cached_calls, *self._remote_calls]:
             body = self.bodies[i][number]
             if not body.program and (found := self._find_call(body, action, now)):
                 run_handlers(body.role, *found, run)
@@ -284,17 +275,21 @@ class Behaviour:
     def _find_call(
         self, body: Body, action: Action, now: Instant | None
     ) -> tuple[Event | None, LayerCall, Instant | None] | None:
-        """Return the event of an ordinary action, the call that handles it, and the local time."""
-        node = body.role
-        down = body.down
-        call = None
-        if down != (type(action) is Recover) or body.crash_point is not None or not self._is_plain:
+        """Return the event of an ordinary action, the call that handles it, and the local time.
+
+        Return None wherever the core does more than call a handler: it may refuse the action,
+        reject the message, crash the node midway, or tolerate an exception.
+        """
+        is_possible = body.down == (type(action) is Recover)
+        if not (is_possible and body.crash_point is None and self._is_plain):
             return None
+        node = body.role
         event: Event | None = None
+        call = None
         if type(action) is Deliver:
             e = action.envelope
             event = e.message
-            if e.genuine and not (self._auth and unproved(event, self._auth, e.dst) is not None):
+            if e.genuine and (not self._auth or unproved(event, self._auth, e.dst) is None):
                 call = call_for(node, event, e.src, path=e.path)
         elif type(action) is Fire:
             event = action.timer.bare
@@ -302,17 +297,16 @@ class Behaviour:
                 call = call_for(node, event, path=action.timer.path)
         elif type(action) is Ask:
             event = action.input
-            if (
-                not (action.then or body.program)
-                and (path := find_handling_layer(node, type(event))) is not None
-            ):
-                call = call_for(node, event, path=path)
+            call = _find_input_call(body, action)
         elif type(action) is Tick and self._rules.model.timing == "rounds":
-            call = call_for(node, event := TickEvent())
+            event = TickEvent()
+            call = call_for(node, event)
         elif type(action) is Recover and not action.amnesia:
             call = RECOVER
+        if call is None:
+            return None
         clock = body.clock.shows(now) if body.clock and now is not None else None
-        return None if call is None else (event, call, clock)
+        return event, call, clock
 
     def isolate_node(
         self, i: int, body: Body, network: Network | None = None, now: Instant | None = None
@@ -341,16 +335,6 @@ class Behaviour:
         due = Map(((pid, timer), when) for timer, when in body.due)
         return Time(self._clocks | {pid: body.clock}, now, due)
 
-    def _extract_body(self, world: World, pid: Pid) -> Body:
-        return Body(
-            world.nodes[pid],
-            frozenset(timer for owner, timer in world.timers if owner == pid),
-            pid in world.down,
-            world.crash_points.get(pid),
-            *_clock_and_deadlines(world, pid),
-            world.programs.get(pid),
-        )
-
     def _compute_reaction(self, i: int, body: int, action: Action, now: Instant | None) -> Reaction:
         state = self.bodies[i][body]
         if self._trusting and isinstance(action, Deliver) and self._is_ignored_again(state, action):
@@ -359,27 +343,34 @@ class Behaviour:
         after, facts, traced, sent, node_steps = self._perform(i, state, action, now)
         if self._trusting and now is None and not sent and after == state:
             self._ignored.add(action)
-        sampled = self._calls[i] % SAMPLE_INTERVAL == 0
-        attentive = sampled or i not in self._uncached
-        if isinstance(action, HANDLER_ACTIONS):
-            self._calls[i] += 1
-            twice = sampled if self._trusting else attentive
-            if twice and not self._is_repeatable(i, state, action, now, node_steps):
-                raise SearchError(
-                    nondeterminism_message(self.pids[i], state.role, _event_of(action))
-                )
-        if attentive:
-            self.note(node_steps)
+        self._examine_call(i, state, action, now, node_steps)
+        effects = [effect for step in node_steps for effect in step.effects]
         # The network has already merged equal messages of one step, so look at the effects.
-        sends = [e.message for h in node_steps for e in h.effects if type(e) is Send]
-        self.collisions.check(chain(sends, *facts[:-1], *traced))
+        messages = [effect.message for effect in effects if type(effect) is Send]
+        self.collisions.check(chain(messages, *facts[:SIGNATURES], *traced))
         return Reaction(
             self.body_id(i, after),
             None if facts == self.no_facts else facts,
             () if traced == self.no_traces else traced,
             sent,
-            sum(len(list(h.effects)) for h in node_steps),
+            len(effects),
         )
+
+    def _examine_call(
+        self, i: int, body: Body, action: Action, now: Instant | None, steps: tuple[NodeStep, ...]
+    ) -> None:
+        """Count a new transition, check that it is deterministic, and note it for coverage."""
+        # An uncached node repeats its calls, so a sample of them is enough.
+        is_sampled = self._calls[i] % SAMPLE_INTERVAL == 0
+        is_examined = is_sampled or i not in self._uncached
+        if isinstance(action, HANDLER_ACTIONS):
+            self._calls[i] += 1
+            checks_determinism = is_sampled if self._trusting else is_examined
+            if checks_determinism and not self._is_repeatable(i, body, action, now, steps):
+                message = nondeterminism_message(self.pids[i], body.role, _event_of(action))
+                raise SearchError(message)
+        if is_examined:
+            self.note(steps)
 
     def _is_repeatable(
         self, i: int, body: Body, action: Action, now: Instant | None, steps: tuple[NodeStep, ...]
@@ -389,7 +380,7 @@ class Behaviour:
             with suppress(HandlerFailed):
                 return tuple(delivery_steps(body.role, action.envelope)) == steps
             return False
-        return self._perform(i, body, action, now)[-1] == steps
+        return self._perform(i, body, action, now).node_steps == steps
 
     def _is_ignored_again(self, body: Body, arrival: Deliver) -> bool:
         """Return whether a message that a node ignored before is also ignored in this state.
@@ -406,18 +397,18 @@ class Behaviour:
 
     def note(self, node_steps: Iterable[NodeStep]) -> None:
         """Record which event types had an effect, including events between a node's layers."""
-        for h in node_steps:
-            effects = list(h.effects)
-            events: list[Event | None] = [h.event] if effects or h.after != h.before else []
+        for step in node_steps:
+            effects = list(step.effects)
+            has_effect = effects or step.after != step.before
+            events: list[Event | None] = [step.event] if has_effect else []
             events += [e.input for e in effects if isinstance(e, Request)]
             events += [e.output for e in effects if isinstance(e, Indicate)]
             events += [opened(e.body) for e in events if isinstance(e, Arrived)]
-            roles = [type(part) for _, part in stack(h.after)]
-            self.effective |= {(role, type(e)) for role in roles for e in events if e is not None}
+            kinds = [type(event) for event in events if event is not None]
+            roles = [type(part) for _, part in stack(step.after)]
+            self.effective.update(product(roles, kinds))
 
-    def _perform(
-        self, i: int, body: Body, action: Action, now: Instant | None
-    ) -> tuple[Body, Facts, Traces, tuple[Envelope, ...], tuple[NodeStep, ...]]:
+    def _perform(self, i: int, body: Body, action: Action, now: Instant | None) -> _Performed:
         network = self._empty
         if isinstance(action, Deliver):
             network = network.put(action.envelope)
@@ -427,26 +418,25 @@ class Behaviour:
             raise Raised(_describe_failure(failed, body.role), action) from failed
         world = step.world
         facts, traced = self.split_observations(world.ghosts, world.spoken)
-        after = self._extract_body(world, self.pids[i])
-        return after, facts, traced, tuple(world.network), step.node_steps
+        after = Body.of(world, self.pids[i])
+        return _Performed(after, facts, traced, tuple(world.network), step.node_steps)
 
 
-@lru_cache(maxsize=1024)
-def _has_options(timers: frozenset[Timer]) -> bool:
-    return any(isinstance(timer.bare, Choice) for timer in timers)
+def _isolate_rules(rules: Rules) -> Rules:
+    """Return the rules for a node in isolation, which knows neither its links nor the history."""
+    unbounded = replace(rules.model, capacity=None)
+    # A trace may omit events depending on earlier ones, which a single node cannot know. So record
+    # every event here, and let the history filter them.
+    unfiltered = tuple(Trace(o.kind, o.of) if isinstance(o, Trace) else o for o in rules.observed)
+    return replace_record(rules, model=unbounded, observed=unfiltered)
 
 
-def _clock_and_deadlines(world: World, pid: Pid) -> tuple[Clock | None, frozenset[TimerDeadline]]:
-    if world.time is None:
-        return None, frozenset()
-    due = world.time.due.items()
-    return world.time.clocks[pid], frozenset((t, when) for (owner, t), when in due if owner == pid)
-
-
-def _estimate_bytes(body: Body) -> int:
-    """Estimate a node state's bytes, although its fields' values may be shared."""
-    state = vars(body.role)
-    return sum(map(getsizeof, (body, body.role, state, body.timers, body.due, *state.values())))
+def _find_input_call(body: Body, ask: Ask) -> LayerCall | None:
+    """Return the call that handles an input, unless the input is part of a client's program."""
+    if ask.then or body.program:
+        return None
+    path = find_handling_layer(body.role, type(ask.input))
+    return None if path is None else call_for(body.role, ask.input, path=path)
 
 
 def _find_unhashable_field(role: Role) -> str:
@@ -467,15 +457,17 @@ def _describe_failure(failed: HandlerFailed, role: Role) -> str:
     event = failed.event
     parts = [part for _, part in stack(role) if type(event) in part.handlers]
     part = parts[0] if parts else role
-    name = part.handlers.get(type(event), "recover") if event is not None else "recover"
-    on = f", on {event!r}" if event is not None else ""
-    return (
-        f"{type(part).__name__}.{name} raised {describe_exception(cause, f'{on} at {failed.pid}')}"
-    )
+    name = "recover"  # the only handler without an event
+    where = f" at {failed.pid}"
+    if event is not None:
+        name = part.handlers.get(type(event), name)
+        where = f", on {event!r}{where}"
+    return f"{type(part).__name__}.{name} raised {describe_exception(cause, where)}"
 
 
 def _event_of(action: Action) -> Event | None:
     if isinstance(action, Deliver):
         return action.envelope.message
-    event: Event | None = getattr(action, "timer", getattr(action, "input", None))
-    return event
+    if isinstance(action, Fire):
+        return action.timer
+    return action.input if isinstance(action, Ask) else None

@@ -8,20 +8,26 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from playground.core import Ask
 from playground.core.perfect_detector import has_detector, oracle_reports
-from playground.model_checker.packed.networks import Move, StepCache, Steps, Table
+from playground.model_checker.packed.networks import ALL_BITS, Move, StepCache, Steps, Table
 from playground.model_checker.packed.space import Space
 from playground.protocol import Pid
 from playground.protocol.detector import Detector
 from playground.protocol.roles import stack
 
-DetectorState = tuple[bool, tuple[Pid | None, ...]]
-"""The part of a node's state that determines a perfect failure detector's reports: whether the node
-is down, and which leader each of its detectors follows.
-"""
+
+class DetectorState(NamedTuple):
+    """The part of a node's state that determines a perfect failure detector's reports.
+
+    leaders  the leader that each of its detectors follows
+    """
+
+    is_down: bool
+    leaders: tuple[Pid | None, ...]
+
 
 Reports = list[tuple[int, tuple[Ask, ...]]]
 """The reports for each node that gets any, by its index."""
@@ -37,7 +43,7 @@ class DetectorSpace(Space):
         self._reports: dict[tuple[DetectorState, ...], Reports] = {}
         self._report_caches: dict[tuple[int, tuple[Ask, ...]], StepCache] = {}
         steps = StepCache(self._report_steps, remember=False)
-        self._report_table: Table = [(-1, steps)] if self._has_reports else []
+        self._report_table: Table = [(ALL_BITS, steps)] if self._has_reports else []
 
     def table(self) -> Table:
         return super().table() + self._report_table
@@ -58,25 +64,26 @@ class DetectorSpace(Space):
             if cache is None:
                 compile_reports = partial(self._compile_reports, i, asks)
                 cache = self._report_caches[i, asks] = StepCache(compile_reports)
-            found += cache[world & self._own[i]]
+            found += cache[world & self._own_masks[i]]
         return found
 
     def _list_reports(self, world: int) -> Reports:
         states = tuple([self._detector_state(i, world) for i in range(len(self.pids))])
         reports = self._reports.get(states)
         if reports is None:
-            asks = list(oracle_reports(self.unpack(world & sum(body.mask for body in self.bodies))))
-            each = enumerate(tuple(a for a in asks if a.pid == pid) for pid in self.pids)
-            reports = self._reports[states] = [(i, some) for i, some in each if some]
+            only_bodies = world & sum(field.mask for field in self.body_fields)
+            asks = list(oracle_reports(self.unpack(only_bodies)))
+            per_node = [tuple(ask for ask in asks if ask.pid == pid) for pid in self.pids]
+            reports = self._reports[states] = [(i, own) for i, own in enumerate(per_node) if own]
         return reports
 
     def _detector_state(self, i: int, world: int) -> DetectorState:
-        number = self.bodies[i].of(world)
+        number = self.body_fields[i].of(world)
         known = self._detector_states.get((i, number))
         if known is None:
             body = self.behaviour.bodies[i][number]
             parts = (part for _, part in stack(body.role) if isinstance(part, Detector))
-            known = body.down, tuple(part.leader for part in parts)
+            known = DetectorState(body.down, tuple(part.leader for part in parts))
             self._detector_states[i, number] = known
         return known
 
@@ -89,7 +96,7 @@ class DetectorSpace(Space):
         """
         if self.body(i, bits).options or not self._has_budget(bits, "reports"):
             return
-        number = self.bodies[i].of(bits)
+        number = self.body_fields[i].of(bits)
         cost = self._budget_delta("reports")
         for ask in asks:
             move = self._local_move(i, bits, number, ask, cost)

@@ -9,11 +9,16 @@ from playground.model_checker.packed.networks import BitAllocator, Interned
 Facts = tuple[frozenset[Any], ...]
 """Observed facts: one set per observation, and a final set of signatures."""
 
+SIGNATURES = -1
+"""The index in `Facts` of the signatures that have been sent."""
+
 
 class Field:
+    """A number in a packed world, whose lowest bit is at the position `at`."""
+
     def __init__(self, bits: BitAllocator, width: int) -> None:
         self.at = bits.field(width)
-        self.mask = (1 << width) - 1 << self.at
+        self.mask = ((1 << width) - 1) << self.at
 
     def of(self, world: int) -> int:
         return (world & self.mask) >> self.at

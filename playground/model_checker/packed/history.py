@@ -22,6 +22,9 @@ from playground.protocol.observations import Trace
 class HistoryNetwork:
     """A packed network that also appends each step's events to the history, which has one sequence
     per observed trace.
+
+    A step is a pair: the step of the network `below`, and the cache of what appending its events
+    adds to a world, or None if it has none.
     """
 
     def __init__(
@@ -51,16 +54,17 @@ class HistoryNetwork:
         return self.below.compile(move), self.history.append(move.traced) if move.traced else None
 
     def after(self, world: int, step: Any) -> int:
-        after = self.below.after(world, step[0])
-        return after if step[1] is None else after + step[1][world & self.history.mask]
+        network_step, append = step
+        after = self.below.after(world, network_step)
+        return after if append is None else after + append[world & self.history.mask]
 
     def advance(self, worlds: Iterable[int], table: Table, seen: ParentMap, new: list[int]) -> int:
         count = 0
         history = self.history.mask
-        apply = add if type(self.below) is PackedBag else self.below.after
+        apply = add if type(self.below) is PackedBag else self.below.after  # `add` is faster
         for world in worlds:
-            for mask, situations in table:
-                steps = situations[world & mask]
+            for mask, cache in table:
+                steps = cache[world & mask]
                 count += len(steps)
                 for step, append in steps:
                     after = apply(world, step)

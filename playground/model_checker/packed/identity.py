@@ -43,14 +43,19 @@ def find_difference(a: Any, b: Any) -> tuple[Any, Any] | None:
     else:
         return None
     for x, y in pairs:
+        if x is y:
+            continue
         # Parts of equal values differ if a field is declared with compare=False.
-        if x is not y and (found := find_difference(x, y) if x == y else (x, y)):
+        if found := (find_difference(x, y) if x == y else (x, y)):
             return found
     return None
 
 
 class Numbering:
-    """Numbers values consecutively; only indistinguishable values share a number."""
+    """Numbers values consecutively; only indistinguishable values share a number.
+
+    A dictionary finds the first equal value. Further equal ones form a linked list behind it.
+    """
 
     def __init__(self) -> None:
         self.values: list[Any] = []

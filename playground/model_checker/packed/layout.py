@@ -1,4 +1,18 @@
-"""Packs a world into one integer, and unpacks it."""
+"""Packs a world into one integer, and unpacks it.
+
+The fields are, from the lowest bit up:
+
+    body_fields  for each node, the number of its state in `Behaviour.bodies`
+    fact_fields  for each node, the number of the facts observed at it in `fact_tables`
+    budgets      what remains of each fault budget that is neither 0 nor unlimited
+    outages      for each group with a crash bound, how many of its nodes are down
+    now          the number of the real time in `moments`
+    extras       a bit for each of `Faults.extra`, which is set until it has occurred
+    traffic      the history, and the messages in flight
+
+The messages come last because they take more bits as they are discovered. No field ever moves, so
+a packed world keeps its meaning for as long as the layout exists.
+"""
 
 from __future__ import annotations
 
@@ -11,8 +25,9 @@ from playground.core.crash_bounds import binding_groups, crash_budgets
 from playground.core.world import in_flight_indices
 from playground.model_checker.errors import unsupported_action
 from playground.model_checker.faults import Faults
-from playground.model_checker.packed.behaviour import Behaviour, Body
-from playground.model_checker.packed.fields import Facts, FactTable, Field
+from playground.model_checker.packed.behaviour import Behaviour
+from playground.model_checker.packed.body import Body
+from playground.model_checker.packed.fields import SIGNATURES, Facts, FactTable, Field
 from playground.model_checker.packed.history import HistoryNetwork
 from playground.model_checker.packed.networks import (
     BitAllocator,
@@ -35,8 +50,15 @@ BUDGETS = ("drops", "duplicates", "recoveries", "timers", "forgeries", "drifts",
 class Layout:
     """The bit layout of the worlds of one search.
 
-    copies  any message that was sent may arrive any number of times
-    goal    the search is for a goal, so an undelivered message matters
+    awaits_messages   an undelivered message matters: a round, a deadline or a `goal` waits for it
+    counts_messages   a property or a link's capacity depends on which messages are in flight
+
+    Unlimited duplicates, which the argument `copies` asks for, take one of two forms:
+
+    copies            a message that was sent stays in flight, and may arrive any number of times
+    copies_on_demand  messages are awaited, so delivery removes one, but duplicating it is free
+
+    With `merges_copies`, equal messages in flight count as one.
     """
 
     def __init__(
@@ -51,40 +73,45 @@ class Layout:
         self.faults = faults
         self.start = start = behaviour.start
         self.pids = start.rules.pids
+        model = start.rules.model
         self.fifo = isinstance(start.network, core.Fifo)
-        self.signed = start.rules.model.auth in ("mac", "sig")
-        self.rounds = start.rules.model.timing == "rounds"
+        self.signed = model.auth in ("mac", "sig")
+        self.rounds = model.timing == "rounds"
         self.timed = start.time is not None
-        punctual = self.timed and start.rules.model.delay is not None
-        self.missed = goal or self.rounds or punctual  # undelivered messages matter
-        self.copies = copies and not self.missed
-        self.at_once = copies and self.missed  # duplicates are delivered on creation
-        merging = goal and "duplicating" in start.rules.model.links
-        self.capacity = start.rules.model.capacity
-        observed = in_flight_indices(start.rules.observed)
-        self.counted = bool(observed or self.capacity)  # the messages in flight matter
-        merging = (copies or merging) and self.missed
-        self.merges = merging and not self.counted  # equal messages in flight count as one
+        self.capacity = model.capacity
+        has_deadlines = self.timed and model.delay is not None
+        self.awaits_messages = goal or self.rounds or has_deadlines
+        self.counts_messages = bool(in_flight_indices(start.rules.observed) or self.capacity)
+        self.copies = copies and not self.awaits_messages
+        self.copies_on_demand = copies and self.awaits_messages
+        # For a goal, merging keeps retransmissions finite even if duplicates are bounded.
+        may_merge = self.copies_on_demand or (goal and "duplicating" in model.links)
+        self.merges_copies = may_merge and not self.counts_messages
+        self._members: dict[type[Role], list[int]] = {}
+        self._allocate_fields(widths)
+        self.network = self._make_network(self.bits, widths)
+        self.first = self.pack(start)
+
+    def _allocate_fields(self, widths: Widths) -> None:
+        faults = self.faults
         bits = self.bits = BitAllocator()
         self._limit = 1 << widths.body
-        self.bodies = [Field(bits, widths.body) for _ in self.pids]
-        nothing = behaviour.no_facts
-        width = widths.ghost if len(nothing) > 1 or self.signed else 0
-        self.ghosts = [Field(bits, width) for _ in self.pids]
-        self.all_ghosts = sum(field.mask for field in self.ghosts)
-        self.ghost = [FactTable("ghost", width, nothing) for _ in self.pids]
+        self.body_fields = [Field(bits, widths.body) for _ in self.pids]
+        no_facts = self.behaviour.no_facts
+        has_facts = len(no_facts) > 1 or self.signed  # one of the sets is for signatures
+        width = widths.ghost if has_facts else 0
+        self.fact_fields = [Field(bits, width) for _ in self.pids]
+        self.all_facts = sum(field.mask for field in self.fact_fields)
+        self.fact_tables = [FactTable("ghost", width, no_facts) for _ in self.pids]
         self._totals = _finite_budgets(faults)
         self.budgets = {name: Field(bits, n.bit_length()) for name, n in self._totals.items()}
         # Moves are cached per node, so the nodes that are down in a group need a shared counter.
-        groups = binding_groups(start, faults.crashes)
+        groups = binding_groups(self.start, faults.crashes)
         self.outages = [(group, Field(bits, len(group.members).bit_length())) for group in groups]
         self.now = Field(bits, widths.time if self.timed else 0)
         self.moments = Interned[Instant]("time", widths.time)
         self.extras = [(a, self._owner(a), Field(bits, 1)) for a in faults.extra]
         self.traffic = -1 << bits.used  # the bits of all messages, including future ones
-        self.network = self._make_network(bits, widths)
-        self._members: dict[type[Role], list[int]] = {}
-        self.first = self.pack(start)
 
     def pack(self, world: World) -> int:
         """Pack a world, with all fault budgets unspent."""
@@ -92,14 +119,15 @@ class Layout:
         facts, traced = self.behaviour.split_observations(world.ghosts, world.spoken)
         for i, body in enumerate(self.behaviour.split(world)):
             own = self._facts_of(facts, self.pids[i])
-            packed |= self.body_id(self.behaviour.body_id(i, body)) << self.bodies[i].at
-            packed |= self.ghost[i].number(own) << self.ghosts[i].at
+            packed |= self.body_id(self.behaviour.body_id(i, body)) << self.body_fields[i].at
+            packed |= self.fact_tables[i].number(own) << self.fact_fields[i].at
         if traced != self.behaviour.no_traces:
             packed = self.with_events(packed, traced)
         for name, most in self._totals.items():
             packed |= most << self.budgets[name].at
         for group, count in self.outages:
-            packed |= len({*world.down, *world.crash_points} & {*group.members}) << count.at
+            down_or_doomed = {*world.down, *world.crash_points}
+            packed |= len(down_or_doomed.intersection(group.members)) << count.at
         for _, _, bit in self.extras:
             packed |= bit.mask
         if world.time is not None:
@@ -107,21 +135,19 @@ class Layout:
         return self.network.put(packed, world.network)
 
     def unpack(self, packed: int) -> World:
-        bodies = [self.body(i, packed) for i in range(len(self.pids))]
-        seen = [self.ghost[i].values[self.ghosts[i].of(packed)] for i in range(len(self.pids))]
-        facts = tuple(frozenset[Any]().union(*parts) for parts in zip(*seen, strict=True))
+        nodes = range(len(self.pids))
+        bodies = {self.pids[i]: self.body(i, packed) for i in nodes}
+        facts_per_node = [self.facts(i, packed) for i in nodes]
+        facts = tuple(frozenset[Any]().union(*sets) for sets in zip(*facts_per_node, strict=True))
         network: core.Network = type(self.start.network)()
         for envelope in self.network.contents(packed):
             network = network.put(envelope)
-        each = list(zip(self.pids, bodies, strict=True))
-        due = Map(((pid, timer), when) for pid, body in each for timer, when in body.due)
-        clocks = Map((pid, body.clock) for pid, body in each if body.clock is not None)
-        now = self.time(packed)
+        each = bodies.items()
         return World(
             rules=self.start.rules,
             nodes=Map((pid, body.role) for pid, body in each),
             network=network,
-            timers=frozenset((pid, t) for pid, body in each for t in body.timers),
+            timers=frozenset((pid, timer) for pid, body in each for timer in body.timers),
             down=frozenset(pid for pid, body in each if body.down),
             cuts=self.start.cuts,
             crash_points=Map(
@@ -130,8 +156,8 @@ class Layout:
             ghosts=self.behaviour.join_observations(facts, self.history_of(packed)),
             corrupt=self.start.corrupt,
             tampered=self.start.tampered,
-            spoken=facts[-1],
-            time=None if now is None else Time(clocks, now, due),
+            spoken=facts[SIGNATURES],
+            time=_join_clocks(bodies, self.time(packed)),
             choosing=frozenset(pid for pid, body in each if body.options),
             programs=Map((pid, body.program) for pid, body in each if body.program is not None),
         )
@@ -175,16 +201,23 @@ class Layout:
         return any(self.body(i, packed).options for i in range(len(self.pids)))
 
     def body(self, i: int, packed: int) -> Body:
-        return self.behaviour.bodies[i][self.bodies[i].of(packed)]
+        return self.behaviour.bodies[i][self.body_fields[i].of(packed)]
+
+    def facts(self, i: int, packed: int) -> Facts:
+        """Return the facts that have been observed at node `i`."""
+        return self.fact_tables[i].values[self.fact_fields[i].of(packed)]
 
     def body_id(self, number: int) -> int:
+        """Return the number of a node's state, or raise Overflow if it does not fit its field."""
         if number >= self._limit:
             raise Overflow("body")
         return number
 
     def _facts_of(self, facts: Facts, pid: Pid) -> Facts:
-        seen = [frozenset(f for f in kind if f[0] == pid) for kind in facts[:-1]]
-        return (*seen, frozenset(s for s in facts[-1] if s.by == pid))
+        """Return one node's part of a world's facts. Each fact begins with the node's name."""
+        *observed, signatures = facts
+        own = [frozenset(fact for fact in each if fact[0] == pid) for each in observed]
+        return (*own, frozenset(signature for signature in signatures if signature.by == pid))
 
     def _make_network(self, bits: BitAllocator, widths: Widths) -> PlainNetwork | HistoryNetwork:
         network: PlainNetwork
@@ -192,7 +225,7 @@ class Layout:
             network = PackedFifo(self.pids, bits, widths.queue)
         elif self.copies:
             network = MonotonicBag(self.pids, bits, widths.copies, self.start.rules)
-        elif self.merges:
+        elif self.merges_copies:
             network = SetNetwork(self.pids, bits, widths.copies, self.start.rules)
         else:
             network = PackedBag(self.pids, bits, widths.copies)
@@ -201,11 +234,20 @@ class Layout:
         return HistoryNetwork(network, bits, widths.history, self.behaviour.traces)
 
     def _owner(self, action: Action) -> int:
+        """Return the index of the node among whose moves one of `Faults.extra` is listed."""
         if isinstance(action, Forge):
             return self.pids.index(action.envelope.dst)
         if isinstance(action, Ask | Crash | Recover | SetClock):
             return self.pids.index(action.pid)
         raise unsupported_action(action)
+
+
+def _join_clocks(bodies: dict[Pid, Body], now: Instant | None) -> Time | None:
+    if now is None:
+        return None
+    clocks = Map((pid, body.clock) for pid, body in bodies.items() if body.clock is not None)
+    due = Map(((pid, timer), when) for pid, body in bodies.items() for timer, when in body.due)
+    return Time(clocks, now, due)
 
 
 def _finite_budgets(faults: Faults) -> dict[str, int]:

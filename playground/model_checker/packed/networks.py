@@ -7,7 +7,16 @@ The ways to store the messages in flight:
     SetNetwork    one bit per message, which delivery clears: further copies are not counted
     PackedFifo    a field per link, which holds the index of its queue
 
-Each compiles a `Move` to the form that its own inner loop, `advance`, applies fastest.
+Each compiles a `Move` to a *step*: the form that its own inner loop, `advance`, applies fastest.
+These loops run once per transition, so each is written out in full, without calls. All networks
+have the same methods:
+
+    heads     the messages that may arrive at a node next
+    take      the number to add to a world to remove a message
+    put       the world with further messages
+    compile   the step for a move
+    after     the world after a step
+    contents  all messages in flight
 """
 
 from __future__ import annotations
@@ -22,12 +31,23 @@ from playground.core.world import Rules
 from playground.protocol import Pid
 
 T = TypeVar("T")
+
 Steps = tuple[Any, ...]
+"""Compiled moves. Their form is known only to the network that has compiled them."""
+
 Traces = tuple[tuple[Any, ...], ...]
+"""A sequence of events for each observed trace."""
+
+ALL_BITS = -1
+"""The mask that keeps a whole world, however many bits it has."""
 
 
 class Overflow(Exception):
-    """A field is too narrow; the message is its name in `Widths`."""
+    """A field is too narrow. `field` is its name in `Widths`."""
+
+    def __init__(self, field: str) -> None:
+        super().__init__(field)
+        self.field = field
 
 
 class Widths(NamedTuple):
@@ -65,13 +85,13 @@ class Move(NamedTuple):
 class StepCache(dict[int, Steps]):
     """A cache of the steps for each value of the bits under `mask`."""
 
-    def __init__(self, consequences: Callable[[int], Steps], remember: bool = True) -> None:
+    def __init__(self, compute: Callable[[int], Steps], remember: bool = True) -> None:
         self.mask = 0
-        self._consequences = consequences
+        self._compute = compute
         self._remember = remember
 
     def __missing__(self, bits: int) -> Steps:
-        steps = self._consequences(bits)
+        steps = self._compute(bits)
         if self._remember:
             self[bits] = steps
         return steps
@@ -89,7 +109,10 @@ class Memo(dict[int, int]):
 
 
 Table = list[tuple[int, StepCache]]
+"""The steps from a world are those under `cache[world & mask]` for each (mask, cache)."""
+
 ParentMap = dict[int, int | None]
+"""The world from which each visited world was first reached; None for an initial one."""
 
 
 class BitAllocator:
@@ -120,7 +143,7 @@ class Interned(Generic[T]):
         if found is None:
             found = self._numbers[value] = len(self.values)
             self.values.append(value)
-            if found >> self._width:
+            if found >> self._width:  # it needs more bits
                 raise Overflow(self._name)
         return found
 
@@ -133,7 +156,7 @@ class SequenceField(Interned[T]):
     ) -> None:
         super().__init__(name, width, empty)
         self.at = bits.field(width)
-        self.mask = (1 << width) - 1 << self.at
+        self.mask = ((1 << width) - 1) << self.at
         self._extend = extend
         self._appends: dict[object, Memo] = {}
 
@@ -150,10 +173,13 @@ class SequenceField(Interned[T]):
         return found
 
     def _delta(self, news: object, field: int) -> int:
-        return (self.number(self._extend(self.values[field >> self.at], news)) << self.at) - field
+        longer = self._extend(self.values[field >> self.at], news)
+        return (self.number(longer) << self.at) - field
 
 
 class _Slot(NamedTuple):
+    """The counter of a message: `one` is its lowest bit, and `mask` has all its bits."""
+
     envelope: Envelope
     one: int
     mask: int
@@ -171,8 +197,8 @@ class PackedBag:
         self._slots: dict[Envelope, _Slot] = {}
         self._by_bit: dict[int, _Slot] = {}
         self._sent: dict[Pid, int] = {}
-        self._of: list[list[_Slot]] = [[] for _ in pids]
-        self._several = 0  # the bits of the counters above their lowest
+        self._by_receiver: list[list[_Slot]] = [[] for _ in pids]
+        self._plural_bits = 0  # the bits of the counters above their lowest
 
     @property
     def kinds(self) -> int:
@@ -190,7 +216,7 @@ class PackedBag:
         while rest:  # few of the known messages are in flight
             slot = self._by_bit[rest.bit_length() - 1]
             found.append(slot.envelope)
-            rest &= slot.one - 1
+            rest &= slot.one - 1  # continue below this counter
         return reversed(found)
 
     def take(self, envelope: Envelope, world: int) -> int:
@@ -207,20 +233,20 @@ class PackedBag:
         return result
 
     def contents(self, world: int) -> Iterator[Envelope]:
-        for slots in self._of:
+        for slots in self._by_receiver:
             for slot in slots:
                 for _ in range((world & slot.mask) // slot.one):
                     yield slot.envelope
 
     def has_equal_messages(self, world: int) -> bool:
-        return bool(world & self._several)
+        return bool(world & self._plural_bits)
 
     def advance(self, worlds: Iterable[int], table: Table, seen: ParentMap, new: list[int]) -> int:
         """Expand these worlds, append unvisited successors to `new`, and count the transitions."""
         count = 0
         for world in worlds:
-            for mask, situations in table:
-                steps = situations[world & mask]
+            for mask, cache in table:
+                steps = cache[world & mask]
                 count += len(steps)
                 for step in steps:
                     after = world + step
@@ -245,14 +271,14 @@ class PackedBag:
             i = self._index[envelope.dst]
             width = self._counter_width(envelope)
             at = self._bits.field(width + 1)
-            slot = _Slot(envelope, 1 << at, (1 << width) - 1 << at)
+            slot = _Slot(envelope, 1 << at, ((1 << width) - 1) << at)
             self._slots[envelope] = slot
-            self._of[i].append(slot)
+            self._by_receiver[i].append(slot)
             self._by_bit |= dict.fromkeys(range(at, at + width), slot)
             self.inbox[i] |= slot.mask
             self._sent[envelope.src] = self.sent_by(envelope.src) | slot.mask
-            self.guard |= 1 << at + width
-            self._several |= slot.mask - slot.one
+            self.guard |= 1 << (at + width)
+            self._plural_bits |= slot.mask - slot.one
         return slot
 
     def _counter_width(self, envelope: Envelope) -> int:
@@ -285,17 +311,17 @@ class MonotonicBag(PackedBag):
         return move.delta + self._sum_counters(filter(self._is_access, move.sent)), messages
 
     def after(self, world: int, step: Any) -> int:
-        result: int = world + step[0] | step[1]
+        result: int = (world + step[0]) | step[1]
         return result
 
     def advance(self, worlds: Iterable[int], table: Table, seen: ParentMap, new: list[int]) -> int:
         count = 0
         for world in worlds:
-            for mask, situations in table:
-                steps = situations[world & mask]
+            for mask, cache in table:
+                steps = cache[world & mask]
                 count += len(steps)
                 for delta, sent in steps:
-                    after = world + delta | sent
+                    after = (world + delta) | sent
                     if after not in seen:
                         seen[after] = world
                         new.append(after)
@@ -319,7 +345,13 @@ _Queues = SequenceField[tuple[Envelope, ...]]
 
 
 class PackedFifo:
-    guard = 0
+    """FIFO links, each with a field that holds the number of its queue.
+
+    A step is a number to add and, for each message sent, its link's mask and a cache of what
+    appending it adds, since that depends on the queue.
+    """
+
+    guard = 0  # it has no counters that could overflow unnoticed
 
     def __init__(self, pids: Sequence[Pid], bits: BitAllocator, width: int) -> None:
         self.inbox = [0 for _ in pids]
@@ -327,10 +359,10 @@ class PackedFifo:
         self._bits = bits
         self._width = width
         self._links: dict[Link, _Queues] = {}
-        self._of: list[list[_Queues]] = [[] for _ in pids]
+        self._by_receiver: list[list[_Queues]] = [[] for _ in pids]
 
     def heads(self, i: int, world: int) -> Iterator[Envelope]:
-        for link in self._of[i]:
+        for link in self._by_receiver[i]:
             if queue := link.of(world):
                 yield queue[0]
 
@@ -361,8 +393,8 @@ class PackedFifo:
     def advance(self, worlds: Iterable[int], table: Table, seen: ParentMap, new: list[int]) -> int:
         count = 0
         for world in worlds:
-            for mask, situations in table:
-                steps = situations[world & mask]
+            for mask, cache in table:
+                steps = cache[world & mask]
                 count += len(steps)
                 for delta, appends in steps:
                     after = world + delta
@@ -391,7 +423,7 @@ class PackedFifo:
             i = self._index[envelope.dst]
             link = SequenceField("queue", self._bits, self._width, (), lambda old, e: (*old, e))
             self._links[ends] = link
-            self._of[i].append(link)
+            self._by_receiver[i].append(link)
             self.inbox[i] |= link.mask
         return link
 

@@ -19,7 +19,7 @@ class TimeSteps:
     def __init__(self, layout: Layout) -> None:
         self._layout = layout
         self._delay = layout.start.rules.model.delay
-        self._whens: dict[tuple[int, int], tuple[Instant | None, ...]] = {}
+        self._deadlines_by_state: dict[tuple[int, int], tuple[Instant | None, ...]] = {}
 
     def moves(self, world: int) -> Iterator[Move]:
         """Yield the time steps that stay within the time limit."""
@@ -41,6 +41,7 @@ class TimeSteps:
         return now
 
     def _all_spans(self, world: int, now: Instant) -> list[Instant]:
+        """Return how far time may advance. With bounded delays, it never skips a deadline."""
         due = self._until_due(world, now)
         spans = {by for by in (due, self._layout.faults.grain) if by}
         if self._delay is not None and due is not None:
@@ -49,10 +50,10 @@ class TimeSteps:
 
     def _until_due(self, world: int, now: Instant) -> Instant | None:
         """Compute `core.enabled.time_until_due` on a packed world."""
-        whens = self._timer_deadlines(world, now)
+        deadlines = self._timer_deadlines(world, now)
         if self._delay is None:
-            return min((when - now for when in whens if when > now), default=None)
-        due = [max(when, now) for when in whens] + self._message_deadlines(world, self._delay)
+            return min((when - now for when in deadlines if when > now), default=None)
+        due = [max(when, now) for when in deadlines] + self._message_deadlines(world, self._delay)
         return min((when - now for when in due if when >= now), default=None)
 
     def _timer_deadlines(self, world: int, now: Instant) -> list[Instant]:
@@ -60,15 +61,15 @@ class TimeSteps:
         layout = self._layout
         found = []
         for i, bodies in enumerate(layout.behaviour.bodies):
-            number = layout.bodies[i].of(world)
-            whens = self._whens.get((i, number))
-            if whens is None:
+            number = layout.body_fields[i].of(world)
+            deadlines = self._deadlines_by_state.get((i, number))
+            if deadlines is None:
                 body = bodies[number]
                 assert body.clock is not None
-                whens = tuple(body.clock.when(local) for _, local in body.due)
-                self._whens[i, number] = whens
-            found += [when for when in whens if when is not None]
-            if None in whens:  # the clock is stopped, so a due timer stays due
+                deadlines = tuple(body.clock.when(local) for _, local in body.due)
+                self._deadlines_by_state[i, number] = deadlines
+            found += [when for when in deadlines if when is not None]
+            if None in deadlines:  # the clock is stopped, so a due timer stays due
                 local = bodies[number].local_time(now)
                 found += [now for _, when in bodies[number].due if when <= local]
         return found
@@ -83,13 +84,14 @@ class TimeSteps:
         return {pid for i, pid in enumerate(layout.pids) if layout.body(i, world).down}
 
     def _make_move(self, world: int, now: Instant, by: Instant) -> Move:
+        """Advance the time, and remove the messages to crashed nodes that are overdue by then."""
         layout = self._layout
-        rest = world
+        cleared = world
         down = self._crashed_nodes(world) if self._delay is not None else ()
         if self._delay is not None and down:
-            old = now + by - self._delay
+            oldest_allowed = now + by - self._delay
             for e in list(layout.network.contents(world)):
-                if e.dst in down and e.at is not None and e.at < old:
-                    rest += layout.network.take(e, rest)
-        later = layout.moments.number(now + by) - layout.now.of(world) << layout.now.at
-        return Move((Elapse(by),), later + rest - world)
+                if e.dst in down and e.at is not None and e.at < oldest_allowed:
+                    cleared += layout.network.take(e, cleared)
+        time_delta = (layout.moments.number(now + by) - layout.now.of(world)) << layout.now.at
+        return Move((Elapse(by),), time_delta + cleared - world)

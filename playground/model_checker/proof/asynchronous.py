@@ -1,4 +1,16 @@
-"""Safety proofs for asynchronous models, with one region per set of sent messages."""
+"""Safety proofs for asynchronous models, with one region per set of sent messages.
+
+The package's docstring has the rules and the argument. This is their worklist algorithm: take the
+region with the earliest time and the fewest events and messages, close each node's set under its
+local steps, check the properties, and add each *exit* to the region that it leads to. An exit is a
+step that sends a new message or extends the history.
+
+Sets of states only grow, and a region whose sets have grown is queued again. So once the queue is
+empty, every step from a covered world leads to a covered world.
+
+A set of messages is an integer with a bit for each (`Messages`). `shared` are the bits of a packed
+world that belong to no node: the time and the history.
+"""
 
 from __future__ import annotations
 
@@ -36,22 +48,23 @@ class AsyncRegions(Regions):
         self._pasts = dict[Key, int]()
         self._waiting = set[Key]()
         self._queue = list[tuple[float, int, Key]]()
+        # Sets of states are interned and recur in many regions, so functions of them are cached.
         self._closure = cache(self._compute_closure)
-        self._least = cache(self.budgets.min_spending)
+        self._min_spending = cache(self.budgets.min_spending)
         self._union = cache(lambda node, one, other: node.intern(one | other))
         self._age = cache(self._age_of)
         self._due = cache(self._next_deadline)
         shared = space.first & (space.history | space.now.mask)
-        self._add(
-            (self.messages.bits(space.start.network), shared, 0), [n.first for n in self.nodes]
-        )
+        sent = self.messages.bits(space.start.network)
+        self._add((sent, shared, 0), [node.first for node in self.nodes])
 
     def explore(self) -> None:
         while self._queue:
-            key = sent, shared, past = self._queue[0][-1]
+            _time, _size, key = self._queue[0]
+            sent, shared, past = key
             region = self._close_region(sent, self._known[key])
             free = self._free_messages(region) & ~sent
-            if not free:
+            if not free:  # else the region with those messages covers this one, and is checked
                 self.check_region(shared, region)
             heappop(self._queue)  # only now, as the slice may have expired
             self._waiting.remove(key)
@@ -63,7 +76,7 @@ class AsyncRegions(Regions):
                 self._follow_exits(key, region)
 
     def _close_region(self, sent: int, sets: Sequence[States]) -> list[Closure]:
-        shares = self.budgets.shares(tuple(map(self._least, sets)))
+        shares = self.budgets.shares(tuple(map(self._min_spending, sets)))
         near = self.messages.near
         return [
             self._closure(node, states, sent & near[node.pid], share)
@@ -76,7 +89,7 @@ class AsyncRegions(Regions):
         """
         free = self.messages.forgeable_bits(tuple([closure.signatures for closure in region]))
         for closure in region:
-            free |= closure.answers
+            free |= closure.optional_sends
         return free
 
     def _follow_exits(self, key: Key, region: Sequence[Closure]) -> None:
@@ -91,12 +104,17 @@ class AsyncRegions(Regions):
             self._advance_time(key, sets)
 
     def _add(self, key: Key, sets: Sequence[States]) -> None:
+        """Add these states to a region, and queue it if it is new or has grown."""
         self.steps += 1
         old = self._known.get(key)
         if old is None:
             self.count += 1
-        elif old == sets or old == (sets := [*map(self._union, self.nodes, old, sets)]):
+        elif old == sets:  # a shortcut
             return
+        else:
+            sets = [*map(self._union, self.nodes, old, sets)]
+            if old == sets:
+                return
         self._known[key] = sets
         if key not in self._waiting:
             self._waiting.add(key)
@@ -105,6 +123,7 @@ class AsyncRegions(Regions):
             heappush(self._queue, (time, events + sent.bit_count(), key))
 
     def _age_of(self, shared: int) -> tuple[float, int]:
+        """Return the time, and the number of events in the history."""
         return float(self.space.time(shared) or 0), sum(map(len, self.space.history_of(shared)))
 
     def _compute_closure(
@@ -116,26 +135,29 @@ class AsyncRegions(Regions):
         inbox = messages & self.messages.to[node.pid]
         absent = ~messages
         within = self.budgets.within
-        left = self.budgets.mask
-        todo = sorted(state for state in first if within(state & left, share))
+        budgets = self.budgets.mask
+        todo = sorted(state for state in first if within(state & budgets, share))
         seen = set(todo)
-        exits = defaultdict[tuple[int, Traces], set[int]](set)
-        for state in todo:
+        targets = defaultdict[tuple[int, Traces], set[int]](set)
+        for state in todo:  # it grows in the loop
             if self._is_redundant(state, seen):
                 continue
             for needs, after, sent, traced in node.edges(state, inbox):
-                if needs & absent or ((state ^ after) & left and not within(after & left, share)):
+                if needs & absent:
+                    continue
+                spends_budget = (state ^ after) & budgets
+                if spends_budget and not within(after & budgets, share):
                     continue
                 if traced or sent & absent:
-                    exits[sent & absent, traced].add(after)
+                    targets[sent & absent, traced].add(after)
                 elif after not in seen:
                     seen.add(after)
                     todo.append(after)
         self.effort.spend(STATE_COST * (len(todo) + inbox.bit_count()))
         states = node.intern(s for s in seen if not self._is_redundant(s, seen))
-        ways = [Exit(*noticed, node.intern(after)) for noticed, after in exits.items()]
-        answers = self._optional_sends(node, states, ways)
-        return Closure(states, messages, ways, node.signatures(states), answers)
+        exits = node.list_exits(targets)
+        optional_sends = self._optional_sends(node, states, exits)
+        return Closure(states, messages, exits, node.signatures(states), optional_sends)
 
     def _is_redundant(self, state: int, others: set[int]) -> bool:
         """Return whether a state is redundant, because `others` contains the same state reached
@@ -148,13 +170,14 @@ class AsyncRegions(Regions):
         """Return the messages that a node can send without narrowing its set of `states`: after
         sending, it may still be in any of them, possibly by crashing.
         """
-        answers = 0
+        optional_sends = 0
         for sent, traced, after in exits:
             if not traced and after <= states and self._crashes_to(node, after, states - after):
-                answers |= sent
-        return answers
+                optional_sends |= sent
+        return optional_sends
 
     def _crashes_to(self, node: Automaton, before: States, after: States) -> bool:
+        """Return whether each state of `after` is one that is down, one step from `before`."""
         if not all(self.space.body(node.i, state).down for state in after):
             return False
         return not after or after <= {e.after for state in before for e in node.edges(state, 0)}
@@ -163,21 +186,23 @@ class AsyncRegions(Regions):
         """Advance time to the earliest timer in any state of any node."""
         space = self.space
         until = self.space.faults.until
-        whens = [when for when in map(self._due, self.nodes, sets) if when is not None]
-        if whens and (until is None or min(whens) <= until):
+        deadlines = [when for when in map(self._due, self.nodes, sets) if when is not None]
+        if deadlines and (until is None or min(deadlines) <= until):
             sent, shared, _ = key
-            later = space.moments.number(min(whens)) - space.now.of(shared) << space.now.at
+            time_delta = (
+                space.moments.number(min(deadlines)) - space.now.of(shared)
+            ) << space.now.at
             past = self._pasts.setdefault(key, len(self._pasts) + 1)
             each = zip(self.nodes, sets, strict=True)
-            aged = [node.intern(state + later for state in states) for node, states in each]
-            self._add((sent, shared + later, past), aged)
+            aged = [node.intern(state + time_delta for state in states) for node, states in each]
+            self._add((sent, shared + time_delta, past), aged)
 
     def _next_deadline(self, node: Automaton, states: States) -> Instant | None:
-        whens = []
+        deadlines = []
         for state in states:
             body = self.space.body(node.i, state)
             now = self.space.time(state)
             assert body.clock is not None and now is not None
             due = (body.clock.when(local) for _, local in body.due)
-            whens += [when for when in due if when is not None and when > now]
-        return min(whens, default=None)
+            deadlines += [when for when in due if when is not None and when > now]
+        return min(deadlines, default=None)

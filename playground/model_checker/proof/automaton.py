@@ -1,13 +1,20 @@
-"""The transition graph of a single node."""
+"""The transition graph of a single node.
+
+A proof looks at one node at a time, so a *state* here is a packed world that has only this node's
+fields, the budgets and the time. Its edges are the node's moves in `Space`, but a delivery does not
+consume its message: it only *needs* it. Edges are computed when a state first meets a message, and
+serve every region.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import NamedTuple
 
 from playground.core import Action, Crash, Envelope
 from playground.model_checker.errors import UnsupportedModel
+from playground.model_checker.packed.fields import SIGNATURES
 from playground.model_checker.packed.networks import Move, Traces
 from playground.model_checker.packed.space import Space
 from playground.model_checker.proof.effort import CALL_COST, STATE_COST, ProofEffort
@@ -50,15 +57,15 @@ class Closure:
     """The states that a node can reach, while `messages` may arrive, without sending a new message
     or extending the history.
 
-    answers     the messages that it can send without narrowing this set of states
-    signatures  the signatures that it may have sent
+    signatures      the signatures that it may have sent
+    optional_sends  the messages that it can send without narrowing this set of states
     """
 
     states: States
     messages: int
     exits: list[Exit]
     signatures: frozenset[Signed]
-    answers: int = 0
+    optional_sends: int = 0
 
 
 class Automaton:
@@ -87,6 +94,10 @@ class Automaton:
         self.held += len(new) if found is new else 0
         return found
 
+    def list_exits(self, targets: Mapping[tuple[int, Traces], Iterable[int]]) -> list[Exit]:
+        """Return an exit for each pair of sent messages and events, given the states after it."""
+        return [Exit(sent, traced, self.intern(after)) for (sent, traced), after in targets.items()]
+
     def edges(self, state: int, inbox: int) -> list[Edge]:
         """Return the transitions from `state`, including those that deliver a message in `inbox`.
 
@@ -106,10 +117,10 @@ class Automaton:
                     yield state, edge.after
 
     def signatures(self, states: Iterable[int]) -> frozenset[Signed]:
-        field = self._space.ghosts[self.i]
-        facts = self._space.ghost[self.i].values
+        field = self._space.fact_fields[self.i]
+        facts = self._space.fact_tables[self.i].values
         numbers = {field.of(state) for state in states} if self._space.signed else ()
-        return frozenset[Signed]().union(*(facts[number][-1] for number in numbers))
+        return frozenset[Signed]().union(*(facts[number][SIGNATURES] for number in numbers))
 
     def _compute_edges(self, state: int, inbox: int) -> None:
         space = self._space
@@ -123,7 +134,7 @@ class Automaton:
                 self._edges[state].append(edge)
                 if edge.after not in self._cause:
                     self._cause[edge.after] = bit
-                    if self._cause.get(state) == bit:
+                    if self._cause.get(state) == bit:  # two duplicates in a row gave new states
                         self._require_termination(state, bit, envelope)
         self._tried[state] = tried | inbox
         lookups = (inbox & ~tried).bit_count()
@@ -137,11 +148,14 @@ class Automaton:
     def _require_termination(self, state: int, bit: int, envelope: Envelope) -> None:
         """Raise UnsupportedModel if duplicates of this message would keep the proof from
         terminating."""
-        body = self._space.bodies[self.i]
+        body = self._space.body_fields[self.i]
         seen = {body.of(state)}
         while len(seen) <= MAX_DUPLICATES:
             move = next(self._arrival_edges(state, bit, envelope), None)
-            if move is None or body.of(state := state + move.delta) in seen:
+            if move is None:
+                return
+            state += move.delta
+            if body.of(state) in seen:
                 return
             seen.add(body.of(state))
         raise UnsupportedModel(
@@ -152,13 +166,15 @@ class Automaton:
         """Convert moves to edges. A step interrupted by a crash counts as having sent everything if
         it leaves the same state as a crash after the step, since the rest may be lost anyway.
         """
-        wholes = dict[Action, Move]()
+        wholes = dict[Action, Move]()  # the uninterrupted moves, which precede their crash points
         for move in moves:
             after = state + move.delta
             sent = move.sent
-            if not any(isinstance(action, Crash) for action in move.actions[:-1]):
-                wholes[move.actions[-1]] = move
-            elif (whole := wholes.get(move.actions[-1])) and self._crashes_to(state, whole, after):
+            event = move.actions[-1]
+            is_interrupted = any(isinstance(action, Crash) for action in move.actions[:-1])
+            if not is_interrupted:
+                wholes[event] = move
+            elif (whole := wholes.get(event)) and self._crashes_to(state, whole, after):
                 sent += whole.sent
             yield Edge(needs, after, self._messages.bits(sent), move.traced)
 

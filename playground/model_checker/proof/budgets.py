@@ -1,4 +1,12 @@
-"""Fault budgets in a proof, where each node counts only its own faults."""
+"""Fault budgets in a proof, where each node counts only its own faults.
+
+A region does not record which states of different nodes occur together, so it can't know the exact
+budget that is left. Each node gets a *share* instead: the total, minus the least that the other
+nodes have spent in any state of their sets. With one crash allowed, every node may crash until
+some node has crashed in all its states. A share is never less than what a real run leaves.
+
+`left` stands for the budget bits of a state, which hold what remains.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +32,7 @@ class Budgets:
         self.mask = sum(field.mask for field in self._fields)
         self.total = tuple(field.of(space.first) for field in self._fields)
         self.nothing = (0,) * len(self.total)
+        # There are few distinct amounts, so all arithmetic on them is cached.
         self.spent = cache(self._spent)
         self._least = cache(self._min_spent)
         self.within = cache(self._is_within)

@@ -1,4 +1,15 @@
-"""Checks a property on a region, evaluating it once per group of indistinguishable worlds."""
+"""Checks a property on a region, evaluating it once per group of indistinguishable worlds.
+
+A region stands for every combination of one state per node, which are far too many to try. But a
+property reads few fields (its `ReadSet`), so each node's states fall into few classes that it can
+distinguish. One *representative* stands for each class, and the property is evaluated on the
+combinations of representatives that fit the fault budgets. A *witness* is a combination that
+violates the property or, for a goal, reaches it.
+
+The read set is only learned by evaluating. The invariant is that every cached class and verdict was
+computed with the current read set: when it grows, all are discarded and the region is checked anew.
+`shared` are the bits of the time and the history.
+"""
 
 from __future__ import annotations
 
@@ -52,13 +63,17 @@ class RegionChecker:
         self._budgets = budgets
         self._effort = effort
         self._reads = ReadSet(space.behaviour, p.sees)
-        self._shared = 0  # the bits of the time and the history that it reads
+        self._shared_read = 0  # the bits of the time and the history that it reads
         self._reset_caches()
 
     @property
     def held(self) -> int:
         """The number of cache entries."""
-        return len(self._passed) + len(self._done) + self._moving.cache_info().currsize
+        return (
+            len(self._passed_combinations)
+            + len(self._passed_regions)
+            + self._cached_steps.cache_info().currsize
+        )
 
     def has_witness(self, shared: int, region: Sequence[Closure]) -> bool:
         """Return whether a world of the region, or one node's step from it, violates the property
@@ -86,25 +101,30 @@ class RegionChecker:
         return False
 
     def _reset_caches(self) -> None:
-        self._examples = [cache(partial(self._representative, node.i)) for node in self._nodes]
+        self._representative_of = [
+            cache(partial(self._representative, node.i)) for node in self._nodes
+        ]
         self._first_alike = dict[int, int]()
         self._classes = Numbering()
         self._interned = dict[Representatives, Representatives]()
-        self._still = cache(self._project_states)
-        self._moving = cache(self._project_steps)
-        self._done = set[object]()
-        self._passed = set[tuple[int, int, int]]()
+        self._cached_states = cache(self._project_states)
+        self._cached_steps = cache(self._project_steps)
+        self._passed_regions = set[object]()
+        self._passed_combinations = set[tuple[int, int, int]]()
 
     def _find_witness(self, shared: int, region: Sequence[Closure]) -> bool:
         nodes = self._nodes
-        still = tuple(map(self._still, nodes, [closure.states for closure in region]))
-        moving = tuple(map(self._moving, nodes, region)) if self.property.kind == "between" else ()
-        kind = shared & self._shared, still, moving
-        if kind not in self._done:
+        still = tuple(map(self._cached_states, nodes, [closure.states for closure in region]))
+        moving = (
+            tuple(map(self._cached_steps, nodes, region)) if self.property.kind == "between" else ()
+        )
+        key = shared & self._shared_read, still, moving
+        if key not in self._passed_regions:
+            # In a step, one node moves and all others stand still.
             steps = [(*still[:i], each, *still[i + 1 :]) for i, each in enumerate(moving) if each]
-            if any(self._check_combinations(shared, looks) for looks in (still, *steps)):
+            if any(self._check_combinations(shared, classes) for classes in (still, *steps)):
                 return True
-            self._done.add(kind)
+            self._passed_regions.add(key)
         return False
 
     def _project_states(self, node: Automaton, states: States) -> Representatives:
@@ -112,51 +132,55 @@ class RegionChecker:
 
     def _project_steps(self, node: Automaton, closure: Closure) -> Representatives:
         """Return the node's steps that the property can observe."""
-        example = self._examples[node.i]
-        steps = [step for step in node.steps(closure) if example(step[0]) != example(step[1])]
+        represent = self._representative_of[node.i]
+        steps = [(old, new) for old, new in node.steps(closure) if represent(old) != represent(new)]
         return self._project(node.i, steps)
 
     def _project(self, i: int, steps: Iterable[tuple[int, int]]) -> Representatives:
-        example = self._examples[i]
+        """Return one representative for each class of node `i`'s steps, with its least faults."""
+        represent = self._representative_of[i]
         alike = defaultdict[tuple[int, int], list[int]](list)
         for before, after in steps:
-            alike[example(before), example(after)].append(after)
-        looks = frozenset(
+            alike[represent(before), represent(after)].append(after)
+        classes = frozenset(
             Representative(*step, self._budgets.min_spending(ends)) for step, ends in alike.items()
         )
-        return self._interned.setdefault(looks, looks)
+        return self._interned.setdefault(classes, classes)
 
     def _representative(self, i: int, state: int) -> int:
+        """Return the first state of node `i` that the property can't tell from this one."""
         space = self._space
         reads = self._reads
-        facts = space.ghost[i].values[space.ghosts[i].of(state)]
-        seen = i, reads.project(space.body(i, state)), reads.facts(facts)
-        own = state & (space.bodies[i].mask | space.ghosts[i].mask)
+        seen = i, reads.project(space.body(i, state)), reads.facts(space.facts(i, state))
+        own = state & (space.body_fields[i].mask | space.fact_fields[i].mask)
         return self._first_alike.setdefault(self._classes.number(seen), own)
 
-    def _check_combinations(self, shared: int, looks: Sequence[Representatives]) -> bool:
-        for before, after in self._combinations(looks):
-            kind = shared & self._shared, before, after
-            if kind not in self._passed:
+    def _check_combinations(self, shared: int, classes: Sequence[Representatives]) -> bool:
+        for before, after in self._combinations(classes):
+            key = shared & self._shared_read, before, after
+            if key not in self._passed_combinations:
                 if self._is_witness(shared | before, shared | after):
                     return True
-                self._passed.add(kind)
+                self._passed_combinations.add(key)
                 self._effort.spend(CALL_COST)
         return False
 
-    def _combinations(self, looks: Sequence[Representatives]) -> Iterator[tuple[int, int]]:
+    def _combinations(self, classes: Sequence[Representatives]) -> Iterator[tuple[int, int]]:
         """Yield each combination of one class per node that fits within the fault budgets."""
+        # Depth first: the next node, the worlds assembled so far, and the faults spent in them.
         todo = [(0, 0, 0, self._budgets.nothing)]
         while todo:
             i, before, after, spent = todo.pop()
-            if i == len(looks):
+            if i == len(classes):
                 self._effort.spend(STATE_COST)
                 yield before, after
                 continue
-            for look in looks[i]:
-                both = self._budgets.together(spent, look.spent)
+            for representative in classes[i]:
+                both = self._budgets.together(spent, representative.spent)
                 if both is not None:
-                    todo.append((i + 1, before | look.before, after | look.after, both))
+                    todo.append(
+                        (i + 1, before | representative.before, after | representative.after, both)
+                    )
 
     def _is_witness(self, before: int, after: int) -> bool:
         """Return whether the world `before`, or the step to `after`, violates the property or
@@ -169,8 +193,8 @@ class RegionChecker:
         verdict, read = self._reads.evaluate(p, space, *worlds)
         if p.kind == "between" and read & space.now.mask:
             raise UnsupportedModel(f"{p.name} compares clocks before and after a step")
-        shared = self._shared | read & (space.history | space.now.mask)
-        if (shared, fields) != (self._shared, self._reads.fields):
-            self._shared = shared
+        shared = self._shared_read | (read & (space.history | space.now.mask))
+        if (shared, fields) != (self._shared_read, self._reads.fields):
+            self._shared_read = shared
             raise ReadSetGrew
         return bool(verdict) == (p.kind == "eventually")

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-# Costs, in transitions of the breadth-first search.
-CALL_COST = 200
-REGION_COST = 50
-STATE_COST = 4
+# Rough costs, in transitions of the breadth-first search. They only divide the time between the
+# search and the proof, and never decide whether a proof is valid.
+CALL_COST = 200  # running a handler or a property
+REGION_COST = 50  # checking a region whose verdicts are cached
+STATE_COST = 4  # visiting one state of a node
 
 POLL_WORK = 50_000
 """The units of work between two checks of whether the prover must pause."""

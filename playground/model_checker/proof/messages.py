@@ -23,7 +23,9 @@ class Messages:
         self.near = dict(self.to)
         self.forged = 0
         self._cuts = start.cuts
-        self._deaf = {pid for pid, n in start.nodes.items() if not (n.handlers or n.layers)}
+        self._without_handlers = {
+            pid for pid, n in start.nodes.items() if not (n.handlers or n.layers)
+        }
         self._envelopes = list[Envelope]()
         self._bits = dict[tuple[Envelope, bool], int]()
         self._forgeries = tuple(forgeries)
@@ -33,13 +35,13 @@ class Messages:
         """Return the envelopes' bits, ignoring undeliverable ones and the time of sending."""
         found = 0
         for e in envelopes:
-            if e.dst not in self._deaf and (e.src, e.dst) not in self._cuts:
+            if e.dst not in self._without_handlers and (e.src, e.dst) not in self._cuts:
                 found |= self._bit(e if e.at is None else replace(e, at=None), forged)
         return found
 
     def iter_envelopes(self, bits: int) -> Iterator[tuple[int, Envelope]]:
         while bits:
-            bit = bits & -bits
+            bit = bits & -bits  # the lowest one
             bits ^= bit
             yield bit, self._envelopes[bit.bit_length() - 1]
 

@@ -1,4 +1,12 @@
-"""The safety prover, which runs in time slices that alternate with the breadth-first search."""
+"""The safety prover, which runs in time slices that alternate with the breadth-first search.
+
+Neither is known to win: only the search finds counterexamples, and only the proof finishes on a
+large correct protocol, but it may never end. So the prover's allowance grows with the work that the
+search has done, at first faster (WORK_RATIO) and then at the same rate (MAX_LEAD). Work is counted,
+not timed, so the result is the same on every machine.
+
+The proof has a `Space` of its own. It reads the search's only to learn the bounds and the work.
+"""
 
 from __future__ import annotations
 
@@ -27,6 +35,11 @@ WORK_RATIO = 10
 
 MAX_LEAD = 12_000_000
 """The most work that the prover may do beyond the search's, since a proof may never terminate."""
+
+MIN_GROWTH = 1.25
+"""The factor by which the allowance must exceed the work done before another slice begins. A slice
+first repeats the work that was interrupted, so a short one would achieve nothing.
+"""
 
 PROOF_WIDTHS = Widths(body=32, ghost=32, copies=16, history=32, time=32)
 """Field widths so large that memory runs out before they overflow."""
@@ -62,10 +75,11 @@ class Prover:
         Slices get longer, because each one first repeats the work that was interrupted in the last.
         """
         effort = self._effort
-        work = transitions + 2 * CALL_COST * searched.behaviour.calls
+        handler_runs = 2 * searched.behaviour.calls  # the search runs each twice, as a check
+        work = transitions + CALL_COST * handler_runs
         allowed = min(HEAD_START + WORK_RATIO * work, MAX_LEAD + work)
         allowed = min(allowed, self._most_work or allowed)
-        if self.obstacle or allowed < 1.25 * effort.done:
+        if self.obstacle or allowed < MIN_GROWTH * effort.done:
             return
         effort.allowed = allowed
         effort.must_stop = must_stop
@@ -108,8 +122,10 @@ class Prover:
 
     def _begin(self, searched: Space) -> Regions:
         _require_supported(searched)
+        # Regions cover losses and duplicates anyway, and add the forgeries themselves.
         faults = replace(searched.faults, drops=0, duplicates=0, forgeable=())
-        if faults.forgeries and (searched.faults.duplicates or searched.copies or searched.at_once):
+        has_duplicates = searched.faults.duplicates or searched.copies or searched.copies_on_demand
+        if faults.forgeries and has_duplicates:
             faults = replace(faults, forgeries=None)  # one forgery may arrive several times
         behaviour = Behaviour(searched.start, trusting=True)
         space = Space(behaviour, faults, widths=PROOF_WIDTHS, pairs=searched.pairs)
@@ -126,17 +142,17 @@ def _require_supported(space: Space) -> None:
     faults = space.faults
     start = space.start
     failures = total_crashes(faults.crashes) or faults.drops or start.down or start.crash_points
-    ordered = not all(isinstance(action, Ask) for action in faults.extra)
+    has_scripted_faults = not all(isinstance(action, Ask) for action in faults.extra)
     obstacles = {
         "FIFO links": space.fifo,
-        "links with a capacity, or properties of messages in flight": space.counted,
+        "links with a capacity, or properties of messages in flight": space.counts_messages,
         "shared memory": start.rules.memory,
-        "bounded delays": space.timed and space.missed,
+        "bounded delays": space.timed and space.awaits_messages,
         "more crashes than a group may have at once": space.outages,
         "the reports of a failure detector": faults.reports != 0,
         "fixed time steps": faults.grain,
-        "crashes or losses in rounds": space.rounds and (failures or ordered),
+        "crashes or losses in rounds": space.rounds and (failures or has_scripted_faults),
     }
-    for what, there in obstacles.items():
-        if there:
-            raise UnsupportedModel(f"proofs do not cover {what}")
+    for obstacle, is_present in obstacles.items():
+        if is_present:
+            raise UnsupportedModel(f"proofs do not cover {obstacle}")

@@ -25,6 +25,9 @@ VERDICT_BYTES = 200
 class Regions(ABC):
     """A search of all reachable regions.
 
+    count     the number of regions found
+    steps     the number of transitions between them
+    nodes     the transition graph of each node
     checkers  those of all safety properties, and of the goals that no region has reached yet
     """
 
@@ -37,7 +40,8 @@ class Regions(ABC):
     ) -> None:
         self.space = space
         self.effort = effort
-        self.count = self.steps = 0
+        self.count = 0
+        self.steps = 0
         self.messages = Messages(space.start, forgeries)
         self.budgets = Budgets(space)
         self.nodes = [Automaton(space, i, self.messages, effort) for i in range(len(space.pids))]
@@ -63,6 +67,7 @@ class Regions(ABC):
         return REGION_BYTES * self.count + states + verdicts + self.space.behaviour.bytes
 
     def check_region(self, shared: int, region: Sequence[Closure]) -> None:
+        """Give up if a property may be violated here, and drop the goals that may hold."""
         self.effort.spend(REGION_COST)
         for checker in [each for each in self.checkers if each.has_witness(shared, region)]:
             if checker.property.kind != "eventually":

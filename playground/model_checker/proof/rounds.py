@@ -1,4 +1,12 @@
-"""Safety proofs for round-based models, with one region per possible start of a round."""
+"""Safety proofs for round-based models, with one region per possible start of a round.
+
+The regions are searched breadth first. In each, every node explores alone the orders in which its
+messages may arrive, and then takes the tick. The node's *exits* are the different things that it
+may send and output at that tick, and each combination of one exit per node starts a further region.
+
+This is sound only while nodes cannot influence each other within a round. So the proof is given up
+as soon as one sends, signs or outputs between two ticks.
+"""
 
 from __future__ import annotations
 
@@ -49,19 +57,20 @@ class RoundRegions(Regions):
             self._queue.popleft()  # only now, as the slice may have expired
 
     def _close_region(self, sent: int, sets: Sequence[States]) -> list[Closure]:
-        heard = sent | self.messages.forgeable_bits(
+        receivable = sent | self.messages.forgeable_bits(
             tuple(map(Automaton.signatures, self.nodes, sets))
         )
         shares = self.budgets.shares(tuple(map(self.budgets.min_spending, sets)))
         return [
-            self._closure(node, states, heard & self.messages.to[node.pid], share)
+            self._closure(node, states, receivable & self.messages.to[node.pid], share)
             for node, states, share in zip(self.nodes, sets, shares, strict=True)
         ]
 
     def _next_round(self, history: int, exits: Sequence[Exit]) -> Round:
         sent = 0
         for each in exits:
-            sent, history = sent | each.sent, self.space.with_events(history, each.traced)
+            sent |= each.sent
+            history = self.space.with_events(history, each.traced)
         return sent, history, tuple(each.states for each in exits)
 
     def _add(self, begun: Round) -> None:
@@ -78,9 +87,8 @@ class RoundRegions(Regions):
         states = node.intern(state for state, _ in seen)
         if not node.signatures(states) <= node.signatures(first):
             raise UnsupportedModel("nodes sign in the middle of a round")
-        exits, ticks = self._end_round(
-            node, sorted(state for state, missing in seen if not missing)
-        )
+        ready = sorted(state for state, missing in seen if not missing)
+        exits, ticks = self._end_round(node, ready)
         closure = Closure(states, inbox, exits, node.signatures(states))
         self._ticks[closure] = ticks
         return closure
@@ -90,30 +98,31 @@ class RoundRegions(Regions):
     ) -> set[tuple[int, int]]:
         """Return each state of a node in the round, with the messages still undelivered."""
         within = self.budgets.within
-        left = self.budgets.mask
+        budgets = self.budgets.mask
         due = inbox & ~self.messages.forged
-        todo = [(state, due) for state in sorted(first) if within(state & left, share)]
+        todo = [(state, due) for state in sorted(first) if within(state & budgets, share)]
         seen = set(todo)
         for state, missing in todo:
             self.effort.spend(STATE_COST)
             for needs, after, sent, traced in node.edges(state, inbox):
-                if needs & ~inbox or not within(after & left, share):
+                if needs & ~inbox or not within(after & budgets, share):
                     continue
                 if sent or traced:
                     raise UnsupportedModel("nodes send or output in the middle of a round")
-                if (then := (after, missing & ~needs)) not in seen:
-                    seen.add(then)
-                    todo.append(then)
+                successor = after, missing & ~needs
+                if successor not in seen:
+                    seen.add(successor)
+                    todo.append(successor)
         return seen
 
     def _end_round(self, node: Automaton, ready: Iterable[int]) -> tuple[list[Exit], Steps]:
-        exits = defaultdict[tuple[int, Traces], set[int]](set)
+        """Take the tick in each of these states, and return the exits and the steps."""
+        targets = defaultdict[tuple[int, Traces], set[int]](set)
         steps = set[tuple[int, int]]()
         for state in ready:
             if not self.space.body(node.i, state).options:
                 self.effort.spend(CALL_COST)
                 move = self.space.tick_move(node.i, state)
-                exits[self.messages.bits(move.sent), move.traced].add(state + move.delta)
+                targets[self.messages.bits(move.sent), move.traced].add(state + move.delta)
                 steps.add((state, state + move.delta))
-        ways = [Exit(*noticed, node.intern(after)) for noticed, after in exits.items()]
-        return ways, frozenset(steps)
+        return node.list_exits(targets), frozenset(steps)

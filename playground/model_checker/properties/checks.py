@@ -1,4 +1,13 @@
-"""Checks properties on packed worlds, once for each value of their read sets."""
+"""Checks properties on packed worlds, once for each value of their read sets.
+
+Evaluating a property costs far more than finding a world, so most worlds must be skipped. There are
+two filters. A world is skipped if it equals a checked one in all the *bits* that properties have
+read. The rest go to each property's `VerdictCache`, which compares only the *fields* read.
+
+The invariant is that the set of checked worlds was built with the current mask: it is emptied
+whenever a property reads a further bit. A `between` property is checked on steps in the same way,
+and only on those that change a bit that it reads.
+"""
 
 from __future__ import annotations
 
@@ -6,7 +15,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from playground.model_checker.errors import AsymmetricProperty
-from playground.model_checker.packed.networks import Move, StepCache, Steps, Table
+from playground.model_checker.packed.networks import ALL_BITS, Move, StepCache, Steps, Table
 from playground.model_checker.packed.space import Space
 from playground.model_checker.properties.read_sets import VerdictCache
 from playground.protocol import Property, Verdict
@@ -98,7 +107,7 @@ class Checks:
             return self._check_each(group, worlds)
         read = group.read
         done = group.done
-        new = dict[int, int]()
+        new = dict[int, int]()  # for each unchecked value of those bits, its first world's index
         for at, world in enumerate(worlds):
             if (key := world & read) not in done:
                 new.setdefault(key, at)
@@ -108,15 +117,16 @@ class Checks:
         distinct = list(new)
         columns = dict[int, list[int]]()
         members = [(p, self._verdicts[id(p)]) for p in group.members]
-        todo = [
-            (at, k) for k, (_, v) in enumerate(members) for at in v.find_unknown(distinct, columns)
-        ]
-        for at, k in sorted(todo):
+        todo: list[tuple[int, int]] = []
+        for k, (_, verdicts) in enumerate(members):
+            todo += [(at, k) for at in verdicts.find_unknown(distinct, columns)]
+        for at, k in sorted(todo):  # in the order of the worlds, to find the first violation
             p, verdicts = members[k]
             version = verdicts.version
             verdict = self._evaluate(group, p, worlds[places[at]])
-            if verdicts.version != version or bool(verdict) == (p.kind == "eventually"):
-                # A violation, a goal reached, or a larger read set, which splits the classes.
+            is_violated_or_reached = bool(verdict) == (p.kind == "eventually")
+            has_read_more = verdicts.version != version  # which splits the classes
+            if is_violated_or_reached or has_read_more:
                 return self._check_each(group, worlds[places[at] :])
         done.update(new)
         return None
@@ -155,21 +165,24 @@ class Checks:
         read = self._between.read
         table = []
         for i, changes in enumerate(self._changes):
-            if read & (space.bodies[i].mask | space.ghosts[i].mask):
+            if read & (space.body_fields[i].mask | space.fact_fields[i].mask):
                 table.append((space.mask(i), changes))
         if space.rounds or read & space.now.mask:
-            relevant = StepCache(lambda w: self._relevant_steps(w, space.common_moves(w)), False)
-            table.append((-1, relevant))
+            relevant = StepCache(
+                lambda w: self._relevant_steps(w, space.common_moves(w)), remember=False
+            )
+            table.append((ALL_BITS, relevant))
         return read, table
 
     def _changes_of(self, i: int) -> Callable[[int], Steps]:
         return lambda bits: self._relevant_steps(bits, self.space.local_moves(i, bits))
 
     def _relevant_steps(self, bits: int, moves: Iterable[Move]) -> Steps:
+        """Return (delta, move) for each different change that a move makes to the bits read."""
         read = self._between.read
         found: dict[int, Move] = {}
         for move in moves:
-            delta = (bits + move.delta & read) - (bits & read)
+            delta = ((bits + move.delta) & read) - (bits & read)
             if delta:
                 found.setdefault(delta, move)
         return tuple(found.items())
@@ -217,4 +230,4 @@ def _observed_values(space: Space, observation: Observation[F]) -> Iterator[Coll
     k = space.behaviour.observation_index(observation)
     if isinstance(observation, Trace):
         return (traced[k] for traced in space.histories)
-    return (facts[k] for ghost in space.ghost for facts in ghost.values)
+    return (facts[k] for table in space.fact_tables for facts in table.values)

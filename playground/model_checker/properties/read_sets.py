@@ -1,4 +1,12 @@
-"""Read sets: the observations and node fields that a property depends on."""
+"""Read sets: the observations and node fields that a property depends on.
+
+A property that reads only `decided` gives the same verdict on all worlds whose nodes agree on that
+field, whatever their ballots and logs. The *projection* of a node is its values of the fields read.
+Equal projections get the same number, and a verdict is cached under these numbers, one per node.
+
+A read set starts empty, and grows as evaluations read further fields. That is safe because a
+deterministic property reads the same things again in a world that agrees on all that it has read.
+"""
 
 from __future__ import annotations
 
@@ -8,7 +16,8 @@ from itertools import filterfalse, repeat
 from operator import and_, or_
 from typing import Any
 
-from playground.model_checker.packed.behaviour import Behaviour, Body
+from playground.model_checker.packed.behaviour import Behaviour
+from playground.model_checker.packed.body import Body
 from playground.model_checker.packed.fields import Facts
 from playground.model_checker.packed.identity import Numbering
 from playground.model_checker.packed.networks import Memo
@@ -109,20 +118,25 @@ class VerdictCache:
         for mask, _ in self._parts:
             if mask not in columns:
                 columns[mask] = [*map(and_, repeat(mask), reversed(worlds))]
-        looks = [[*map(ids.__getitem__, columns[mask])] for mask, ids in self._parts]
-        if all(map(self._known.__contains__, zip(*looks, strict=True))):
+        # A column of projection numbers for each part, so that `zip` gives each world's key.
+        numbers = [[*map(ids.__getitem__, columns[mask])] for mask, ids in self._parts]
+        if all(map(self._known.__contains__, zip(*numbers, strict=True))):
             return []
-        first = dict(zip(zip(*looks, strict=True), reversed(range(len(worlds))), strict=True))
+        # The order is reversed, so the index that a key keeps is that of its first world.
+        first = dict(zip(zip(*numbers, strict=True), reversed(range(len(worlds))), strict=True))
         return [first[key] for key in filterfalse(self._known.__contains__, first)]
 
     def _reset_cache(self) -> None:
+        """Forget all verdicts, and split the bits read into the parts of a key: one for each node,
+        which is projected, and the rest, which is taken as it is.
+        """
         space = self._space
         rest = self.read
         self._known = dict[tuple[int, ...], Verdict]()
-        self._looks = Numbering()
+        self._projections = Numbering()
         self._parts = list[tuple[int, Memo]]()
-        for i, (body, ghost) in enumerate(zip(space.bodies, space.ghosts, strict=True)):
-            if mask := self.read & (body.mask | ghost.mask):
+        for i, (body, facts) in enumerate(zip(space.body_fields, space.fact_fields, strict=True)):
+            if mask := self.read & (body.mask | facts.mask):
                 self._parts.append((mask, Memo(partial(self._project, i))))
                 rest &= ~mask
         if rest or not self._parts:
@@ -131,8 +145,8 @@ class VerdictCache:
     def _project(self, i: int, bits: int) -> int:
         space = self._space
         reads = self._reads
-        facts = space.ghost[i].values[space.ghosts[i].of(bits)]
-        return self._looks.number((reads.project(space.body(i, bits)), reads.facts(facts)))
+        facts = space.facts(i, bits)
+        return self._projections.number((reads.project(space.body(i, bits)), reads.facts(facts)))
 
     def _key(self, worlds: tuple[int, ...]) -> tuple[int, ...]:
         return tuple([ids[world & mask] for world in worlds for mask, ids in self._parts])

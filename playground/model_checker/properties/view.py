@@ -1,4 +1,9 @@
-"""Presents a packed world to a property, and records what the property reads."""
+"""Presents a packed world to a property, and records what the property reads.
+
+A property is ordinary Python, so its reads are observed as it runs. `View` notes which bits of the
+world it is given. To learn which fields of a node it uses, the role's `__getattribute__` is patched
+for the duration of one evaluation. The patch affects all threads, so a lock guards it.
+"""
 
 from __future__ import annotations
 
@@ -107,7 +112,7 @@ class View(SystemView):
         _READ_LOG.fields.add(CLOCK_FIELD)
         space = self._space
         i = space.pids.index(pid)
-        self.read |= space.now.mask | space.bodies[i].mask
+        self.read |= space.now.mask | space.body_fields[i].mask
         return space.body(i, self._world).local_time(space.time(self._world))
 
     def recorded(self, observation: Observation[Any]) -> Any:
@@ -117,13 +122,14 @@ class View(SystemView):
         if isinstance(observation, Trace):
             self.read |= space.history
             return space.history_of(self._world)[k]
-        self.read |= space.all_ghosts
+        self.read |= space.all_facts
         parts = []
-        rest = self._world & space.all_ghosts
+        rest = self._world & space.all_facts
         while rest:  # in a large cluster, most nodes have no facts
-            i = bisect_left(space.ghosts, rest.bit_length(), key=lambda field: field.at) - 1
-            parts.append(space.ghost[i].values[rest >> space.ghosts[i].at][k])
-            rest &= ~space.ghosts[i].mask
+            # Find the node whose field has the highest bit that is set.
+            i = bisect_left(space.fact_fields, rest.bit_length(), key=lambda field: field.at) - 1
+            parts.append(space.fact_tables[i].values[rest >> space.fact_fields[i].at][k])
+            rest &= ~space.fact_fields[i].mask
         return frozenset().union(*parts)
 
     def envelopes(self, messages: InFlight[Any]) -> Iterable[Envelope]:
@@ -139,7 +145,7 @@ class View(SystemView):
         _READ_LOG.fields.add((role, ANY_FIELD))
         with _READ_LOG.record_in(set()):  # these reads are ours, not the property's
             for i in space.members(role):
-                field = space.bodies[i]
+                field = space.body_fields[i]
                 self.read |= field.mask
                 body = field.of(self._world)
                 found += space.behaviour.parts(i, body, role)

@@ -1,10 +1,17 @@
 """Canonical forms for symmetry reduction: worlds that are equal up to renaming count as one.
 
+If acceptors a1 and a2 are interchangeable, the world in which only a1 has promised has the same
+future as that in which only a2 has, apart from the names. So each new world is renamed to a
+*canonical* one before it is stored. An *order* is a permutation of the group: the k-th node in it
+gets the group's k-th name.
+
 The interchangeable nodes are sorted by a signature without names: their state, and the messages
 from and to them. Ties keep their order, so some equivalent worlds stay distinct; that costs a
-little time but misses no violation. That the protocol really is symmetric is sampled here and
-verified in `detection.py`, and properties are also checked on renamed worlds. Every counterexample
-is replayed with the real names.
+little time but misses no violation.
+
+The reduction is sound if renaming commutes with every step, and no property can tell the nodes
+apart. The first is sampled here and verified in `detection.py`. For the second, properties are also
+checked on renamed worlds. Every counterexample is replayed with the real names.
 """
 
 from __future__ import annotations
@@ -72,7 +79,7 @@ def clients(space: Space) -> set[Pid]:
 class Symmetry:
     """A space modulo permutations of nodes that the user has declared interchangeable."""
 
-    trials = MAX_TRIALS
+    trials = MAX_TRIALS  # how many more worlds to test the symmetry in
 
     def __init__(self, space: Space, pids: Sequence[Pid]) -> None:
         if why := why_inapplicable(space):
@@ -86,29 +93,37 @@ class Symmetry:
         assert isinstance(network, PackedBag)
         self._network = network
         self._group = tuple(pids)
-        self._looks = [Memo(partial(self._signature_index, pid)) for pid in pids]
-        self._numbers: dict[str, int] = {}
-        self._moved: dict[tuple[Pid, ...], list[Memo]] = {}
-        self._fresh = -1
         self._places = range(len(pids))
-        self._concerning: list[tuple[int, Memo]] = []
-        self._own: list[int] = []
-        self._rest = 0
+        self._signature_caches = [Memo(partial(self._signature_index, pid)) for pid in pids]
+        self._signature_numbers: dict[str, int] = {}
+        self._renamed_parts: dict[
+            tuple[Pid, ...], list[Memo]
+        ] = {}  # for each order, one per `_part_masks`
+
+        # Masks, which `_refresh` computes again whenever the network has a new kind of message.
+        self._known_kinds = -1
+        self._member_signatures: list[
+            tuple[int, Memo]
+        ] = []  # each member's bits, and its signatures
+        self._part_masks: list[int] = []  # the parts that are renamed: each node, then the history
+        self._unrenamed_mask = 0
+
+        # What the symmetry has been tested on.
         self._tried = set[tuple[int, int, tuple[Action, ...]]]()
         self._situations = set[tuple[int, int]]()
-        self._others = self._other_orders()
+        self._tested_orders = self._other_orders()
         self._samples = 0
         self._check_commutation(space.first)
 
     def canonical(self, world: int) -> int:
-        if self._fresh != self._network.kinds:
+        if self._known_kinds != self._network.kinds:
             self._refresh()
         order = self._canonical_order(world)
         return world if order is None else self._rename(world, order)
 
     def images(self, world: int) -> list[int]:
         """Return the world under the other permutations that are tested."""
-        return [self._rename_sample(world, order) for order in self._others]
+        return [self._rename_sample(world, order) for order in self._tested_orders]
 
     def verify(self) -> Iterator[None]:
         """Verify the symmetry on new transitions, yielding wherever the search may stop.
@@ -132,17 +147,17 @@ class Symmetry:
         """Recompute each node's bit masks after new messages have appeared."""
         space = self.space
         network = self._network
-        self._fresh = network.kinds
-        own = [b.mask | g.mask for b, g in zip(space.bodies, space.ghosts, strict=True)]
-        self._own = [mask | inbox for mask, inbox in zip(own, network.inbox, strict=True)]
-        self._concerning = [
-            (self._own[space.pids.index(pid)] | network.sent_by(pid), looks)
-            for pid, looks in zip(self._group, self._looks, strict=True)
+        self._known_kinds = network.kinds
+        own = [b.mask | g.mask for b, g in zip(space.body_fields, space.fact_fields, strict=True)]
+        self._part_masks = [mask | inbox for mask, inbox in zip(own, network.inbox, strict=True)]
+        self._member_signatures = [
+            (self._part_masks[space.pids.index(pid)] | network.sent_by(pid), signatures)
+            for pid, signatures in zip(self._group, self._signature_caches, strict=True)
         ]
-        self._own.append(space.history)
-        self._rest = ~0
-        for mask in self._own:
-            self._rest &= ~mask
+        self._part_masks.append(space.history)
+        self._unrenamed_mask = ~0
+        for mask in self._part_masks:
+            self._unrenamed_mask &= ~mask
 
     def advance(self, worlds: Iterable[int], table: Table, seen: ParentMap, new: list[int]) -> int:
         """Expand these worlds like `PackedBag.advance`, and canonicalise their successors."""
@@ -152,13 +167,13 @@ class Symmetry:
         count = 0
         for world in worlds:
             if self._samples > MAX_SAMPLES and len(self._group) > MAX_SMALL_GROUP:
-                self.trials = 0
-                self._others = []
-            for mask, situations in table:
-                if self.trials and world & mask not in situations and self._is_novel(world):
+                self.trials = 0  # a large group has many swaps, so it is trusted from here on
+                self._tested_orders = []
+            for mask, cache in table:
+                if self.trials and world & mask not in cache and self._is_novel(world):
                     self.trials -= 1
                     self._check_commutation(world)
-                steps = situations[world & mask]
+                steps = cache[world & mask]
                 count += len(steps)
                 for step in steps:
                     after = network.after(world, step)
@@ -178,7 +193,7 @@ class Symmetry:
         """
         space = self.space
         before = len(self._tried)
-        for i, body in enumerate(space.bodies):
+        for i, body in enumerate(space.body_fields):
             bits = world & space.mask(i)
             if (i, bits) not in self._situations:
                 self._situations.add((i, bits))
@@ -198,14 +213,15 @@ class Symmetry:
             others = [move for move in self.space.moves(other) if _is_testable(move)]
             reached = {after(other, move) for move in others}
             expected = {self._rename_sample(after(world, move), order) for move in moves}
-            if expected != reached or (world == self.space.first != other):
+            changes_start = world == self.space.first and other != world
+            if expected != reached or changes_start:
                 role = type(self.space.start.nodes[a]).__name__
                 message = f"{a} and {b} can't be interchanged, though each is a {role}"
                 raise AsymmetricNodes(f"{message}: they behave differently when swapped", (a, b))
 
     def _rename_sample(self, world: int, order: tuple[Pid, ...]) -> int:
         self._samples += 1
-        if self._fresh != self._network.kinds:
+        if self._known_kinds != self._network.kinds:
             self._refresh()
         return self._rename(world, order)
 
@@ -215,15 +231,17 @@ class Symmetry:
         while (before := seen[worlds[-1]]) is not None:
             worlds.append(before)
         worlds.reverse()
-        true: Names = self._invert(self._canonical_order(self.space.first))
+        real_names: Names = self._invert(self._canonical_order(self.space.first))
         actions: list[Action] = []
         for before, after in pairwise(worlds):
             move, reached = self._find_move(before, after)
-            actions += (rename_action(action, true) for action in move.actions)
-            back = self._invert(self._canonical_order(reached))
-            true = {pid: true.get(back.get(pid, pid), back.get(pid, pid)) for pid in self._group}
+            actions += (rename_action(action, real_names) for action in move.actions)
+            # `after` is `reached` renamed, so undo that renaming first, and then the earlier ones.
+            undo = self._invert(self._canonical_order(reached))
+            previous_names = {pid: undo.get(pid, pid) for pid in self._group}
+            real_names = {pid: real_names.get(old, old) for pid, old in previous_names.items()}
         if last is not None:
-            actions += (rename_action(action, true) for action in last.actions)
+            actions += (rename_action(action, real_names) for action in last.actions)
         return tuple(actions)
 
     def _find_move(self, before: int, after: int) -> tuple[Move, int]:
@@ -235,21 +253,24 @@ class Symmetry:
 
     def _canonical_order(self, world: int) -> tuple[Pid, ...] | None:
         """Return the members in canonical order, or None if they already are."""
-        looks = [look[world & mask] for mask, look in self._concerning]
-        if looks == sorted(looks):
+        signatures = [cache[world & mask] for mask, cache in self._member_signatures]
+        if signatures == sorted(signatures):
             return None
-        return tuple([self._group[k] for k in sorted(self._places, key=looks.__getitem__)])
+        return tuple([self._group[k] for k in sorted(self._places, key=signatures.__getitem__)])
 
     def _signature_index(self, pid: Pid, bits: int) -> int:
-        return self._numbers.setdefault(self._signature(pid, bits), len(self._numbers))
+        return self._signature_numbers.setdefault(
+            self._signature(pid, bits), len(self._signature_numbers)
+        )
 
     def _signature(self, pid: Pid, bits: int) -> str:
         """Return a node's signature: its state, facts and messages without the members' names."""
         space = self.space
         i = self.space.pids.index(pid)
+        # The NUL keeps these placeholders apart from any text of the protocol.
         names = dict.fromkeys(self._group, "\x00other") | {pid: "\x00this"}
         body = space.body(i, bits)
-        seen = space.ghost[i].values[space.ghosts[i].of(bits)]
+        seen = space.facts(i, bits)
         envelopes = ((e.src, e.dst, e.message) for e in self._network.contents(bits))
         messages = sorted(text(rename_value(each, names)) for each in envelopes)
         fields = tuple(value for _, value, _ in variables(body.role, hidden=True))
@@ -261,15 +282,15 @@ class Symmetry:
 
     def _rename(self, world: int, order: tuple[Pid, ...]) -> int:
         """Rename the members so that the k-th in `order` gets the k-th name."""
-        parts = self._moved.get(order)
+        parts = self._renamed_parts.get(order)
         if parts is None:
             names = dict(zip(order, self._group, strict=True))
-            parts = self._moved[order] = [
+            parts = self._renamed_parts[order] = [
                 *(Memo(partial(self._rename_node, i, names)) for i in range(len(self.space.pids))),
                 Memo(partial(self._rename_history, names)),
             ]
-        result = world & self._rest
-        for mask, part in zip(self._own, parts, strict=True):
+        result = world & self._unrenamed_mask
+        for mask, part in zip(self._part_masks, parts, strict=True):
             result += part[world & mask]
         return result
 
@@ -278,10 +299,10 @@ class Symmetry:
         space = self.space
         j = space.pids.index(names.get(space.pids[i], space.pids[i]))
         body = rename_body(space.body(i, bits), space.behaviour.bodies[j][0].role, names)
-        seen = space.ghost[i].values[space.ghosts[i].of(bits)]
+        seen = space.facts(i, bits)
         facts = tuple(frozenset(rename_value(f, names) for f in kind) for kind in seen)
-        part = space.body_id(space.behaviour.body_id(j, body)) << space.bodies[j].at
-        part += space.ghost[j].number(facts) << space.ghosts[j].at
+        part = space.body_id(space.behaviour.body_id(j, body)) << space.body_fields[j].at
+        part += space.fact_tables[j].number(facts) << space.fact_fields[j].at
         return self._network.put(
             part, [rename_envelope(e, names) for e in self._network.contents(bits)]
         )

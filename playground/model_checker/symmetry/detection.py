@@ -1,4 +1,10 @@
-"""Detects interchangeable nodes. They are not user-declared, so every transition is verified."""
+"""Detects interchangeable nodes. They are not user-declared, so every transition is verified.
+
+The group is only a guess, made from the nodes' roles and fault budgets. It is verified during the
+search: for every cached transition and each swap of two neighbours in the group, the renamed state
+must react to the renamed event with the renamed result. Such swaps generate all permutations. If
+one fails, the engine starts again and keeps that pair apart.
+"""
 
 from __future__ import annotations
 
@@ -78,10 +84,10 @@ class DetectedSymmetry(Symmetry):
 
     def verify(self) -> Iterator[None]:
         """Verify all new transitions. Raises AsymmetricNodes."""
-        while questions := self.space.behaviour.calls_since(self._verified):
-            for question in questions:
+        while calls := self.space.behaviour.calls_since(self._verified):
+            for call in calls:
                 for a, b in pairwise(self._group):
-                    if not self._commutes({a: b, b: a}, *question):
+                    if not self._commutes({a: b, b: a}, *call):
                         raise AsymmetricNodes(f"{a} and {b} can't be interchanged", (a, b))
                 self._verified += 1
                 if not self._verified % BATCH_SIZE:
@@ -93,6 +99,7 @@ class DetectedSymmetry(Symmetry):
     def _commutes(
         self, names: Names, i: int, body: int, action: Action, now: Instant | None
     ) -> bool:
+        """Return whether renaming before this transition gives the same as renaming after it."""
         behaviour = self.space.behaviour
         pids = self.space.pids
         j = pids.index(names.get(pids[i], pids[i]))
@@ -106,7 +113,7 @@ class DetectedSymmetry(Symmetry):
         sent = Counter(rename_envelope(e, names) for e in own.sent)
         # Messages that a crash cuts off count as sent and lost, unless a loss is observable.
         cut_short = behaviour.bodies[i][body].crash_point is not None
-        lossy = cut_short and not (self.space.missed or self.space.counted)
+        lossy = cut_short and not (self.space.awaits_messages or self.space.counts_messages)
         try:
             return any(
                 (r.body, r.facts, r.traced) == expected

@@ -25,7 +25,7 @@ from playground.core import (
     Tick,
 )
 from playground.model_checker.errors import unsupported_action
-from playground.model_checker.packed.behaviour import Body
+from playground.model_checker.packed.body import Body
 from playground.protocol import Pid, Role
 from playground.protocol.execution import with_fields
 from playground.values import Map, parts_of, replace

@@ -1,4 +1,9 @@
-"""The causal order of a trace, and a reordering that puts each effect next to its cause."""
+"""The causal order of a trace, and a reordering that puts each effect next to its cause.
+
+A breadth-first search interleaves unrelated exchanges, which is hard to follow. Any order that
+respects the happens-before relation gives each node the same events, so `reorder` sorts the trace
+topologically, and always continues with the action whose latest cause is the most recent.
+"""
 
 from __future__ import annotations
 
@@ -37,9 +42,9 @@ def find_causes(start: World, actions: Sequence[Action]) -> list[set[int]]:
     of its message. A global action depends on all earlier ones, and all later ones on it.
     """
     needs: list[set[int]] = []
-    last: dict[Pid, int] = {}
-    senders: dict[Envelope, deque[int]] = defaultdict(deque)
-    barrier: int | None = None
+    last: dict[Pid, int] = {}  # each node's latest action
+    senders: dict[Envelope, deque[int]] = defaultdict(deque)  # of the copies in flight
+    barrier: int | None = None  # the latest global action
     world = start
     for n, action in enumerate(actions):
         nodes = _affected_nodes(action, world)
@@ -49,15 +54,19 @@ def find_causes(start: World, actions: Sequence[Action]) -> list[set[int]]:
             barrier = n
         else:
             needs.append({last[pid] for pid in nodes if pid in last})
-            needs[n] |= set() if barrier is None else {barrier}
+            if barrier is not None:
+                needs[n].add(barrier)
             if consumed is not None and senders[consumed]:
                 needs[n].add(senders[consumed].popleft())
         for pid in world.rules.pids if nodes is None else nodes:
             last[pid] = n
-        before, world = world, perform(world, action).world
+        before = world
+        world = perform(world, action).world
         for envelope in set(world.network):
-            grown = world.network.count(envelope) - before.network.count(envelope)
-            senders[envelope].extend([n] * (grown + 1 if envelope == consumed else grown))
+            sent = world.network.count(envelope) - before.network.count(envelope)
+            if envelope == consumed:
+                sent += 1
+            senders[envelope].extend([n] * sent)
     return needs
 
 
@@ -75,11 +84,14 @@ def reorder(start: World, actions: Sequence[Action]) -> tuple[Action, ...]:
     place: dict[int, int] = {}
     order: list[int] = []
     waiting = set(range(len(actions)))
+
+    def rank(n: int) -> tuple[int, int]:
+        latest_cause = max((place[cause] for cause in needs[n]), default=-1)
+        return -latest_cause, n
+
     while waiting:
-        ready = [
-            n for n in waiting if needs[n] <= place.keys() and (n != final or len(waiting) == 1)
-        ]
-        best = min(ready, key=lambda n: (-max((place[c] for c in needs[n]), default=-1), n))
+        candidates = waiting if len(waiting) == 1 else waiting - {final}
+        best = min((n for n in candidates if needs[n] <= place.keys()), key=rank)
         place[best] = len(order)
         order.append(best)
         waiting.remove(best)

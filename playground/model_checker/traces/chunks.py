@@ -34,4 +34,5 @@ class Chunks:
             if size == 1 and not self._has_shrunk:
                 return
             left = len(self.items)
-            size = max(min(size, left) // 2, 1) if left > self._few else 1
+            halved = max(min(size, left) // 2, 1)
+            size = halved if left > self._few else 1

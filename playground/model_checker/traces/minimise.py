@@ -1,4 +1,11 @@
-"""Shrinks a failing trace: first its traitors, forgeries and other faults, then its steps."""
+"""Shrinks a failing trace: first its traitors, forgeries and other faults, then its steps.
+
+Shrinking is greedy. It edits the best trace so far, replays the candidate (`replay`), and keeps the
+result if it still fails and has a lower `simplify.Cost`. The edits are repeated until none helps.
+
+The invariant is that the best trace has been replayed and fails, so shrinking may be stopped at any
+time. It ends because the cost falls with every trace that is kept.
+"""
 
 from __future__ import annotations
 
@@ -121,7 +128,8 @@ def delta_debug(
     for removed in chunks:
         shorter = failing(tuple(a for i, a in enumerate(run) if i not in removed))
         if shorter is not None:
-            yield (run := shorter)
+            run = shorter
+            yield run
             chunks.keep(removable(run))
 
 
@@ -131,9 +139,8 @@ def shrink_trace(start: World, actions: Sequence[Action], broken: Property) -> I
     No trace violates an assumption that the original respects, or has more timeouts. Nothing is
     yielded if the original does not violate the property. Raises Stopped after MAX_CORE_STEPS.
     """
-    rules = _Rules(
-        broken, list_violated_assumptions(start, actions), sum(map(_is_timeout, actions))
-    )
+    timeouts = sum(1 for action in actions if _is_timeout(action))
+    rules = _Rules(broken, list_violated_assumptions(start, actions), timeouts)
     run = _replay_exactly(start, actions, rules)
     if run is not None:
         yield run
@@ -175,7 +182,7 @@ class _CoreAttempt:
         self.model = start.rules.model
         self._world = start
         self._rules = rules
-        self._timeouts = rules.timeouts
+        self._timeouts_left = rules.timeouts
         self._log: list[Action] = []
 
     def take(self, action: Action) -> bool:
@@ -183,7 +190,7 @@ class _CoreAttempt:
         rules = self._rules
         if isinstance(action, Deliver) and why_undeliverable(world, action.envelope) is not None:
             return False
-        if _is_timeout(action) and not self._timeouts:
+        if _is_timeout(action) and not self._timeouts_left:
             return False
         try:
             done = perform(world, action)
@@ -197,10 +204,12 @@ class _CoreAttempt:
         if any(b.assumption not in rules.allowed for b in find_breaches(world, action, done)):
             return False
         self._world = done.world
-        self._timeouts -= _is_timeout(action)
+        if _is_timeout(action):
+            self._timeouts_left -= 1
         self._log.append(action)
         broken = rules.broken
-        if not (broken(world, done.world) if broken.kind == "between" else broken(done.world)):
+        holds = broken(world, done.world) if broken.kind == "between" else broken(done.world)
+        if not holds:
             raise Ended(tuple(self._log))
         return True
 
@@ -226,9 +235,9 @@ def _is_timeout(action: Action) -> bool:
 
 def list_violated_assumptions(start: World, actions: Iterable[Action]) -> set[Assumption]:
     world = start
-    left = set[Assumption]()
+    violated = set[Assumption]()
     for action in actions:
         after = perform(world, action)
-        left |= {breach.assumption for breach in find_breaches(world, action, after)}
+        violated |= {breach.assumption for breach in find_breaches(world, action, after)}
         world = after.world
-    return left
+    return violated

@@ -13,13 +13,14 @@ from playground.core import (
     Drop,
     Duplicate,
     Elapse,
+    Envelope,
     FaultAction,
     Forge,
     Recover,
     SetClock,
     Tick,
 )
-from playground.model_checker.traces.replay import Actions, route_of
+from playground.model_checker.traces.replay import Actions
 from playground.protocol import Pid
 
 
@@ -37,17 +38,20 @@ class Cost(NamedTuple):
 
 
 def cost_of(actions: Sequence[Action]) -> Cost:
+    faults = [action for action in actions if isinstance(action, FaultAction)]
     return Cost(
-        sum(isinstance(a, Corrupt) for a in actions),
-        sum(isinstance(a, Forge) for a in actions),
-        sum(isinstance(a, FaultAction) for a in actions),
-        sum(
-            (isinstance(a, Corrupt) and a.strategy is not None)
-            or (isinstance(a, Crash) and a.after is not None)
-            for a in actions
-        ),
-        len(actions),
+        traitors=sum(1 for fault in faults if isinstance(fault, Corrupt)),
+        forgeries=sum(1 for fault in faults if isinstance(fault, Forge)),
+        faults=len(faults),
+        refinements=sum(1 for fault in faults if _is_refined(fault)),
+        steps=len(actions),
     )
+
+
+def _is_refined(fault: Action) -> bool:
+    if isinstance(fault, Corrupt):
+        return fault.strategy is not None
+    return isinstance(fault, Crash) and fault.after is not None
 
 
 def remove_fault_groups(actions: Actions) -> Iterator[Actions]:
@@ -79,13 +83,17 @@ def undo_single_faults(actions: Actions) -> Iterator[Actions]:
     for i, action in enumerate(actions):
         if isinstance(action, Drop):
             yield (*actions[:i], Deliver(action.envelope), *actions[i + 1 :])
-            route = route_of(action.envelope)
             for j, other in enumerate(actions):
-                if isinstance(other, Forge) and route_of(other.envelope)[:3] == route[:3]:
+                if isinstance(other, Forge) and _may_replace(other.envelope, action.envelope):
                     yield tuple(a for n, a in enumerate(actions) if n not in (i, j))
         elif isinstance(action, Duplicate) and Deliver(action.envelope) in actions[i:]:
             first = actions.index(Deliver(action.envelope), i)
             yield tuple(a for n, a in enumerate(actions) if n not in (i, first))
+
+
+def _may_replace(forged: Envelope, lost: Envelope) -> bool:
+    is_same_link = (forged.src, forged.dst) == (lost.src, lost.dst)
+    return is_same_link and type(forged.message) is type(lost.message)
 
 
 def make_crashes_plain(actions: Actions) -> Iterator[Actions]:
@@ -97,10 +105,13 @@ def make_crashes_plain(actions: Actions) -> Iterator[Actions]:
         plain = Crash(crash.pid)
         # An event without a handler is no step, so any of the node's next events may be the one.
         for j in range(i, len(rest)):
-            if _may_run(rest[j], crash.pid):
-                yield (*rest[: j + 1], plain, *rest[j + 1 :])
-                yield (*rest[:j], plain, *rest[j + (not isinstance(rest[j], Tick)) :])
-            if isinstance(later := rest[j], Recover) and later.pid == crash.pid:
+            event = rest[j]
+            if _may_run(event, crash.pid):
+                yield (*rest[:j], event, plain, *rest[j + 1 :])
+                # A crashed node misses its event, but the others still take a tick.
+                kept = (event,) if isinstance(event, Tick) else ()
+                yield (*rest[:j], plain, *kept, *rest[j + 1 :])
+            if isinstance(event, Recover) and event.pid == crash.pid:
                 break
 
 

@@ -13,7 +13,7 @@ from playground.model_checker.traces.causality import reorder
 
 
 def trace_back(
-    space: Space, way: Callable[[int], list[Move]], worlds: Iterable[int], raised: Raised
+    space: Space, path_to: Callable[[int], list[Move]], worlds: Iterable[int], raised: Raised
 ) -> None:
     """Find the world in which a handler raised, and store the trace to it in the exception."""
     for world in worlds:
@@ -21,7 +21,7 @@ def trace_back(
             for _ in space.moves(world):
                 pass
         except Raised as again:
-            *before, failing = actions_of(space, [*way(world), Move(again.moment, 0)])
+            *before, failing = actions_of(space, [*path_to(world), Move(again.moment, 0)])
             raised.actions = (*reorder(space.start, before), failing)
             return
 

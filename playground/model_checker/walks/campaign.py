@@ -168,7 +168,8 @@ class Campaign(Generic[R_co]):
         self._workers: Workers | None = None
         self.stopped: Reason | None = None
         self.seconds = 0.0
-        self.workers = self.busy = 1
+        self.workers = 1
+        self.busy = 1
 
     @property
     def tally(self) -> Tally:
@@ -183,7 +184,7 @@ class Campaign(Generic[R_co]):
             self._workers = None if workers is None or workers.is_local else workers
             self._run_here()
             self._workers = workers
-            while self._has_next() or any(n <= self._decisive for n in self._running):
+            while self._has_next() or self._is_awaiting_batch():
                 self.workers = workers.size if workers else 1
                 if self._has_next() and (workers is None or workers.is_local):
                     self._run_here()
@@ -217,6 +218,10 @@ class Campaign(Generic[R_co]):
 
     def _has_next(self) -> bool:
         return self._decisive == inf and self._next.allowance > 0
+
+    def _is_awaiting_batch(self) -> bool:
+        """Return whether another process runs a batch that still counts for the result."""
+        return any(number <= self._decisive for number in self._running)
 
     def _take_next(self) -> Batch:
         batch = self._next
@@ -264,15 +269,17 @@ class Campaign(Generic[R_co]):
             for report in workers.collect(self._decisive, is_late):
                 self._record(report)
             while not is_late and self._has_next() and workers.has_room():
-                workers.submit(batch := self._take_next())
+                batch = self._take_next()
+                workers.submit(batch)
                 self._running.add(batch.number)
                 self.workers = workers.size
-                self.busy = max(self.busy, len(self._running) + workers.is_local)
+                running_here = 1 if workers.is_local else 0
+                self.busy = max(self.busy, len(self._running) + running_here)
         others = self._others
         here = self._here
         failed = others.failure is not None or here.failure is not None
         effort = others.effort + here.effort
-        self._progress(Status(effort, seconds, failed, None, self._decisive < inf))
+        self._progress(Status(effort, seconds, failed, decided=self._decisive < inf))
         if is_late:
             self.stopped = "seconds"
             raise Stopped

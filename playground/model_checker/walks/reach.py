@@ -64,16 +64,25 @@ class Reach(NamedTuple):
         """Yield the ranges, each after the name of the variable that it is a part of. A tuple
         counts either as a record or as a sequence, never as both.
         """
+        # The tuples that always have the same length, such as ballots.
         records = {
             (q.role, q.path)
             for q, (least, greatest) in self.extremes.items()
             if q.measure == "width" and 1 < least == greatest
         }
         for (role, path, measure), extremes in self.extremes.items():
-            tuples = {(role, path[:at]) for at, step in enumerate(path) if type(step) is int}
-            if measure != "width" and (role, path) not in records and tuples <= records:
-                steps = (f"[{step}]" if type(step) is int else f".{step}" for step in path)
-                yield str(path[0]), Range(role, "".join(steps)[1:], measure, *extremes)
+            if measure == "width" or (role, path) in records:  # a record's length says nothing
+                continue
+            enclosing = {(role, path[:at]) for at, step in enumerate(path) if type(step) is int}
+            if enclosing <= records:  # nor does the item at some position of a sequence
+                yield str(path[0]), Range(role, _format_path(path), measure, *extremes)
+
+
+def _format_path(path: tuple[str | int, ...]) -> str:
+    """Format a path as in "promised.ballot[0]"."""
+    variable, *steps = path
+    parts = (f"[{step}]" if type(step) is int else f".{step}" for step in steps)
+    return f"{variable}{''.join(parts)}"
 
 
 class Meter:
@@ -104,6 +113,7 @@ class Meter:
         self._pending.clear()
 
     def _measure(self, role: str, path: tuple[str | int, ...], column: Iterable[Any]) -> None:
+        """Widen the ranges at and below `path`, given the values that it has in some states."""
         for kind, values in _group_by_type(column):
             if kind is int:
                 _widen(self._extremes, Quantity(role, path, "value"), values)

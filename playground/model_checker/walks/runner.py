@@ -34,7 +34,8 @@ from playground.core.adversary import is_byzantine
 from playground.core.capacity import describe_overflow
 from playground.core.world import in_flight_indices
 from playground.model_checker.errors import Raised, unsupported_action
-from playground.model_checker.packed.behaviour import Behaviour, Body, Reaction
+from playground.model_checker.packed.behaviour import Behaviour, Reaction
+from playground.model_checker.packed.body import Body
 from playground.model_checker.packed.forgeries import Forgery, prepare_forgery
 from playground.model_checker.walks.safety import Checker, Snapshot, Strategies
 from playground.model_checker.walks.transitions import Transitions
@@ -129,7 +130,11 @@ def node_of(action: Any) -> Pid:
 class Run:
     """One run from the runner's world.
 
+    bodies   the number of each node's state in `Behaviour.bodies`
     network  the messages in flight, oldest first
+    ghosts   what each observation has recorded, as in a World
+    spoken   the signatures that have been sent
+    log      the actions taken
     changes  the nodes' changes of state since the run was forked or the list was cleared
     stride   invariants are checked after this many steps that changed something
     """
@@ -152,8 +157,8 @@ class Run:
         self.strategies: Strategies = ()
         self.log: list[Action] = []
         self.changes: list[Change] = []
-        self._changed = False
-        self._unchecked = 0
+        self._changed = False  # the current step has changed something that a property may read
+        self._unchecked = 0  # the number of such steps since the invariants were checked
 
     def fork(self) -> Run:
         other = object.__new__(type(self))
@@ -199,7 +204,7 @@ class Run:
         delay = self.model.delay
         assert now is not None
         due = [when for pid in self.pids for when in self.agenda(pid).deadlines.values()]
-        if delay is None:
+        if delay is None:  # timers may be late, so one that is overdue does not hold up time
             due = [when for when in due if when > now]
         else:
             oldest = now - delay
@@ -228,10 +233,7 @@ class Run:
         if type(action) is Fire:
             return action in self.timers(action.pid) and self._fits_capacity(action)
         if type(action) is Ask:
-            if action.pid in self.down or self.agenda(action.pid).options:
-                return False
-            path = find_handling_layer(self.body(action.pid).role, type(action.input))
-            return path is not None and self._fits_capacity(action)
+            return self._accepts_input(action)
         match action:
             case Drop(e) | Duplicate(e):
                 return e in self.network and not self.runner.start.rules.accesses(e)
@@ -241,15 +243,28 @@ class Run:
                 return pid not in self.down and self.body(pid).crash_point is None
             case Recover(pid):
                 return pid in self.down and self._fits_capacity(action)
-            case Tick() if any(map(self.can_reach, self.network)):
-                return False
-            case Tick() | Elapse():
-                return not any(self.agenda(pid).options for pid in self.pids)
+            case Tick():
+                return self._is_round_over()
+            case Elapse():
+                return not self._is_choosing()
             case Replay() | Corrupt() | SetClock():
                 return True
             case Edit() | Cut() | Heal():
                 raise unsupported_action(action)
         assert_never(action)
+
+    def _accepts_input(self, ask: Ask) -> bool:
+        if ask.pid in self.down or self.agenda(ask.pid).options:
+            return False
+        path = find_handling_layer(self.body(ask.pid).role, type(ask.input))
+        return path is not None and self._fits_capacity(ask)
+
+    def _is_round_over(self) -> bool:
+        return not (any(map(self.can_reach, self.network)) or self._is_choosing())
+
+    def _is_choosing(self) -> bool:
+        """Return whether some node has a pending choice, which must be made before time passes."""
+        return any(self.agenda(pid).options for pid in self.pids)
 
     def _fits_capacity(self, action: Action) -> bool:
         if self.model.capacity is None:
@@ -340,7 +355,7 @@ class Run:
                 return (e,)
             case Forge(e):
                 made = self.runner.forgery(e, self.corrupt).made
-                self.tampered |= made.genuine
+                self.tampered |= made.genuine  # else its receiver rejects it
                 return (made,)
             case Tick():
                 self.network = [e for e in self.network if e.dst not in self.down]
@@ -378,7 +393,7 @@ class Run:
             self._changed = True
             body = self.runner.behaviour.bodies[i][done.body]
             if body.down != (pid in self.down):
-                self.down ^= {pid}
+                self.down ^= {pid}  # it has crashed or recovered
             if self.runner.meter is not None and pid not in self.corrupt:
                 self.runner.meter.note(body.role)
         if done.facts or done.traced:
@@ -393,8 +408,10 @@ class Run:
                 self.spoken |= signatures
             for k, facts in zip(self.runner.sets, sets, strict=True):
                 if not facts <= ghosts[k]:
-                    ghosts[k], self._changed = ghosts[k] | facts, True
+                    ghosts[k] = ghosts[k] | facts
+                    self._changed = True
         for (k, trace), events in zip(self.runner.traces, done.traced, strict=False):
             if events:
-                ghosts[k], self._changed = trace.longer(ghosts[k], events), True
+                ghosts[k] = trace.longer(ghosts[k], events)
+                self._changed = True
         self.ghosts = tuple(ghosts)

@@ -1,4 +1,10 @@
-"""Checks properties along random runs, once for all states that a property cannot distinguish."""
+"""Checks properties along random runs, once for all states that a property cannot distinguish.
+
+Each `Check` caches its verdicts under a key that holds the state numbers of the *watched* nodes,
+which are those whose role the property has ever asked for, and the observations that it declares.
+A step at any other node then costs one lookup. The invariant is that a key covers all that the
+property has read, so the cache is emptied when a further node is watched.
+"""
 
 from __future__ import annotations
 
@@ -137,6 +143,7 @@ class Checker:
         self._invariants = [c for c in checks if c.property.kind == "always"]
         self.transitions = [c for c in checks if c.property.kind == "between"]
         self._global = [c for c in self.transitions if c.property.each is None]
+        # The (node, state before, state after) that have passed the properties about each node.
         self._local_steps: set[tuple[int, int, int]] = set()
 
     @property
@@ -164,8 +171,10 @@ class Checker:
     def check_step(self, before: Snapshot, after: Snapshot) -> None:
         """Check the step properties; per-node ones once per node transition. Raises Violated."""
         old, new = before.bodies, after.bodies
-        steps = {(i, old[i], new[i]) for i in compress(count(), map(ne, old, new))}
-        for check in self._global if steps <= self._local_steps else self.transitions:
+        changed_nodes = compress(count(), map(ne, old, new))  # with built-ins, for speed
+        steps = {(i, old[i], new[i]) for i in changed_nodes}
+        checks = self._global if steps <= self._local_steps else self.transitions
+        for check in checks:
             if not (check.holds(before, after) or check.is_stutter(before, after)):
                 raise Violated(check.property)
         if len(self._local_steps) >= MAX_CACHED_VERDICTS:

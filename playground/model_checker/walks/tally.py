@@ -59,6 +59,7 @@ class Tally:
     suspects: list[Suspect] = field(default_factory=list)
 
     def note(self, failure: Failure | None) -> None:
+        """Keep this failure if it is more serious than the one that is known."""
         found = filter(None, (self.failure, failure))
         self.failure = min(found, key=lambda f: get_args(Kind).index(f.kind), default=None)
 

@@ -19,8 +19,9 @@ from playground.core.handling import run_handlers
 from playground.core.network import sort_envelopes
 from playground.core.step import sent_signatures
 from playground.model_checker.errors import SearchError
-from playground.model_checker.packed.behaviour import SAMPLE_INTERVAL, Behaviour, Body, Reaction
-from playground.model_checker.packed.fields import Facts
+from playground.model_checker.packed.behaviour import SAMPLE_INTERVAL, Behaviour, Reaction
+from playground.model_checker.packed.body import Body
+from playground.model_checker.packed.fields import SIGNATURES, Facts
 from playground.model_checker.packed.identity import Collisions
 from playground.model_checker.packed.networks import Traces
 from playground.model_checker.walks.reach import Meter
@@ -94,12 +95,14 @@ class Transitions(Behaviour):
             if found is None:
                 return None
             steps = run_handlers(body.role, *found, self.meter.lines.run_call)
-            if not self._calls[i] % SAMPLE_INTERVAL and steps != run_handlers(body.role, *found):
+            is_sampled = self._calls[i] % SAMPLE_INTERVAL == 0
+            if is_sampled and steps != run_handlers(body.role, *found):
                 raise SearchError(nondeterminism_message(self.pids[i], body.role, found[0]))
             reaction = self._apply(i, number, action, now, steps)
         except (CannotStep, TypeError):  # a handler raised, or a message holds a mutable value
             return None
-        self._calls[i] += reaction is not None
+        if reaction is not None:
+            self._calls[i] += 1
         return reaction
 
     def _crash(self, i: int, body: Body, crash: Crash) -> Reaction | None:
@@ -121,42 +124,47 @@ class Transitions(Behaviour):
     def _apply(
         self, i: int, number: int, action: Action, now: Instant | None, steps: list[NodeStep]
     ) -> Reaction | None:
-        """Apply the effects of a node's handlers, as `core.step` does."""
+        """Apply the effects of a node's handlers, as `core.step` does. Return None if an effect
+        needs the core. This runs in most steps of the fuzzer, so it avoids calls.
+        """
         body = self.bodies[i][number]
         pid = self.pids[i]
+        # The delay of each timer that is set, and None for one that is cancelled or has fired.
         timers: dict[Any, Instant | None] = {action.timer: None} if type(action) is Fire else {}
         sent = []
         links = self._links[pid]
-        count = 0
+        effect_count = 0
         for step in steps:
             for effect in step.effects:
-                count += 1
+                effect_count += 1
                 if type(effect) is Send:
-                    if effect.to in links and effect.to != pid:
-                        sent.append(
-                            Envelope(pid, effect.to, effect.message, True, now, effect.path)
-                        )
-                    elif effect.to != pid:
+                    if effect.to == pid:  # the handlers have already received it
+                        continue
+                    if effect.to not in links:
                         return None
+                    sent.append(Envelope(pid, effect.to, effect.message, True, now, effect.path))
                 elif type(effect) is SetTimer:
                     timers[effect.timer] = effect.after
                 elif type(effect) is CancelTimer:
                     timers[effect.timer] = None
                 elif type(effect) is Choose or (type(effect) is Emit and body.program):
-                    return None
+                    return None  # a choice, or an output that may advance the client's program
         role = steps[-1].after
         after = _with_timers(body, timers, now) if timers else body
+        # Comparing the fields by identity is cheap, and spares an unchanged state its hashing.
         if body.down or not all(map(is_, vars(body.role).values(), vars(role).values())):
-            after = Body(role, after.timers, False, *after[3:])
+            after = Body(
+                role, after.timers, False, after.crash_point, after.clock, after.due, after.program
+            )
         facts, traced = self._observe(steps)
-        if sent:
+        if sent:  # a broadcast sends one object, which is checked once
             self.collisions.check({id(e.message): e.message for e in sent}.values())
         return Reaction(
             number if after is body else self.body_id(i, after),
             facts,
             traced,
             tuple(self._sort(sent) if len(sent) > 1 else sent),
-            count,
+            effect_count,
         )
 
     def _sort(self, sent: list[Envelope]) -> Sequence[Envelope]:
@@ -166,21 +174,23 @@ class Transitions(Behaviour):
         return sort_envelopes(sent, self._rules.model.fifo)
 
     def _observe(self, steps: list[NodeStep]) -> tuple[Facts | None, Traces]:
+        """Return the facts and the trace events that these steps add, as `Reaction` has them."""
         ghosts = self._unseen
         for step in steps:
-            local = _LOCAL_EFFECTS.issuperset(map(type, step.effects))
-            for k, observation in (
-                self._observers_of(type(step.event)) if local else self._observers
-            ):
+            is_local = _LOCAL_EFFECTS.issuperset(map(type, step.effects))
+            observers = self._observers_of(type(step.event)) if is_local else self._observers
+            for k, observation in observers:
                 if (grown := observation.grow(ghosts[k], step)) is not ghosts[k]:
                     ghosts = (*ghosts[:k], grown, *ghosts[k + 1 :])
         spoken = sent_signatures(steps, self._auth) if self._auth else frozenset()
         if ghosts is self._unseen and not spoken:
             return None, ()
         facts, traced = self.split_observations(ghosts, spoken)
-        for values in (*facts[:-1], *traced):
+        for values in (*facts[:SIGNATURES], *traced):
             self.collisions.check(values)
-        return None if facts == self.no_facts else facts, () if traced == self.no_traces else traced
+        new_facts = None if facts == self.no_facts else facts
+        new_events = () if traced == self.no_traces else traced
+        return new_facts, new_events
 
 
 def _with_timers(body: Body, changes: dict[Any, Instant | None], now: Instant | None) -> Body:

@@ -1,4 +1,9 @@
-"""The strategy of `search --walks`: any move within the fault budgets, all equally likely."""
+"""The strategy of `search --walks`: any move within the fault budgets, all equally likely.
+
+Each step lists the moves whose budget is not spent, and draws from them without replacement until
+one is enabled and worth taking. Only the drawn moves are tested, since a test may run a handler.
+A walk never spends more of a budget than an exhaustive search with the same faults may.
+"""
 
 from __future__ import annotations
 
@@ -29,6 +34,12 @@ Move = tuple[Action, str]
 
 NO_BUDGET = "free"
 EXTRA_BUDGET = "extra"
+"""The unlimited budgets of ordinary moves, and of `Faults.extra`, each of which occurs once."""
+
+MID_STEP_CRASH_CHANCE = 0.25
+"""The chance that a step with several effects is interrupted, while a crash is allowed. A higher
+one would spend the few crashes of a walk on its first steps.
+"""
 
 
 class UniformStrategy:
@@ -72,7 +83,8 @@ class UniformStrategy:
         """Take a step, or return False if none is possible."""
         moves = self._moves()
         while moves:
-            action, budget = move = moves.pop(int(self._random.random() * len(moves)))
+            move = moves.pop(int(self._random.random() * len(moves)))
+            action, budget = move
             if self._run.is_enabled(action) and self._take(action, budget):
                 self._left[budget] -= 1
                 if budget == EXTRA_BUDGET:
@@ -122,8 +134,8 @@ class UniformStrategy:
             return
         due = run.until_due()
         for by in sorted({by for by in (due, self._faults.grain) if by}):
-            late = run.model.delay is not None and due is not None and by > due
-            if not late and (until is None or run.now + by <= until):
+            skips_deadline = run.model.delay is not None and due is not None and by > due
+            if not skips_deadline and (until is None or run.now + by <= until):
                 yield Elapse(by), NO_BUDGET
         for pid in run.pids if self._left["drifts"] else ():
             for rate in (1 - run.model.drift, 1 + run.model.drift):
@@ -134,8 +146,9 @@ class UniformStrategy:
         run = self._run
         if isinstance(action, Forge):
             run.runner.behaviour.forged.add(type(action.envelope.message))
-        piles_up = self._left[budget] == inf or not self._network_matters
-        if isinstance(action, Forge | Duplicate) and budget != EXTRA_BUDGET and piles_up:
+        # Unlimited copies would pile up in flight, and unseen ones gain nothing by waiting.
+        arrives_at_once = self._left[budget] == inf or not self._network_matters
+        if isinstance(action, Forge | Duplicate) and budget != EXTRA_BUDGET and arrives_at_once:
             return self._inject(action)
         if budget == "timers" and run.now is None and not (self._exact or run.has_effect(action)):
             return False
@@ -164,10 +177,10 @@ class UniformStrategy:
         if self._faults.crash_points and isinstance(action, Deliver | Fire | Ask | Tick):
             pid = random.choice(run.pids) if isinstance(action, Tick) else node_of(action)
             budget = self._crash_budget.get(pid, "")
-            able = self._left.get(budget) and has_room(self._groups, run.down, pid)
-            if able and run.is_enabled(Crash(pid)):
+            may_crash = self._left.get(budget) and has_room(self._groups, run.down, pid)
+            if may_crash and run.is_enabled(Crash(pid)):
                 points = min(run.reaction(pid, action).effects, self._faults.crash_points)
-                if points > 1 and random.random() < 0.25:
+                if points > 1 and random.random() < MID_STEP_CRASH_CHANCE:
                     self._left[budget] -= 1
                     run.apply(Crash(pid, random.randrange(1, points)))
         run.apply(action)

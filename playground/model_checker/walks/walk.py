@@ -1,4 +1,10 @@
-"""Random walks, for state spaces that are too large to search exhaustively."""
+"""Random walks, for state spaces that are too large to search exhaustively.
+
+A walk starts in the first world and takes random steps (`uniform`) on a `Run`, which checks the
+properties after each. No visited states are stored, so a result is never complete. Each walk draws
+from a generator that is seeded with the seed and the walk's number, so it is the same on whichever
+worker it runs. A violation is shrunk and confirmed by `core.step` before it is reported.
+"""
 
 from __future__ import annotations
 
@@ -60,7 +66,8 @@ def walk(
     walker = _Walker(
         start, properties, faults, bounds, range(first, first + walks), seed, exact, copies
     )
-    steps, seconds = (inf if b is None else b for b in (bounds.states, bounds.seconds))
+    steps = inf if bounds.states is None else bounds.states
+    seconds = inf if bounds.seconds is None else bounds.seconds
 
     def relay(status: Status) -> None:
         taken = status.effort.steps

@@ -1,0 +1,241 @@
+"""Finds the dead ends of a goal: worlds from which no fault-free path reaches it.
+
+The search has two phases. It first explores forwards, with faults, and marks as *viable* each world
+in which the goal holds. It then works backwards: a world is viable if a fault-free step leads to a
+viable one. What remains at the fixed point are the dead ends, nearest first.
+
+The invariant is that a reported dead end is real, whatever the bounds. So a world whose future is
+unknown counts as viable: one that is not expanded yet, whose time limit cuts off a step, or in
+which too many nodes are down.
+
+The exception is a `single` search, which *skips* the worlds with two equal messages in flight. They
+do not count as viable, so what remains are only *suspects*, and each needs a proof of its own.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
+
+from playground.core import Recover
+from playground.model_checker.alarm import pause_alarms
+from playground.model_checker.exhaustive.breadth_first import Search
+from playground.model_checker.faults import Faults
+from playground.model_checker.liveness.dead_ends import is_dead_end, is_owed
+from playground.model_checker.liveness.goal_space import GoalSpace
+from playground.model_checker.liveness.initial_states import InitialState, initial_states
+from playground.model_checker.liveness.rank_shifts import ShiftDetector
+from playground.model_checker.packed.behaviour import Behaviour
+from playground.model_checker.packed.networks import Move, Overflow, Widths
+from playground.model_checker.properties.checks import PackedViolation
+from playground.model_checker.result import Bounds, Progress, Result, Violation
+from playground.model_checker.traces.trace import find_path
+from playground.protocol import Clash, Property
+
+SHALLOW_STATES = 2_000
+"""The number of states in a search that is only meant to find a nearby dead end."""
+
+MAX_SUSPECTS = 12
+"""How many suspects one search examines: the nearest, and as many with the fewest messages."""
+
+MAX_CERTAIN = 500
+"""How many certain dead ends one search examines for one that is within the goal's assumptions."""
+
+BLOCKED_VERDICT = Clash("blocked: it is unreachable from here")
+
+
+@dataclass(frozen=True)
+class DeadEndQuery:
+    """The input of a search for a dead end.
+
+    clock      the monotonic time from which the time limit counts
+    only_owed  report only a dead end within the goal's own assumptions
+    single     skip the worlds with two equal messages in flight
+    """
+
+    behaviour: Behaviour
+    goal: Property
+    faults: Faults
+    bounds: Bounds
+    copies: bool
+    progress: Callable[[Progress], None]
+    clock: float
+    only_owed: bool
+    single: bool
+
+
+def search_dead_end(query: DeadEndQuery, most_down: int) -> Result:
+    """Search for a dead end with at most `most_down` nodes down at once."""
+    behaviour = query.behaviour
+    initial = list(initial_states(behaviour.start, query.faults))
+    behaviour.note(initial[0].node_steps)
+    later_faults = replace(query.faults, extra=())  # the initial states have had the inputs
+    widths = Widths()
+    while True:
+        try:
+            space = GoalSpace(behaviour, later_faults, query.copies, widths, most_down)
+            result = _Search(space, query, initial, merges_shifts=True).run()
+            if not (result.complete and result.shifted):
+                return result
+            # Merging shifted worlds is wrong if a round is compared with a limit. So search about
+            # twice as far without merging, and prefer that result if it is conclusive.
+            further = replace(query.bounds, states=2 * result.states + SHALLOW_STATES)
+            unmerged = _Search(space, replace(query, bounds=further), initial, merges_shifts=False)
+            again = unmerged.run()
+            return again if again.stopped in (None, "interrupt") else result
+        except Overflow as overflow:
+            widths = widths.widen(overflow.field)
+
+
+class _Search(Search):
+    """Explores all worlds up to the goal, then computes which of them can reach it.
+
+    merges_shifts  a world that repeats another with higher ballots is not expanded
+    initial        the actions that lead to each initial world
+    excused        the first dead end that the goal's assumptions exclude
+    cycle          the length of a cycle of shifted worlds that avoids the goal, or 0
+    """
+
+    space: GoalSpace
+
+    def __init__(
+        self,
+        space: GoalSpace,
+        query: DeadEndQuery,
+        initial: Sequence[InitialState],
+        merges_shifts: bool,
+    ) -> None:
+        super().__init__(space, (query.goal,), query.bounds, query.progress, query.clock, None)
+        self.query = query
+        self.goal = query.goal
+        self.merges_shifts = merges_shifts
+        self.excused: tuple[Violation, ...] = ()
+        self.untried: tuple[str, ...] = ()
+        self.skipped: set[int] = set()
+        self.first = space.pack_initial(initial[0].world, None)
+        self.shifts = ShiftDetector(space)
+        self.cycle = 0
+        self.viable: set[int] = set()
+        self.initial = {space.pack_initial(s.world, s.crashed): s.actions for s in initial}
+        self.level = [self.first]  # a crash during an input counts as one step, so it comes later
+        self.seen = {self.first: None}
+
+    def run(self) -> Result:
+        result = super().run()
+        result = replace(result, not_promised=self.excused, untried=self.untried)
+        return replace(result, shifted=len(self.shifts.same), cycle=self.cycle)
+
+    def explore(self) -> None:
+        super().explore()
+        self.cycle = self.shifts.cycle(self.seen, self.viable)
+        self.viable.update(self.level)  # unexplored worlds may lead to the goal
+        dead_ends = self._find_dead_ends()
+        if self.skipped:
+            self.untried = ("1 copy of a message in flight",)
+            candidates = self._select_suspects(dead_ends)
+        else:
+            dead_ends = self._select_entries(dead_ends)
+            candidates = dead_ends[:MAX_CERTAIN]
+        self.broken = self._choose_dead_end(candidates)
+        if self.broken is None and len(candidates) < len(dead_ends):
+            self.stopped = self.stopped or "dead ends"
+
+    def _select_suspects(self, dead_ends: list[int]) -> list[int]:
+        nearest = dead_ends[:MAX_SUSPECTS]
+        others = dead_ends[MAX_SUSPECTS:]
+        # An old message can hinder the proof, in which it may arrive any number of times.
+        others.sort(key=lambda world: (world & self.space.traffic).bit_count())
+        return nearest + others[:MAX_SUSPECTS]
+
+    def _select_entries(self, dead_ends: list[int]) -> list[int]:
+        """Return the dead ends whose parent is none, in which a run has just lost the goal."""
+        is_dead = set(dead_ends)
+        return [world for world in dead_ends if self.seen[world] not in is_dead]
+
+    def _choose_dead_end(self, candidates: list[int]) -> PackedViolation | None:
+        """Return the first dead end that is certain and, if that is asked for, owed."""
+        only_owed = self.query.only_owed
+        for world in candidates:
+            broken = PackedViolation(self.goal, BLOCKED_VERDICT, world)
+            if not (self.skipped or only_owed):
+                return broken
+            found = self._build_violation(broken)
+            if self.skipped and not self._confirm(found):
+                self.stopped = self.stopped or "states"  # so the goal may or may not be reachable
+            elif only_owed and not is_owed(self.space.start, found, self.query.faults.requests):
+                self.excused = self.excused or (found,)
+            else:
+                return broken
+        return None
+
+    def _confirm(self, suspect: Violation) -> bool:
+        """Try to prove that a suspect is a dead end, given the recoveries that remain."""
+        recovered = sum(1 for action in suspect.trace if isinstance(action, Recover))
+        return is_dead_end(suspect.world, self.goal, self.query.faults.recoveries - recovered)
+
+    def _expand(self, level: list[int]) -> int:
+        count = super()._expand(self._select_unsettled(level))
+        if self.depth == 0:
+            crashed = [world for world in self.initial if world not in self.seen]
+            self.seen |= dict.fromkeys(crashed)
+            self.level += crashed
+            count += len(crashed)
+        return count
+
+    def _select_unsettled(self, level: list[int]) -> list[int]:
+        """Mark the worlds of a level that are viable or skipped, and return those to expand."""
+        settled = {world for world in level if self._is_settled(world)}
+        self.viable |= settled
+        if (time_steps := self.space.time_steps) is not None:
+            self.viable.update(filter(time_steps.is_cut_off, level))
+        unsettled = [world for world in level if world not in settled]
+        if self.query.single and self.depth > 0:
+            self.skipped.update(filter(self.space.network.has_equal_messages, unsettled))
+            unsettled = [world for world in unsettled if world not in self.skipped]
+        return self.shifts.drop_repeats(unsettled, self.depth) if self.merges_shifts else unsettled
+
+    def _is_settled(self, world: int) -> bool:
+        """Return whether a world's future does not matter: a lasting goal holds, or too many nodes
+        are down. Any world in which the goal holds is marked as viable.
+        """
+        if self.checks.holds(self.goal, world):
+            self.viable.add(world)
+            return self.goal.lasting
+        return self.space.has_too_many_down(world)
+
+    @pause_alarms()
+    def _find_dead_ends(self) -> list[int]:
+        """Propagate viability backwards to a fixed point, and return the other worlds."""
+        viable = self.viable
+        space = self.space
+        unknown = [
+            world for world in self.seen if world not in viable and world not in self.skipped
+        ]
+        while True:
+            table = space.fault_free_table()
+            still_unknown = []
+            for world in reversed(unknown):  # deepest first, so that one pass covers a whole path
+                original = self.shifts.same.get(world, world)
+                steps = (step for mask, cache in table for step in cache[original & mask])
+                if original in viable or any(
+                    space.network.after(original, step) in viable for step in steps
+                ):
+                    viable.add(world)
+                else:
+                    still_unknown.append(world)
+            if len(still_unknown) == len(unknown):
+                return unknown
+            unknown = still_unknown[::-1]
+
+    def path(self, world: int) -> list[Move]:
+        """Return the moves to this world, starting with the inputs as one move."""
+        moves = find_path(self.space, self.seen, world)
+        root = world
+        while (parent := self.seen[root]) is not None:
+            root = parent
+        return [Move(self.initial[root], 0), *moves]
+
+    def _build_violation(self, broken: PackedViolation) -> Violation:
+        found = super()._build_violation(broken)
+        goals_reason = f"; {found.verdict}" if isinstance(found.verdict, Clash) else ""
+        return replace(found, verdict=Clash(BLOCKED_VERDICT + goals_reason), is_dead_end=True)

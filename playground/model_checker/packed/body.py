@@ -1,0 +1,81 @@
+"""One node's part of a world: its fields, its timers, its clock and its faults."""
+
+from __future__ import annotations
+
+from functools import lru_cache
+from sys import getsizeof
+from typing import NamedTuple
+
+from playground.core import (
+    World,
+)
+from playground.core.clocks import Clock
+from playground.core.world import ClientProgram
+from playground.protocol import Choice, Instant, Pid, Role, Timer
+
+TimerDeadline = tuple[Timer, Instant]
+"""A timer and its due time on the node's local clock."""
+
+
+class Body(NamedTuple):
+    """The state of one node. In an untimed model, `clock` is None and `due` is empty.
+
+    timers       its timers that are set, and the options of a pending choice
+    crash_point  it will crash after this many effects of its next step
+    program      the inputs that it has yet to submit, if it is a client
+    """
+
+    role: Role
+    timers: frozenset[Timer] = frozenset()
+    down: bool = False
+    crash_point: int | None = None
+    clock: Clock | None = None
+    due: frozenset[TimerDeadline] = frozenset()
+    program: ClientProgram | None = None
+
+    @staticmethod
+    def of(world: World, pid: Pid) -> Body:
+        clock, due = _clock_and_deadlines(world, pid)
+        return Body(
+            world.nodes[pid],
+            frozenset(timer for owner, timer in world.timers if owner == pid),
+            pid in world.down,
+            world.crash_points.get(pid),
+            clock,
+            due,
+            world.programs.get(pid),
+        )
+
+    @property
+    def options(self) -> tuple[Timer, ...]:
+        """The options of its pending choice. Until it takes one, it handles no other event."""
+        if not _has_options(self.timers):
+            return ()
+        return tuple(sorted((t for t in self.timers if isinstance(t.bare, Choice)), key=repr))
+
+    def local_time(self, now: Instant | None) -> Instant:
+        if now is None or self.clock is None:
+            raise AttributeError(f"{self.role.pid} has no clock: timing is not timed")
+        return self.clock.shows(now)
+
+    def due_time(self, timer: Timer) -> Instant:
+        """Return the local time at which a timer is due."""
+        return next(when for t, when in self.due if t == timer)
+
+    def estimate_bytes(self) -> int:
+        """Estimate the memory of this state, although its fields' values may be shared."""
+        fields = vars(self.role)
+        parts = self, self.role, fields, self.timers, self.due, *fields.values()
+        return sum(map(getsizeof, parts))
+
+
+@lru_cache(maxsize=1024)
+def _has_options(timers: frozenset[Timer]) -> bool:
+    return any(isinstance(timer.bare, Choice) for timer in timers)
+
+
+def _clock_and_deadlines(world: World, pid: Pid) -> tuple[Clock | None, frozenset[TimerDeadline]]:
+    if world.time is None:
+        return None, frozenset()
+    due = world.time.due.items()
+    return world.time.clocks[pid], frozenset((t, when) for (owner, t), when in due if owner == pid)
