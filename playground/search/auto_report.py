@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from fractions import Fraction
 from typing import Any, NamedTuple
 
 from playground.model_checker.result import Bound
@@ -34,11 +35,15 @@ class AutoAttempt(NamedTuple):
         ]
 
     def to_json(self) -> dict[str, Any]:
-        bounds = {name: _format_value(value) for name, value in self.bounds.items()}
-        numbers = {name: int(text) for name, text in bounds.items() if text.isdecimal()}
+        bounds = {name: _to_json_value(value) for name, value in self.bounds.items()}
         size = {"inputs": self.inputs, "states": self.states, "depth": self.depth}
         origin = {"asks": list(self.asks), "known_bug": self.bug} if self.bug else {}
-        return {"bounds": bounds | numbers, **size, **origin}
+        return {"bounds": bounds, **size, **origin}
+
+
+def _to_json_value(value: Any) -> int | str:
+    is_whole_number = isinstance(value, int | Fraction) and value.denominator == 1
+    return int(value) if is_whole_number else _format_value(value)
 
 
 def _format_value(value: Any) -> str:

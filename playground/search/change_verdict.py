@@ -33,13 +33,15 @@ def name_subject(session: Session) -> str:
 
 def select_unrun(session: Session, lines: Iterable[Line]) -> list[Line]:
     """Return those of the lines that belong to the changes, and did not run at the start either."""
-    files = {Path(inspect.getfile(own)).name for each in session.changes for own in each.own}
-    names = {name for each in session.changes for own in each.own for name in vars(own)}
+    classes = [own for change in session.changes for own in change.own]
+    files = {Path(inspect.getfile(own)).name for own in classes}
+    names = {name for own in classes for name in vars(own)}
+    # A search traces only its steps, so start a session again to see which lines that runs.
     tracer = LineTracer(session.nodes)
     tracer.trace(Session, session.protocol, session.setup, session.world.rules.model)
-    later = {(each.file, each.number) for each in tracer.list_all_lines(tracer.unrun)}
-    own = (each for each in lines if each.file in files and each.function in names)
-    return [each for each in own if (each.file, each.number) in later]
+    unrun_at_start = {(each.file, each.number) for each in tracer.list_all_lines(tracer.unrun)}
+    changed = (each for each in lines if each.file in files and each.function in names)
+    return [each for each in changed if (each.file, each.number) in unrun_at_start]
 
 
 def describe_clean_change(session: Session, unrun: Sequence[Line]) -> Iterator[Sentence]:

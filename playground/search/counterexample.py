@@ -8,6 +8,7 @@ from copy import copy
 from playground.catalog.changes import runs_change
 from playground.core import (
     Action,
+    Ask,
     Crash,
     Cut,
     Deliver,
@@ -22,13 +23,19 @@ from playground.core import (
 from playground.core import step as core_step
 from playground.protocol import Pid, Role
 from playground.protocol.roles import stack
-from playground.session.events import spell
+from playground.session.events import spell, spell_event
 from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.state import InFlightMessage
+from playground.session.transitions import Verb
+from playground.session.verbs import StepVerb, find_verb
 from playground.text.errors import BadInput
+from playground.text.notation import name_text
 from playground.values import text
 from playground.views.narration import narrate
+
+MESSAGE_VERBS: dict[type, Verb] = {Deliver: "deliver", Drop: "drop", Duplicate: "duplicate"}
+"""The verb of the session action for each core action on a message in flight."""
 
 
 def copy_session(session: Session) -> Session:
@@ -81,27 +88,27 @@ def _spell_actions(session: Session, actions: Iterable[Action]) -> Iterator[str]
     crash in the middle of an event is written after that event.
     """
     world = session.world
-    cut: dict[Pid, int] = {}
+    unwritten: dict[Pid, int] = {}  # crash points that are set, and have no command yet
     for action in actions:
         armed = set(world.crash_points)
         world = core_step(world, action)
         if isinstance(action, Crash) and action.after is not None:
-            cut[action.pid] = action.after
+            unwritten[action.pid] = action.after
             continue
         if isinstance(action, Deliver | Drop | Duplicate):
             flight = _find_flight(session, action.envelope)
             if flight.held:
                 yield f"release {flight.name}"
-        crashing = [pid for pid in cut if pid in armed and pid not in world.crash_points]
+        crashing = [pid for pid in unwritten if pid in armed and pid not in world.crash_points]
         # Only one node can interrupt a step retroactively. In a tick, the others are armed first.
         crashing.sort(key=session.just_ran)
         for pid in crashing[:-1]:
             if session.just_ran(pid):
                 yield _no_op_command(session)
-            yield f"crash {pid} after={cut.pop(pid)}"
+            yield f"crash {pid} after={unwritten.pop(pid)}"
         yield spell_action(session, action)
         for pid in crashing[-1:]:
-            yield f"crash {pid} after={cut.pop(pid)}"
+            yield f"crash {pid} after={unwritten.pop(pid)}"
 
 
 def _no_op_command(session: Session) -> str:
@@ -117,10 +124,20 @@ def spell_action(session: Session, action: Action) -> str:
     """Format an action that is enabled now as a line of the notation."""
     match action:
         case Deliver(e) | Drop(e) | Duplicate(e):
-            return f"{type(action).__name__.lower()} {_find_flight(session, e).name}"
+            return f"{MESSAGE_VERBS[type(action)]} {_find_flight(session, e).name}"
         case Replay() | Edit():
             raise BadInput(f"a session can't replay {text(action)}")
     return spell(session.state, action)  # mypy checks that the other kinds are session actions
+
+
+def spell_input(session: Session, ask: Ask) -> str:
+    """Format an input as `--ask` takes it, as in "p1 Propose value=A". The report of an oracle has
+    a command of its own, which is given whole.
+    """
+    if find_verb(ask) is not StepVerb.ASK:
+        return spell_action(session, ask)
+    inputs = " then ".join(map(spell_event, (ask.input, *ask.then)))
+    return f"{name_text(ask.pid)} {inputs}"
 
 
 def _find_flight(session: Session, envelope: Envelope) -> InFlightMessage:

@@ -108,10 +108,10 @@ def _list_past_asks(session: Session, byzantine: Collection[Pid]) -> tuple[Ask, 
 def _is_owed_dead_end(found: SearchOutcome, missed: Violation) -> bool:
     if not missed.is_dead_end:
         return False
-    left = {each.breach.assumption for each in found.session.state.outside}
+    violated = {each.breach.assumption for each in found.session.state.outside}
     start = found.result.start
     asks = (*_list_past_asks(found.session, start.corrupt), *found.options.asks)
-    return not left & missed.property.needs and is_owed(start, missed, asks)
+    return not violated & missed.property.needs and is_owed(start, missed, asks)
 
 
 def find_path(
@@ -144,8 +144,9 @@ def compute_valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
     """
     _refuse_programs(session)
     extra: list[Action] = [ask for ask in asks if ask.pid not in session.world.corrupt]
-    known = not session.world.corrupt or has_listed_forgeries(session)
-    if session.world.corrupt and known:
+    # Without the protocol's own list of forgeries, no search covers what a traitor may send.
+    are_forgeries_known = not session.world.corrupt or has_listed_forgeries(session)
+    if session.world.corrupt and are_forgeries_known:
         extra += map(Forge, select_forgeries(session))
     world = session.world
     if Forge in map(type, extra):
@@ -153,7 +154,7 @@ def compute_valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
     bounds = BYZANTINE_BOUNDS if world.corrupt else VALENCE_BOUNDS
     try:
         found = find_valence(world, Faults(timers=1, extra=tuple(extra)), bounds)
-        return found._replace(complete=found.complete and known)
+        return found._replace(complete=found.complete and are_forgeries_known)
     except (SearchError, HandlerFailed) as error:
         raise BadInput(f"{session.protocol.name}: {error}") from error
 
@@ -203,7 +204,10 @@ def _search_within_limits(
             result, prefix = search_in_two_passes(session, driver, ask)
     except KeyboardInterrupt:
         seconds = monotonic() - driver.began
-        result = Result("bounded", session.world, 0, 0, 0, 0, seconds, 0, "interrupt")
+        result = Result(
+            "bounded", session.world, states=0, transitions=0, depth=0, frontier=0,
+            seconds=seconds, calls=0, stopped="interrupt",
+        )  # fmt: skip
         prefix = ()
     if alarm.cause and result.stopped == "interrupt":
         result = replace(result, stopped=alarm.cause)
@@ -233,7 +237,8 @@ def _starting_world(
     node_steps: tuple[NodeStep, ...] = ()
     for action in first:
         done = perform(world, action)
-        world, node_steps = done.world, (*node_steps, *done.node_steps)
+        world = done.world
+        node_steps += done.node_steps
     return world, node_steps
 
 
@@ -291,21 +296,18 @@ def _build_faults(
     corrupt = {traitor.pid for traitor in traitors}
     byzantine = corrupt | session.world.corrupt
     # "At most n Byzantine nodes" includes the run with none, in which nothing is forged.
-    loyal = options.corrupt and not byzantine
-    forgeries = 0 if loyal else options.forgeries
+    are_all_loyal = options.corrupt and not byzantine
+    forgeries = 0 if are_all_loyal else options.forgeries
     forgeable = select_forgeries(session, traitors) if forgeries != 0 else ()
     if options.auto and not forgeable:  # it tries every traitor, also one that sends to nobody
         forgeries = 0
-    recoveries = options.recoveries
     time = session.world.time
-    if recoveries is None:
-        recoveries = total_crashes(options.crashes) if session.world.rules.model.recovery else 0
     until = None if time is None or options.horizon is None else time.now + options.horizon
     return Faults(
         drops=options.drops,
         duplicates=options.duplicates or 0,
         crashes=options.crashes,
-        recoveries=recoveries,
+        recoveries=_count_recoveries(session, options),
         timers=options.timers if time is None else None,  # with clocks, the horizon bounds timers
         extra=tuple(ask for ask in options.asks if ask.pid not in corrupt),
         forgeries=forgeries,
@@ -316,3 +318,9 @@ def _build_faults(
         grain=options.grain,
         past=_list_past_asks(session, byzantine),
     )
+
+
+def _count_recoveries(session: Session, options: SearchOptions) -> int:
+    if options.recoveries is not None:
+        return options.recoveries
+    return total_crashes(options.crashes) if session.world.rules.model.recovery else 0

@@ -1,7 +1,12 @@
 """A counterexample as a short script: uneventful stretches are folded into one command each.
 
-A fold replaces exactly the steps that the fair schedule takes anyway. So steps keep their numbers,
-and `why` cites the same ones in the printed trace and in the saved scenario.
+A *fold* is a command `run fifo N` that stands for N steps. It replaces exactly the steps that the
+fair schedule takes anyway. So steps keep their numbers, and `why` cites the same ones in the
+printed trace and in the saved scenario. A step that `why` cites is never folded.
+
+A run has a *body*, which may be rewritten so that more of it folds (`straighten`), and an *ending*
+of commands that stay as they are. The invariant is that every rewritten or folded script has been
+replayed, and fails as the original does. If one does not, the longer form is kept.
 """
 
 from __future__ import annotations
@@ -112,6 +117,7 @@ class Counterexample:
 
     @property
     def _causes(self) -> dict[int, str]:
+        """The explanation's own sentences for the steps that it holds responsible."""
         return self.explanation.stale | self.explanation.suspects if self.explanation else {}
 
     def narrate_fold(self, fold: ScriptLine) -> str:
@@ -119,8 +125,9 @@ class Counterexample:
         if not is_program(self.session.protocol.name):
             return fold.summary
         inside = [n for n in self.cited if n in fold.steps]
-        told = {*inside[-MAX_NARRATED_STEPS:], *[n for n in inside if n in self._causes][-1:]}
-        steps = (next(self.session.past(range(n, n + 1))) for n in sorted(told))
+        causes = [n for n in inside if n in self._causes]
+        narrated = {*inside[-MAX_NARRATED_STEPS:], *causes[-1:]}
+        steps = (next(self.session.past(range(n, n + 1))) for n in sorted(narrated))
         return " ".join([fold.summary, *map(self.narrate_step, steps)])
 
     def narrate_step(self, step: StepRecord) -> str:
@@ -139,11 +146,16 @@ class Counterexample:
         ending always stays folded, and is followed by those of its steps that `why` cites.
         """
         opened = self.script[: len(self.script) - self.ending] if unfold else ()
-        for is_fold, group in groupby(self.script, lambda x: bool(x.summary) and x not in opened):
+
+        def stays_folded(line: ScriptLine) -> bool:
+            return bool(line.summary) and line not in opened
+
+        for is_fold, group in groupby(self.script, stays_folded):
             lines = list(group)
             if not is_fold:
                 yield range(lines[0].steps.start, lines[-1].steps.stop)
-            for fold in lines if is_fold else ():
+                continue
+            for fold in lines:
                 yield fold
                 yield from (range(n, n + 1) for n in self.cited if n in fold.steps)
 
@@ -191,6 +203,8 @@ def fold_run(
 
 @dataclass(frozen=True)
 class _Run:
+    """A run that is being rewritten. Its fields are those of `Counterexample`."""
+
     session: Session
     first: int
     failed: Property | None
@@ -222,7 +236,10 @@ class _Run:
         return run
 
     def _make_a_crash_plain(self) -> _Run | None:
-        return next(filter(None, map(self._rewrite, make_crashes_plain(self._actions()))), None)
+        for actions in make_crashes_plain(self._actions()):
+            if rewritten := self._rewrite(actions):
+                return rewritten
+        return None
 
     def pad(self) -> _Run | None:
         if self.failed is None or self._violation is None or self.ending:
@@ -265,20 +282,25 @@ class _Run:
         except (BadInput, CannotStep):
             return None
         other = _Run(session, self.first, self.failed, ending)
-        violation = self._violation
-        same = other._violation == violation if violation else session.world == self.session.world
-        return other if same and session.outside() == self.session.outside() else None
+        if violation := self._violation:
+            fails_alike = other._violation == violation
+        else:
+            fails_alike = session.world == self.session.world
+        return other if fails_alike and session.outside() == self.session.outside() else None
 
     def fold(self) -> Counterexample:
         explanation = None
         with suppress(BadInput, CannotStep):  # the run is too long, or its continuation raises
             explanation = explain(self.session, self.failed.name) if self.failed else None
         script = self.list_lines(explanation.steps if explanation else ())
-        if script and script[-1].summary and self.failed and not self.ending:
+        ends_with_fold = bool(script and script[-1].summary) and not self.ending
+        if ends_with_fold and self.failed:
             finishing = (*script[:-1], script[-1]._replace(command="finish"))
-            script = finishing if self._replays(finishing) else script
-        if len(script) < len(self._body) + len(self.ending) and not self._replays(script):
-            script = self.list_lines(self._body)
+            if self._replays(finishing):
+                script = finishing
+        has_folds = len(script) < len(self._body) + len(self.ending)
+        if has_folds and not self._replays(script):
+            script = self.list_lines(kept=self._body)
         return Counterexample(
             self.session, self.first, self.failed, script, explanation, len(self.ending)
         )
@@ -353,15 +375,24 @@ def _summarize(steps: Sequence[StepRecord]) -> str:
 
 
 def _list_events(steps: Sequence[StepRecord]) -> Iterator[str]:
-    arrivals = Counter(step.kind for step in steps if step.action is StepVerb.DELIVER)
+    """Yield a phrase for each kind of step that a fold can contain (`_is_uneventful`)."""
+    if arrivals := Counter(step.kind for step in steps if step.action is StepVerb.DELIVER):
+        yield _describe_arrivals(arrivals)
     verbs = Counter(step.action for step in steps)
-    if total := arrivals.total():
-        kinds = ", ".join(f"{count} {kind}" for kind, count in arrivals.items())
-        named = f" ({kinds})" if 1 < len(arrivals) <= MAX_NAMED_KINDS else ""
-        noun = f"{next(iter(arrivals))} message" if len(arrivals) == 1 else "message"
-        yield f"{format_count(total, noun)} {'arrives' if total == 1 else 'arrive'}{named}"
-    for verb, noun, does in ((StepVerb.FIRE, "timer", "fire"), (StepVerb.TICK, "round", "begin")):
-        if count := verbs[verb]:
-            yield f"{format_count(count, noun)} {does}{'s' if count == 1 else ''}"
+    if timers := verbs[StepVerb.FIRE]:
+        yield format_count(timers, "timer fires", "timers fire")
+    if rounds := verbs[StepVerb.TICK]:
+        yield format_count(rounds, "round begins", "rounds begin")
     if verbs[StepVerb.ADVANCE]:
         yield "time passes"
+
+
+def _describe_arrivals(kinds: Counter[str | None]) -> str:
+    if len(kinds) == 1:
+        [kind] = kinds
+        return format_count(kinds.total(), f"{kind} message arrives", f"{kind} messages arrive")
+    arrive = f"{kinds.total()} messages arrive"
+    if len(kinds) > MAX_NAMED_KINDS:
+        return arrive
+    counts = ", ".join(f"{count} {kind}" for kind, count in kinds.items())
+    return f"{arrive} ({counts})"

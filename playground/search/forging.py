@@ -2,7 +2,12 @@
 
 The space of all forgeries is too large, so they are derived from honest runs. Each message seen
 there is forged from every Byzantine node, unchanged and with one part replaced: by another observed
-value, by a new value, or by something that a Byzantine node has signed.
+value, by a new value, or by something that a Byzantine node has signed. From Vote(1, "A") come
+Vote(2, "A") and Vote(1, "Z"), for example.
+
+The candidates are capped, so their order matters: observed values come first, and the parts of a
+message take turns. The list is finite and the same in every run, but it may miss an attack, so a
+verdict says that the forgeries came from a fixed list.
 """
 
 from __future__ import annotations
@@ -12,11 +17,11 @@ from contextlib import suppress
 from enum import Enum
 from fractions import Fraction
 from functools import lru_cache, partial
-from itertools import islice
+from itertools import filterfalse, islice, product
 from types import NoneType, UnionType
 from typing import Annotated, Any, Literal, NamedTuple, Never, Union, get_args, get_origin
 
-from playground.core import Envelope
+from playground.core import Envelope, World
 from playground.protocol import Map, Message, Model, Pid, Role, Signed
 from playground.protocol.execution import one_of_many
 from playground.protocol.roles import stack
@@ -47,26 +52,45 @@ UNUSED_TEXT = "Z"
 
 def derive_forgeries(session: Session, corrupt: Collection[Pid]) -> Iterator[Envelope]:
     """Yield forgeries from these Byzantine nodes or, without any, from an external attacker."""
-    nodes = session.world.nodes
-    seen = _list_honest_messages(session, session.world.rules.model)
-    candidates = Candidates(
-        [e.message for e in seen], nodes, sorted(corrupt), _literal_types(session)
-    )
-    keyed = dict.fromkeys(e for e in seen if one_of_many(nodes[e.dst], e.path))
-    covered = {type(e.message) for e in keyed} - {type(e.message) for e in seen if e not in keyed}
-    kinds = dict.fromkeys(
-        k for node in nodes.values() for k in _handled_kinds(node) if k not in covered
-    )
-    for kind in kinds:
-        usual = {e.src for e in seen if type(e.message) is kind}
-        messages = list(candidates.messages(kind))
-        for src in naturally(corrupt or usual or nodes):
-            for dst, node in nodes.items():
-                if dst != src and dst not in corrupt and kind in _handled_kinds(node):
-                    made = (Envelope(src, dst, message) for message in messages)
-                    yield from (e for e in made if not session.world.rules.accesses(e))
-    inner = dict.fromkeys(_forge_in_instances(keyed, corrupt, candidates))
-    yield from (e for e in inner if not session.world.rules.accesses(e))
+    world = session.world
+    honest = _list_honest_messages(session, world.rules.model)
+    messages = [e.message for e in honest]
+    candidates = Candidates(messages, world.nodes, sorted(corrupt), _literal_types(session))
+    # A layer may have many instances, such as one per log slot. A forgery has to name one.
+    to_instances = dict.fromkeys(e for e in honest if one_of_many(world.nodes[e.dst], e.path))
+    for kind in _list_plain_kinds(world, honest, to_instances):
+        usual_senders = {e.src for e in honest if type(e.message) is kind}
+        senders = corrupt or usual_senders or world.nodes
+        yield from _forge_kind(world, kind, candidates.messages(kind), senders, corrupt)
+    forged = dict.fromkeys(_forge_in_instances(to_instances, corrupt, candidates))
+    yield from filterfalse(world.rules.accesses, forged)
+
+
+def _list_plain_kinds(
+    world: World, honest: Iterable[Envelope], to_instances: Collection[Envelope]
+) -> list[type[Message]]:
+    """Return the kinds that some node handles, except those that were sent only to instances."""
+    sent_plainly = {type(e.message) for e in honest if e not in to_instances}
+    only_to_instances = {type(e.message) for e in to_instances} - sent_plainly
+    handled = dict.fromkeys(kind for node in world.nodes.values() for kind in _handled_kinds(node))
+    return [kind for kind in handled if kind not in only_to_instances]
+
+
+def _forge_kind(
+    world: World,
+    kind: type[Message],
+    messages: list[Message],
+    senders: Iterable[Pid],
+    corrupt: Collection[Pid],
+) -> Iterator[Envelope]:
+    """Yield each message from each sender to every other correct node that handles its kind.
+    Accesses to shared memory can't be forged.
+    """
+    handlers = [pid for pid, node in world.nodes.items() if kind in _handled_kinds(node)]
+    for src, dst in product(naturally(senders), handlers):
+        if dst != src and dst not in corrupt:
+            forged = (Envelope(src, dst, message) for message in messages)
+            yield from filterfalse(world.rules.accesses, forged)
 
 
 def _forge_in_instances(
@@ -78,12 +102,14 @@ def _forge_in_instances(
     For a message kind that it did not send there, other nodes' messages are used.
     """
     usual = {(e.src, e.dst, e.path, type(e.message)) for e in seen}
-    for e in (e for e in seen if e.dst not in corrupt):
+    for e in seen:
+        if e.dst in corrupt:
+            continue
         for src in naturally(corrupt or [e.src]):
-            if src == e.src or (src, e.dst, e.path, type(e.message)) not in usual:
-                yield from (
-                    Envelope(src, e.dst, m, path=e.path) for m in candidates.variants(e.message)
-                )
+            has_own_message = (src, e.dst, e.path, type(e.message)) in usual
+            if src == e.src or not has_own_message:
+                for message in candidates.variants(e.message):
+                    yield Envelope(src, e.dst, message, path=e.path)
 
 
 def _literal_types(session: Session) -> list[tuple[Any, ...]]:
@@ -100,15 +126,15 @@ def _handled_kinds(node: Role) -> list[type[Message]]:
 def _list_honest_messages(session: Session, model: Model) -> list[Envelope]:
     """Return the messages of honest nodes, in a failure-free run and in a run with contention."""
     seen: list[Envelope] = []
-    for crowd in ((), tuple(session.world.nodes)):
+    for is_contended in (False, True):
         run = Session(session.protocol, session.setup, model)
         for line in workload(run):
             ask = parse(line)
             assert isinstance(ask, AskCommand)
-            _try_commands(run, *(replace(ask, pid=pid) for pid in crowd or [ask.pid]))
-        _try_commands(
-            run, RunCommand("random", MAX_HONEST_STEPS, seed=1) if crowd else FinishCommand()
-        )
+            receivers = list(session.world.nodes) if is_contended else [ask.pid]
+            _try_commands(run, *(replace(ask, pid=pid) for pid in receivers))
+        random_steps = RunCommand("random", MAX_HONEST_STEPS, seed=1)
+        _try_commands(run, random_steps if is_contended else FinishCommand())
         seen += [flight.envelope for step in run.past() for flight in step.sent]
     return seen
 
@@ -140,7 +166,11 @@ class UntypedField(NamedTuple):
 
 
 class Candidates:
-    """Generates candidate values for each type: observed ones first, then new ones."""
+    """Generates candidate values for each type: observed ones first, then new ones.
+
+    `words` are the values of each Literal type. In the methods, `kind` is a type annotation, and
+    `depth` is the number of levels into a value at which parts may still be changed.
+    """
 
     def __init__(
         self,
@@ -179,9 +209,9 @@ class Candidates:
 
         For an untyped field with no observed value, return those of all untyped fields.
         """
-        return (
-            self._seen.get(kind) or (isinstance(kind, UntypedField) and self._seen.get(Any)) or ()
-        )
+        if isinstance(kind, UntypedField) and not self._seen.get(kind):
+            kind = Any
+        return self._seen.get(kind, ())
 
     def _record_value(self, kind: Any, value: Any) -> None:
         if isinstance(kind, UntypedField):
@@ -194,11 +224,10 @@ class Candidates:
 
     def _mutate(self, kind: Any, seen: Iterable[Any], depth: int) -> Iterator[Any]:
         """Yield values with one part changed, taking the parts in round-robin order."""
-        changed = [
-            [part.put(value) for value in self.values(part.kind, depth - 1)]
-            for whole in (seen if depth else ())
-            for part in value_parts(kind, whole)
-        ]
+        if depth == 0:
+            return
+        parts = [part for whole in seen for part in value_parts(kind, whole)]
+        changed = [list(map(part.put, self.values(part.kind, depth - 1))) for part in parts]
         for i in range(max(map(len, changed), default=0)):
             yield from (values[i] for values in changed if i < len(values))
 
@@ -210,31 +239,52 @@ class Candidates:
             return self._pids if "pid" in args[1:] else self.values(args[0], depth)
         if origin in (Union, UnionType):
             return [value for arm in args for value in self.values(arm, depth)]
-        if origin is Literal:
-            return args
         if kind is Any or isinstance(kind, UntypedField):
-            seen = set(self._observed_values(kind))
-            return [w for words in self._words if seen.intersection(words) for w in words]
+            return self._list_related_words(kind)
         if kind in (int, Fraction):
-            return [kind(1 + max((v for v in self._seen.get(kind, ())), default=0))]
+            highest = max(self._seen.get(kind, ()), default=0)
+            return [kind(highest + 1)]
         if Signed in (kind, origin):
-            observed = self.values(args[0] if args else Any, depth - 1)
-            return [Signed(body, sender) for sender in self._corrupt for body in observed]
+            return self._sign_values(args[0] if args else Any, depth)
         if isinstance(kind, type) and issubclass(kind, Enum):
             return list(kind)
         if has_fields(kind) and kind not in self._seen:
             return self._build_records(kind, depth)
-        simple: dict[Any, tuple[Any, ...]] = {
-            bool: (False, True), str: (UNUSED_TEXT,), NoneType: (None,), None: (None,),
-            Map: (Map(),), frozenset: (frozenset(),), tuple: ((),) if Ellipsis in args else (),
-        }  # fmt: skip
-        return simple.get(origin or kind, ())
+        return _list_constants(kind)
+
+    def _list_related_words(self, kind: Any) -> list[Any]:
+        """Return the values of each Literal type of which an untyped field has held one."""
+        seen = set(self._observed_values(kind))
+        related = [words for words in self._words if seen.intersection(words)]
+        return [word for words in related for word in words]
+
+    def _sign_values(self, body_kind: Any, depth: int) -> list[Signed]:
+        bodies = self.values(body_kind, depth - 1)
+        return [Signed(body, signer) for signer in self._corrupt for body in bodies]
 
     def _build_records(self, kind: type[Any], depth: int) -> Iterator[Any]:
         """Build a record of a kind that was never observed, from candidate field values."""
         fields = {name: self.values(part, depth - 1) for name, part in _field_types(kind).items()}
         if all(fields.values()):
             yield kind(**{name: values[0] for name, values in fields.items()})
+
+
+def _list_constants(kind: Any) -> Iterable[Any]:
+    """Return all values of a type that has few, or else an empty or unused one, if it has one."""
+    origin = get_origin(kind)
+    if origin is Literal:
+        return get_args(kind)
+    if origin is tuple and Ellipsis in get_args(kind):
+        return [()]
+    constants: dict[Any, list[Any]] = {
+        bool: [False, True],
+        str: [UNUSED_TEXT],
+        NoneType: [None],
+        None: [None],
+        Map: [Map()],
+        frozenset: [frozenset()],
+    }
+    return constants.get(origin or kind, ())
 
 
 def value_parts(kind: Any, value: Any) -> list[ValuePart]:
@@ -244,6 +294,7 @@ def value_parts(kind: Any, value: Any) -> list[ValuePart]:
     kind = strip_type(value, kind)
     if kind is Never or isinstance(value, Role):
         return []
+    # The type and the value of the part at each place.
     if get_origin(kind) is Signed:
         parts = {"body": (get_args(kind)[0], value.body)}
     elif has_fields(type(value)):

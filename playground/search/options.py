@@ -10,7 +10,7 @@ from playground.core import Action, Ask
 from playground.core.crash_bounds import Crashes
 from playground.model_checker.driver import Driver, Start
 from playground.model_checker.faults import TIME_HORIZON
-from playground.model_checker.result import Bounds, Progress
+from playground.model_checker.result import Bounds, Progress, cap_states
 from playground.protocol import Instant, Map, Pid, Property
 from playground.search.option_table import BUDGETS
 from playground.session.session import Session
@@ -75,7 +75,8 @@ class SearchOptions:
     @property
     def allows_random_runs(self) -> bool:
         """Whether the fuzzer may look beyond the search, because the user has not bounded it."""
-        return not (self.walks or self.given & (RUN_BOUNDS if self.auto else EXPLICIT_SCOPE))
+        limiting = RUN_BOUNDS if self.auto else EXPLICIT_SCOPE
+        return not self.walks and self.given.isdisjoint(limiting)
 
     def select_properties(self, session: Session) -> tuple[Property, ...]:
         return tuple(map(session.protocol.property, self.properties)) or session.properties
@@ -84,7 +85,7 @@ class SearchOptions:
         return replace(self, bounds=replace(self.bounds, **changes))
 
     def limit_states(self, most: int) -> SearchOptions:
-        return self.with_bounds(states=min(most, self.bounds.states or most))
+        return replace(self, bounds=cap_states(self.bounds, most))
 
     def deduct_time(self, spent: float) -> SearchOptions:
         if self.bounds.seconds is None or not spent:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
@@ -98,7 +99,8 @@ class SearchOutcome:
         session = copy_session(self.session)
         first = replay_actions(session, self.actions).start - 1
         may_pad &= broken.minimal in ("1-minimal", "long")
-        return fold_run(session, first, broken.property, (), may_pad, broken.minimal != "circle")
+        is_cycle = broken.minimal == "circle"
+        return fold_run(session, first, broken.property, may_pad=may_pad, may_reorder=not is_cycle)
 
     def scenario(self) -> Scenario:
         """Return the counterexample as a scenario. Raises BadInput if there is none."""
@@ -112,8 +114,6 @@ class SearchOutcome:
         """Return the output of `playground search --json`."""
         result = self.result
         broken = self.result.violation
-        idle = list_idle_options(self.session, self.options, result)
-        unpromised = [_violation_json(each) for each in self.given_up]
         return {
             "verdict": result.outcome,
             "states": result.states,
@@ -123,16 +123,7 @@ class SearchOutcome:
             "stopped": result.stopped,
             "seconds": round(result.seconds, 3),
             "states_per_s": round(result.rate),
-            "violation": broken
-            and {
-                "property": broken.property.name,
-                "label": broken.property.label,
-                "why": broken.why(),
-                "bug": self.bug,
-                "only_lemma": self.is_only_lemma,
-                "outside": list(self.outside),
-                **self.counterexample.report(broken.minimal),
-            },
+            "violation": self._report_violation(broken) if broken else None,
             "why": self.counterexample.report_why() if broken else None,
             "never_reached": list(result.never_reached),
             "actions_never_taken": list(self.never_taken()),
@@ -142,13 +133,34 @@ class SearchOutcome:
             "assumed": list(result.assumed),
             **self.session.mask.report(),
             **report_given(self.session.given),
-            **({"no_effect": idle} if idle else {}),
-            **({"auto": self.auto.to_json()} if self.auto else {}),
-            **({"cluster_problems": [*result.cluster_problems]} if result.cluster_problems else {}),
-            **({"cycle": result.cycle} if result.cycle else {}),
-            **({"never_forged": list(self.unforged)} if self.forging else {}),
-            **({"not_promised": unpromised} if unpromised else {}),
+            **dict(self._list_optional_keys()),
         }
+
+    def _report_violation(self, broken: Violation) -> dict[str, Any]:
+        return {
+            "property": broken.property.name,
+            "label": broken.property.label,
+            "why": broken.why(),
+            "bug": self.bug,
+            "only_lemma": self.is_only_lemma,
+            "outside": list(self.outside),
+            **self.counterexample.report(broken.minimal),
+        }
+
+    def _list_optional_keys(self) -> Iterator[tuple[str, Any]]:
+        result = self.result
+        if idle := list_idle_options(self.session, self.options, result):
+            yield "no_effect", idle
+        if self.auto:
+            yield "auto", self.auto.to_json()
+        if result.cluster_problems:
+            yield "cluster_problems", list(result.cluster_problems)
+        if result.cycle:
+            yield "cycle", result.cycle
+        if self.forging:
+            yield "never_forged", list(self.unforged)
+        if self.given_up:
+            yield "not_promised", [_violation_json(each) for each in self.given_up]
 
 
 def _violation_json(broken: Violation) -> dict[str, Any]:

@@ -128,7 +128,8 @@ def find_way(
         "--symmetry": options.symmetry,  # a condition names nodes, so they are not interchangeable
         "--cluster": options.cluster,
     }
-    for flag in (flag for flag, value in unfit.items() if value):
-        raise BadInput(f"--way can't be combined with {flag}; leave it out")
+    for flag, value in unfit.items():
+        if value:
+            raise BadInput(f"--way can't be combined with {flag}; leave it out")
     parsed = read(session, condition)
     return Possibility(parsed.words, find_path(session, parsed.goal(), options, progress))

@@ -126,7 +126,8 @@ def _list_limits(session: Session, request: SearchRequest) -> str:
     limits = default_limits(session, request) | request.given
     budgets = {option.screen_name for option in BUDGETS}
     names = [name for name in SCREEN_OPTIONS if name in limits]
-    shown = [name for name in names if limits[name] or (limits[name] is None and name in budgets)]
+    unlimited_faults = {name for name in names if limits[name] is None and name in budgets}
+    shown = [name for name in names if limits[name] or name in unlimited_faults]
     words = [SCREEN.spell_option(name, format_limit(limits[name])) for name in shown]
     return " ".join(words) or "none"
 
@@ -135,7 +136,8 @@ def _describe_path(wanted: Property, found: SearchOutcome) -> Iterator[Sentence]
     """Describe the result of a search for a path, beginning with the verdict."""
     result = found.result
     if result.violation is not None:
-        about = " ".join(wanted.doc.split("\n\n")[0].split()).removesuffix(".")
+        first_paragraph = wanted.doc.split("\n\n")[0]
+        about = " ".join(first_paragraph.split()).removesuffix(".")
         if found.trace:
             yield Sentence(f"Reachable in {format_count(len(found.trace), 'event')}: {about}.")
         else:

@@ -91,14 +91,16 @@ def read(session: Session, line: str, stored: bool = False) -> SearchRequest:
     verb, _, rest = line.strip().partition(" ")
     if verb not in VERBS:
         raise BadInput(describe_unknown("search", verb, VERBS))
-    rest, auto = _split_auto(session, rest) if verb == "search" and not stored else (rest, "")
+    auto = ""
+    if verb == "search" and not stored:
+        rest, auto = _split_auto(session, rest)
     what, limits = _split_limits(rest.strip())
     if verb in ("search", "fuzz", "reach"):
         what = _name_properties(session, what)
     if stored:
         limits = list(dict(reversed(limits)).items())
     last = {name: index for index, (name, _) in enumerate(limits)}
-    overridden = tuple(limit for index, limit in enumerate(limits) if index < last[limit[0]])
+    overridden = tuple((name, value) for i, (name, value) in enumerate(limits) if i < last[name])
     request = SearchRequest(verb, what, Map(limits), overridden, auto)
     _check(session, request)
     return request
@@ -114,15 +116,16 @@ def default_limits(session: Session, request: SearchRequest) -> Limits:
         return Map({"time": found["time"], "seed": seed})
     world = session.world
     model = world.rules.model
-    others = unbounded_nodes(world)
-    left = max(0, tolerated_crashes(world) + len(others) - len(world.down))
-    found["crashes"] = crashes = min(found["crashes"] or 0, left)
+    may_be_down = tolerated_crashes(world) + len(unbounded_nodes(world))
+    crashes_left = max(0, may_be_down - len(world.down))
+    crashes = min(found["crashes"] or 0, crashes_left)
+    found["crashes"] = crashes
     found["recoveries"] = crashes + len(world.down) if model.recovery else 0
     if request.verb != "search":
         found["timers"] = None
     if request.verb == "show":
         piece = session.protocol.showpieces[request.what]
-        found |= {"crashes": left if piece.crashes is None else piece.crashes}
+        found |= {"crashes": crashes_left if piece.crashes is None else piece.crashes}
         found |= {"recoveries": piece.recoveries, "drops": piece.drops, "timers": piece.timers}
     del found["horizon" if world.time is None else "timers"]
     if not model.drift:
@@ -186,7 +189,8 @@ def _effective_inputs(session: Session, options: SearchOptions) -> list[Ask]:
             world = step(world, action)
         for ask in options.asks:
             if ask.pid not in world.corrupt | world.down:
-                before, world = world, step(world, ask)
+                before = world
+                world = step(world, ask)
                 if world != before:
                     effective.append(ask)
     return effective
@@ -209,9 +213,9 @@ def _via_waypoint(
     here = options.with_bounds(depth=0)
     if find_path(session, goal(session, request), here).result.violation is not None:
         return options
-    soon = options.limit_states(WAYPOINT_STATES)
-    before = Property(via.__name__, "always", lambda system: bool(via(system)), sees=piece.sees)
-    found = find_path(session, before, soon, progress)
+    capped = options.limit_states(WAYPOINT_STATES)
+    waypoint = Property(via.__name__, "always", lambda system: bool(via(system)), sees=piece.sees)
+    found = find_path(session, waypoint, capped, progress)
     if found.result.violation is None:
         return options
     left = [ask for ask in options.asks if ask not in found.actions]
@@ -241,7 +245,9 @@ def make_options(session: Session, request: SearchRequest, asks: Sequence[Ask]) 
         piece = session.protocol.showpieces[request.what]
         first += _opening_actions(session, piece)
         usual_asks = piece.asks or session.protocol.workload(session.nodes)
-        asks = [*asks, *(start_client(*a) for a in usual_asks if _accepts(session, *a[:2]))]
+        # Each entry is a node, followed by the inputs that it submits one after the other.
+        accepted = [entry for entry in usual_asks if _accepts(session, entry[0], entry[1])]
+        asks = [*asks, *(start_client(*entry) for entry in accepted)]
     values: dict[str, Any] = {SCREEN_OPTIONS[name].name: value for name, value in limits.items()}
     if values.get("horizon") is not None:
         values["horizon"] = Instant(values["horizon"])
@@ -304,7 +310,8 @@ def _split_limits(rest: str) -> tuple[str, list[Limit]]:
 
 def parse_limit(name: str, given: str) -> int | None:
     """Parse the value of a bound. Raises BadInput."""
-    given, lifts = given.strip(), SCREEN_OPTIONS[_SCREEN_NAMES[name]].lifts
+    given = given.strip()
+    lifts = SCREEN_OPTIONS[_SCREEN_NAMES[name]].lifts
     if given == "any" and lifts:
         return None
     if not re.fullmatch(r"\d{1,9}", given):

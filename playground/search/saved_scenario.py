@@ -9,12 +9,15 @@ from playground.protocol import Output
 from playground.protocol.roles import variables
 from playground.search.counterexample import copy_session, trace_lines
 from playground.search.folding import Counterexample
+from playground.session.events import StepRecord
 from playground.session.playback.outside import BreachDescriptions
 from playground.session.playback.save import describe_run, expect_status, expect_values
 from playground.session.session import Session
+from playground.session.verbs import StepVerb
 from playground.why.facts import Fact
 
-ROUTINE_ACTIONS = ("deliver", "tick", "advance")
+ROUTINE_VERBS = frozenset({StepVerb.DELIVER, StepVerb.TICK, StepVerb.ADVANCE})
+"""The steps that need no narration of their own, because they only continue what was begun."""
 
 MAX_VALUE_LENGTH = 200
 """The length above which a field is not expected, as nobody could read or maintain its value."""
@@ -42,24 +45,30 @@ def _narrate_script(found: Counterexample) -> dict[int, ScenarioStep]:
     """Return the script's steps by the session step at which each ends. A fold, and a step
     that `why` cites, stands alone; any other event is joined by the deliveries that follow it.
     """
-    folds = (line.steps.stop - 1 for line in found.script if line.summary)
-    alone = {*found.cited, *folds, found.session.state.step}
+    fold_ends = (line.steps.stop - 1 for line in found.script if line.summary)
+    alone = {*found.cited, *fold_ends, found.session.state.step}
+    records = _collect_unfolded_steps(found)
     script: dict[int, ScenarioStep] = {}
-    # One replay for each stretch of single steps, because finding a step in a long run is slow.
-    stretches = (part for part in found.list_parts() if isinstance(part, range))
-    records = {step.n: step for part in stretches for step in found.session.past(part)}
     for line in found.script:
         previous = line.steps.start - 1
         last = line.steps.stop - 1
         step = None if line.summary else records[line.steps.start]
-        routine = step is not None and step.action in ROUTINE_ACTIONS and last not in alone
-        if (routine and previous not in alone and previous in script) or last in script:
+        is_routine = step is not None and step.action in ROUTINE_VERBS and last not in alone
+        may_extend_previous = previous in script and previous not in alone
+        takes_no_step = last in script
+        if (is_routine and may_extend_previous) or takes_no_step:
             script[last] = script.pop(previous)
             script[last].do.append(line.command)
         else:
             narration = found.narrate_step(step) if step else found.narrate_fold(line)
             script[last] = ScenarioStep(narration, [line.command])
     return script
+
+
+def _collect_unfolded_steps(found: Counterexample) -> dict[int, StepRecord]:
+    # One replay for each stretch of single steps, because finding a step in a long run is slow.
+    stretches = (part for part in found.list_parts() if isinstance(part, range))
+    return {step.n: step for stretch in stretches for step in found.session.past(stretch)}
 
 
 def _expect_verdicts(found: Counterexample) -> dict[str, Any]:

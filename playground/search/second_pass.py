@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from playground.core.assumptions import tolerated_traitors
 from playground.model_checker.driver import Driver, Finding, Start
-from playground.model_checker.result import mark_interrupted, merge_results
+from playground.model_checker.result import Result, is_final, mark_interrupted, merge_results
 from playground.search.traitors import has_listed_forgeries, unlisted_forgeries
 from playground.session.session import Session
 
@@ -35,39 +35,56 @@ def search_in_two_passes(
     """Run a search, and repeat it with the derived forgeries if it finds no violation."""
     if not has_listed_forgeries(session) or next(iter(driver.starts())).faults.forgeries == 0:
         return driver.retry_past_failures(ask)
-    bounds = driver.bounds
-    seconds = bounds.seconds and min(bounds.seconds, bounds.seconds * FIRST_SHARE)
-    found = replace(driver, bounds=replace(bounds, seconds=seconds)).retry_past_failures(ask)
-    first = found.result
-    if first.violation or first.stopped == "interrupt":
-        return found
+    first = driver.with_time_share(FIRST_SHARE).retry_past_failures(ask)
+    if is_final(first.result):
+        return first
     try:
-        wider = (_add_derived_forgeries(session, start) for start in driver.starts())
-        if not (starts := [start for start in wider if start]):
-            return found
-        if not driver.walks:
-            bounds = replace(bounds, states=_states_per_start(starts, bounds.states))
-        again = replace(driver, starts=lambda: starts, bounds=bounds)
-        second, prefix = again.retry_past_failures(ask)
+        wider = _widen_driver(session, driver)
+        if wider is None:
+            return first
+        second = wider.retry_past_failures(ask)
     except KeyboardInterrupt:
-        return Finding(mark_interrupted(first))
-    if second.violation or second.stopped == "interrupt":
-        return Finding(merge_results(first, second), prefix)
+        return Finding(mark_interrupted(first.result))
+    if is_final(second.result):
+        return Finding(merge_results(first.result, second.result), second.prefix)
+    return Finding(_merge_clean_passes(first.result, second.result, bool(driver.walks)))
+
+
+def _widen_driver(session: Session, driver: Driver) -> Driver | None:
+    """Return the driver of the second pass, or None if no start has any further forgery."""
+    widened = (_add_derived_forgeries(session, start) for start in driver.starts())
+    starts = [start for start in widened if start]
+    if not starts:
+        return None
+    bounds = driver.bounds
+    if not driver.walks:
+        bounds = replace(bounds, states=_states_per_start(starts, bounds.states))
+    return replace(driver, starts=lambda: starts, bounds=bounds)
+
+
+def _merge_clean_passes(first: Result, second: Result, is_random: bool) -> Result:
+    """Keep the verdict and the numbers of the first pass, and add what the second has covered. If
+    that was cut off, this is only a caveat.
+    """
     both = merge_results(second, first)
-    gap = f"derived forgeries in only {second.states:,} states (a higher state bound explores more)"
-    result = replace(
+    untried = first.untried
+    if not (second.complete or is_random):
+        advice = "a higher state bound explores more"
+        untried = (f"derived forgeries in only {second.states:,} states ({advice})", *untried)
+    by_property = {each.property.name: each for each in both.not_promised}
+    return replace(
         first,
         never_reached=both.never_reached,
         unseen=both.unseen,
-        not_promised=tuple({v.property.name: v for v in both.not_promised}.values()),
-        untried=first.untried if second.complete or driver.walks else (gap, *first.untried),
+        not_promised=tuple(by_property.values()),
+        untried=untried,
     )
-    return Finding(result)
 
 
 def _states_per_start(starts: list[Start], given: int | None) -> int:
     states = 1 + DEFAULT_MAX_STATES // len(starts) if given is None else given
-    if not all(0 < len(start.world.corrupt) <= tolerated_traitors(start.world) for start in starts):
+    are_tolerated = all(0 < len(s.world.corrupt) <= tolerated_traitors(s.world) for s in starts)
+    if not are_tolerated:
         return states
     forgeries = sum(len(start.faults.forgeable) for start in starts)
     return min(states, 1 + max(TOLERATED_WORK, given or 0) // forgeries)

@@ -17,8 +17,9 @@ from playground.model_checker.result import (
     format_action,
 )
 from playground.model_checker.scope import ScopeBound, list_scope
-from playground.search.auto_report import AutoAttempt
-from playground.search.counterexample import hint_at_recovery, spell_action
+from playground.protocol import Instant
+from playground.search.auto_report import AutoAttempt, AutoReport
+from playground.search.counterexample import hint_at_recovery, spell_input
 from playground.search.idle_options import list_idle_options
 from playground.search.lemmas import describe_lemma
 from playground.search.outcome import SearchOutcome
@@ -27,10 +28,9 @@ from playground.text.english import capitalise, format_count, join_words
 from playground.text.property_names import full_titles, name_in_sentence, verdict_phrase
 
 MAX_UNEXECUTED_LINES = 12
-
 MAX_COMPLETED_BOUNDS = 4
-
 MAX_NAMED_INPUTS = 6
+"""The most items in these lists of a report, so that they do not bury the verdict."""
 
 PLURALS = {"crash": "crashes", "forgery": "forgeries", "loss": "losses"}
 
@@ -46,30 +46,41 @@ class Sentence(NamedTuple):
 def describe_scope(found: SearchOutcome) -> str:
     """Describe the bounds, as in "all runs with at most 1 timer and at most 2 crashes"."""
     options = found.options
-    kinds = {p.kind for p in options.select_properties(found.session)}
-    timing = found.session.world.rules.model.timing
-    corrupt = options.corrupt
-    budgets = {
-        "timer": 0 if timing != "async" else None if kinds == {"eventually"} else options.timers,
-        "loss": options.drops,
-        "duplicate": options.duplicates,
-        "traitor": 0 if isinstance(corrupt, tuple) else crash_bounds.total_crashes(corrupt),
-        "forgery": options.forgeries,
-        "drift": options.drifts,
-        "detector report": options.reports,
-    }
-    parts = [_describe_budget(name, most) for name, most in budgets.items() if most != 0]
-    parts += [f"traitor {pid}" for pid in corrupt] if isinstance(corrupt, tuple) else []
-    if not isinstance(crashes := options.crashes, int):
-        parts += [f"{_describe_budget('crash', n)} of {role}" for role, n in crashes.items() if n]
-    elif crashes:
-        parts.append(_describe_budget("crash", crashes))
-    if timing == "timed":
-        horizon = options.horizon
-        units = f"at most {horizon} time unit{'' if horizon == 1 else 's'}"
-        parts.append("unbounded time" if horizon is None else units)
+    parts = [_describe_budget(name, most) for name, most in _list_budgets(found) if most != 0]
+    if isinstance(options.corrupt, tuple):
+        parts += [f"traitor {pid}" for pid in options.corrupt]
+    parts += _describe_crashes(options.crashes)
+    if found.session.world.rules.model.timing == "timed":
+        parts.append(_describe_horizon(options.horizon))
     runs = f"{options.walks:,} random walks" if options.walks else "all runs"
     return f"{runs} with {join_words(parts)}" if parts else runs
+
+
+def _list_budgets(found: SearchOutcome) -> Iterator[tuple[str, int | None]]:
+    """Yield the noun and the limit of each budget that applies, except for crashes."""
+    options = found.options
+    if found.session.world.rules.model.timing == "async":
+        kinds = {p.kind for p in options.select_properties(found.session)}
+        yield "timer", None if kinds == {"eventually"} else options.timers
+    yield "loss", options.drops
+    yield "duplicate", options.duplicates
+    if not isinstance(options.corrupt, tuple):
+        yield "traitor", crash_bounds.total_crashes(options.corrupt)
+    yield "forgery", options.forgeries
+    yield "drift", options.drifts
+    yield "detector report", options.reports
+
+
+def _describe_crashes(crashes: crash_bounds.Crashes) -> list[str]:
+    if isinstance(crashes, int):
+        return [_describe_budget("crash", crashes)] if crashes else []
+    return [f"{_describe_budget('crash', n)} of {role}" for role, n in crashes.items() if n]
+
+
+def _describe_horizon(horizon: Instant | None) -> str:
+    if horizon is None:
+        return "unbounded time"
+    return f"at most {horizon} time {'unit' if horizon == 1 else 'units'}"
 
 
 def _describe_budget(name: str, most: int | None) -> str:
@@ -142,60 +153,92 @@ def describe_cluster(problems: Sequence[str]) -> list[Sentence]:
 
 def describe_series(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentence]:
     """Say how far `auto` has raised the bounds."""
-    series = found.auto
-    if series is None:
+    if found.auto is None:
         return
-
-    def describe(attempt: AutoAttempt) -> str:
-        bounds = " ".join(starmap(syntax.spell_option, attempt.list_options()))
-        bounds = bounds or "the initial bounds"
-        if attempt.asks:
-            return f"{bounds}, with {_quote_inputs(attempt.asks)}"
-        if series.inputs and not attempt.inputs:
-            return f"{bounds}, without inputs"
-        if attempt.inputs < series.inputs:
-            return f"{bounds}, with {attempt.inputs} of the {series.inputs} inputs"
-        return bounds
-
-    searches = f"{format_count(series.searches, 'search', 'searches')} in {series.seconds:.1f} s"
+    series = _Series(found.auto, syntax)
     if found.result.violation:
-        yield Sentence(f"{syntax.auto} found it after {searches}: {describe(series.reported)}.")
-        if series.reported.bug:
-            yield Sentence(f"These are the bounds of the known bug {series.reported.bug}.")
+        yield from series.describe_success()
         return
-    largest = "The largest bounds that it completed:" if series.completed else "It completed none."
-    yield Sentence(f"{syntax.auto} ran {searches}. {largest}")
-    for attempt in series.completed[:MAX_COMPLETED_BOUNDS]:
-        yield Sentence(f"{describe(attempt)} ({_format_effort(attempt)})", indent=2)
-    if (more := len(series.completed) - MAX_COMPLETED_BOUNDS) > 0:
-        yield Sentence(f"and {more} more", indent=2)
-    for attempt in series.excluded[:1]:
-        why = "it finds a violation, but with more nodes down than the model allows"
-        yield Sentence(f"Not raised beyond {describe(attempt)}: {why}.", "warn")
-    if goals := series.goals:
-        done = "; ".join(map(describe, goals.completed[:MAX_COMPLETED_BOUNDS]))
-        if done:
-            yield Sentence(f"The goals have no dead end within their assumptions: {done}.")
+    yield from series.describe_completed()
+    yield from series.describe_goals()
+    yield from series.describe_known_bugs(lists_each=bool(found.session.changes))
+    yield series.describe_end(found.options.bounds)
+
+
+class _Series(NamedTuple):
+    """The sentences about a series of searches with rising bounds."""
+
+    report: AutoReport
+    syntax: Syntax
+
+    def describe_success(self) -> Iterator[Sentence]:
+        attempt = self.report.reported
+        bounds = self._format_bounds(attempt)
+        yield Sentence(f"{self.syntax.auto} found it after {self._format_searches()}: {bounds}.")
+        if attempt.bug:
+            yield Sentence(f"These are the bounds of the known bug {attempt.bug}.")
+
+    def describe_completed(self) -> Iterator[Sentence]:
+        completed = self.report.completed
+        largest = "The largest bounds that it completed:" if completed else "It completed none."
+        yield Sentence(f"{self.syntax.auto} ran {self._format_searches()}. {largest}")
+        for attempt in completed[:MAX_COMPLETED_BOUNDS]:
+            yield Sentence(self._format_attempt(attempt), indent=2)
+        if len(completed) > MAX_COMPLETED_BOUNDS:
+            yield Sentence(f"and {len(completed) - MAX_COMPLETED_BOUNDS} more", indent=2)
+        if self.report.excluded:
+            bounds = self._format_bounds(self.report.excluded[0])
+            why = "it finds a violation, but with more nodes down than the model allows"
+            yield Sentence(f"Not raised beyond {bounds}: {why}.", "warn")
+
+    def describe_goals(self) -> Iterator[Sentence]:
+        goals = self.report.goals
+        if goals is None:
+            return
+        if goals.completed:
+            bounds = "; ".join(map(self._format_bounds, goals.completed[:MAX_COMPLETED_BOUNDS]))
+            yield Sentence(f"The goals have no dead end within their assumptions: {bounds}.")
         else:
             yield Sentence("No search of the goals was complete; none found a dead end.", "warn")
-    if series.known.searches:
-        done = f"{series.known.completed} of {series.known.searches}"
-        yield Sentence(f"With the bounds of other known bugs, it completed {done} searches.")
-    for attempt in series.known.done if found.session.changes else ():
-        yield Sentence(f"{describe(attempt)} ({_format_effort(attempt)})", indent=2)
-    if series.stopped is None:
-        yield Sentence("It raises no bound further.")
-        return
-    stop = _describe_limit(series.stopped, found.options.bounds, syntax)
-    stop = capitalise(stop) if series.stopped == "interrupt" else stop  # else it names an option
-    last = series.unfinished
-    yield Sentence(
-        f"{stop} while trying {describe(last)} ({_format_effort(last)})." if last else f"{stop}."
-    )
 
+    def describe_known_bugs(self, lists_each: bool) -> Iterator[Sentence]:
+        known = self.report.known
+        if known.searches:
+            share = f"{known.completed} of {known.searches}"
+            yield Sentence(f"With the bounds of other known bugs, it completed {share} searches.")
+        if lists_each:
+            yield from (Sentence(self._format_attempt(each), indent=2) for each in known.done)
 
-def _format_effort(attempt: AutoAttempt) -> str:
-    return f"{_format_states(attempt.states)}, depth {attempt.depth}"
+    def describe_end(self, bounds: Bounds) -> Sentence:
+        stopped = self.report.stopped
+        if stopped is None:
+            return Sentence("It raises no bound further.")
+        stop = _describe_limit(stopped, bounds, self.syntax)
+        if stopped == "interrupt":  # a limit begins with an option, which keeps its case
+            stop = capitalise(stop)
+        if unfinished := self.report.unfinished:
+            return Sentence(f"{stop} while trying {self._format_attempt(unfinished)}.")
+        return Sentence(f"{stop}.")
+
+    def _format_searches(self) -> str:
+        searches = format_count(self.report.searches, "search", "searches")
+        return f"{searches} in {self.report.seconds:.1f} s"
+
+    def _format_attempt(self, attempt: AutoAttempt) -> str:
+        effort = f"{_format_states(attempt.states)}, depth {attempt.depth}"
+        return f"{self._format_bounds(attempt)} ({effort})"
+
+    def _format_bounds(self, attempt: AutoAttempt) -> str:
+        options = " ".join(starmap(self.syntax.spell_option, attempt.list_options()))
+        bounds = options or "the initial bounds"
+        all_inputs = self.report.inputs
+        if attempt.asks:
+            return f"{bounds}, with {_quote_inputs(attempt.asks)}"
+        if all_inputs and not attempt.inputs:
+            return f"{bounds}, without inputs"
+        if attempt.inputs < all_inputs:
+            return f"{bounds}, with {attempt.inputs} of the {all_inputs} inputs"
+        return bounds
 
 
 def _format_states(number: int) -> str:
@@ -312,8 +355,9 @@ def _describe_completeness(found: SearchOutcome, syntax: Syntax) -> Iterator[Sen
             )
             yield Sentence(f"{cycle}, but the goal always remains reachable.", "warn")
     elif found.options.walks:
-        early = f" Not all walks were run: {describe_stop(found, syntax)}."
-        early = "" if result.stopped == "walks" else early
+        early = ""
+        if result.stopped != "walks":
+            early = f" Not all walks were run: {describe_stop(found, syntax)}."
         clean = f"No violation found {describe_bounds(found)}."
         yield Sentence(f"{clean}{early} Random walks do not cover every run.", "warn")
     else:
@@ -330,7 +374,7 @@ def name_inputs(found: SearchOutcome) -> str:
     asks = found.options.asks
     if not asks:
         return "runs without further inputs" if _has_past(found) else "runs without inputs"
-    lines = [spell_action(found.session, ask).removeprefix("ask ") for ask in asks]
+    lines = [spell_input(found.session, ask) for ask in asks]
     return f"{_quote_inputs(lines)} alone"
 
 

@@ -28,11 +28,13 @@ from playground.core.monitor import Monitor
 from playground.model_checker.traces.minimise import replay_to_violation
 from playground.model_checker.traces.replay import Actions
 from playground.protocol import Property
+from playground.search.counterexample import MESSAGE_VERBS
 from playground.session.schedule import FairSchedule
 from playground.session.state import State
-from playground.session.transitions import MessageAction, Verb, advance
+from playground.session.transitions import MessageAction, advance
 
 MIN_FOLDED_STEPS = 3
+"""The shortest stretch to fold. Fewer steps are easier to read than their summary."""
 
 MIN_SAVED_COMMANDS = 4
 """The fewest commands that padding must save in one place."""
@@ -46,8 +48,6 @@ TRIES_PER_PLACE = 4
 PADDING_BUDGET = 20_000
 """The number of steps that `pad` may replay."""
 
-_VERBS: dict[type, Verb] = {Deliver: "deliver", Drop: "drop", Duplicate: "duplicate"}
-
 _UNWATCHED = Monitor((), ())
 
 
@@ -58,9 +58,14 @@ def straighten(state: State, actions: Actions) -> Actions:
     result: list[Action] = []
     in_rounds = state.world.rules.model.timing == "rounds"
     for part in _split(actions[:-1], in_rounds):
-        ordered = _reorder(state, part)
-        for piece in [ordered] if ordered else _split(part, in_rounds=False):
-            result += (taken := ordered or _reorder(state, piece) or piece)
+        if ordered := _reorder(state, part):
+            result += ordered
+            state = _take_all(state, ordered)
+            continue
+        # A round that can't be reordered as a whole may still have such runs of deliveries.
+        for piece in _split(part, in_rounds=False):
+            taken = _reorder(state, piece) or piece
+            result += taken
             state = _take_all(state, taken)
     return (*result, *actions[-1:])
 
@@ -71,14 +76,19 @@ def _split(actions: Actions, in_rounds: bool) -> Iterator[Actions]:
     """
 
     def is_movable(i: int) -> bool:
-        near = actions[max(i - 1, 0) : i + 1]
-        if any(isinstance(action, Crash) and action.after is not None for action in near):
+        this_and_previous = actions[max(i - 1, 0) : i + 1]
+        if any(
+            isinstance(action, Crash) and action.after is not None for action in this_and_previous
+        ):
             return False
         return not isinstance(actions[i], Tick) if in_rounds else isinstance(actions[i], Deliver)
 
     for movable, places in groupby(range(len(actions)), is_movable):
         part = tuple(actions[i] for i in places)
-        yield from [part] if movable else ((action,) for action in part)
+        if movable:
+            yield part
+        else:
+            yield from ((action,) for action in part)
 
 
 def _reorder(state: State, part: Actions) -> Actions | None:
@@ -90,14 +100,15 @@ def _reorder(state: State, part: Actions) -> Actions | None:
     ordered: list[Action] = [action for action in part if not isinstance(action, Deliver)]
     left = [action for action in part if isinstance(action, Deliver)]
     with suppress(CannotStep):
-        wanted, state = _take_all(state, part), _take_all(state, ordered)
+        wanted = _take_all(state, part)
+        state = _take_all(state, ordered)
         fair = FairSchedule()
         while (delivery := _next_delivery(fair, state)) in left:
             assert delivery is not None
             left.remove(delivery)
             ordered.append(delivery)
             state = _take_all(state, [delivery])
-        followed = sum(isinstance(action, Deliver) for action in ordered)
+        followed = sum(1 for action in ordered if isinstance(action, Deliver))
         if followed < MIN_FOLDED_STEPS and left:
             return None  # nothing would fold, and the given order keeps effects next to causes
         state = _take_all(state, left)
@@ -120,6 +131,8 @@ def pad(state: State, actions: Actions, broken: Property) -> Actions:
 
 
 class _Padder:
+    """Finds the fair stretches that can replace deliveries, within one budget for a whole run."""
+
     def __init__(self, start: State, actions: Actions, broken: Property) -> None:
         self._broken = broken
         self._budget = PADDING_BUDGET
@@ -133,7 +146,8 @@ class _Padder:
         if state.world.crash_points or self._budget <= 0:
             return None
         stretches = [*self._list_stretches(state, actions)]
-        for stretch, rest in stretches[:: -max(len(stretches) // TRIES_PER_PLACE, 1)]:
+        stride = max(len(stretches) // TRIES_PER_PLACE, 1)
+        for stretch, rest in stretches[::-stride]:  # the longest first
             if self._budget <= 0:
                 break
             self._budget -= len(stretch) + len(rest)
@@ -141,9 +155,9 @@ class _Padder:
             if run is None:
                 continue
             # Only deliveries may be skipped: the fuzzer has rules for inputs that the core lacks.
-            taken, wanted = ([a for a in r if not isinstance(a, Deliver)] for r in (run, rest))
-            same = taken == wanted[: len(taken)]
-            if same and self._describe_violation(state.world, run) == self._why:
+            taken = _without_deliveries(run)
+            skips_only_deliveries = taken == _without_deliveries(rest)[: len(taken)]
+            if skips_only_deliveries and self._describe_violation(state.world, run) == self._why:
                 return run[: len(stretch)], run[len(stretch) :]
         return None
 
@@ -165,9 +179,14 @@ class _Padder:
     def _describe_violation(self, world: World, actions: Sequence[Action]) -> str:
         before = world
         for action in actions:
-            before, world = world, step(world, action)
+            before = world
+            world = step(world, action)
         broken = self._broken
         return broken.why(broken(before, world) if broken.kind == "between" else broken(world))
+
+
+def _without_deliveries(actions: Actions) -> list[Action]:
+    return [action for action in actions if not isinstance(action, Deliver)]
 
 
 def _next_delivery(fair: FairSchedule, state: State) -> Deliver | None:
@@ -184,7 +203,8 @@ def _take_all(state: State, actions: Iterable[Action]) -> State:
             keys = [key for key, f in state.flights.items() if f.envelope == action.envelope]
             if not keys:
                 raise NotEnabled(f"{action.envelope} is not in flight")
-            state = advance(state, MessageAction(_VERBS[type(action)], min(keys)), _UNWATCHED).state
+            on_oldest = MessageAction(MESSAGE_VERBS[type(action)], min(keys))
+            state = advance(state, on_oldest, _UNWATCHED).state
         else:
             state = advance(state, action, _UNWATCHED).state
     return state

@@ -1,4 +1,9 @@
-"""What a traitor could send to one receiver instead of its honest message."""
+"""What a traitor could send to one receiver instead of its honest message.
+
+Candidates are tried on the receiver, and those that it acts on are offered. A lie about a value
+shows equivocation better than one about a round number, so those that change the fewest numbers
+come first. `name_messages` then gives the alternatives short names that tell them apart.
+"""
 
 from __future__ import annotations
 
@@ -11,8 +16,8 @@ from typing import Any
 from playground.core import Envelope
 from playground.protocol import Message, Pid, Signed
 from playground.search.attacks.forger import Forger
-from playground.search.attacks.ready import Attack, try_attack
 from playground.search.attacks.rows import Draft
+from playground.search.attacks.trials import Attack, try_attack
 from playground.search.attacks.variants import declare_variants, derive_variants
 from playground.text.errors import BadInput
 from playground.text.signatures import format_labelled
@@ -35,33 +40,42 @@ def suggest_lies(
     share = max(MAX_TRIALS // len(forger.world.nodes), MAX_ACCEPTED)
     for draft in islice(_candidates(forger, src, dst, kind, honest), share):
         with suppress(BadInput):
-            if (message := forger.build(draft)) not in (original, *tried):
+            message = forger.build(draft)
+            if message != original and message not in tried:
                 tried[message] = try_attack(forger, "", draft)
     accepted = [message for message, attack in tried.items() if attack.outcome]
     accepted.sort(key=lambda message: _count_changed_numbers(original, message))
     possible = [message for message, attack in tried.items() if attack.trial]
-    return {m: tried[m] for m in accepted[:MAX_ACCEPTED] or possible[:MAX_IGNORED]}
+    offered = accepted[:MAX_ACCEPTED] or possible[:MAX_IGNORED]
+    return {message: tried[message] for message in offered}
 
 
 def _candidates(
     forger: Forger, src: Pid, dst: Pid, kind: type[Message], honest: Envelope | None
 ) -> Iterator[Draft]:
     """Yield the protocol's listed forgeries, then variants of the original or a similar message."""
-    listed = [e for e in forger.listed if e.dst == dst and e.src == src]
-    known = [e.message for e in listed if type(e.message) is kind]
-    namesakes = [e.message for e in forger.samples.get(kind.__name__, ())]  # of any layer
-    known = known or [message for message in namesakes if type(message) is kind][:1]
+    known = _find_known_messages(forger, src, dst, kind)
     layer = honest.path if honest else ()  # an edited message stays in its layer
     drafts = [Draft.of(Envelope(src, dst, message, path=layer)) for message in known]
     yield from drafts
-    for draft in [Draft.of(honest)] if honest else drafts[:1]:
-        yield from (d for _, d in declare_variants(forger, draft) if d.kind is kind)
-        yield from (d for _, d in derive_variants(forger, draft))
+    if honest or drafts:
+        base = Draft.of(honest) if honest else drafts[0]
+        yield from (draft for _, draft in declare_variants(forger, base) if draft.kind is kind)
+        yield from (draft for _, draft in derive_variants(forger, base))
+
+
+def _find_known_messages(forger: Forger, src: Pid, dst: Pid, kind: type[Message]) -> list[Message]:
+    """Return the listed forgeries of a kind on this link, or else one real message of that kind."""
+    on_link = [e.message for e in forger.listed if (e.src, e.dst) == (src, dst)]
+    if listed := [message for message in on_link if type(message) is kind]:
+        return listed
+    namesakes = [e.message for e in forger.samples.get(kind.__name__, ())]  # of any layer
+    return [message for message in namesakes if type(message) is kind][:1]
 
 
 def _count_changed_numbers(original: Message | None, message: Message) -> int:
     """Count the numeric fields, such as a round number, that differ from the original message."""
-    return sum(_is_numeric(new) for _, new in _changed_fields(original or message, message))
+    return sum(1 for _, new in _changed_fields(original or message, message) if _is_numeric(new))
 
 
 def _is_numeric(value: Any) -> bool:
@@ -107,7 +121,12 @@ def _find_main_field(first: Message, rest: Sequence[Message]) -> str:
 def _find_briefest_change(old: Message, new: Message) -> str:
     """Return the changed field with the shortest value. An empty one is the last resort."""
     changed = dict(_changed_fields(old, new))
-    return min(changed, key=lambda n: (changed[n] is None, len(_format_field(n, changed[n]))))
+
+    def rank(name: str) -> tuple[bool, int]:
+        is_empty = changed[name] is None
+        return is_empty, len(_format_field(name, changed[name]))
+
+    return min(changed, key=rank)
 
 
 def _name_by_value(old: Message, new: Message) -> str:

@@ -1,9 +1,15 @@
-"""Edits drafts: suggests values, fills in what can be computed, and spells the command."""
+"""Edits drafts: suggests values, fills in what can be computed, and spells the command.
+
+A draft starts as a real message, so that it is plausible before anything is changed. A part's
+suggestions are the values that such parts had in real messages, then invented ones, and then
+examples of its type. After each edit, the digests and signatures that depend on the part are
+updated as far as an attacker could, so that the receiver does not reject it for a trivial reason.
+"""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import cached_property
 from types import NoneType, UnionType
@@ -46,7 +52,10 @@ INVENTED_VALUES = "X", "Y"
 """Values that stand out as forged."""
 
 MAX_SCANNED = 8
-"""The number of messages of each kind, and of signatures, in which to look for values."""
+"""The number of messages of each kind in which to look for values."""
+
+MAX_SIGNATURES = 80
+"""The number of signatures that have been sent to suggest for one part."""
 
 
 class Forger:
@@ -98,30 +107,48 @@ class Forger:
 
         It keeps the sender and the receivers of `link` if one of those handles this kind.
         """
+        name = self._choose_kind(name)
+        samples = self.samples[name]
+        draft = Draft.of(samples[0]) if samples else self._make_example(name)
+        handlers = self.receivers_of(draft.kind) or list(self.world.rules.pids)
+        src, dst = self._choose_link(samples[0] if samples else None, handlers)
+        dsts = [dst]
+        if link:
+            old_src, old_dsts = self.endpoints(link)
+            if any(pid in handlers for pid in old_dsts):
+                src, dsts = old_src, old_dsts
+        return draft.put(SENDER, to_tree(src)).put(RECEIVERS, to_tree(tuple(dsts)))
+
+    def _choose_kind(self, name: str) -> str:
+        """Return a valid name of a kind: this one, or else the first that has a real message."""
         if not self.samples:
             raise BadInput(f"{self.session.protocol.name} has no messages")
-        name = name or next((n for n, seen in self.samples.items() if seen), min(self.samples))
+        if not name:
+            return next((kind for kind, real in self.samples.items() if real), min(self.samples))
         if name not in self.samples:
             raise BadInput(describe_unknown("message", name, self.samples))
-        seen = self.samples[name]
+        return name
+
+    def _make_example(self, name: str) -> Draft:
+        """Return a draft, without sender and receivers, of a kind that no node has sent."""
+        kind: Any = self.session.protocol.events[name]
+        examples = (example_value(part, self.world.rules.pids) for part in fields_of(kind).values())
+        return Draft(kind, read(f"({text(name)}, -, (), {', '.join(examples)})"))
+
+    def _choose_link(self, sample: Envelope | None, handlers: list[Pid]) -> tuple[Pid, Pid]:
+        """Return a sender, which is a traitor if possible, and another node that handles the
+        message. Where that leaves a choice, they are those of the sample.
+        """
         pids = self.world.rules.pids
-        kind: Any = type(seen[0].message) if seen else self.session.protocol.events[name]
-        able = self.receivers_of(kind) or list(pids)
-        if seen:
-            draft = Draft.of(seen[0])
-            src = seen[0].src
-            dst = seen[0].dst
+        senders = [pid for pid in pids if set(handlers) - {pid}]
+        traitors = [pid for pid in senders if pid in self.world.corrupt]
+        if sample:
+            src, dst = sample.src, sample.dst
         else:
-            examples = (example_value(part, pids) for part in fields_of(kind).values())
-            draft = Draft(kind, read(f"({text(name)}, -, (), {', '.join(examples)})"))
-            src = next((p for p in pids if {*able} - {p}), pids[0])
-            dst = able[-1]
-        if src not in self.world.corrupt:
-            src = next((p for p in pids if p in self.world.corrupt and {*able} - {p}), src)
-        dsts = [next((p for p in (dst, *able) if p != src), dst)]
-        if link and {*(ends := self.endpoints(link))[1]} & {*able}:
-            src, dsts = ends
-        return draft.put(SENDER, to_tree(src)).put(RECEIVERS, to_tree(tuple(dsts)))
+            src, dst = (senders or pids)[0], handlers[-1]
+        if traitors and src not in self.world.corrupt:
+            src = traitors[0]
+        return src, next((pid for pid in (dst, *handlers) if pid != src), dst)
 
     def endpoints(self, draft: Draft) -> tuple[Pid, list[Pid]]:
         """Return the sender and the receivers. Raises BadInput."""
@@ -132,7 +159,8 @@ class Forger:
     # ---- editing
 
     def list_rows(self, draft: Draft) -> list[Row]:
-        return [*(() if self.flight else self.rows.of_envelope(draft)), *self.rows.of_fields(draft)]
+        envelope_rows = [] if self.flight else self.rows.of_envelope(draft)  # an edit keeps them
+        return envelope_rows + self.rows.of_fields(draft)
 
     def suggest(self, row: Row) -> list[Tree]:
         """Return valid values for a row, in an order that does not depend on its value."""
@@ -154,14 +182,19 @@ class Forger:
             keys = self._candidates(kind.key, "key")
             yield from (BracketedItems(":", (key, value)) for key in keys for value in values)
         else:
-            arms = get_args(kind) if get_origin(kind) in (Union, UnionType) else [kind]
             yield from self._seen.get(_pool_of(kind, name), ())
-            if any(Signed in (arm, get_origin(arm)) for arm in arms):
-                yield from map(to_tree, naturally(self.world.spoken)[-10 * MAX_SCANNED :])
-            yield from map(to_tree, INVENTED_VALUES)
-            for arm in arms:
-                for each in list_choices(arm, pids) or [example_value(arm, pids)]:
-                    yield to_tree(None) if arm is NoneType else read(each)
+            yield from self._candidates_by_type(kind)
+
+    def _candidates_by_type(self, kind: Any) -> Iterator[Tree]:
+        """Yield signatures that can be copied, invented values, and examples of a type."""
+        pids = self.world.rules.pids
+        arms = get_args(kind) if get_origin(kind) in (Union, UnionType) else [kind]
+        if any(Signed in (arm, get_origin(arm)) for arm in arms):
+            yield from map(to_tree, naturally(self.world.spoken)[-MAX_SIGNATURES:])
+        yield from map(to_tree, INVENTED_VALUES)
+        for arm in arms:
+            for each in list_choices(arm, pids) or [example_value(arm, pids)]:
+                yield to_tree(None) if arm is NoneType else read(each)
 
     def seen_in(self, row: Row) -> Collection[Tree]:
         """Return the values that a row has had in real messages."""
@@ -171,8 +204,9 @@ class Forger:
     def _seen(self) -> dict[Any, dict[Tree, None]]:
         """The values that parts of messages have had."""
         found: dict[Any, dict[Tree, None]] = {}
-        for seen in self.samples.values():
-            for e in [*{e.message: e for e in seen}.values()][:MAX_SCANNED]:
+        for samples in self.samples.values():
+            distinct = list({e.message: e for e in samples}.values())
+            for e in distinct[:MAX_SCANNED]:
                 for row in self.rows.of_fields(Draft.of(e)):
                     if row.tree:
                         found.setdefault(_pool_of(row.kind, row.name), {})[row.tree] = None
@@ -187,11 +221,14 @@ class Forger:
 
     def turn(self, draft: Draft, row: Row, by: int) -> Draft:
         """Change a number by one, or another part to its next or previous suggestion."""
-        if (number := number_in(row.tree)) is not None and not list_choices(row.kind, ["p"]):
+        number = number_in(row.tree)
+        # A type with a fixed set of values has choices, whichever nodes there are.
+        if number is not None and not list_choices(row.kind, ["p"]):
             return self.change(draft, row.place, to_tree(number + by))
         values = self.suggest(row)
         if row.tree is None or not values:
             return draft
+        # From a value that is no suggestion, go to the first one, or back to the last.
         at = values.index(row.tree) + by if row.tree in values else min(by, 0)
         return self.change(draft, row.place, values[at % len(values)])
 
@@ -206,8 +243,9 @@ class Forger:
             return self.start(name, draft)
         if row.place[:1] == RECEIVERS and typed == "*":
             return draft.put(RECEIVERS, BracketedItems("(", self._audience(draft)))
-        listed = row.place[:1] == RECEIVERS or isinstance(row.kind, Pair)
-        trees = (listed and items_of(read(f"{{{typed}}}"))) or (read(typed),)
+        may_be_several = row.place[:1] == RECEIVERS or isinstance(row.kind, Pair)
+        items = items_of(read("{" + typed + "}")) if may_be_several else ()
+        trees = items or (read(typed),)
         for tree in trees:
             value = self.rows.convert(tree, row.kind)
             if row.place[:1] in (SENDER, RECEIVERS):
@@ -225,20 +263,23 @@ class Forger:
         held = {_key_of(item) for item in items_of(draft.get(row.place[:-1]))}
         preferred = self._audience(draft) if row.place[:1] == RECEIVERS else ()
         values = [*preferred, *self.suggest(row)]
-        new = [tree for tree in values if _key_of(tree) not in held] + values
-        return self.change(draft, row.place, new[0]) if new else draft
+        if not values:
+            return draft
+        new = next((tree for tree in values if _key_of(tree) not in held), values[0])
+        return self.change(draft, row.place, new)
 
     def change(self, draft: Draft, place: Place, *new: Tree) -> Draft:
         """Replace or remove a part, and update the signatures and digests that depend on it."""
         if place == KIND:
             return self.start(self.rows.convert(new[0], str), draft)
         draft = draft.put(place, *new)
-        for depth in range(len(place) - 1, 0, -1):
-            if place[depth] == 0 and place[0] >= FIRST_FIELD:  # in the body of a signature
+        is_in_field = place[0] >= FIRST_FIELD
+        for depth in range(len(place) - 1, 0, -1):  # from the innermost enclosing part outwards
+            if is_in_field and place[depth] == 0:  # a signature's first item is its body
                 draft = self._sign(draft, place[:depth])
         for name, formula in self.digests(draft.kind).items():
             at = (FIRST_FIELD + draft.kind.names().index(name),)
-            if place != at and place[0] >= FIRST_FIELD:
+            if is_in_field and place != at:
                 with suppress(Exception):  # the protocol's hash function may reject the value
                     draft = draft.put(at, to_tree(formula(self.build(draft))))
         return draft
@@ -246,13 +287,16 @@ class Forger:
     def _sign(self, draft: Draft, place: Place) -> Draft:
         """Replace a signature that the attacker can't create with one that it can copy."""
         tree = draft.get(place)
-        if isinstance(tree, BracketedItems) and tree.kind in ("Signed", "Tagged"):
-            with suppress(BadInput):
-                proof = self.rows.convert(tree, Any)
-                world = self.world
-                if needed(proof, world.rules.model.auth, world.corrupt) - world.spoken:
-                    same = [s for s in world.spoken if (type(s), s.body) == (Signed, proof.body)]
-                    return draft.put(place, to_tree(naturally(same)[0])) if same else draft
+        if not (isinstance(tree, BracketedItems) and tree.kind in ("Signed", "Tagged")):
+            return draft
+        world = self.world
+        with suppress(BadInput):
+            proof = self.rows.convert(tree, Any)
+            missing = needed(proof, world.rules.model.auth, world.corrupt) - world.spoken
+            if missing:
+                same_body = [s for s in world.spoken if type(s) is Signed and s.body == proof.body]
+                if same_body:
+                    return draft.put(place, to_tree(naturally(same_body)[0]))
         return draft
 
     def digests(self, kind: type[Message]) -> dict[str, Formula]:
@@ -276,21 +320,23 @@ class Forger:
 
     def spell(self, draft: Draft) -> str:
         """Return a draft's `forge` or `edit` command, after any `tick`. Raises BadInput."""
+        command = self._spell_command(draft)
+        return f"tick\n{command}" if draft.next_round and not self.flight else command
+
+    def _spell_command(self, draft: Draft) -> str:
         message = self.build(draft)
-        old = self.flight and self.flight.envelope.message
-        changed = [n for n in message.names() if not old or getattr(old, n) != getattr(message, n)]
-        fields = "".join(f" {name}={text(getattr(message, name))}" for name in changed)
-        if self.flight and not changed:
-            raise BadInput("change at least one field")
         if self.flight:
-            return f"edit {self.flight.name}{fields}"
+            old = self.flight.envelope.message
+            changed = [n for n in message.names() if getattr(old, n) != getattr(message, n)]
+            if not changed:
+                raise BadInput("change at least one field")
+            return f"edit {self.flight.name}{_spell_fields(message, changed)}"
         src, dsts = self.endpoints(draft)
-        usual = all(
-            find_handling_layer(self.world.nodes[dst], draft.kind) == draft.layer for dst in dsts
-        )
-        kind = ".".join([*map(text, () if usual else draft.layer), draft.kind.__name__])
-        tick = "tick\n" if draft.next_round else ""
-        return f"{tick}forge {kind} {link_text(src, *dsts)}{fields}"
+        layers = (find_handling_layer(self.world.nodes[dst], draft.kind) for dst in dsts)
+        is_layer_implied = all(layer == draft.layer for layer in layers)
+        path = () if is_layer_implied else draft.layer
+        kind = ".".join([*map(text, path), draft.kind.__name__])
+        return f"forge {kind} {link_text(src, *dsts)}{_spell_fields(message, message.names())}"
 
     @cached_property
     def _next_round(self) -> State:
@@ -302,13 +348,13 @@ class Forger:
         """
         state = self.state
         resolver = self.session.resolver
-        command = parse(self.spell(draft).splitlines()[-1])  # so the trial is what will happen
+        command = parse(self._spell_command(draft))  # so the trial is what will happen
         assert isinstance(command, ForgeCommand | EditCommand)
-        actions: Sequence[Forge | EditInFlight] = (
-            resolver.forge(command)
-            if isinstance(command, ForgeCommand)
-            else [resolver.edit(state, command)]
-        )
+        actions: Sequence[Forge | EditInFlight]
+        if isinstance(command, ForgeCommand):
+            actions = resolver.forge(command)
+        else:
+            actions = [resolver.edit(state, command)]
         try:
             state = self._next_round if draft.next_round else state
             first = state.keys
@@ -323,10 +369,18 @@ def to_tree(value: Any) -> Tree:
     return read(text(value))
 
 
+def is_invented(tree: Tree | None) -> bool:
+    return isinstance(tree, BareWord) and tree.word in INVENTED_VALUES
+
+
 def number_in(tree: Tree | None) -> int | None:
     """Return the integer that a part consists of, or None."""
     is_number = isinstance(tree, BareWord) and re.fullmatch(r"-?\d{1,18}", tree.word)
     return int(str(tree)) if is_number else None
+
+
+def _spell_fields(message: Message, names: Iterable[str]) -> str:
+    return "".join(f" {name}={text(getattr(message, name))}" for name in names)
 
 
 def _pool_of(kind: Any, name: str) -> Any:
@@ -335,4 +389,5 @@ def _pool_of(kind: Any, name: str) -> Any:
 
 
 def _key_of(item: Tree) -> Tree:
+    """Return what makes an item unique: the key of a map's entry, or else the item itself."""
     return item.items[0] if isinstance(item, BracketedItems) and item.bracket == ":" else item

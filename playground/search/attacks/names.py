@@ -22,6 +22,9 @@ MAX_CRYPTIC_LENGTH = 2
 
 TYPE_WORDS = {"Pid": "node", "int": "number", "bool": "flag", "str": "value", "Any": "value"}
 
+ITEM_NAME = "item"
+"""The name of a list's items if the list's own name is no plural."""
+
 Annotations = dict[Any, ast.expr]
 
 
@@ -57,7 +60,8 @@ def to_singular(name: str) -> str:
     """Return the name of one item of a list: "entry" for "entries", and "item" for "log"."""
     if name.endswith("ies"):
         return f"{name[:-3]}y"
-    return name[:-1] if name.endswith("s") and not name.endswith(("ss", "us")) else "item"
+    is_plural = name.endswith("s") and not name.endswith(("ss", "us"))
+    return name[:-1] if is_plural else ITEM_NAME
 
 
 def _name_type(kind: Any) -> str:

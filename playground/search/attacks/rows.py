@@ -2,6 +2,11 @@
 
 A tree, unlike a value, keeps the members of a set in place while they are edited, and can hold text
 that is not valid yet.
+
+The rows come from walking the tree together with the field's type. A part is either *fixed*, like
+a record or a pair, and has a row for each of its named parts; or it is a *list*, and has a numbered
+row for each item and a last, empty row that adds one. `owner` is the innermost record around a
+part, whose module has the type aliases that name it.
 """
 
 from __future__ import annotations
@@ -14,7 +19,7 @@ from typing import Annotated, Any, NamedTuple, NewType, Union, get_args, get_ori
 from playground.core import Envelope
 from playground.protocol import Map, Message, Pid, Signed, Tagged
 from playground.protocol.events import Path
-from playground.search.attacks.names import Names, to_singular
+from playground.search.attacks.names import ITEM_NAME, Names, to_singular
 from playground.text.errors import BadInput
 from playground.text.notation import BracketedItems, Classes, Tree, conform, fields_of, read
 from playground.values import Record, replace, text
@@ -26,6 +31,14 @@ KIND = (0,)
 SENDER = (1,)
 RECEIVERS = (2,)
 FIRST_FIELD = 3
+
+KEY_NAME = "key"
+SIGNER_NAME = "signed by"
+CONTENT_NAME = "content"
+"""The names of a map's key, and of the parts of a signature."""
+
+PartType = tuple[str, Any]
+"""The name and the type of a part."""
 
 
 class Draft(Record):
@@ -96,6 +109,15 @@ class Row(NamedTuple):
     item: Place = ()
     within: str = ""
 
+    @property
+    def is_key(self) -> bool:
+        """Whether it is the key of a map's entry, or a field that the protocol calls its key."""
+        return self.name == KEY_NAME
+
+    @property
+    def is_signer(self) -> bool:
+        return self.name == SIGNER_NAME
+
 
 class Rows:
     """Splits drafts into rows, according to the types of a protocol."""
@@ -106,14 +128,15 @@ class Rows:
         self._values: dict[tuple[Tree, Any], Any] = {}  # converting a signature is slow
 
     def of_envelope(self, draft: Draft) -> list[Row]:
-        """Return the rows of the kind, the sender and the receivers."""
-        receivers = [*items_of(draft.get(RECEIVERS)), None]
+        """Return the rows of the kind, the sender and the receivers, and one to add a receiver."""
+        receivers = items_of(draft.get(RECEIVERS))
         rows = [Row(KIND, "message", str, draft.get(KIND))]
         rows.append(Row(SENDER, "from", Pid, draft.get(SENDER)))
         for at, tree in enumerate(receivers):
             place = (*RECEIVERS, at)
-            item = place if tree and len(receivers) > 2 else ()
-            rows.append(Row(place, "to" if tree else "receiver", Pid, tree, not tree, item))
+            removable = place if len(receivers) > 1 else ()
+            rows.append(Row(place, "to", Pid, tree, item=removable))
+        rows.append(Row((*RECEIVERS, len(receivers)), "receiver", Pid, None, depth=1))
         return rows
 
     def of_fields(self, draft: Draft) -> list[Row]:
@@ -129,35 +152,46 @@ class Rows:
     def convert(self, tree: Tree, kind: Any) -> Any:
         """Return the value of a part. Raises BadInput."""
         if (tree, kind) not in self._values:
-            whole: Any = Map
-            if isinstance(kind, Pair):
-                tree, kind = BracketedItems("{", (tree,)), whole[kind]
+            if isinstance(kind, Pair):  # an entry is converted as a map of its own
+                generic_map: Any = Map
+                tree = BracketedItems("{", (tree,))
+                kind = generic_map[kind]
             self._values[tree, kind] = conform(tree, kind, self._classes)
         return self._values[tree, kind]
 
     def _split(self, row: Row, owner: type[Any]) -> Iterator[Row]:
+        """Yield the rows of all parts nested in a row, depth first."""
         if not isinstance(row.tree, BracketedItems):
             return
         owner = self._classes.get(row.tree.kind, owner)
-        kind = self._narrow(row.kind, row.tree)
-        items = row.tree.items
-        parts = self._fixed_parts(kind, row.tree, owner)
-        is_list = parts is None
-        if parts is None:
-            noun, member = self._list_member(kind, row, owner)
-            parts = [(f"{noun} {n}", member) for n in range(1, len(items) + 1)] + [(noun, member)]
-        for at, (name, part) in enumerate(parts if is_list or len(parts) == len(items) else ()):
-            place = (*row.place, at)
-            tree = items[at] if at < len(items) else None
-            item = place if is_list and tree else row.item
-            inner = Row(place, name, part, tree, row.depth + 1, item, row.name)
-            if issubclass(owner, Signed) and at == 0 and _is_record(tree) and part is not Any:
-                inner = inner._replace(name=row.name, depth=row.depth)  # "request" says it all
-                if _is_union(part):
-                    yield inner._replace(name=name, depth=row.depth + 1)
+        for at, part in enumerate(self._list_parts(row, row.tree, owner)):
+            is_signed_body = issubclass(owner, Signed) and at == 0
+            if is_signed_body and _is_record(part.tree) and part.kind is not Any:
+                # Its fields appear right below the signature. It needs a row of its own only if
+                # there is a choice between kinds of record.
+                if _is_union(part.kind):
+                    yield part
+                yield from self._split(part._replace(name=row.name, depth=row.depth), owner)
             else:
-                yield inner
-            yield from self._split(inner, owner)
+                yield part
+                yield from self._split(part, owner)
+
+    def _list_parts(self, row: Row, tree: BracketedItems, owner: type[Any]) -> Iterator[Row]:
+        """Yield the rows of the direct parts of a row; none if they do not fit its type."""
+
+        def make_row(at: int, name: str, kind: Any, value: Tree | None, item: Place) -> Row:
+            return Row((*row.place, at), name, kind, value, row.depth + 1, item, row.name)
+
+        kind = self._narrow(row.kind, tree)
+        fixed = self._fixed_parts(kind, tree, owner)
+        if fixed is None:
+            noun, member = self._list_member(kind, row, owner)
+            for at, value in enumerate(tree.items):
+                yield make_row(at, f"{noun} {at + 1}", member, value, item=(*row.place, at))
+            yield make_row(len(tree.items), noun, member, None, row.item)
+        elif len(fixed) == len(tree.items):
+            for at, (name, part_kind) in enumerate(fixed):
+                yield make_row(at, name, part_kind, tree.items[at], row.item)
 
     def _narrow(self, kind: Any, tree: Tree) -> Any:
         """Return the plain type that a part has, of those that its annotation allows."""
@@ -168,46 +202,53 @@ class Rows:
         arms = [arm for arm in get_args(kind) if arm is not NoneType] if _is_union(kind) else []
         for arm in arms:
             with suppress(BadInput):
-                if arm != arms[-1]:
+                if arm != arms[-1]:  # the last one is taken even if the part does not fit it
                     self.convert(tree, arm)
                 return self._narrow(arm, tree)
         return kind
 
     def _fixed_parts(
         self, kind: Any, tree: BracketedItems, owner: type[Any]
-    ) -> list[tuple[str, Any]] | None:
+    ) -> list[PartType] | None:
         """Return the names and types of the parts of a record or a pair; None for a list."""
-        args = get_args(kind)
-        if tree.kind and issubclass(owner, Signed):
-            parts = [("content", args[0] if args else Any), ("signed by", Pid)]
-            return [*parts, ("readers", frozenset[Pid])][: len(tree.items)]
         if tree.kind:
-            fields = fields_of(owner).items() if tree.kind in self._classes else ()
-            return [(self._names.of_field(owner, name), part) for name, part in fields]
+            return self._record_parts(kind, tree, owner)
         if tree.bracket == ":":
             key, value = kind if isinstance(kind, Pair) else (Any, Any)
-            return [("node" if key == Pid else "key", key), ("value", value)]
-        if names := getattr(kind, "_fields", None):
+            return [("node" if key == Pid else KEY_NAME, key), ("value", value)]
+        if names := getattr(kind, "_fields", None):  # a named tuple
             return [(name, kind.__annotations__.get(name, Any)) for name in names]
+        args = get_args(kind)
         if get_origin(kind) is not tuple or Ellipsis in args:
             return None
         names = self._names.of_parts(kind, owner)
-        return [
-            (f"{name} {at + 1}" if names.count(name) > 1 else name, part)
-            for at, (name, part) in enumerate(zip(names, args, strict=True))
-        ]
+        unique = [f"{n} {at + 1}" if names.count(n) > 1 else n for at, n in enumerate(names)]
+        return list(zip(unique, args, strict=True))
 
-    def _list_member(self, kind: Any, row: Row, owner: type[Any]) -> tuple[str, Any]:
+    def _record_parts(self, kind: Any, tree: BracketedItems, record: type[Any]) -> list[PartType]:
+        if issubclass(record, Signed):
+            args = get_args(kind)
+            body = args[0] if args else Any
+            parts = [(CONTENT_NAME, body), (SIGNER_NAME, Pid), ("readers", frozenset[Pid])]
+            return parts[: len(tree.items)]  # only a tag has readers
+        if tree.kind not in self._classes:
+            return []
+        fields = fields_of(record).items()
+        return [(self._names.of_field(record, name), part) for name, part in fields]
+
+    def _list_member(self, kind: Any, row: Row, owner: type[Any]) -> PartType:
         """Return the name and the type of a list's items."""
         args = get_args(kind)
+        items = items_of(row.tree)
+        has_entries = any(isinstance(i, BracketedItems) and i.bracket == ":" for i in items)
+        if has_entries or Map in (kind, get_origin(kind)):
+            return "entry", Pair(*args) if args else Pair(Any, Any)
+        member = args[0] if args else Any
         noun = to_singular(row.name)
-        pairs = any(isinstance(i, BracketedItems) and i.bracket == ":" for i in items_of(row.tree))
-        if pairs or Map in (kind, get_origin(kind)):
-            return "entry", Pair(*args or (Any, Any))
-        if noun == "item" and args and args[0] is not Any:
-            signed = get_origin(args[0]) is Signed
-            noun = self._names.of_parts(args[0] if signed else kind, owner)[0]
-        return noun, args[0] if args else Any
+        if noun == ITEM_NAME and member is not Any:  # the type may have a better name
+            is_signed = get_origin(member) is Signed
+            noun = self._names.of_parts(member if is_signed else kind, owner)[0]
+        return noun, member
 
 
 def _is_union(kind: Any) -> bool:

@@ -1,4 +1,9 @@
-"""Real messages to start a forgery from, and the digests that can be learned from them."""
+"""Real messages to start a forgery from, and the digests that can be learned from them.
+
+A message may carry a digest of its other fields, which an edit would invalidate. The protocol does
+not declare this, so it is guessed: each hash function is tried on each other field, and on all of
+them together, until one gives the value that a real message has.
+"""
 
 from __future__ import annotations
 
@@ -73,15 +78,18 @@ def learn_digests(samples: Iterable[Message]) -> dict[str, Formula]:
 
 
 def _formulas(message: Message, name: str) -> Iterator[Formula]:
+    """Yield the ways in which the field `name` might be computed from the others."""
     module = sys.modules.get(type(message).__module__, sys)
-    own: list[Any] = [f for f in vars(module).values() if inspect.isfunction(f)]
-    hashes = [f for f in own if f.__annotations__.get("return") in (str, "Digest")]
+    functions: list[Any] = [f for f in vars(module).values() if inspect.isfunction(f)]
+    hashes = [f for f in functions if f.__annotations__.get("return") in (str, "Digest")]
     others = [other for other in message.names() if other != name]
-    value = getattr(message, name)
-    covered = [[other] for other in others if text(getattr(message, other)) != text(value)]
-    for hash_of, names, unsign in product([digest, *hashes], [*covered, others], (False, True)):
-        if names and (len(names) > 1 or names in covered):
-            yield partial(_hash_fields, hash_of, names, unsign)
+    value = text(getattr(message, name))
+    # A field with the same value would make any function that returns its argument a hash.
+    inputs = [[other] for other in others if text(getattr(message, other)) != value]
+    if len(others) > 1:
+        inputs.append(others)
+    for hash_of, names, unsign in product([digest, *hashes], inputs, (False, True)):
+        yield partial(_hash_fields, hash_of, names, unsign)
 
 
 def _hash_fields(hash_of: Callable[[Any], Any], names: list[str], unsign: bool, m: Message) -> Any:

@@ -1,4 +1,10 @@
-"""Named variants of a message, each with one lie in it."""
+"""Named variants of a message, each with one lie in it.
+
+A receiver usually checks several fields, so a variant changes one part and leaves the rest valid.
+A number is raised or lowered, a node becomes another of its role, a list gains or loses an item,
+and any other value becomes an invented one or one from another message. Only the first variants
+are tried, so the parts take turns, and those that make the clearest lie come first.
+"""
 
 from __future__ import annotations
 
@@ -12,8 +18,24 @@ from playground.protocol import Pid, Signed, ranked
 from playground.protocol.attacks import NamedAttack
 from playground.protocol.display import describe
 from playground.protocol.execution import copy_in_handler, find_handling_layer, layer_at
-from playground.search.attacks.forger import INVENTED_VALUES, Forger, number_in, to_tree
-from playground.search.attacks.rows import FIRST_FIELD, RECEIVERS, SENDER, Draft, Row, items_of
+from playground.search.attacks.forger import (
+    INVENTED_VALUES,
+    Forger,
+    is_invented,
+    number_in,
+    to_tree,
+)
+from playground.search.attacks.names import ITEM_NAME
+from playground.search.attacks.rows import (
+    CONTENT_NAME,
+    FIRST_FIELD,
+    KEY_NAME,
+    RECEIVERS,
+    SENDER,
+    Draft,
+    Row,
+    items_of,
+)
 from playground.text.english import add_article
 from playground.text.notation import BracketedItems, Tree
 
@@ -26,6 +48,9 @@ MAX_ALTERNATIVES = 2
 
 MAX_ROWS = 24
 """The number of parts to vary. Certificates have hundreds."""
+
+_GENERIC_NAME = re.compile(rf"(number|node|{KEY_NAME}|{CONTENT_NAME})( \d+)?")
+"""The names, of fields or of types, that need the enclosing part's name to be understood."""
 
 
 def declare_variants(forger: Forger, draft: Draft) -> Iterator[Variant]:
@@ -48,9 +73,16 @@ def derive_variants(forger: Forger, draft: Draft) -> Iterator[Variant]:
     rows = [row for row in forger.rows.of_fields(draft) if row.place[0] not in digests]
     rows = sorted(rows, key=lambda row: row.depth)[:MAX_ROWS]
     names = [row.name for row in rows]
-    rows.sort(key=lambda row: (number_in(row.tree) is not None, row.kind == Pid, row.name == "key"))
+    rows.sort(key=_rank_part)
     parts = [_vary_part(forger, draft, row, names.count(row.name) > 1) for row in rows]
     yield from interleave(parts)
+
+
+def _rank_part(row: Row) -> tuple[bool, bool, bool]:
+    """Order the parts to vary: other values first, then keys, then nodes, and numbers last."""
+    is_number = number_in(row.tree) is not None
+    is_node = row.kind == Pid
+    return is_number, is_node, row.is_key
 
 
 def readdress(forger: Forger, draft: Draft) -> Iterator[Variant]:
@@ -63,33 +95,58 @@ def readdress(forger: Forger, draft: Draft) -> Iterator[Variant]:
         yield f"Send it to {pid} too", draft.put(RECEIVERS, to_tree((pid,)))
 
 
-def _vary_part(forger: Forger, draft: Draft, row: Row, ambiguous: bool) -> Iterator[Variant]:
-    plain = re.fullmatch(r"(number|node|key|content)( \d+)?", row.name)
-    vague = row.within and (ambiguous or plain)
-    what = _with_article(row.name) + (f" of {_with_article(row.within)}" if vague else "")
+def _vary_part(forger: Forger, draft: Draft, row: Row, is_ambiguous: bool) -> Iterator[Variant]:
+    """Yield the variants of one part. If its name `is_ambiguous`, another part has it too."""
+    needs_context = bool(row.within and (is_ambiguous or _GENERIC_NAME.fullmatch(row.name)))
     if row.tree is None:
         yield from _add_item(forger, draft, row)
     elif (number := number_in(row.tree)) is not None:
-        field = draft.kind.names()[row.place[0] - FIRST_FIELD]
-        own = getattr(_receiver(forger, draft), field, None)  # such as its current term
-        known = own if type(own) is int and len(row.place) == 1 else number
-        for new in dict.fromkeys([max(number, known) + 1, known, max(number - 1, 0)]):
-            verb = "Raise" if new > number else "Lower"
-            title = f"{verb} {what} to {new}"
-            if ranked in get_args(row.kind) and not vague:
-                title = f"Claim {'a later' if new > number else 'an earlier'} {row.name}"
-            if new != number:
-                yield title, forger.change(draft, row.place, to_tree(new))
-    elif row.name != "signed by":
-        if row.place == row.item and draft.get((*row.place[:-1], row.place[-1] + 1)) is None:
-            yield f"Leave out {what}", forger.change(draft, row.place)
-        for tree in _alternatives(forger, row):
-            value = forger.rows.convert(tree, row.kind)
-            words = describe(value.body if isinstance(value, Signed) else value)
-            title = f"Leave out {what}" if value is None else f"Change {what} to {words}"
-            if isinstance(value, bool):
-                title = f"Set {row.name} to {tree}"
-            yield title, forger.change(draft, row.place, tree)
+        for new in _list_other_numbers(forger, draft, row, number):
+            title = _name_new_number(row, needs_context, number, new)
+            yield title, forger.change(draft, row.place, to_tree(new))
+    elif not row.is_signer:
+        yield from _vary_value(forger, draft, row, _name_part(row, needs_context))
+
+
+def _name_part(row: Row, needs_context: bool) -> str:
+    name = _with_article(row.name)
+    return f"{name} of {_with_article(row.within)}" if needs_context else name
+
+
+def _list_other_numbers(forger: Forger, draft: Draft, row: Row, number: int) -> list[int]:
+    """Return a higher number, the receiver's own, and a lower one. The receiver's is the value of
+    its field with the same name, such as its current term.
+    """
+    field = draft.kind.names()[row.place[0] - FIRST_FIELD]
+    own = getattr(_receiver(forger, draft), field, None)
+    is_whole_field = len(row.place) == 1
+    known = own if type(own) is int and is_whole_field else number
+    candidates = dict.fromkeys([max(number, known) + 1, known, max(number - 1, 0)])
+    return [new for new in candidates if new != number]
+
+
+def _name_new_number(row: Row, needs_context: bool, old: int, new: int) -> str:
+    if ranked in get_args(row.kind) and not needs_context:
+        return f"Claim {'a later' if new > old else 'an earlier'} {row.name}"
+    return f"{'Raise' if new > old else 'Lower'} {_name_part(row, needs_context)} to {new}"
+
+
+def _vary_value(forger: Forger, draft: Draft, row: Row, part_name: str) -> Iterator[Variant]:
+    """Yield the message without this part if it is a list's last item, and with other values."""
+    next_place = (*row.place[:-1], row.place[-1] + 1)
+    is_last_item = row.place == row.item and draft.get(next_place) is None
+    if is_last_item:
+        yield f"Leave out {part_name}", forger.change(draft, row.place)
+    for tree in _alternatives(forger, row):
+        value = forger.rows.convert(tree, row.kind)
+        if value is None:
+            title = f"Leave out {part_name}"
+        elif isinstance(value, bool):
+            title = f"Set {row.name} to {tree}"
+        else:
+            shown = value.body if isinstance(value, Signed) else value
+            title = f"Change {part_name} to {describe(shown)}"
+        yield title, forger.change(draft, row.place, tree)
 
 
 def _alternatives(forger: Forger, row: Row) -> list[Tree]:
@@ -97,16 +154,20 @@ def _alternatives(forger: Forger, row: Row) -> list[Tree]:
     it is optional or signed.
     """
     if row.kind == Pid and row.tree:
-        return [to_tree(pid) for pid in _peers(forger, forger.rows.convert(row.tree, Pid))[:1]]
+        peers = _peers(forger, forger.rows.convert(row.tree, Pid))
+        return [to_tree(pid) for pid in peers[:1]]
     found = [tree for tree in forger.suggest(row) if tree != row.tree]
     if isinstance(row.tree, BracketedItems):
-        spoken = forger.world.spoken
-        values = ((tree, forger.rows.convert(tree, row.kind)) for tree in found)
-        found = [t for t, v in values if v is None or (isinstance(v, Signed) and v in spoken)]
-    elif invented := [tree for tree in found if str(tree) in INVENTED_VALUES]:
-        real = [tree for tree in found if tree in forger.seen_in(row) or str(tree) == "-"]
+        found = [tree for tree in found if _is_none_or_sent_signature(forger, row, tree)]
+    elif invented := list(filter(is_invented, found)):
+        real = [tree for tree in found if tree in forger.seen_in(row) or tree == to_tree(None)]
         found = list(dict.fromkeys([invented[0], *real]))
     return found[:MAX_ALTERNATIVES]
+
+
+def _is_none_or_sent_signature(forger: Forger, row: Row, tree: Tree) -> bool:
+    value = forger.rows.convert(tree, row.kind)
+    return value is None or (isinstance(value, Signed) and value in forger.world.spoken)
 
 
 def _add_item(forger: Forger, draft: Draft, row: Row) -> Iterator[Variant]:
@@ -116,18 +177,23 @@ def _add_item(forger: Forger, draft: Draft, row: Row) -> Iterator[Variant]:
     invented = to_tree(INVENTED_VALUES[0])
     depth = len(row.place)
     parts = [part for part in forger.rows.of_fields(grown) if part.place[:depth] == row.place]
-    for part in (p for p in parts if p.tree and not items_of(p.tree) and p.name != "key"):
-        if invented in forger.suggest(part):
+    for part in parts:
+        is_leaf = part.tree and not items_of(part.tree)
+        if is_leaf and not part.is_key and invented in forger.suggest(part):
             yield f"{title} with {invented}", forger.change(grown, part.place, invented)
             break
-    yield f"{title} to {_with_article(row.within)}" if row.name == "item" else title, grown
+    if row.name == ITEM_NAME:
+        title += f" to {_with_article(row.within)}"
+    yield title, grown
 
 
 def _receiver(forger: Forger, draft: Draft) -> Any:
     """Return the receiver of a draft, or its layer that would handle the message."""
-    node = forger.world.nodes[forger.endpoints(draft)[1][0]]
+    _, dsts = forger.endpoints(draft)
+    node = forger.world.nodes[dsts[0]]
     with suppress(Exception):  # a protocol may raise anything for a layer that does not exist
-        return layer_at(node, draft.layer or find_handling_layer(node, draft.kind) or ()) or node
+        path = draft.layer or find_handling_layer(node, draft.kind) or ()
+        return layer_at(node, path) or node
     return node
 
 
@@ -138,6 +204,7 @@ def _peers(forger: Forger, pid: Pid) -> list[Pid]:
 
 
 def _with_article(name: str) -> str:
+    """Return "the ballot", but leave a letter, a numbered item or a participle as it is."""
     is_noun = len(name) > 2 and not re.search(r"(\d|ed|seen)$", name)
     return f"the {name}" if is_noun else name
 
@@ -147,7 +214,7 @@ def interleave(sources: Sequence[Iterator[T]]) -> Iterator[T]:
     sources = list(sources)
     while sources:
         source = sources.pop(0)
-        for each in source:
+        for each in source:  # at most one, and a source that has none is dropped
             yield each
             sources.append(source)
             break
