@@ -87,7 +87,8 @@ class ProgramFile(ProtocolFile):
         if not (isinstance(node, Node) and isinstance(message, JsonMessage)) or node.stopped:
             return ()
         line = line_of(envelope.src, envelope.dst, message)
-        if node.past is None or line in node.past.children:  # its reaction needs no new trial
+        # The children of a node's past are its recorded reactions to the next line of input.
+        if node.past is None or line in node.past.children:
             return ()
         return (
             f"{node.pid} reads {line[:MAX_SHOWN_LENGTH]}",

@@ -185,7 +185,7 @@ def _spell_command(ctx: typer.Context, outcome: PortfolioOutcome) -> str:
 
 def _spell_reported_search(ctx: typer.Context, found: SearchOutcome, kept: set[str]) -> list[str]:
     """Return the `kept` flags as they were typed, and flags for what --auto has chosen."""
-    from playground.search.counterexample import spell_action
+    from playground.search.counterexample import spell_input
 
     assert found.auto is not None
     reported = found.auto.reported
@@ -197,7 +197,7 @@ def _spell_reported_search(ctx: typer.Context, found: SearchOutcome, kept: set[s
         words += ["--property", broken.property.name]
     if has_own_inputs:
         for ask in found.options.asks:
-            words += ["--ask", spell_action(found.session, ask).removeprefix("ask ")]
+            words += ["--ask", spell_input(found.session, ask)]
     return words
 
 
