@@ -22,7 +22,7 @@ from playground.views.rules import RuleSheet
 def describe_expectation(e: Expectation) -> str:
     """Describe an expectation and, if it failed, the actual value."""
     if e.what == "refused" and e.ok:
-        return f"As expected, {e.expected} is refused: {e.got.removeprefix('refused: ')}."
+        return f"As expected, {e.expected} is refused: {e.reason}."
     text = _describe_expected(e)
     return f"As expected, {text}." if e.ok else f"Expected: {text}; found: {e.got}."
 
