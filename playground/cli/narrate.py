@@ -22,7 +22,7 @@ from playground.views.rules import RuleSheet
 def describe_expectation(e: Expectation) -> str:
     """Describe an expectation and, if it failed, the actual value."""
     if e.what == "refused" and e.ok:
-        return f"As expected, {e.expected} is refused: {e.got.removeprefix('refused: ')}."
+        return f"As expected, {e.expected} is refused: {e.reason}."
     text = _describe_expected(e)
     return f"As expected, {text}." if e.ok else f"Expected: {text}; found: {e.got}."
 
@@ -77,6 +77,7 @@ def describe_tail(numbering: Numbering) -> str:
 
 
 def _describe_expected(e: Expectation) -> str:
+    """Put an expectation into words. `what` and `expected` are its key and value in the script."""
     name, _, kind = e.what.partition(".")
     if name in ("in_flight", "messages"):
         done = "in flight" if name == "in_flight" else "sent"
