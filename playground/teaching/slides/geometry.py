@@ -4,6 +4,10 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+TOOTH_LENGTH = 18
+SWING = 0.45
+"""A zigzag's usual tooth, and how far it swings to each side, as a share of half that length."""
+
 
 class Polyline(NamedTuple):
     points: tuple[tuple[int, int], ...]
@@ -54,12 +58,14 @@ def trace_cross(x: float, y: float, reach: int) -> Cross:
     return Cross(round(x), round(y), reach)
 
 
-def trace_zigzag(start: tuple[float, float], end: tuple[float, float], tooth: int = 18) -> Polyline:
+def trace_zigzag(
+    start: tuple[float, float], end: tuple[float, float], tooth: int = TOOTH_LENGTH
+) -> Polyline:
     """Return whole teeth of this length, along the line from `start` towards `end`."""
     origin = complex(*start)
     span = complex(*end) - origin
     half_tooth = span / abs(span) * tooth / 2
-    swing = half_tooth * 0.45j
+    swing = half_tooth * (SWING * 1j)  # at a right angle
     corners = range(2 * int(abs(span) / tooth) + 1)
     points = (origin + n * half_tooth + (-swing if n % 2 else swing) for n in corners)
     return trace_line(*((point.real, point.imag) for point in points))

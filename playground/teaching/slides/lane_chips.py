@@ -10,7 +10,7 @@ from playground.protocol import Pid
 from playground.protocol.consistency.history import format_value
 from playground.protocol.labels import SEPARATOR
 from playground.protocol.roles import variables
-from playground.teaching.slides.diagram.wording import spell_none
+from playground.teaching.slides.label_text import spell_none
 from playground.teaching.slides.lane_answers import Answer
 from playground.teaching.slides.lane_standing import LaneStanding, Standing
 from playground.teaching.slides.lane_store import Contents
@@ -100,7 +100,9 @@ def _word_contents(contents: Contents, has_keys: bool) -> str:
 
 
 def choose_rows(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> list[VariableRow]:
-    return lane.run.track.diagram.wording.choose_rows(_view(lane, pid), names) if names else []
+    if not names:
+        return []
+    return lane.run.track.diagram.wording.fields.choose_rows(_view(lane, pid), names)
 
 
 def _describe_fields(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> Chip:

@@ -18,8 +18,9 @@ from playground.session.playback.fields import split_field_name
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verdicts import Status
+from playground.teaching.slides.diagram.events import Step
 from playground.teaching.slides.diagram.pages import Diagram, order_lanes
-from playground.teaching.slides.diagram.record import Move, Step, record_run
+from playground.teaching.slides.diagram.record import Move, record_run
 from playground.teaching.slides.diagram.summary import Beat, list_words
 from playground.views.hues import Hues
 from playground.views.view import PropertyRow, event_text, node_view, property_rows

@@ -1,11 +1,18 @@
 """The space-time diagram of a run: a lifeline for each node, with time going right.
 
-No part of it knows a protocol. `record` turns the run into events and messages, whose `parts`
-`wording` puts into words. Each figure then shows a stretch of the run, which `summary` describes.
-`traffic` decides which of its messages stand out. `event_captions` and `message_captions` rank what
-the figure could say, and `layout` keeps as much of that as fits, trying `positions` for the events.
-`drawing` shows the result, with its `lifelines`, `arrows`, `cuts` and `attempts`; `clearance` keeps
-arrows off the events that they pass, and `placement` finds room for the labels. `pages` puts these
-together with the `cards` and names at the `ends` of the lifelines, and shows the `cast` before the
-first event.
+No part of it knows a protocol. A figure is made in these stages, which `pages` puts together:
+
+1. Once for a run, `record` turns its steps into `events` and messages, as `step_looks` says.
+   `parts` and `fields` rank what these could show, and `wording` puts that into words.
+2. `paging` gives each figure some of the steps, which `summary` describes. `recall` adds a little
+   of their past.
+3. `traffic` groups the figure's messages into `batches`, and decides which stand out.
+4. `event_captions` and `message_captions` list and rank all `captions` that the figure could have.
+5. `layout` keeps as many of these as fit, trying `positions` for the events.
+6. `drawing` shows the result, with its `lifelines`, `arrows`, `cuts`, `rings` and `attempts`.
+   `clearance` keeps arrows off the events that they pass, and `placement` gives each label one of
+   its `spots`.
+7. The `ends` of the lifelines get names and `cards`, with the `card_rows` that fit.
+
+Before the first event, `cast` shows the nodes in place of a diagram.
 """

@@ -1,4 +1,7 @@
-"""The arrows of a diagram: where each runs, how it is drawn, and where its label may lie."""
+"""The arrows of a diagram: where each runs, and how it is drawn.
+
+Where directions matter, a point is a complex number, so that a product with `1j` turns it.
+"""
 
 from __future__ import annotations
 
@@ -7,14 +10,15 @@ from itertools import pairwise
 from typing import Literal, NamedTuple
 
 from playground.session.state import State
+from playground.teaching.slides.diagram.events import Message, Step
 from playground.teaching.slides.diagram.lifelines import Window
-from playground.teaching.slides.diagram.placement import Anchor, Point, Stroke
+from playground.teaching.slides.diagram.placement import Point, Stroke
 from playground.teaching.slides.diagram.positions import LOSS_GAP, STUB
-from playground.teaching.slides.diagram.record import Message, Step
 from playground.teaching.slides.geometry import trace_cross, trace_line
 from playground.teaching.slides.slide import Shape
 
-UNDER_WAY = ("in flight", "held up")
+ArrowFate = Literal["in-flight", "held-up", "delivered", "lost"]
+"""What a slide shows of a message. It is also the name of the arrow's shape."""
 
 Weight = Literal["faint", "thin", "thick"]
 
@@ -28,33 +32,36 @@ LATE_WIDTH = 16
 FLIGHT_GAP = 0.3
 """How far before its receiver a message in flight ends, as a share of the gap between lifelines."""
 
-MAX_LABELLED_ARROWS = 8
-"""How many of some equal arrows are tried for their label."""
+WALL_DISTANCE = 9
+EDGE_DISTANCE = 12
+DOT_DISTANCE = 8
+"""How far an arrow stays from a partition, from the figure's edge, and from its dot's centre."""
 
-SIDES = (
-    (0, 0, 0),
-    *((4, across, 0) for across in (0.85, -0.85)),
-    *((5, 0, down) for down in (0.8, -0.8)),
-    *((8, across, down) for across in (0.95, -0.95) for down in (0.9, -0.9)),
-)
-"""The cost of a label on an arrow, beside, above or below it, and with a corner on it."""
+BARB = 0.375
+"""Half the width of an arrowhead, as a share of its length."""
+
+CROSS_RADIUS = 11
+DIAMOND_RADIUS = 13
 
 
 class Arrow(NamedTuple):
-    """A message as one slide shows it. Its `fate` is "delivered", "lost" or under way."""
+    """A message as one slide shows it."""
 
     message: Message
     points: list[Point]
-    fate: str
+    fate: ArrowFate
     weight: Weight = "faint"
 
     def find_head(self) -> tuple[complex, complex]:
-        """Return the tip and the base of the head. A delivered one stops at the edge of its dot."""
+        """Return the tip and the base of the head. A lost message has a cross in its place."""
         start = complex(*self.points[-2])
         tip = complex(*self.points[-1])
-        unit = (tip - start) / max(abs(tip - start), 1)
-        tip -= unit * 8 if self.fate == "delivered" else 0
-        return tip, tip if self.fate == "lost" else tip - unit * HEAD_LENGTHS[self.weight]
+        if self.fate == "lost":
+            return tip, tip
+        direction = (tip - start) / max(abs(tip - start), 1)
+        if self.fate == "delivered":
+            tip -= direction * DOT_DISTANCE
+        return tip, tip - direction * HEAD_LENGTHS[self.weight]
 
     def list_strokes(self) -> list[Stroke]:
         message = self.message
@@ -63,36 +70,63 @@ class Arrow(NamedTuple):
         return [Stroke(each, message.content, message.colour, is_faint) for each in segments]
 
 
-def route(message: Message, window: Window, steps: Sequence[Step], now: State) -> Arrow:
-    """Return a message's arrow in the state `now`. `steps` are all those of the run.
-
-    One that a partition holds up runs along that until it heals.
-    """
+def route(message: Message, window: Window, run: Sequence[Step], now: State) -> Arrow:
+    """Return a message's arrow in the state `now`."""
     src, dst = message.link
-    layout = window.layout
     x = window.locate(message.source)
-    y = window.ys[src]
-    to = window.ys[dst]
-    sign = 1 if to > y else -1
-
-    def find_wall(state: State) -> float | None:
-        walls = window.list_walls(state.world) if message.link in state.world.cuts else []
-        between = (wall - 9 * sign for wall in walls if (wall - y) * (to - wall) > 0)
-        return min(between, key=lambda wall: abs(wall - y), default=None)
-
+    start = x, window.ys[src]
     if message.end > now.step:
-        tip = min(layout.tips.get(message, x + STUB), window.area.right - 12)
-        points = [(x, y), (tip, find_wall(now) or to - sign * FLIGHT_GAP * window.gap)]
-        return Arrow(message, points, "held up" if message.link in now.world.cuts else "in flight")
+        tip = min(window.layout.tips.get(message, x + STUB), window.area.right - EDGE_DISTANCE)
+        end = tip, _find_stop(message, window, now, FLIGHT_GAP)
+        is_held_up = message.link in now.world.cuts
+        return Arrow(message, [start, end], "held-up" if is_held_up else "in-flight")
     if message.target is None:
-        wall = find_wall(steps[message.end - steps[0].n].state)
-        end = layout.tips[message], wall or to - sign * LOSS_GAP * window.gap
-        return Arrow(message, [(x, y), end], "lost")
-    points = [(x, y), (window.locate(message.target), to)]
-    if (healed := message.healed) and (until := layout.moments.get(healed, 0)) > x:
-        wall = find_wall(steps[healed.n - steps[0].n - 1].state)
-        points[1:1] = [(min(x + STUB * layout.scale, until), wall), (until, wall)] if wall else []
-    return Arrow(message, points, "delivered")
+        at_loss = run[message.end - run[0].n].state
+        end = window.layout.tips[message], _find_stop(message, window, at_loss, LOSS_GAP)
+        return Arrow(message, [start, end], "lost")
+    end = window.locate(message.target), window.ys[dst]
+    return Arrow(message, [start, *_trace_wait(message, window, run), end], "delivered")
+
+
+def _trace_wait(message: Message, window: Window, run: Sequence[Step]) -> list[Point]:
+    """Return the corners of an arrow that runs along a partition until that heals, if it does."""
+    if message.healed is None:
+        return []
+    sent = window.locate(message.source)
+    heal = window.layout.moments.get(message.healed, 0)
+    if heal <= sent:
+        return []
+    before_heal = run[message.healed.n - run[0].n - 1].state
+    wall = _find_wall(message, window, before_heal)
+    if wall is None:
+        return []
+    return [(min(sent + STUB * window.layout.scale, heal), wall), (heal, wall)]
+
+
+def _find_stop(message: Message, window: Window, state: State, shortfall: float) -> float:
+    """Return the height at which an arrow ends: at a wall, or `shortfall` gaps before its goal."""
+    wall = _find_wall(message, window, state)
+    if wall is not None:
+        return wall
+    return window.ys[message.envelope.dst] - _find_sign(message, window) * shortfall * window.gap
+
+
+def _find_wall(message: Message, window: Window, state: State) -> float | None:
+    """Return the height just before the first partition that holds a message up, if any does."""
+    if message.link not in state.world.cuts:
+        return None
+    src, dst = (window.ys[pid] for pid in message.link)
+    crossed = [y for y in window.list_walls(state.world) if min(src, dst) < y < max(src, dst)]
+    if not crossed:
+        return None
+    nearest = min(crossed, key=lambda y: abs(y - src))
+    return nearest - WALL_DISTANCE * _find_sign(message, window)
+
+
+def _find_sign(message: Message, window: Window) -> int:
+    """Return 1 for an arrow that points down, and -1 for any other."""
+    src, dst = message.link
+    return 1 if window.ys[dst] > window.ys[src] else -1
 
 
 def draw_arrow(arrow: Arrow) -> Iterator[Shape]:
@@ -100,35 +134,22 @@ def draw_arrow(arrow: Arrow) -> Iterator[Shape]:
     colour = message.colour
     tip, base = arrow.find_head()
     faded = weight == "faint"
-    dashes = "9 8" if fate in UNDER_WAY else ""
+    is_under_way = fate in ("in-flight", "held-up")
     path = trace_line(*points[:-1], (base.real, base.imag))
     if message.late:
         yield Shape("late", path, "late", width=LATE_WIDTH)
-    yield Shape(fate.replace(" ", "-"), path, colour, "", WIDTHS[weight], dashes, faded)
+    dashes = "9 8" if is_under_way else ""
+    yield Shape(fate, path, colour, width=WIDTHS[weight], dashes=dashes, faded=faded)
     if fate == "lost":
-        yield Shape("loss", trace_cross(*points[-1], 11), "bad", width=5, faded=faded)
+        yield Shape("loss", trace_cross(*points[-1], CROSS_RADIUS), "bad", width=5, faded=faded)
     else:
-        barb = (tip - base) * 0.375j
-        head = trace_line(*((each.real, each.imag) for each in (tip, base + barb, base - barb)))
-        fill = "paper" if fate in UNDER_WAY else colour
-        yield Shape("head", head._replace(closed=True), colour, fill, width=2, faded=faded)
+        barb = (tip - base) * (BARB * 1j)
+        corners = tip, base + barb, base - barb
+        head = trace_line(*((each.real, each.imag) for each in corners), closed=True)
+        fill = "paper" if is_under_way else colour
+        yield Shape("head", head, colour, fill, width=2, faded=faded)
     if message.is_tampered:
         x, y = points[0]
-        diamond = trace_line((x - 13, y), (x, y - 13), (x + 13, y), (x, y + 13), closed=True)
+        r = DIAMOND_RADIUS
+        diamond = trace_line((x - r, y), (x, y - r), (x + r, y), (x, y + r), closed=True)
         yield Shape("forgery", diamond, "bad", "paper", faded=faded)
-
-
-def list_spots_along(arrows: Sequence[tuple[float, Arrow]]) -> list[Anchor]:
-    """Return the spots for the label of some arrows, each of which comes with its own cost.
-
-    The cheapest lie on the middle of one.
-    """
-    spots = []
-    for own_cost, arrow in sorted(arrows, key=lambda pair: pair[0])[:MAX_LABELLED_ARROWS]:
-        (ax, ay), (bx, by) = arrow.points[-2:]
-        for share in (n / 14 for n in range(2, 13)):
-            x = ax + (bx - ax) * share
-            y = ay + (by - ay) * share
-            cost = own_cost + abs(share - 0.5) * 6
-            spots += [Anchor(cost + more, x, y, across, down) for more, across, down in SIDES]
-    return spots

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from playground.teaching.slides.diagram.events import Message
 from playground.teaching.slides.diagram.lifelines import Window
 from playground.teaching.slides.diagram.placement import Anchor, Box, Label
-from playground.teaching.slides.diagram.record import Message
+from playground.teaching.slides.diagram.spots import BOTTOM_COST
 from playground.teaching.slides.diagram.wording import PART_WIDTH, SIZE
 from playground.teaching.slides.geometry import trace_box
 from playground.teaching.slides.prose import shorten
@@ -22,7 +23,7 @@ MIN_WIDTH = 60
 
 
 class Attempt(NamedTuple):
-    """The stretch from the message `first` to the beginning of the next attempt."""
+    """The part of a figure from the message `first` to the beginning of the next attempt."""
 
     first: Message
     left: float
@@ -51,4 +52,4 @@ def label_attempts(attempts: Sequence[Attempt], area: Box) -> Iterator[Label]:
         heading = shorten(line((first.parts[0], first.hue or "strong")), SIZE, PART_WIDTH)
         middle = (left + right) / 2
         spots = [Anchor(abs(across), middle, area.top, across, 1) for across in (0, 0.5, -0.5)]
-        yield Label([heading], [*spots, Anchor(9, middle, area.bottom, 0, -1)])
+        yield Label([heading], [*spots, Anchor(BOTTOM_COST, middle, area.bottom, 0, -1)])

@@ -8,7 +8,8 @@ from enum import IntEnum
 from functools import cached_property
 from typing import Literal
 
-from playground.teaching.slides.diagram.record import Event, Message, Step
+from playground.session.verbs import StepVerb
+from playground.teaching.slides.diagram.events import Event, Message, Step
 from playground.teaching.slides.diagram.wording import measure_label
 from playground.text.styled_text import Line, plain_text
 
@@ -37,7 +38,7 @@ class Rank(IntEnum):
 class Caption:
     """Rows of text for an event, for a step that concerns all nodes, or for equal messages.
 
-    The first `least` rows are needed. Of equal messages, the `favoured` ones should bear it.
+    The first `least` rows are needed. Of equal messages, the `favoured` ones should carry it.
     """
 
     rank: Rank
@@ -65,8 +66,9 @@ class Caption:
 def list_moments(steps: Sequence[Step]) -> list[Step]:
     """Return the steps that get a vertical line. Time that passes twice in a row gets one."""
     moments = []
-    for step, following in zip(steps, [*steps[1:], None], strict=True):
-        goes_on = step.action == "advance" and following and following.action == "advance"
+    next_verbs = [*(step.verb for step in steps[1:]), None]
+    for step, next_verb in zip(steps, next_verbs, strict=True):
+        goes_on = step.verb is StepVerb.ADVANCE and next_verb is StepVerb.ADVANCE
         is_eventful = any(event.is_visible for event in step.events.values())
         if step.is_moment and (is_eventful or not goes_on):
             moments.append(step)

@@ -1,5 +1,8 @@
 """Moves events a little, so that no arrow seems to touch an event that it only passes.
 
+Each such *touch* is repaired once, greedily: by moving the passed event, and if that fails, the
+arrow's end. A move is made only if it leaves fewer touches at that event and its arrows.
+
 An event stays between its neighbours on its lifeline, after its causes and before its effects.
 Inputs, outputs and faults keep their order, and nothing crosses a vertical line.
 """
@@ -11,9 +14,9 @@ from itertools import pairwise
 from math import copysign, hypot
 
 from playground.teaching.slides.diagram.arrows import Arrow
+from playground.teaching.slides.diagram.events import Event
 from playground.teaching.slides.diagram.lifelines import Window
 from playground.teaching.slides.diagram.placement import Point
-from playground.teaching.slides.diagram.record import FAULTS, Event
 
 CLEARANCE = 17
 RING_CLEARANCE = 30
@@ -30,6 +33,9 @@ MAX_ARROWS = 40
 
 MID_STEP_GAP = 30
 """The distance from an event to the crash that interrupts it. The cross then touches the dot."""
+
+TIE_BREAK = 0.1
+"""Of two events that line up, the later counts as so far right, and may move only that way."""
 
 
 def join_crashes(events: Sequence[Event], window: Window) -> None:
@@ -80,11 +86,13 @@ class Clearer:
             for (ax, ay), (bx, by) in pairwise(self._trace(arrow)):
                 for event in events:
                     y = self._window.ys[event.pid]
-                    if min(ay, by) < y < max(ay, by):
-                        area = (self._xs[event] - ax) * (by - ay) - (y - ay) * (bx - ax)
-                        least = RING_CLEARANCE if event in self._ringed else CLEARANCE
-                        if abs(area) < least * hypot(bx - ax, by - ay):
-                            yield arrow, event
+                    if not min(ay, by) < y < max(ay, by):
+                        continue
+                    # The cross product is the distance from the line, times the segment's length.
+                    cross = (self._xs[event] - ax) * (by - ay) - (y - ay) * (bx - ax)
+                    least = RING_CLEARANCE if event in self._ringed else CLEARANCE
+                    if abs(cross) < least * hypot(bx - ax, by - ay):
+                        yield arrow, event
 
     def _move(self, event: Event) -> None:
         """Give an event the nearest position at which it and its arrows touch the least."""
@@ -102,25 +110,29 @@ class Clearer:
 
     def _find_range(self, event: Event) -> tuple[float, float]:
         """Return how far an event can move. One on a vertical line cannot."""
-        layout = self._window.layout
         x = self._xs[event]
-        limits = [layout.start, layout.end, self._window.area.left, *layout.moments.values()]
-        limits += (each.x for each in layout.breaks)
-        for other in self._events:
-            if _are_ordered(event, other):  # of two that line up, the later step may move right
-                limits.append(self._xs[other] + copysign(0.1, other.n - event.n))
-        limits += (self._window.locate(message.source) for message in event.received)
-        limits += (self._xs[m.target] for m in event.sent if m.target and m.target in self._xs)
-        limits += (tip for m, tip in layout.tips.items() if m.source is event)
-        left = max((limit + MIN_DISTANCE for limit in limits if limit <= x), default=x)
-        right = min((limit - MIN_DISTANCE for limit in limits if limit >= x), default=x)
+        barriers = [*self._list_barriers(event)]
+        left = max((each + MIN_DISTANCE for each in barriers if each <= x), default=x)
+        right = min((each - MIN_DISTANCE for each in barriers if each >= x), default=x)
         return left, right
+
+    def _list_barriers(self, event: Event) -> Iterator[float]:
+        """Yield the positions that an event must not pass, on either side of it."""
+        layout = self._window.layout
+        yield from (layout.start, layout.end, self._window.area.left, *layout.moments.values())
+        yield from (each.x for each in layout.breaks)
+        for other in self._events:
+            if _are_ordered(event, other):
+                yield self._xs[other] + copysign(TIE_BREAK, other.n - event.n)
+        yield from (self._window.locate(message.source) for message in event.received)
+        yield from (self._xs[m.target] for m in event.sent if m.target and m.target in self._xs)
+        yield from (tip for message, tip in layout.tips.items() if message.source is event)
 
 
 def _are_ordered(event: Event, other: Event) -> bool:
     """Check whether the order of two events has a meaning, although no message links them."""
     if event is other:
         return False
-    are_external = all(each.action or each.outputs for each in (event, other))
-    has_fault = any(each.action in FAULTS for each in (event, other))
+    are_external = all(each.verb or each.outputs for each in (event, other))
+    has_fault = any(each.is_fault for each in (event, other))
     return event.pid == other.pid or are_external or has_fault

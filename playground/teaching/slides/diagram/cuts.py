@@ -25,14 +25,22 @@ def find_borders(world: World, lanes: Sequence[Pid]) -> list[Pid]:
 def describe_cuts(world: World, lanes: Sequence[Pid]) -> str:
     """Return what the walls do not show, or would show wrongly. That is often nothing."""
     partition = partition_of(world)
-    drawn_sides = {side for pid, side in number_sides(world).items() if pid in lanes}
-    is_scattered = len(find_borders(world, lanes)) >= len(drawn_sides)
     parts = []
-    if partition.split and (is_scattered or len(drawn_sides) < len(partition.sides)):
+    if partition.split and not _has_exact_walls(world, lanes):
         parts.append(f"partition {' | '.join(map(node_list, partition.sides))}")
     if bridges := [pid for pid in partition.bridges if pid in lanes and pid not in world.down]:
         parts.append(f"not cut off: {node_list(bridges)}")
     if partition.links:
-        links = " ".join(partition.links).replace("<>", "↔").replace(">", "→")
-        parts.append(f"cut {links}")
+        parts.append(f"cut {_typeset_arrows(' '.join(partition.links))}")
     return " · ".join(parts)
+
+
+def _has_exact_walls(world: World, lanes: Sequence[Pid]) -> bool:
+    """Check whether each side has lifelines, and these are neighbours."""
+    drawn_sides = {side for pid, side in number_sides(world).items() if pid in lanes}
+    is_scattered = len(find_borders(world, lanes)) >= len(drawn_sides)
+    return len(drawn_sides) == len(partition_of(world).sides) and not is_scattered
+
+
+def _typeset_arrows(notation: str) -> str:
+    return notation.replace("<>", "↔").replace(">", "→")

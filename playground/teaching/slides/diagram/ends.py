@@ -17,20 +17,27 @@ from playground.views.view import NodeView
 NAME_SIZE = 34
 MAX_NAME_WIDTH = 230
 
+KEPT_ENDING = 4
+"""The last characters of a long name, which stay because they often tell the nodes apart."""
+
+MIN_LARGE_NAME_GAP = 41
+"""Between closer lifelines, names have the size of labels."""
+
 CARD_PADDING = 16
+CARD_MARGIN = 2
 
 
 def list_names(
     views: Sequence[NodeView], roles: Mapping[Pid, str], has_roles: bool
 ) -> dict[Pid, list[Line]]:
     """Return each node's name, and below it the role, where that differs from the one above."""
-    names = {}
-    has_roles = has_roles and len({roles[view.pid] for view in views}) > 1
-    for role, group in groupby(views, lambda view: roles[view.pid]):
-        for n, view in enumerate(group):
-            names[view.pid] = [_shorten_name(make_visible(view.pid))]
-            if has_roles and not n and role != view.pid.rstrip("0123456789"):
-                names[view.pid].append(_shorten_role(role))
+    names = {view.pid: [_shorten_name(make_visible(view.pid))] for view in views}
+    if has_roles and len({roles[pid] for pid in names}) > 1:
+        for role, group in groupby(names, roles.__getitem__):
+            first = next(group)
+            is_evident = role == first.rstrip("0123456789")  # as that of "client1"
+            if not is_evident:
+                names[first].append(_shorten_role(role))
     return names
 
 
@@ -41,19 +48,24 @@ def _shorten_role(role: str) -> Line:
 
 
 def _shorten_name(name: str) -> Line:
-    end = line((name[-4:], "title"))  # which often tells the nodes apart
-    room = MAX_NAME_WIDTH - measure(end, NAME_SIZE)
-    return *shorten(line((name[:-4], "title")), NAME_SIZE, room), *end
+    ending = line((name[-KEPT_ENDING:], "title"))
+    room = MAX_NAME_WIDTH - measure(ending, NAME_SIZE)
+    return *shorten(line((name[:-KEPT_ENDING], "title")), NAME_SIZE, room), *ending
 
 
 def measure_names(names: Mapping[Pid, Sequence[Line]]) -> float:
-    sized = (pair for rows in names.values() for pair in zip(rows, (NAME_SIZE, SIZE), strict=False))
-    return max(measure(*pair) for pair in sized)
+    widths = []
+    for name, *role in names.values():
+        widths.append(measure(name, NAME_SIZE))
+        widths += (measure(cells, SIZE) for cells in role)
+    return max(widths)
 
 
 def draw_name(rows: Sequence[Line], x: int, y: int, gap: int) -> Iterator[Text]:
+    """Draw a name level with the lifeline at `y`, or a little higher if a role follows."""
     name, *role = rows
-    yield Text(x, y + (2 if role else 11), NAME_SIZE if gap > 40 else SIZE, name)
+    size = NAME_SIZE if gap >= MIN_LARGE_NAME_GAP else SIZE
+    yield Text(x, y + (2 if role else 11), size, name)
     yield from (Text(x, y + 38, SIZE, cells) for cells in role)
 
 
@@ -65,19 +77,28 @@ def measure_cards(cards: Sequence[Card]) -> int:
 def draw_cards(
     cards: Sequence[Card], ys: Mapping[Pid, int], x: int, top: int, bottom: int
 ) -> Iterator[Element]:
-    """Draw each card at the end of its lifelines, or higher if it would reach beyond `bottom`."""
+    """Draw each card at the end of its lifelines, or higher if it would reach beyond `bottom`.
+
+    They are drawn from the bottom up, so that one that has moved up pushes those above it.
+    """
     width = measure_cards(cards)
+    floor = bottom - CARD_MARGIN
     for card in reversed(cards):
         first = ys[card.pids[0]]
         last = ys[card.pids[-1]]
         text_height = ROW_HEIGHT * len(card.all_rows)
         height = max(text_height, last - first + ROW_HEIGHT)
-        y = max(min((first + last - height) // 2, bottom - height - 2), top + 2)
-        bottom = y + 2
+        centred = (first + last - height) // 2
+        y = max(min(centred, floor - height), top + CARD_MARGIN)
+        floor = y
         yield Shape("card", trace_box(x, y - 1, width, height + 2), fill="card")
-        y += (height - text_height) // 2
-        for row in card.all_rows:
-            if row.is_new:
-                yield Shape("changed", trace_box(x, y + 3, 7, ROW_HEIGHT - 6, 0), fill="now")
-            yield Text(x + CARD_PADDING, y + SIZE - 3, SIZE, row.cells)
-            y += ROW_HEIGHT
+        yield from _draw_rows(card, x, y + (height - text_height) // 2)
+
+
+def _draw_rows(card: Card, x: int, y: int) -> Iterator[Element]:
+    """Draw a card's rows, with a bar beside each that has changed."""
+    for row in card.all_rows:
+        if row.is_new:
+            yield Shape("changed", trace_box(x, y + 3, 7, ROW_HEIGHT - 6, 0), fill="now")
+        yield Text(x + CARD_PADDING, y + SIZE - 3, SIZE, row.cells)
+        y += ROW_HEIGHT

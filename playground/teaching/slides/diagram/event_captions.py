@@ -1,50 +1,43 @@
-"""Lists what a figure could say about its events, and about steps that concern all nodes."""
+"""Lists what a figure could say about its events, and about steps that concern all nodes.
+
+An event has at most two captions: its cause above its dot, and below it its outputs or else its
+changes. Each gets a `Rank`, by which `layout` keeps as many as fit.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from playground.protocol import Pid
 from playground.protocol.labels import SEPARATOR
+from playground.session.verbs import PARTITION_VERBS, StepVerb
 from playground.teaching.slides.diagram.captions import FLAT_GAP, Caption, Rank, list_moments
-from playground.teaching.slides.diagram.record import FAULTS, Event, Step
-from playground.teaching.slides.diagram.summary import Beat, Focus, list_words
+from playground.teaching.slides.diagram.cards import NO_CARD, CardContents
+from playground.teaching.slides.diagram.events import Event, Step
+from playground.teaching.slides.diagram.rings import find_rings
+from playground.teaching.slides.diagram.summary import Beat, Focus
 from playground.teaching.slides.diagram.traffic import Traffic
-from playground.teaching.slides.diagram.wording import Wording, repeats
+from playground.teaching.slides.diagram.wording import Wording
+from playground.teaching.slides.label_text import repeats
 from playground.teaching.slides.prose import space_out
-from playground.text.styled_text import Line, line
+from playground.text.styled_text import Line
 from playground.views.node_rows import VariableRow
 
 MAX_ECHOED_OUTPUTS = 5
 """In a figure with more outputs, one that another node has had is hardly worth a caption."""
 
 MAX_NAMED_TIMES = 3
+"""In an overview with more vertical lines, their times are among the first captions to go."""
+
+MIN_STAMPS = 4
+MIN_STAMP_PARTS = 3
+"""So many outputs of one kind, each with so many parts, are taken for timestamps."""
+
+TWO_ROW_GAP = 125
+"""Between lifelines further apart, a caption has two rows, and leaves one to the next node."""
 
 MAX_NAMED_INPUTS = 9
 """An outline with more names the first and the last, or their captions would take all its width."""
-
-
-def find_rings(steps: Sequence[Step], focus: Focus) -> dict[Event, list[Line]]:
-    """Return the events to ring, with the words for each. One of a step's events has them all."""
-    rings: dict[Event, list[Line]] = {}
-    for step in steps:
-        words = [line(("decisive", "now"))] if step.n == focus.decisive else []
-        if step.violates and step.n in focus.violations:
-            words.append(line(("✗ violation", "bad")))
-        if words and step.events:
-            *others, last = _list_blamed(step)
-            rings |= {event: [] for event in others}
-            rings[last] = words
-    return rings
-
-
-def _list_blamed(step: Step) -> list[Event]:
-    """Prefer loyal nodes with an output, and among them those that the verdict names."""
-    events = [*step.events.values()]
-    events = [event for event in events if event.is_visible] or events
-    events = [event for event in events if event.outputs and event.mode != "traitor"] or events
-    named = list_words(" ".join(why for _, why in step.record.broken) if step.record else "")
-    return [event for event in events if event.pid in named] or events[:1]
 
 
 class _Outputs:
@@ -57,18 +50,23 @@ class _Outputs:
 
     def __init__(self, events: Sequence[Event]) -> None:
         self.events = events
-        firsts = {tuple(event.outputs): event.pid for event in reversed(events)}
-        self.echoes = {event for event in events if firsts[tuple(event.outputs)] != event.pid}
+        first_nodes = {tuple(event.outputs): event.pid for event in reversed(events)}
+        self.echoes = {event for event in events if first_nodes[tuple(event.outputs)] != event.pid}
         is_varied = len({tuple(event.outputs) for event in self.echoes}) > 1
         self.has_many_echoes = is_varied and len(events) > MAX_ECHOED_OUTPUTS
-        texts = [output for event in events for output in event.outputs]
-        is_one_kind = len({text.partition(" ")[0] for text in texts}) == 1
-        has_parts = all(text.count(SEPARATOR) > 1 for text in texts)
-        self.are_stamps = is_one_kind and has_parts and len(texts) == len(events) > 3
+        self.are_stamps = _are_stamps(events)
+
+
+def _are_stamps(events: Sequence[Event]) -> bool:
+    if len(events) < MIN_STAMPS or any(len(event.outputs) != 1 for event in events):
+        return False
+    is_one_kind = len({type(event.emitted[0]).__name__ for event in events}) == 1
+    parts = (event.outputs[0].split(SEPARATOR) for event in events)
+    return is_one_kind and min(map(len, parts)) >= MIN_STAMP_PARTS
 
 
 class EventCaptioner:
-    """Captions some steps. `on_cards` has the fields that each node's card shows, with values."""
+    """Captions some steps. It does not repeat what is `on_cards`, at the ends of the lifelines."""
 
     def __init__(
         self,
@@ -77,7 +75,7 @@ class EventCaptioner:
         focus: Focus,
         wording: Wording,
         traffic: Traffic,
-        on_cards: Mapping[Pid, Collection[tuple[str, str]]],
+        on_cards: Mapping[Pid, CardContents],
         gap: int,
     ) -> None:
         self._steps = steps
@@ -85,13 +83,13 @@ class EventCaptioner:
         self._focus = focus
         self._wording = wording
         self._on_cards = on_cards
-        self._rows = 2 if gap > 125 else 1  # of one caption, with a row of the next node's to spare
+        self._max_rows = 2 if gap > TWO_ROW_GAP else 1
         self._gap = gap
         self._is_overview = focus.view == "overview"
         self._events = [event for step in steps for event in step.events.values()]
-        self._changes = {e: wording.list_changes(e, beat.fields) for e in self._events}
+        self._changes = {e: wording.fields.list_changes(e, beat.fields) for e in self._events}
         self._traffic = traffic
-        inputs = [event for event in self._events if event.action == "ask"]
+        inputs = [event for event in self._events if event.verb is StepVerb.ASK]
         has_many_inputs = traffic.is_outline and len(inputs) > MAX_NAMED_INPUTS
         self._middle_inputs = {*inputs[1:-1]} if has_many_inputs else set()
         self._rings = find_rings(steps, focus)
@@ -99,51 +97,54 @@ class EventCaptioner:
 
     def list_captions(self) -> list[Caption]:
         captions: list[Caption] = []
-        said: set[tuple[Pid, str]] = set()
+        earlier_causes: set[tuple[Pid, str]] = set()
         for event in self._events:
-            captions += self._caption_cause(event, is_repeat=(event.pid, event.cause) in said)
-            captions += (
-                [self._caption_outputs(event)] if event.outputs else self._caption_changes(event)
-            )
-            said.add((event.pid, event.cause))
+            is_repeat = (event.pid, event.cause) in earlier_causes
+            captions += self._caption_cause(event, is_repeat)
+            if event.outputs:
+                captions.append(self._caption_outputs(event))
+            else:
+                captions += self._caption_changes(event)
+            earlier_causes.add((event.pid, event.cause))
         return captions
 
     def caption_moments(self) -> Iterator[Caption]:
         moments = list_moments(self._steps)
+        has_many_times = self._is_overview and len(moments) > MAX_NAMED_TIMES
         for step in moments:
-            if step.n in self._focus.cited or step.action in ("cut", "heal"):
+            if step.n in self._focus.cited or step.verb in PARTITION_VERBS:
                 rank = Rank.ESSENTIAL
-            elif step.action == "advance" and self._is_overview and len(moments) > MAX_NAMED_TIMES:
+            elif step.verb is StepVerb.ADVANCE and has_many_times:
                 rank = Rank.VALUE
             else:
                 rank = Rank.STORY
             yield Caption(rank, "moment", [step], [self._wording.name_moment(step)])
 
     def _caption_cause(self, event: Event, is_repeat: bool) -> Iterator[Caption]:
-        rows = self._wording.describe_cause(event, self._rows)
-        alarm = self._rings.get(event, [])
-        if alarm or event.n in self._focus.cited or event.action in FAULTS:
+        cause = self._wording.describe_cause(event, self._max_rows)
+        alarm = self._rings[event].caption if event in self._rings else ()
+        if alarm or event.n in self._focus.cited or event.is_fault:
             rank = Rank.ESSENTIAL
-        elif event.action == "fire":
+        elif event.verb is StepVerb.FIRE:
             rank = self._rank_timer(event, is_repeat)
         elif event in self._middle_inputs:
             rank = Rank.REPEAT
         else:
             rank = Rank.STORY
-        if rows := [*alarm, *rows]:
+        if rows := [*alarm, *cause]:
             rows = [space_out(rows, 2)] if self._gap < FLAT_GAP else rows
             yield Caption(rank, "above", [event], rows, len(rows))
 
     def _rank_timer(self, event: Event, is_repeat: bool) -> Rank:
         is_routine = self._traffic.routine.issuperset(event.sent) and not self._changes[event]
-        if is_repeat or (is_routine and not self._beat.mentions(event.cause.partition(" ")[0])):
+        if is_repeat or (is_routine and not self._beat.mentions(event.cause_kind)):
             return Rank.REPEAT
         return Rank.VALUE if self._traffic.is_outline else Rank.KIND
 
     def _caption_outputs(self, event: Event) -> Caption:
         outputs = self._outputs
-        rows = self._wording.describe_outputs(event, self._rows)
-        if outputs.are_stamps and self._rows > 1:
+        rows = self._wording.describe_outputs(event, self._max_rows)
+        if outputs.are_stamps and self._max_rows > 1:
             rows = self._wording.stack_stamp(event.outputs[0])
             return Caption(Rank.ESSENTIAL, "below", [event], rows, len(rows))
         if event in self._rings or event.n in self._focus.cited:
@@ -159,31 +160,34 @@ class EventCaptioner:
         return Caption(rank, "below", [event], rows)
 
     def _caption_changes(self, event: Event) -> Iterator[Caption]:
-        is_on_card = ("", event.view.status) in self._on_cards.get(event.pid, ())
-        status = [] if is_on_card and not event.is_mishap else self._wording.describe_status(event)
-        changes = self._list_unsaid(event)
-        notes = [self._wording.format_row(row, "") for row in changes]
-        is_wanted = self._beat.fields or any(self._beat.mentions(row.name) for row in changes)
-        is_needed = event.n in self._focus.cited or self._focus.view == "row"
-        if status and (event.view.leads or event.is_mishap):
+        """Caption an election or a mishap, or else the changes that the slide is about."""
+        status = self._describe_status(event)
+        if status and (event.view.leads or event.mishap):
             yield Caption(Rank.KIND, "below", [event], status)
-        elif is_needed and (notes or status):
-            yield Caption(Rank.STORY, "below", [event], [*notes, *status][: self._rows])
-        elif notes and is_wanted and not self._is_overview:
-            yield Caption(Rank.CHANGE, "below", [event], notes[: self._rows])
+            return
+        changes = self._list_unshown_changes(event)
+        notes = [self._wording.format_row(row, "") for row in changes]
+        if event.n in self._focus.cited or self._focus.view == "row":
+            if rows := [*notes, *status]:
+                yield Caption(Rank.STORY, "below", [event], rows[: self._max_rows])
+        elif notes and self._is_narrated(changes) and not self._is_overview:
+            yield Caption(Rank.CHANGE, "below", [event], notes[: self._max_rows])
 
-    def _list_unsaid(self, event: Event) -> list[VariableRow]:
+    def _describe_status(self, event: Event) -> list[Line]:
+        is_on_card = self._on_cards.get(event.pid, NO_CARD).status == event.view.status
+        return [] if is_on_card and not event.mishap else self._wording.describe_status(event)
+
+    def _is_narrated(self, changes: Sequence[VariableRow]) -> bool:
+        """Check whether the script has chosen the fields, or its words name one of them."""
+        return bool(self._beat.fields) or any(self._beat.mentions(row.name) for row in changes)
+
+    def _list_unshown_changes(self, event: Event) -> list[VariableRow]:
         """Return an event's changes, except those that its node's card or its messages show."""
         if self._focus.view == "row":
             return self._changes[event]
-        on_card = self._on_cards.get(event.pid, ())
+        card = self._on_cards.get(event.pid, NO_CARD)
         sent = [part for message in event.sent for part in message.parts]
-        values = dict(on_card)
-        # A list on the card has the entries that it had before.
-        changes = [
-            row
-            for row in self._changes[event]
-            if not f"{values.get(row.name)} ".startswith(f"{row.now} ")
-        ]
-        is_cited = event.n in self._focus.cited
-        return [row for row in changes if not repeats(row, sent) and (is_cited or not row.is_empty)]
+        unshown = [row for row in self._changes[event] if not (card.has(row) or repeats(row, sent))]
+        if event.n in self._focus.cited:
+            return unshown
+        return [row for row in unshown if not row.is_empty]

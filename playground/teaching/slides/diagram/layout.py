@@ -1,21 +1,30 @@
 """Fits some steps into the width of one figure.
 
-Every message is drawn, and it is the captions that give way. The steps are first placed without
-any, closer together if they are many. Then each caption is added, in the order of its rank, if the
-figure still fits and is not too wordy. What room is left goes to a little of the past, and then
-stretches the steps. Only when even the bare arrows do not fit are steps in the middle omitted.
+Every message is drawn, and it is the captions that give way:
+
+1. The steps are placed without any caption, at a *scale* at which they take only a part of the
+   width. The scale shortens or lengthens arrows, and leaves the room of captions as it is.
+2. Each caption is added, in the order of its rank, if the figure still fits and is not too wordy.
+3. The scale grows as far as the room allows.
+4. What room is left goes to a little of the past.
+5. All positions are multiplied by one *zoom*. It stretches a sparse figure, and squeezes one that
+   needed captions have made too wide.
+
+So a figure never exceeds its width, and its events keep the order that `positions` gives them. Only
+when even the bare arrows do not fit are steps in the middle omitted.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from math import inf, sqrt
 
 from playground.protocol import Pid
 from playground.teaching.slides.diagram.captions import Caption, Rank
+from playground.teaching.slides.diagram.events import Event, Message, Step
 from playground.teaching.slides.diagram.positions import EVENT_GAP, STUB, Break, Positions
-from playground.teaching.slides.diagram.record import Event, Message, Step
 from playground.teaching.slides.diagram.summary import choose_shown
 
 MAX_STEPS = 240
@@ -26,6 +35,10 @@ MIN_SCALE = 0.09
 
 BARE_SHARE = 0.6
 """The share of the width that the steps may take before any caption is added."""
+
+SCALE_STEP = 1.2
+"""The factor by which a scale grows. A smaller one would fit better, and try more layouts."""
+
 
 MAX_STRETCH = 3.4
 """Arrows that are stretched further get too flat to follow."""
@@ -95,10 +108,12 @@ class Layout:
 
     def keep_order(self, flying: Sequence[Message]) -> None:
         """Shorten messages in flight, so that none seems to overtake another on its link."""
-        limits: dict[tuple[Pid, Pid], float] = {}
-        for message in sorted(flying, key=lambda message: message.source.n)[::-1]:
+        limits: dict[tuple[Pid, Pid], float] = {}  # just before the tip of the next message
+        in_order = sorted(flying, key=lambda message: message.source.n)
+        for message in reversed(in_order):
             sent = self.events.get(message.source, self.start)
-            limit = max(limits.get(message.link, inf), sent + 2 * EVENT_GAP)
+            shortest = sent + 2 * EVENT_GAP
+            limit = max(limits.get(message.link, inf), shortest)
             self.tips[message] = min(self.tips[message], limit)
             limits[message.link] = self.tips[message] - EVENT_GAP
 
@@ -122,8 +137,9 @@ class Past:
 
     @property
     def least_width(self) -> float:
-        if own := [each for each in self.captions if each.subjects[0] not in self.overtaken]:
-            return max(CAPTIONED_PAST_WIDTH, *(each.width + PAST_WIDTH for each in own))
+        """The room that it needs. The caption of an overtaken message can lie further right."""
+        if confined := [each for each in self.captions if each.subjects[0] not in self.overtaken]:
+            return max(CAPTIONED_PAST_WIDTH, *(each.width + PAST_WIDTH for each in confined))
         return PAST_WIDTH if self.steps or self.messages or self.is_cut else 0
 
     def drop_steps(self) -> Past:
@@ -154,41 +170,43 @@ class Fitter:
         A figure that `is_complete` has all captions, even if they squeeze it.
         """
         room = self._room - past.least_width
-        scale = min(self._find_scale(shown, room), 1)
         numbers = {step.n for step in shown}
 
-        def place(chosen: Sequence[Caption], scale: float = scale) -> Positions:
+        def place(chosen: Sequence[Caption], scale: float) -> Positions:
             return Positions(steps, self._lanes, self._gap, chosen, scale, numbers)
 
-        chosen = [*captions] if is_complete else _choose_captions(captions, place, room)
-        positions = place(chosen)
-        while scale < 1 and (wider := place(chosen, scale * 1.2)).width <= room:
-            scale *= 1.2  # which evens out the arrows with captions and those without
-            positions = wider
-        # Spare room goes to the arrows first, since stretching also widens the gaps of captions.
-        while scale < MAX_SCALE and not (past.steps or is_complete):
-            wider = place(chosen, scale * 1.2)
-            if wider.width > ARROWS_SHARE * room:
-                break
-            scale *= 1.2
-            positions = wider
+        scale = min(self._find_scale(shown, room), 1)
+        chosen = [*captions]
+        if not is_complete:
+            chosen = _choose_captions(captions, partial(place, scale=scale), room)
+        place_chosen = partial(place, chosen)
+        # Up to the usual scale, this evens out the arrows with captions and those without.
+        positions = _widen(place_chosen(scale), place_chosen, 1, room)
+        if not (past.steps or is_complete):
+            # Spare room goes to the arrows first, since a zoom also widens the gaps of captions.
+            positions = _widen(positions, place_chosen, MAX_SCALE, ARROWS_SHARE * room)
         layout = self._lay_out_past(past, positions.width)
         if past.steps and not layout.shows_past:
             return self.fit(steps, shown, past.drop_steps(), captions, is_complete)
-        most_zoom = MAX_STRETCH / sqrt(max(scale, 1))  # wider arrows need less stretching
-        zoom = min((self._left + self._room - layout.start) / positions.width, most_zoom)
-        layout.add(positions, layout.start, zoom)
-        layout.end = layout.start + positions.width * zoom
-        layout.scale = scale * zoom
+        self._fill(layout, positions)
         layout.tips |= dict.fromkeys(past.overtaken, layout.end)
         layout.keep_order([message for message in layout.tips if message.end > steps[-1].n])
         layout.captions += chosen
         return layout
 
+    def _fill(self, layout: Layout, positions: Positions) -> None:
+        """Add a figure's own steps, zoomed to the room that its past has left."""
+        most_zoom = MAX_STRETCH / sqrt(max(positions.scale, 1))  # wider arrows need less
+        zoom = min((self._left + self._room - layout.start) / positions.width, most_zoom)
+        layout.add(positions, layout.start, zoom)
+        layout.end = layout.start + positions.width * zoom
+        layout.scale = positions.scale * zoom
+
     def count_fitting(self, steps: Sequence[Step], captions: Sequence[Caption]) -> int:
         """Return how many of the steps fit with all their captions. At least one does."""
         extents = Positions(steps, self._lanes, self._gap, captions).extents
-        return max(sum(extent <= self._room - PAST_WIDTH for extent in extents), 1)
+        fitting = [extent for extent in extents if extent <= self._room - PAST_WIDTH]
+        return max(len(fitting), 1)
 
     def choose_steps(
         self, steps: Sequence[Step], past: Past, needed: Collection[int]
@@ -202,9 +220,10 @@ class Fitter:
             least = MIN_SCALE if len(shown) == len(steps) else 2 * MIN_SCALE
             if most == 1 or self._find_scale(shown, self._room - past.least_width) >= least:
                 return shown
-            most = max(min(most, len(steps)) * 2 // 3, 1)
+            most = max(min(most, len(steps)) * 2 // 3, 1)  # try again with a third fewer
 
     def _find_scale(self, steps: Sequence[Step], room: float) -> float:
+        """Return the scale at which steps without captions take their share of the room."""
         return BARE_SHARE * room / Positions(steps, self._lanes, self._gap).width
 
     def _find_spare(self, own_width: float) -> float:
@@ -213,29 +232,52 @@ class Fitter:
         return max(half, self._room - max(MAX_STRETCH * own_width, MIN_OWN_WIDTH))
 
     def _lay_out_past(self, past: Past, own_width: float) -> Layout:
-        """Place the senders of earlier messages in their order, and then the last steps."""
+        """Return a layout of the past alone. Its `start` is where the figure's own steps begin.
+
+        From the left, it has the senders of earlier messages, and then the last steps if they fit.
+        """
         layout = Layout(self._left + past.least_width)
-        first_free = self._left + PAST_WIDTH / 2
+        senders_end = self._left + PAST_WIDTH / 2
         if past.steps:
-            positions = Positions(past.steps, self._lanes, self._gap, past.captions)
-            wanted = PAST_STRETCH * positions.width + PAST_WIDTH
-            width = max(min(wanted, self._find_spare(own_width)), past.least_width)
-            zoom = (self._left + width - first_free) / positions.width
-            if zoom >= MIN_PAST_SCALE:
-                layout.start = self._left + width
-                layout.shows_past = True
-                layout.add(positions, first_free, min(zoom, MAX_STRETCH))
+            self._place_past_steps(layout, past, own_width, senders_end)
+        self._place_senders(layout, past, senders_end)
+        for message in past.messages:  # each reaches a little into the figure's own steps
+            stub = layout.events[message.source] + STUB
+            layout.tips[message] = max(stub, layout.start + PAST_WIDTH / 3)
+        if past.is_cut:
+            layout.breaks.append(Break((senders_end + layout.start) / 2, []))
+        layout.captions += past.captions
+        return layout
+
+    def _place_past_steps(self, layout: Layout, past: Past, own_width: float, left: float) -> None:
+        """Add the earlier steps from `left` on, unless they would have to be squeezed too much."""
+        positions = Positions(past.steps, self._lanes, self._gap, past.captions)
+        wanted = PAST_STRETCH * positions.width + PAST_WIDTH
+        width = max(min(wanted, self._find_spare(own_width)), past.least_width)
+        zoom = (self._left + width - left) / positions.width
+        if zoom >= MIN_PAST_SCALE:
+            layout.start = self._left + width
+            layout.shows_past = True
+            layout.add(positions, left, min(zoom, MAX_STRETCH))
+
+    def _place_senders(self, layout: Layout, past: Past, right: float) -> None:
+        """Spread the events that only start an arrow evenly up to `right`, in their order."""
         drawn = [*past.messages, *(message for step in past.steps for message in step.ended)]
         senders = dict.fromkeys(m.source for m in drawn if m.source not in layout.events)
         for n, event in enumerate(sorted(senders, key=lambda event: event.n), 1):
-            layout.events[event] = self._left + n * (first_free - self._left) / len(senders)
-        for message in past.messages:
-            reach = max(layout.events[message.source] + STUB, layout.start + PAST_WIDTH / 3)
-            layout.tips[message] = reach
-        if past.is_cut:
-            layout.breaks.append(Break((first_free + layout.start) / 2, []))
-        layout.captions += past.captions
-        return layout
+            layout.events[event] = self._left + n * (right - self._left) / len(senders)
+
+
+def _widen(
+    positions: Positions, place: Callable[[float], Positions], goal: float, room: float
+) -> Positions:
+    """Raise the scale step by step until it has reached the `goal`, while the steps fit."""
+    while positions.scale < goal:
+        wider = place(positions.scale * SCALE_STEP)
+        if wider.width > room:
+            break
+        positions = wider
+    return positions
 
 
 def _choose_captions(
@@ -243,8 +285,8 @@ def _choose_captions(
 ) -> list[Caption]:
     """Return the captions that fit. Essential ones may squeeze the figure a little."""
     tried = captions[:MAX_TRIED]
-    do_all_fit = place(tried).width <= room
-    are_few = sum(caption.rank in SQUEEZES for caption in tried) <= MAX_FEW_CAPTIONS
+    do_all_fit = place(tried).width <= room  # which saves a layout for each
+    are_few = sum(1 for caption in tried if caption.rank in SQUEEZES) <= MAX_FEW_CAPTIONS
     chosen: list[Caption] = []
 
     def fits(caption: Caption) -> bool:

@@ -3,19 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from itertools import groupby, pairwise
+from itertools import pairwise
 from typing import NamedTuple
 
 from playground.core import World
 from playground.protocol import Pid
 from playground.session.state import State
+from playground.session.verbs import PARTITION_VERBS
 from playground.teaching.slides.diagram.cuts import find_borders
+from playground.teaching.slides.diagram.events import Event, Mode, Step, find_mode
 from playground.teaching.slides.diagram.layout import Layout
 from playground.teaching.slides.diagram.placement import Box
 from playground.teaching.slides.diagram.positions import BREAK_WIDTH
-from playground.teaching.slides.diagram.record import Event, Mode, Step, find_mode
 from playground.teaching.slides.diagram.wording import ROW_HEIGHT
-from playground.teaching.slides.geometry import trace_box, trace_line, trace_zigzag
+from playground.teaching.slides.geometry import TOOTH_LENGTH, trace_box, trace_line, trace_zigzag
 from playground.teaching.slides.slide import Shape
 from playground.views.view import node_view
 
@@ -45,9 +46,9 @@ class Window(NamedTuple):
 
 
 def space_lifelines(lanes: Sequence[Pid], top: int, bottom: int) -> tuple[dict[Pid, int], int]:
-    """Return the height of each lifeline, and the gap between them."""
+    """Return the height of each lifeline, and the gap between them. They are centred."""
     gaps = max(len(lanes) - 1, 1)
-    roomy = (pair for pair in MARGINS if bottom - top - sum(pair) >= ROOMY_GAP * gaps)
+    roomy = (margins for margins in MARGINS if bottom - top - sum(margins) >= ROOMY_GAP * gaps)
     above, below = next(roomy, MARGINS[-1])
     gap = min((bottom - top - above - below) // gaps, MAX_GAP)
     first = (top + above + bottom - below - gap * (len(lanes) - 1)) // 2
@@ -55,19 +56,31 @@ def space_lifelines(lanes: Sequence[Pid], top: int, bottom: int) -> tuple[dict[P
 
 
 def draw_lifelines(window: Window, start: State, steps: Sequence[Step]) -> Iterator[Shape]:
-    """Draw the lifelines from the state `start` on."""
-    left, _, right, _ = window.area
+    """Draw the lifelines from the state `start` on, with a section for each mode of a node."""
+    right = window.area.right
     for pid, y in window.ys.items():
-        joined = pid in start.world.nodes
-        modes = [(left, find_mode(node_view(pid, None, start), start) if joined else "up")]
-        events = (step.events[pid] for step in steps if pid in step.events)
-        modes += [(window.locate(event), event.mode) for event in events]
-        starts = [next(same) for _, same in groupby(modes, key=lambda each: each[1])]
-        for (a, mode), (b, _) in pairwise([*starts, (right, starts[-1][1])]):
-            yield from _draw_stretch(mode, a, b, y, is_over=b < right) if b > a else ()
+        xs, modes = _list_mode_changes(pid, window, start, steps)
+        for mode, (begin, end) in zip(modes, pairwise([*xs, right]), strict=True):
+            if end > begin:
+                yield from _draw_section(mode, begin, end, y, is_over=end < right)
 
 
-def _draw_stretch(mode: Mode, left: float, right: float, y: int, is_over: bool) -> Iterator[Shape]:
+def _list_mode_changes(
+    pid: Pid, window: Window, start: State, steps: Sequence[Step]
+) -> tuple[list[float], list[Mode]]:
+    """Return where each section of a lifeline begins, and its mode."""
+    has_joined = pid in start.world.nodes
+    xs = [window.area.left]
+    modes: list[Mode] = [find_mode(node_view(pid, None, start), start) if has_joined else "up"]
+    for step in steps:
+        event = step.events.get(pid)
+        if event and event.mode != modes[-1]:
+            xs.append(window.locate(event))
+            modes.append(event.mode)
+    return xs, modes
+
+
+def _draw_section(mode: Mode, left: float, right: float, y: int, is_over: bool) -> Iterator[Shape]:
     """Each mode differs in shape as well as in colour. A request is open until it returns."""
     band = trace_line((left, y), (right, y))
     if mode == "leads":
@@ -77,19 +90,23 @@ def _draw_stretch(mode: Mode, left: float, right: float, y: int, is_over: bool) 
     elif mode == "waits":
         sides = trace_line((right, y - 9), (left, y - 9), (left, y + 9), (right, y + 9))
         yield Shape("request", sides._replace(closed=is_over), "message", width=2)
-    name, dashes = ("down", "2 10") if mode == "down" else ("lifeline", "")
-    yield Shape(name, band, "wire", dashes=dashes)
+    if mode == "down":
+        yield Shape("down", band, "wire", dashes="2 10")
+    else:
+        yield Shape("lifeline", band, "wire")
 
 
 def draw_partitions(window: Window, start: State, steps: Sequence[Step]) -> Iterator[Shape]:
-    left, _, right, _ = window.area
+    """Draw a zigzag for each wall, from the step that raises it to the next cut or heal."""
     xs = {step: x for x, omitted in window.layout.breaks for step in omitted}
     xs |= window.layout.moments
-    changes = [(left, start.world)]
-    changes += [(xs[step], step.state.world) for step in steps if step.action in ("cut", "heal")]
-    for (a, world), (b, _) in pairwise([*changes, (right, changes[-1][1])]):
-        for y in window.list_walls(world) if b - a > 18 else ():
-            yield Shape("partition", trace_zigzag((a, y), (b, y)), "bad")
+    changes = [step for step in steps if step.verb in PARTITION_VERBS]
+    worlds = [start.world, *(step.state.world for step in changes)]
+    edges = [window.area.left, *(xs[step] for step in changes), window.area.right]
+    for world, (begin, end) in zip(worlds, pairwise(edges), strict=True):
+        if end - begin > TOOTH_LENGTH:
+            for y in window.list_walls(world):
+                yield Shape("partition", trace_zigzag((begin, y), (end, y)), "bad")
 
 
 def draw_break(window: Window, x: float) -> Iterator[Shape]:

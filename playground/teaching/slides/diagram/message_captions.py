@@ -1,14 +1,21 @@
-"""Lists the labels that a figure's messages could have. Those that its words name come first."""
+"""Lists the labels that a figure's messages could have. Those that its words name come first.
+
+Each batch of equal messages gets at most one caption. The batches are taken in the order of their
+sending, and the `Rank` of each depends on what is new in it: its kind, only its values, or nothing.
+A label then loses its values where they would add words but no insight.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from dataclasses import replace
+from typing import NamedTuple
 
+from playground.session.verbs import StepVerb
+from playground.teaching.slides.diagram.batches import find_round
 from playground.teaching.slides.diagram.captions import FLAT_GAP, Caption, Rank
-from playground.teaching.slides.diagram.record import Message
-from playground.teaching.slides.diagram.summary import UNDER_WAY_WORDS
-from playground.teaching.slides.diagram.traffic import Traffic, find_round
+from playground.teaching.slides.diagram.events import Message
+from playground.teaching.slides.diagram.traffic import Traffic
 from playground.teaching.slides.diagram.wording import Rows, Wording, list_named_fields
 from playground.teaching.slides.prose import space_out
 from playground.text.styled_text import line
@@ -19,6 +26,18 @@ MAX_DETAILED_FORGERIES = 4
 
 NAMED_ENOUGH = 3
 """Words that name so many of a message's two ends, its kind and its parts are about it."""
+
+MAX_UNCROWDED_BATCHES = 3
+MAX_BRIEF_WORDS = 2
+"""Among more batches, a longer part is shown only with the first kind of message that has it."""
+
+
+class _Known(NamedTuple):
+    """What the earlier batches of a figure have had of a batch. Its `part` is its best one."""
+
+    kind: bool
+    label: bool
+    part: bool
 
 
 class MessageCaptioner:
@@ -36,32 +55,41 @@ class MessageCaptioner:
         """Return a caption for each batch, those first of which the words name most."""
         traffic = self._traffic
         captions = []
-        kinds: set[object] = set()
-        said: set[object] = set()
+        known_kinds: set[Hashable] = set()
+        known_labels: set[Hashable] = set()
         kind_by_part: dict[tuple[str, ...], str] = {}  # the first kind that has it
         for batch in traffic.batches:
             first = batch[0]
-            label = traffic.labels[first]
             # From another role, a kind has another purpose, as when a reader writes back.
             kind = first.kind, self._wording.roles.get(first.source.pid), first.is_refusal
-            look = kind, label, find_round(first)
-            rank = self._rank_batch(batch, kind in kinds, look in said)
-            is_passed_on = kind_by_part.setdefault(first.parts[:1], first.kind) != first.kind
-            is_echo = look in said and rank == Rank.VALUE
+            label = kind, traffic.labels[first], find_round(first)
+            known = _Known(
+                kind=kind in known_kinds,
+                label=label in known_labels,
+                part=kind_by_part.setdefault(first.parts[:1], first.kind) != first.kind,
+            )
             if not traffic.routine.issuperset(batch):
-                kinds.add(kind)
-                said.add(look)
-            if news := self._list_narrated_news(first):
-                label = label if rank == Rank.ESSENTIAL else self._wording.stack(first, news[:1])
-            elif self._is_kind_enough(first, rank, is_passed_on):
-                label = self._wording.stack(first, self._list_needed_parts(first)[:1])
-            elif is_echo or self._is_beside_the_point(batch, rank):
-                label = self._wording.stack(first, ())
+                known_kinds.add(kind)
+                known_labels.add(label)
+            rank = self._rank_batch(batch, known)
             if rank == Rank.REPEAT and self._is_distracting(batch):
                 continue
-            caption = caption_batch(batch, label, rank, self._gap)
+            caption = caption_batch(batch, self._choose_label(batch, rank, known), rank, self._gap)
             captions.append(replace(caption, favoured=self._find_favoured(batch)))
         return sorted(captions, key=lambda caption: -max(map(self._count_named, caption.favoured)))
+
+    def _choose_label(self, batch: Sequence[Message], rank: Rank, known: _Known) -> Rows:
+        """Return a batch's whole label, or its kind with only the parts that it needs here."""
+        first = batch[0]
+        whole = self._traffic.labels[first]
+        if news := self._list_narrated_news(first):
+            return whole if rank == Rank.ESSENTIAL else self._wording.stack(first, news[:1])
+        if self._is_kind_enough(first, rank, is_passed_on=known.part):
+            return self._wording.stack(first, self._list_needed_parts(first)[:1])
+        is_resent = known.label and rank == Rank.VALUE
+        if is_resent or self._is_beside_the_point(batch, rank):
+            return self._wording.stack(first, ())
+        return whole
 
     def _is_distracting(self, batch: Sequence[Message]) -> bool:
         """Check whether a batch is routine, while others are not."""
@@ -72,7 +100,7 @@ class MessageCaptioner:
     def _is_beside_the_point(self, batch: Sequence[Message], rank: Rank) -> bool:
         """Check whether messages come late and to no effect, while the words are about others."""
         traffic = self._traffic
-        if rank <= Rank.STORY or not self._beat.words.isdisjoint(UNDER_WAY_WORDS):
+        if rank <= Rank.STORY or self._beat.is_about_delay:
             return False
         kinds = {each[0].kind for each in traffic.batches if not traffic.is_straggler(each[0])}
         has_others = bool(kinds) and batch[0].kind not in kinds
@@ -94,9 +122,12 @@ class MessageCaptioner:
     def _count_named(self, message: Message) -> int:
         """Return how much of a message the words name: its ends, its kind, and any of its parts."""
         beat = self._beat
-        values = self._wording.find_named_values(message.parts, beat)
-        has_part = bool(values or list_named_fields(message, beat))
-        return self._count_named_ends(message) + beat.mentions(message.kind) + has_part
+        count = self._count_named_ends(message)
+        if beat.mentions(message.kind):
+            count += 1
+        if self._wording.find_named_values(message.parts, beat) or list_named_fields(message, beat):
+            count += 1
+        return count
 
     def _is_narrated(self, batch: Sequence[Message]) -> bool:
         """Check whether the words are about these messages, and not just about their kind."""
@@ -116,50 +147,67 @@ class MessageCaptioner:
         """Check whether a label does without values. An earlier kind may have `passed on` these."""
         batches = self._traffic.batches
         if rank == Rank.ESSENTIAL:
-            forgeries = sum(batch[0].is_tampered for batch in batches)
+            forgeries = sum(1 for batch in batches if batch[0].is_tampered)
             return self._is_overview and message.is_tampered and forgeries > MAX_DETAILED_FORGERIES
-        is_wordy = len(batches) > 3 and len(" ".join(message.parts[:1]).split()) > 2
+        words = message.parts[0].split() if message.parts else []
+        is_wordy = len(batches) > MAX_UNCROWDED_BATCHES and len(words) > MAX_BRIEF_WORDS
         is_repeated = is_passed_on and is_wordy and rank <= Rank.KIND and self._focus.view != "row"
         return self._traffic.is_outline or is_repeated
 
     def _is_in_focus(self, message: Message) -> bool:
+        """Check whether a message is sent at the decisive step, or ends where the reader looks."""
         focus = self._focus
-        is_awaited = message.end in focus.cited or message.envelope.dst in focus.marked
-        if self._is_overview and message.fate == "delivered":
-            is_awaited = is_awaited or message.end in focus.violations
-        return message.n == focus.decisive or (is_awaited and self._traffic.has_ended(message))
+        if message.n == focus.decisive:
+            return True
+        if not self._traffic.has_ended(message):
+            return False
+        if message.end in focus.cited or message.envelope.dst in focus.marked:
+            return True
+        return self._is_overview and message.fate == "delivered" and message.end in focus.violations
 
-    def _rank_batch(self, batch: Sequence[Message], has_kind: bool, has_label: bool) -> Rank:
+    def _rank_batch(self, batch: Sequence[Message], known: _Known) -> Rank:
         first = batch[0]
-        routine = self._traffic.routine
-        ended = filter(self._traffic.has_ended, batch)
         if first.is_tampered or first.late or any(map(self._is_in_focus, batch)):
             return Rank.ESSENTIAL
-        if first.origin:
+        if first.origin:  # a duplicate or a replay
             return Rank.STORY
-        if routine.issuperset(batch):
+        if self._traffic.routine.issuperset(batch):
             return Rank.REPEAT
-        if has_label and self._traffic.is_roomy:
-            return Rank.FAN
-        if has_label:  # in an overview, a retransmission is part of the story
-            is_resent = self._is_overview and first.source.action == "fire"
-            return Rank.VALUE if is_resent else Rank.REPEAT
-        if any(message.fate == "lost" and message not in routine for message in ended):
-            return Rank.VALUE if has_kind and self._is_overview else Rank.STORY
-        if not has_kind:
+        if known.label:
+            return self._rank_repetition(first)
+        if any(map(self._is_notable_loss, batch)):
+            return Rank.VALUE if known.kind and self._is_overview else Rank.STORY
+        if not known.kind:
             return Rank.STORY if self._beat.mentions(first.kind) else Rank.KIND
+        return self._rank_new_values(batch)
+
+    def _is_notable_loss(self, message: Message) -> bool:
+        is_lost = message.fate == "lost" and self._traffic.has_ended(message)
+        return is_lost and message not in self._traffic.routine
+
+    def _rank_repetition(self, message: Message) -> Rank:
+        if self._traffic.is_roomy:
+            return Rank.FAN
+        # In an overview, a retransmission is part of the story.
+        is_resent = self._is_overview and message.source.verb is StepVerb.FIRE
+        return Rank.VALUE if is_resent else Rank.REPEAT
+
+    def _rank_new_values(self, batch: Sequence[Message]) -> Rank:
         if self._is_narrated(batch):
             return Rank.KIND
         if self._traffic.is_roomy:
             return Rank.FAN
-        return Rank.VALUE if first.source.received else Rank.OPENING
+        return Rank.VALUE if batch[0].source.received else Rank.OPENING
 
 
 def caption_batch(batch: Sequence[Message], label: Rows, rank: Rank, gap: int) -> Caption:
     """Return the one caption of equal messages."""
     first = batch[0]
-    marks = [line(("late", "now"))] if first.late and first.fate != "lost" else []
-    marks += [line((first.origin, "bad"))] if first.origin else []
+    marks = []
+    if first.late and first.fate != "lost":
+        marks.append(line(("late", "now")))
+    if first.origin:
+        marks.append(line((first.origin, "bad")))
     rows = [space_out([*marks, label[0]], 1), *label[1:]]
     if gap < FLAT_GAP:
         rows = [space_out(rows, 1)]

@@ -7,44 +7,37 @@ from copy import copy
 
 from playground.protocol import Pid
 from playground.session.state import State
+from playground.session.verbs import StepVerb
 from playground.teaching.slides.diagram import cards, ends
 from playground.teaching.slides.diagram.captions import Caption, Rank
+from playground.teaching.slides.diagram.card_rows import RowChooser
 from playground.teaching.slides.diagram.cast import CAST_CARD_HEIGHT, draw_cast
 from playground.teaching.slides.diagram.cuts import number_sides
 from playground.teaching.slides.diagram.drawing import Drawing, Scene
-from playground.teaching.slides.diagram.event_captions import EventCaptioner, find_rings
-from playground.teaching.slides.diagram.layout import Fitter, Layout, Past
+from playground.teaching.slides.diagram.event_captions import EventCaptioner
+from playground.teaching.slides.diagram.events import Message, Step
+from playground.teaching.slides.diagram.layout import Fitter, Layout
 from playground.teaching.slides.diagram.lifelines import ROOMY_GAP, Window, space_lifelines
-from playground.teaching.slides.diagram.message_captions import MessageCaptioner, caption_batch
+from playground.teaching.slides.diagram.message_captions import MessageCaptioner
+from playground.teaching.slides.diagram.paging import find_row_end, list_flying_after, list_pages
+from playground.teaching.slides.diagram.parts import label_run
 from playground.teaching.slides.diagram.placement import Box
-from playground.teaching.slides.diagram.recall import Recall
-from playground.teaching.slides.diagram.record import Message, Step
+from playground.teaching.slides.diagram.recall import recall_past
+from playground.teaching.slides.diagram.rings import find_rings
 from playground.teaching.slides.diagram.summary import (
     Beat,
     Focus,
     Page,
     count_kinds,
-    find_mentioned,
     list_messages,
-    list_near,
 )
-from playground.teaching.slides.diagram.traffic import Traffic, list_batches
+from playground.teaching.slides.diagram.traffic import Traffic
 from playground.teaching.slides.diagram.wording import Wording
 from playground.teaching.slides.slide import MARGIN, TEXT_WIDTH, WIDTH, Figure
 from playground.text.english import format_count
 from playground.views.hues import Hues
+from playground.views.partitions import partition_of
 from playground.views.view import NodeView, node_view
-
-MAX_PAST_STEPS = 9
-"""The most earlier steps that a page shows faintly. It has all of an earlier page's, or none."""
-
-MAX_BYSTANDERS = 9
-"""The most earlier messages in flight that are drawn although the narration ignores them."""
-
-MAX_PAST_CAPTIONS = 3
-
-MAX_OVERTAKEN = 6
-"""So many delayed messages can cross the whole figure without hiding its own."""
 
 MAX_STEPS_WITH_CARDS = 30
 """The overview of a longer run needs the cards' room."""
@@ -55,6 +48,9 @@ MAX_ROW_STEPS = 30
 MAX_ROOMY_LANES = 6
 """More lifelines leave no room for two rows of a label between them."""
 
+MAX_LANES_WITH_IDLE = 9
+"""A run with more nodes has no lifelines for those that take no part in it."""
+
 ROLE_DEPTH = 46
 """How far below its lifeline the name of a role ends."""
 
@@ -63,46 +59,20 @@ SPACING = 16
 
 
 class Diagram:
-    """A run in beats. `expected` are the fields that its script checks."""
+    """A run in beats. `expected` are the fields that its script checks.
+
+    Its `lanes` are the nodes that have lifelines, from the top. A `gap` is the distance of these.
+    """
 
     def __init__(
         self, steps: list[Step], beats: Sequence[Beat], hues: Hues, expected: Collection[str]
     ) -> None:
         self.steps = steps
         self.lanes = order_lanes(steps)
-        self.wording = Wording(
-            steps, self.lanes, hues, expected, {w for b in beats for w in b.words}
-        )
-        self.pages = [*self._list_pages(beats)]
-
-    def _list_pages(self, beats: Sequence[Beat]) -> Iterator[Page]:
-        starts: list[int] = []
-        flying: dict[Message, None] = {}
-        page = None
-        first = 0
-        for beat in beats:
-            stop = beat.last - self.steps[0].n + 1
-            own = self.steps[first:stop]
-            if page and not any(step.is_visible for step in own):
-                page = page._replace(steps=range(page.steps.start, stop), beat=beat, is_still=True)
-            elif page and any(event.interrupts for event in own[0].events.values()):
-                page = self._resume(page, first - 1, stop, beat)
-            else:
-                recent = [start for start in starts[-3:] if first - start <= MAX_PAST_STEPS]
-                page = Page(range(first, stop), beat, min(recent, default=first), [*flying])
-                starts.append(first)
-            yield page
-            _update_flying(flying, own)
-            first = stop
-
-    def _resume(self, earlier: Page, first: int, stop: int, beat: Beat) -> Page:
-        """Return a page that begins with an earlier page's last step, which a crash interrupts."""
-        flying = dict.fromkeys(earlier.carried)
-        _update_flying(flying, self.steps[earlier.steps.start : first])
-        is_recent = first - earlier.steps.start <= MAX_PAST_STEPS
-        return Page(
-            range(first, stop), beat, earlier.steps.start if is_recent else first, [*flying]
-        )
+        narrated = {word for beat in beats for word in beat.words}
+        label_run(steps, hues, narrated)
+        self.wording = Wording(steps, self.lanes, hues, expected, narrated)
+        self.pages = [*list_pages(steps, beats)]
 
     def list_steps(self, page: Page) -> list[Step]:
         return self.steps[page.steps.start : page.steps.stop]
@@ -120,7 +90,7 @@ class Diagram:
     def list_rows(self, page: Page, gap: int) -> Iterator[Page]:
         """Divide a page into as many as it takes to label everything."""
         fitter = Fitter(self.lanes, gap, 0, TEXT_WIDTH - ends.MAX_NAME_WIDTH)
-        flying = dict.fromkeys(page.carried)
+        flying = page.carried
         first = page.steps.start
         while first < page.steps.stop:
             steps = self.steps[first : min(first + MAX_ROW_STEPS, page.steps.stop)]
@@ -128,10 +98,10 @@ class Diagram:
             _, captions = self._caption(steps, beat, Focus("row"), {}, gap)
             count = fitter.count_fitting(steps, captions)
             if first + count < page.steps.stop:
-                count = _find_pause(self.steps[first : first + count + 1])
+                count = find_row_end(self.steps[first : first + count + 1])
             beat = beat._replace(last=steps[count - 1].n)
-            yield Page(range(first, first + count), beat, first, [*flying])
-            _update_flying(flying, steps[:count])
+            yield Page(range(first, first + count), beat, first, flying)
+            flying = list_flying_after(flying, steps[:count])
             first += count
 
     def draw(
@@ -144,7 +114,7 @@ class Diagram:
         right: int = WIDTH - MARGIN,
     ) -> Figure:
         """Draw a page within these bounds: the names, then the lifelines, and then the cards."""
-        is_wide = right - left > TEXT_WIDTH / 2
+        is_wide = right - left > TEXT_WIDTH / 2  # half a slide has no room for roles and cards
         is_empty = not any(step.is_visible for step in self.list_steps(page))
         if focus.view == "step" and is_empty and is_wide:
             cast = draw_cast(
@@ -178,9 +148,12 @@ class Diagram:
         is_short = len(page.steps) <= MAX_STEPS_WITH_CARDS and not focus.cited
         if focus.view == "row" or (focus.view == "overview" and not is_short):
             return []
-        before = self._get_state_before(page)
-        writer = cards.CardWriter(self.list_steps(page), before, page, focus, self.wording)
-        return writer.list_cards(self.lanes, gap)
+        steps = self.list_steps(page)
+        chooser = RowChooser(steps, self._get_state_before(page), page, focus, self.wording)
+        rows = {pid: chooser.list_rows(pid) for pid in self.lanes}
+        has_outputs = any(event.outputs for step in steps for event in step.events.values())
+        # Outputs tell the outcome of a whole run, and half of a state might contradict them.
+        return cards.fit_cards(rows, gap, is_all_or_none=focus.view == "overview" and has_outputs)
 
     def _lay_out(
         self,
@@ -192,14 +165,10 @@ class Diagram:
         right: float,
     ) -> tuple[Scene, Layout]:
         steps = self.list_steps(page)
-        past = self._recall(page, focus, gap)
+        past = recall_past(self.steps, page, focus, self.wording, gap)
         fitter = Fitter(self.lanes, gap, left, right)
         shown = fitter.choose_steps(steps, past, needed={*focus.cited, *focus.violations})
-        on_cards = {
-            pid: {row.field for row in card.rows if row.field}
-            for card in shown_cards
-            for pid in card.pids
-        }
+        on_cards = {pid: card.contents for card in shown_cards for pid in card.pids}
         traffic, captions = self._caption(shown, page.beat, focus, on_cards, gap)
         is_complete = focus.view == "row"
         layout = fitter.fit(steps, shown, past, captions, is_complete)
@@ -221,12 +190,11 @@ class Diagram:
         steps: Sequence[Step],
         beat: Beat,
         focus: Focus,
-        on_cards: Mapping[Pid, Collection[tuple[str, str]]],
+        on_cards: Mapping[Pid, cards.CardContents],
         gap: int,
     ) -> tuple[Traffic, list[Caption]]:
         """Return the messages of some steps, and all their captions, the most needed first."""
-        told = beat._replace(words=focus.words or beat.words)
-        traffic = Traffic(steps, told, focus, self.wording)
+        traffic = Traffic(steps, focus.reword(beat), focus, self.wording)
         events = EventCaptioner(steps, beat, focus, self.wording, traffic, on_cards, gap)
         captions = [*events.caption_moments()]
         captions += MessageCaptioner(traffic, self.wording, gap).list_captions()
@@ -234,45 +202,6 @@ class Diagram:
         if traffic.is_outline:
             captions = [caption for caption in captions if caption.rank <= Rank.KIND]
         return traffic, sorted(captions, key=lambda caption: caption.rank)
-
-    def _recall(self, page: Page, focus: Focus, gap: int) -> Past:
-        """Return what a page shows of the time before it."""
-        own_steps = self.list_steps(page)
-        own = list_messages(own_steps)
-        # An edited message or a copy starts where the original did.
-        arriving = [message for message in own if message.source.n < own_steps[0].n]
-        if focus.view != "step":
-            has_more = self._get_state_before(page).step > 0
-            return Past((), arriving, is_cut=focus.view == "overview" and has_more)
-        flying = [message for message in page.carried if message.end > own_steps[-1].n]
-        told = page.beat._replace(words=focus.words or page.beat.words)
-        recall = Recall(own, told, self.wording)
-        mentioned = find_mentioned(flying, own, page.beat, focus.is_question)
-        mentioned = mentioned or recall.find_by_value(list_near(flying, own, told))
-        bystanders = [m for m in flying if m.is_tampered or len(flying) <= MAX_BYSTANDERS]
-        steps = self.steps[page.past : page.steps.start]
-        steps = steps if any(step.is_visible for step in steps) else []
-        ended = [m for step in steps for m in step.ended if m.fate != "withdrawn"]
-        named = [*mentioned, *recall.find_arrived(ended, mentioned)]
-        captions = self._caption_earlier(named, [*ended, *flying], page.beat, gap)
-        captions += recall.caption_outputs(steps, own_steps)
-        for event, words in find_rings(steps, focus).items():
-            captions += [Caption(Rank.STORY, "above", [event], words)] if words else []
-        messages = [*dict.fromkeys([*arriving, *mentioned, *bystanders])]
-        return Past(steps, messages, captions, mentioned if len(mentioned) <= MAX_OVERTAKEN else ())
-
-    def _caption_earlier(
-        self, mentioned: Sequence[Message], earlier: Sequence[Message], beat: Beat, gap: int
-    ) -> list[Caption]:
-        """Caption the mentioned messages, and briefly any earlier forgery."""
-        labels = {
-            m: self.wording.stack(m, [part for part in m.parts[:1] if " " not in part])
-            for m in earlier
-            if m.is_tampered
-        }
-        labels |= self.wording.label_messages(mentioned, beat)
-        batches = list_batches([*labels], labels)[-MAX_PAST_CAPTIONS:]
-        return [caption_batch(batch, labels[batch[0]], Rank.STORY, gap) for batch in batches]
 
     def _describe_unseen(self, page: Page, carried: Sequence[Message]) -> Iterator[str]:
         state = self.steps[page.steps.stop - 1].state
@@ -283,33 +212,19 @@ class Diagram:
             yield f"also in flight: {count_kinds(unseen)}"
 
 
-def _update_flying(flying: dict[Message, None], steps: Sequence[Step]) -> None:
-    for step in steps:
-        flying |= dict.fromkeys(step.sent)
-        for message in step.ended:
-            flying.pop(message, None)
-
-
-def _find_pause(steps: Sequence[Step]) -> int:
-    """Return the index of a late step that can begin a row: after a violation, or of a new kind."""
-
-    def rate(index: int) -> tuple[bool, bool, bool, int]:
-        step = steps[index]
-        previous = steps[index - 1]
-        is_new_kind = bool(
-            step.record and previous.record and step.record.kind != previous.record.kind
-        )
-        return previous.violates, step.action != "deliver", is_new_kind, index
-
-    return max(range(max(len(steps) * 2 // 3, 1), len(steps)), key=rate)
-
-
 def order_lanes(steps: Sequence[Step]) -> list[Pid]:
     """Return the nodes, by the sides of the first partition. A large run omits unused ones."""
-    pids = steps[-1].state.world.rules.pids
-    used = {pid for step in steps for pid in step.events}
-    used |= {pid for step in steps for message in step.sent for pid in message.link}
-    cuts = (number_sides(step.state.world) for step in steps if step.action == "cut")
-    side = next((sides for sides in cuts if any(sides.values())), {})
-    shown = [pid for pid in pids if pid in used or len(pids) <= 9] or pids
-    return sorted(shown, key=lambda pid: side.get(pid, 0))
+    pids: Sequence[Pid] = steps[-1].state.world.rules.pids
+    if len(pids) > MAX_LANES_WITH_IDLE:
+        used = {pid for step in steps for pid in step.events}
+        used |= {pid for step in steps for message in step.sent for pid in message.link}
+        pids = [pid for pid in pids if pid in used] or pids
+    sides = _find_first_sides(steps)
+    return sorted(pids, key=lambda pid: sides.get(pid, 0))
+
+
+def _find_first_sides(steps: Sequence[Step]) -> dict[Pid, int]:
+    for step in steps:
+        if step.verb is StepVerb.CUT and partition_of(step.state.world).split:
+            return number_sides(step.state.world)
+    return {}

@@ -1,94 +1,134 @@
-"""Gives each message of a run its colour, and the parts that tell most about it."""
+"""Gives each message of a run its colour, and the parts of its label that tell most about it.
+
+The label "Accept n (1,p1) · value A" has two parts. An arrow has room for one or two, so each part
+gets a `Worth`: by whether it holds a proposed value, and by whether the reader could have guessed
+it from the arrow, from the request, or from the other messages of its kind. Afterwards, a message's
+`fields` are all its parts, and its `parts` those worth showing, the best first.
+"""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
+from enum import IntEnum
 
+from playground.protocol import Pid
 from playground.protocol.execution import one_of_many
-from playground.protocol.labels import SEPARATOR
-from playground.teaching.slides.diagram.record import Message, Step
+from playground.session.verbs import StepVerb
+from playground.teaching.slides.diagram.events import Event, Message, Step
+from playground.teaching.slides.label_text import NO_VALUE, has_initial_value, split_label
 from playground.views.hues import Hues
-from playground.views.view import event_text
+
+TAMPERED_HUE = "bad"
+
+_OPERATION_ID = re.compile(r"\w+ \(\d+,\d+\)")
 
 
-def colour(steps: Sequence[Step], hues: Hues) -> None:
-    """Give events and messages the colour of their value, or else that of their cause."""
-    inputs = (e for step in steps[::-1] for e in step.events.values() if e.action == "ask")
-    # A node's timers have the colour of its latest value, or else of its first.
-    proposed = {e.pid: hue for e in inputs if (hue := hues.find(e.cause))}
+class Worth(IntEnum):
+    """How much a part tells about its message."""
+
+    NOTHING = -1  # an operation's id, a missing value, or what the arrow itself shows
+    EXPECTED = 0  # the request has it too, or all messages of the kind do
+    LITTLE = 1  # an initial value, or an expected one that is narrated or a single word
+    NEWS = 2
+    VALUE = 3  # a proposed value, or a proposer's ballot
+    EDITED = 4
+
+
+def label_run(steps: Sequence[Step], hues: Hues, narrated: Collection[str]) -> None:
+    """Set the colours and parts of a run. `narrated` are the words of all its narration."""
+    messages = [message for step in steps for message in step.sent]
+    for message in messages:
+        message.fields = _split_message(message)
+    _colour(steps, hues)
+    ranker = _PartRanker(messages, hues, narrated)
     for step in steps:
-        for event in step.events.values():
-            inherited = (m.hue for m in event.received if m.hue != "bad")
-            if hue := hues.find(event.cause):
-                proposed[event.pid] = hue
-            led = proposed.get(event.pid, "") if event.action not in ("", "ask") else ""
-            event.hue = hue or next(inherited, "") or led
         for message in step.sent:
-            message.parts = message.fields = _split_message(message)
-            tampered = "bad" if message.is_tampered else ""
-            own = hues.find(" ".join(message.parts))
-            message.hue = own or tampered or message.source.hue
-
-
-def rank_parts(steps: Sequence[Step], hues: Hues, narrated: Collection[str]) -> None:
-    """Sort the parts of each message, and remove those that tell nothing."""
-    parts = {message: message.parts for step in steps for message in step.sent}
-    constant: dict[str, set[str]] = {}  # the parts that all messages of a kind share
-    for message, own in parts.items():
-        constant[message.kind] = constant.get(message.kind, {*own}) & {*own}
-    for step in steps:
-        replaced = {part for message in step.ended for part in parts[message]}
-        for message in step.sent:
-            echoed = {part for cause in message.source.received for part in parts[cause]}
-            shared = constant[message.kind]
-            worth = {p: _weigh(p, message, shared, echoed, hues, narrated) for p in parts[message]}
-            if step.action == "tick":  # whose vertical line names the round
-                worth.pop(f"round {step.state.ticks}", None)
-            message.parts = _sort_parts(message, worth, replaced, shared)
-
-
-def _weigh(
-    part: str,
-    message: Message,
-    constant: set[str],
-    echoed: set[str],
-    hues: Hues,
-    narrated: Collection[str],
-) -> int:
-    """Prefer values and ballots, then what varies and does not just repeat the request."""
-    if hues.find(part):
-        return 3
-    src, dst = message.link
-    if (
-        re.fullmatch(r"\w+ \(\d+,\d+\)", part)
-        or part.endswith((f" {src}", " -"))
-        or part in (f"for {dst}", f"to {dst}")
-    ):
-        return -1  # an operation's id, what the arrow itself shows, or nothing
-    if part in constant or part in echoed:
-        name, _, value = part.partition(" ")
-        is_named = value not in ("0", "none") and name in narrated
-        return 1 if is_named or not value else 0  # one word, such as "yes", costs little
-    return 1 if part.endswith((" 0", ",none)")) else 2
-
-
-def _sort_parts(
-    message: Message, worth: dict[str, int], replaced: Collection[str], constant: Collection[str]
-) -> tuple[str, ...]:
-    """Return the parts that are worth anything. An edit's new part, not in `replaced`, is first."""
-    if message.origin == "edited":
-        worth = worth | {part: 4 for part in worth if part not in replaced}
-    elif message.origin == "forged":
-        worth = {part: max(value, 1) for part, value in worth.items()}
-    telling = [part for part in worth if worth[part] > 0]
-    # An echo of the request still tells one exchange from the next.
-    echoes = [part for part in worth if worth[part] == 0 and part not in constant]
-    return tuple(sorted(telling or echoes[:1], key=lambda part: -worth[part]))
+            message.parts = ranker.choose_parts(message, step)
 
 
 def _split_message(message: Message) -> tuple[str, ...]:
-    parts = event_text(message.envelope.message).removeprefix(message.kind).strip()
+    """Return the parts of a message's label, and its layer if its sender has many of those."""
+    parts = split_label(message.envelope.message)
     node = message.source.view.node
-    layer = one_of_many(node, message.envelope.path) if node and message.envelope.path else ""
-    return tuple(part for part in (*parts.split(SEPARATOR), layer) if part)
+    if node and message.envelope.path:
+        parts.append(one_of_many(node, message.envelope.path))
+    return tuple(filter(None, parts))
+
+
+def _colour(steps: Sequence[Step], hues: Hues) -> None:
+    """Give events and messages the colour of their value, or else that of their cause."""
+    proposed = _find_first_hues(steps, hues)  # then updated to each node's latest value
+    for step in steps:
+        for event in step.events.values():
+            if hue := hues.find(event.cause):
+                proposed[event.pid] = hue
+            event.hue = hue or _inherit_hue(event, proposed)
+        for message in step.sent:
+            inherited = TAMPERED_HUE if message.is_tampered else message.source.hue
+            message.hue = hues.find(" ".join(message.fields)) or inherited
+
+
+def _find_first_hues(steps: Sequence[Step], hues: Hues) -> dict[Pid, str]:
+    """Return the colour of the first value that each node gets as an input."""
+    first_hues: dict[Pid, str] = {}
+    for step in steps:
+        for event in step.events.values():
+            if event.verb is StepVerb.ASK and (hue := hues.find(event.cause)):
+                first_hues.setdefault(event.pid, hue)
+    return first_hues
+
+
+def _inherit_hue(event: Event, proposed: Mapping[Pid, str]) -> str:
+    """Return the colour of an event's message or, for a timer or fault, of its node's value."""
+    received = (message.hue for message in event.received if message.hue != TAMPERED_HUE)
+    if hue := next(received, ""):
+        return hue
+    return "" if event.verb in (None, StepVerb.ASK) else proposed.get(event.pid, "")
+
+
+class _PartRanker:
+    def __init__(self, messages: Sequence[Message], hues: Hues, narrated: Collection[str]) -> None:
+        self._hues = hues
+        self._narrated = narrated
+        self._constant: dict[str, set[str]] = {}  # the parts that all messages of a kind share
+        for message in messages:
+            shared = self._constant.setdefault(message.kind, {*message.fields})
+            shared.intersection_update(message.fields)
+
+    def choose_parts(self, message: Message, step: Step) -> tuple[str, ...]:
+        """Return the parts that are worth showing, the best first. `step` sends the message."""
+        worth = self._weigh_parts(message, step)
+        if telling := [part for part in worth if worth[part] > Worth.EXPECTED]:
+            return tuple(sorted(telling, key=lambda part: -worth[part]))
+        # An echo of the request still tells one exchange from the next.
+        constant = self._constant[message.kind]
+        echoes = [part for part in worth if worth[part] is Worth.EXPECTED and part not in constant]
+        return tuple(echoes[:1])
+
+    def _weigh_parts(self, message: Message, step: Step) -> dict[str, Worth]:
+        echoed = {part for request in message.source.received for part in request.fields}
+        expected = echoed | self._constant[message.kind]
+        worth = {part: self._weigh(part, message, expected) for part in message.fields}
+        if step.verb is StepVerb.TICK:  # whose vertical line names the round
+            worth.pop(f"round {step.state.ticks}", None)
+        if message.origin == "edited":
+            original = {part for replaced in step.ended for part in replaced.fields}
+            return worth | dict.fromkeys(worth.keys() - original, Worth.EDITED)
+        if message.origin == "forged":  # the forger has chosen every part
+            return {part: max(own, Worth.LITTLE) for part, own in worth.items()}
+        return worth
+
+    def _weigh(self, part: str, message: Message, expected: Collection[str]) -> Worth:
+        if self._hues.find(part):
+            return Worth.VALUE
+        src, dst = message.link
+        names_end = part.endswith(f" {src}") or part in (f"for {dst}", f"to {dst}")
+        if names_end or part.endswith(f" {NO_VALUE}") or _OPERATION_ID.fullmatch(part):
+            return Worth.NOTHING
+        if part in expected:
+            name, _, value = part.partition(" ")
+            is_narrated = value not in ("0", "none") and name in self._narrated
+            is_one_word = not value  # such as "yes", which costs little room
+            return Worth.LITTLE if is_narrated or is_one_word else Worth.EXPECTED
+        return Worth.LITTLE if has_initial_value(part) else Worth.NEWS

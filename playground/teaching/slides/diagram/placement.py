@@ -1,7 +1,10 @@
 """Finds room for the labels of a diagram, so that none overlaps another.
 
-Labels are placed greedily, in the order given. Each takes the cheapest of its spots, loses its last
-rows if it must, and is dropped if it still finds no room.
+Labels are placed greedily, in the order given, and a placed one never moves. Each has a list of
+spots. A spot is ruled out if the label would leave the figure, or cover an earlier label or a large
+mark. Otherwise it costs its own price, plus one for each lifeline, dot and arrow that it covers.
+The label takes the cheapest, loses its last rows if it must, and is dropped if it still finds no
+room.
 """
 
 from __future__ import annotations
@@ -40,7 +43,14 @@ FURTHER_SHARE = 0.25
 """The share that counts for all arrows but the worst, as the first does most of the harm."""
 
 TOUCH = 5
-"""An arrow that passes a label's border as closely as this seems to bear it."""
+"""An arrow that passes a label's border as closely as this seems to carry it."""
+
+LIFELINE_MARGIN = 4
+DOT_MARGIN = 6
+"""So close to a lifeline counts as on it. So close to a dot, a message's label seems to be its."""
+
+REACH = 1.2
+"""No label extends further from its spot's point than this many times its width."""
 
 ROW_COST = 200
 """What it costs to omit a row: more than what the row is likely to cover."""
@@ -60,6 +70,7 @@ class Box(NamedTuple):
         return Box(self.left - by, self.top - by, self.right + by, self.bottom + by)
 
     def overlaps(self, other: Box) -> bool:
+        """Check whether two boxes overlap, or lack a visible gap."""
         return (
             self.left < other.right + 3
             and other.left < self.right + 3
@@ -72,10 +83,11 @@ class Box(NamedTuple):
         return is_within_width and self.top <= other.top and other.bottom <= self.bottom
 
     def is_crossed(self, segment: Segment) -> bool:
+        """Check whether a segment, which runs from left to right, passes through the box."""
         (ax, ay), (bx, by) = segment
         if bx < self.left or ax > self.right:
             return False
-        if bx > ax:
+        if bx > ax:  # find its heights at the box's sides
             slope = (by - ay) / (bx - ax)
             by = ay + slope * (min(self.right, bx) - ax)
             ay += slope * (max(self.left, ax) - ax)
@@ -114,8 +126,11 @@ class Label(NamedTuple):
     border: str = ""
 
     def abridge(self, count: int) -> Sequence[Line]:
+        """Return the first rows, with an ellipsis if there are more."""
         *rows, last = self.rows[:count]
-        return [*rows, line(*last, (" …", "dim")) if count < len(self.rows) else last]
+        if count < len(self.rows):
+            last = line(*last, (" …", "dim"))
+        return [*rows, last]
 
 
 class Surroundings(NamedTuple):
@@ -141,16 +156,20 @@ def place_labels(labels: Sequence[Label], scene: Surroundings) -> list[tuple[Lab
 
 
 def _narrow(scene: Surroundings, label: Label) -> Surroundings:
-    """Leave out the label's own arrows, and whatever it cannot reach."""
-    reach = 1.2 * measure_label(label.rows)
+    """Leave out the label's own arrows, and for speed whatever it cannot reach."""
+    reach = REACH * measure_label(label.rows)
     left = min(spot.x for spot in label.spots) - reach
     right = max(spot.x for spot in label.spots) + reach
-    margin = 6 if label.border else 0  # lest it seem to be the label of a dot
-    near = (s for s in scene.strokes if s.segment[0][0] < right and s.segment[1][0] > left)
+
+    def is_in_the_way(stroke: Stroke) -> bool:
+        (start, _), (end, _) = stroke.segment
+        return start < right and end > left and _weigh_stroke(stroke, label) > 0
+
+    margin = DOT_MARGIN if label.border else 0
     return scene._replace(
         dots=[dot.widen(margin) for dot in scene.dots if left < dot.left < right],
         heads=[head for head in scene.heads if left < head.left < right],
-        strokes=[stroke for stroke in near if _weigh_stroke(stroke, label)],
+        strokes=[*filter(is_in_the_way, scene.strokes)],
     )
 
 
@@ -173,7 +192,7 @@ def _find_box(label: Label, scene: Surroundings, taken: Sequence[Box]) -> Box | 
         half_height = ROW_HEIGHT * count / 2 + 2
         for spot in spots:
             cost = spot.cost + ROW_COST * (len(label.rows) - count)
-            if cost >= lowest:
+            if cost >= lowest:  # the further spots cost even more
                 break
             x = spot.x + spot.across * half_width
             y = spot.y + spot.down * half_height
@@ -188,15 +207,18 @@ def _find_box(label: Label, scene: Surroundings, taken: Sequence[Box]) -> Box | 
 
 def _weigh_covered(box: Box, label: Label, scene: Surroundings, limit: float) -> float:
     """Return the cost of what a box covers. Once that is over `limit`, it need not be exact."""
-    cost: float = LIFELINE_COST * sum(box.top - 4 < y < box.bottom + 4 for y in scene.lifelines)
-    cost += DOT_COST * sum(map(box.overlaps, scene.dots))
-    cost += HEAD_COST * sum(map(box.overlaps, scene.heads))
+    top = box.top - LIFELINE_MARGIN
+    bottom = box.bottom + LIFELINE_MARGIN
+    cost: float = sum(LIFELINE_COST for y in scene.lifelines if top < y < bottom)
+    cost += sum(DOT_COST for dot in scene.dots if box.overlaps(dot))
+    cost += sum(HEAD_COST for head in scene.heads if box.overlaps(head))
     if cost >= limit:
         return cost
     outer = box.widen(TOUCH) if label.border else box
     crossed = [_weigh_stroke(s, label) for s in scene.strokes if outer.is_crossed(s.segment)]
     worst = max(crossed, default=0)
-    return cost + worst + min(FURTHER_SHARE * (sum(crossed) - worst), worst)
+    further = min(FURTHER_SHARE * (sum(crossed) - worst), worst)
+    return cost + worst + further
 
 
 def draw_label(label: Label, box: Box) -> Iterator[Element]:

@@ -1,20 +1,32 @@
 """Gives the events of some steps their horizontal positions, from 0 on.
 
-Events are placed as far left as their causes and their captions allow, so that concurrent ones line
-up and a delayed message gets a long arrow. Inputs, outputs and faults also keep their order in real
-time, on which linearizability depends.
+The steps are placed in their order, and a placed step never moves. Each event collects lower limits
+for its position, and takes the greatest. So it lies as far left as its causes and its captions
+allow: concurrent events line up, and a delayed message gets a long arrow.
+
+    p1  ●─────────────     p1 sends to a1 and a2. The two deliveries are separate steps, but
+    a1  ─────●────────     neither depends on the other, so they lie almost above each other.
+    a2  ──────●───────
+
+The limits ensure that arrows point right, and that the events of a node are in their order. Inputs,
+outputs and faults also keep their order in real time, on which linearizability depends.
+
+Captions lie in horizontal *strips*: above, on or below a lifeline, and for those of arrows in a gap
+between lifelines. For each strip, it is enough to know how far it is taken. This only makes room
+for the captions; `placement` chooses their exact spots.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from math import ceil, copysign
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from playground.protocol import Pid
-from playground.teaching.slides.diagram.captions import Caption, list_moments
-from playground.teaching.slides.diagram.record import FAULTS, Event, Message, Step
+from playground.session.verbs import StepVerb
+from playground.teaching.slides.diagram.captions import Caption, Place, Subject, list_moments
+from playground.teaching.slides.diagram.events import Event, Message, Step
 from playground.teaching.slides.diagram.wording import ROW_HEIGHT
 
 SLANT = 110
@@ -44,16 +56,39 @@ BREAK_WIDTH = 60
 TIGHT_GAP = 72
 """Lifelines that are closer have no room for a caption between them, so it lies on its own."""
 
+COMPRESSED_SCALE = 0.5
 OVERHANG = 0.3
-"""The share of a caption that may reach beyond each end of its arrows, in a compressed figure."""
+"""Below that scale, this share of a caption may reach beyond each end of its arrows."""
+
+ARROW_SHARE = 0.6
+RESERVED_SHARE = 0.9
+"""As shares of a caption's width: the least width of its arrows, and what it takes of its gap. Both
+are below 1, which trades a little room for `placement` against a narrower figure."""
+
+CAPTION_MARGIN = 6
+ARROW_CAPTION_MARGINS = 16
+"""The room on each side of an event's caption, and above and below an arrow's taken together."""
 
 MAX_STAGGERED_LANES = 5
 """With more lifelines, arrows that avoid each other's ends would spread a broadcast too far."""
 
 LOSS_LABEL_WIDTH = 50
+"""The room for the word beside the cross of a lost message."""
 
 BEFORE = -30
 """Where an event of an earlier step is taken to be."""
+
+
+Strip = tuple[Literal["above", "on", "below", "gap"], int]
+"""A strip by the index of its lifeline, or of its gap."""
+
+
+class _Claim(NamedTuple):
+    """The room that an event's caption takes in a strip, to the left and right of the event."""
+
+    strip: Strip
+    left: float
+    right: float
 
 
 class Break(NamedTuple):
@@ -70,6 +105,8 @@ class Positions:
     moments  that of each step that has a vertical line
     tips     where each message ends that is lost or still in flight
     extents  how much room is used after each step
+
+    `lanes` has the index of each node's lifeline, and `gap` is their distance.
     """
 
     def __init__(
@@ -88,17 +125,23 @@ class Positions:
         self.extents: list[float] = []
         self._lanes = lanes
         self._gap = gap
-        self._scale = scale
+        self.scale = scale
         self._last = steps[-1].n
-        self._captions = {(c.place, subject): c for c in captions for subject in c.subjects}
+        self._captions: dict[tuple[Place, Subject], Caption] = {
+            (caption.place, subject): caption
+            for caption in captions
+            for subject in caption.subjects
+        }
         self._reach = 0.0  # the rightmost event
         self._extent = 0.0  # the same, with captions and messages in flight
         self._floor = EVENT_GAP * scale  # no new event lies before it
         self._ink = 0.0  # how far the arrows would reach side by side
-        self._ends: dict[tuple[str, int], float] = defaultdict(float)  # on and beside lifelines
-        self._orders: dict[str, float] = defaultdict(float)  # the last input, output and moment
-        self._reserved: dict[Caption, float] = {}
-        self._overhang = OVERHANG if scale < 0.5 else 0
+        self._ends: dict[Strip, float] = defaultdict(float)  # how far each strip is taken
+        self._last_input = 0.0
+        self._last_output = 0.0
+        self._moment_captions_end = 0.0
+        self._reserved: dict[Caption, float] = {}  # the earliest end of each caption's arrows
+        self._overhang = OVERHANG if scale < COMPRESSED_SCALE else 0
         self._place_steps(steps, shown)
 
     @property
@@ -126,158 +169,209 @@ class Positions:
         self._reach = self._floor = self._ink = x + BREAK_WIDTH
 
     def _place(self, step: Step, previous: Step | None, is_moment: bool) -> None:
-        events = step.events.values()
-        is_late = any(message.late for message in step.ended)  # so it must not be drawn sooner
-        is_new = is_late or (previous is not None and _begins_exchange(step, previous))
-        self._floor = max(self._floor, self._reach + (EVENT_GAP if is_new else -LAG) * self._scale)
-        for event in events:
+        self._raise_floor(step, previous)
+        for event in step.events.values():
             self.events[event] = self._find_position(event)
         if is_moment:
             self._place_moment(step)
-        for event in events:
+        for event in step.events.values():
             self._occupy(event)
         for message in step.ended:
             if message.fate == "lost":
                 self._place_loss(message, step)
         for message in step.sent:
             if message.end > self._last:
-                least = self._find_start(message) + STUB * self._scale
-                self.tips[message] = max(self._find_arrival(message), least)
-                self._extent = max(self._extent, self.tips[message])
+                self._place_flight(message)
+
+    def _raise_floor(self, step: Step, previous: Step | None) -> None:
+        """A step may lag a little behind earlier ones, unless it must be seen to come later."""
+        is_late = any(message.late for message in step.ended)
+        is_new_exchange = previous is not None and _begins_exchange(step, previous)
+        offset = EVENT_GAP if is_late or is_new_exchange else -LAG
+        self._floor = max(self._floor, self._reach + offset * self.scale)
+
+    def _place_flight(self, message: Message) -> None:
+        stub = self._find_start(message) + STUB * self.scale
+        self.tips[message] = max(self._find_arrival(message), stub)
+        self._extent = max(self._extent, self.tips[message])
 
     def _place_moment(self, step: Step) -> None:
         """Place a step that concerns all nodes, such as the end of a round, at one position."""
-        half = self._measure("moment", step) / 2
-        waited = STUB if step.action == "heal" and step.state.flights else 0
-        limits = [self._reach + (ORDER_GAP + waited) * self._scale]
-        limits += [self._orders["moment"] + half] if half else []
-        x = max(*limits, *(self.events[event] for event in step.events.values()), 0)
+        half_caption = self._measure("moment", step) / 2
+        # Before a heal, the messages in flight need room to wait at the partition.
+        waiting = STUB if step.verb is StepVerb.HEAL and step.state.flights else 0
+        limits = [self._reach + (ORDER_GAP + waiting) * self.scale]
+        if half_caption:
+            limits.append(self._moment_captions_end + half_caption)
+        limits += (self.events[event] for event in step.events.values())
+        x = max(limits)
         self.events |= dict.fromkeys(step.events.values(), x)
         self.moments[step] = self._reach = self._ink = x
-        self._floor = x + ORDER_GAP * self._scale
-        if self._scale > 1:  # there is room for outputs to the right of the line
+        self._floor = x + ORDER_GAP * self.scale
+        if self.scale > 1:  # there is room for outputs to the right of the line
             widths = (self._measure("below", event) for event in step.events.values())
             self._extent = max(self._extent, x + max(widths, default=0))
-        if half:
-            self._orders["moment"] = x + half + EVENT_GAP
-            self._extent = max(self._extent, x + half)
+        if half_caption:
+            self._moment_captions_end = x + half_caption + EVENT_GAP
+            self._extent = max(self._extent, x + half_caption)
 
-    def _measure(self, place: str, subject: Event | Step) -> float:
-        caption = self._captions.get((place, subject))  # type: ignore[arg-type]
+    def _measure(self, place: Place, subject: Subject) -> float:
+        caption = self._captions.get((place, subject))
         return caption.width if caption else 0
 
-    def _list_sides(self, event: Event) -> list[tuple[tuple[str, int], float, float]]:
-        """Return the strip that each caption of an event lies in, and its reach left and right."""
-        lane = self._lanes.get(event.pid, -1)
+    def _get_lane(self, event: Event) -> int:
+        """Return the index of an event's lifeline, or -1 if the figure leaves its node out."""
+        return self._lanes.get(event.pid, -1)
+
+    def _list_claims(self, event: Event) -> Iterator[_Claim]:
+        lane = self._get_lane(event)
         above = self._measure("above", event)
         below = self._measure("below", event)
-        if self._gap < TIGHT_GAP:
-            sides = [(("on", lane), above + EVENT_GAP, 0.0)] if above else []
-            return sides + ([(("on", lane), 0.0, below + 2 * EVENT_GAP)] if below else [])
-        is_shared = self._gap < 3 * ROW_HEIGHT  # with the captions below the previous lifeline
-        upper = ("below", lane - 1) if is_shared else ("above", lane)
-        strips = (upper, above), (("below", lane), below)
-        return [(strip, width / 2 + 6, width / 2 + 6) for strip, width in strips if width]
+        if self._gap < TIGHT_GAP:  # the cause stands before the dot, and the effect after it
+            if above:
+                yield _Claim(("on", lane), left=above + EVENT_GAP, right=0)
+            if below:
+                yield _Claim(("on", lane), left=0, right=below + 2 * EVENT_GAP)
+            return
+        if above:
+            is_shared = self._gap < 3 * ROW_HEIGHT  # with the captions below the previous lifeline
+            yield _claim_centred(("below", lane - 1) if is_shared else ("above", lane), above)
+        if below:
+            yield _claim_centred(("below", lane), below)
 
     def _find_position(self, event: Event) -> float:
-        on = self._ends["on", self._lanes.get(event.pid, -1)]
-        limits = [self._floor, on, *map(self._find_arrival, event.received)]
+        lifeline_end = self._ends["on", self._get_lane(event)]
+        limits = [self._floor, lifeline_end, *map(self._find_arrival, event.received)]
         if not event.is_visible:
             return max(limits)
-        event_gap = EVENT_GAP * self._scale
+        event_gap = EVENT_GAP * self.scale
         if event.interrupts in self.events:
-            return on + event_gap
-        order_gap = ORDER_GAP * self._scale
-        limits.append(on + event_gap * (2 if event.cause else 1))
-        siblings = (m.target for each in event.received for m in each.source.sent)
-        limits += [self.events.get(other, 0) for other in siblings if other and other.n < event.n]
-        limits += [self._ends[strip] + left for strip, left, _ in self._list_sides(event)]
-        if event.action in FAULTS:
-            limits.append(self._reach + order_gap)
-        if event.action and event.action != "fire":
-            limits.append(self._orders["output"] + order_gap)
-        if event.action == "ask":
-            limits.append(self._orders["input"] + event_gap)
-        if event.outputs:
-            limits += [self._orders["input"] + order_gap, self._orders["output"]]
+            return lifeline_end + event_gap
+        limits.append(lifeline_end + event_gap * (2 if event.cause else 1))
+        limits += self._list_sibling_arrivals(event)
+        limits += (self._ends[claim.strip] + claim.left for claim in self._list_claims(event))
+        limits += self._list_real_time_limits(event)
         x = max(limits)
         if len(self._lanes) > MAX_STAGGERED_LANES or self._overhang:
             return x
-        return max((self._miss_copies(message, x) for message in event.received), default=x)
+        return max((self._miss_siblings(message, x) for message in event.received), default=x)
+
+    def _list_sibling_arrivals(self, event: Event) -> Iterator[float]:
+        """Messages that were sent together, its *siblings*, arrive in the order of their steps."""
+        for message in event.received:
+            for sibling in message.source.sent:
+                if sibling.target and sibling.target.n < event.n:
+                    yield self.events.get(sibling.target, 0)
+
+    def _list_real_time_limits(self, event: Event) -> Iterator[float]:
+        """Keep a fault after all events, and inputs and outputs in their order."""
+        order_gap = ORDER_GAP * self.scale
+        if event.is_fault:
+            yield self._reach + order_gap
+        if event.verb not in (None, StepVerb.FIRE):  # an observer outside does not see a timer
+            yield self._last_output + order_gap
+        if event.verb is StepVerb.ASK:
+            yield self._last_input + EVENT_GAP * self.scale
+        if event.outputs:
+            yield self._last_input + order_gap
+            yield self._last_output
 
     def _find_start(self, message: Message) -> float:
+        """Return where an arrow begins to slant: at its sender, or at the heal that frees it."""
         sent = self.events.get(message.source, BEFORE)
         return max(sent, self.moments.get(message.healed, sent)) if message.healed else sent
 
     def _find_arrival(self, message: Message) -> float:
-        """Return where an arrow can end. The first with a caption reserves room for that."""
+        """Return where an arrow can end, and take room for it.
+
+        Of the arrows that share a caption, the first reserves the room for that.
+        """
         sent = self._find_start(message)
-        self._ink += ARROW_PITCH * self._scale
-        limits = [sent + SLANT * self._scale, self._ink]
+        self._ink += ARROW_PITCH * self.scale
+        limits = [sent + SLANT * self.scale, self._ink]
         if caption := self._captions.get(("arrows", message)):
             if caption not in self._reserved:
                 self._reserved[caption] = self._reserve(message, sent, caption)
-            limits += [self._reserved[caption], sent + (0.6 - self._overhang) * caption.width]
+            limits.append(self._reserved[caption])
+            limits.append(sent + (ARROW_SHARE - self._overhang) * caption.width)
         return max(limits)
 
     def _reserve(self, message: Message, sent: float, caption: Caption) -> float:
-        """Take room in the emptiest gap between lifelines that a message crosses."""
+        """Take room in the emptiest gap that a message crosses. Return where its arrow can end."""
         top, bottom = sorted(self._lanes[pid] for pid in message.link)
-        gaps_per_caption = ceil((len(caption.rows) * ROW_HEIGHT + 16) / self._gap)
-        gaps = [("gap", n // gaps_per_caption) for n in range(top, max(bottom, top + 1))]
-        gap = min(gaps, key=self._ends.__getitem__)
+        crossed = range(top, max(bottom, top + 1))
+        height = len(caption.rows) * ROW_HEIGHT + ARROW_CAPTION_MARGINS
+        gaps_per_strip = ceil(height / self._gap)
+        strips: list[Strip] = [("gap", n // gaps_per_strip) for n in crossed]
+        strip = min(strips, key=self._ends.__getitem__)
         overhang = self._overhang * caption.width
-        self._ends[gap] = max(sent - overhang, self._ends[gap]) + 0.9 * caption.width + EVENT_GAP
-        return self._ends[gap] - overhang
+        left = max(sent - overhang, self._ends[strip])
+        self._ends[strip] = left + RESERVED_SHARE * caption.width + EVENT_GAP
+        return self._ends[strip] - overhang
 
     def _place_loss(self, message: Message, step: Step) -> None:
         has_expired = message.n < step.n and step in self.moments
-        x = self.moments[step] if has_expired else max(self._floor, self._find_arrival(message))
-        x = x if has_expired else self._miss_copies(message, x, LOSS_GAP)
+        if has_expired:
+            x = self.moments[step]
+        else:
+            earliest = max(self._floor, self._find_arrival(message))
+            x = self._miss_siblings(message, earliest, LOSS_GAP)
         self.tips[message] = x
-        on = "on", self._lanes[message.envelope.dst]  # its next message must miss the cross
-        self._ends[on] = max(self._ends[on], x - 2 * EVENT_GAP * self._scale)
+        # The receiver's next message must miss the cross.
+        self._take(("on", self._lanes[message.envelope.dst]), x - 2 * EVENT_GAP * self.scale)
         self._reach = max(self._reach, x)
         self._extent = max(self._extent, x + LOSS_LABEL_WIDTH)
 
-    def _miss_copies(self, message: Message, x: float, shortfall: float = 0) -> float:
-        """Move the end of an arrow from `x`, if it would seem to pass through a copy's arrival.
+    def _miss_siblings(self, message: Message, x: float, shortfall: float = 0) -> float:
+        """Move an arrow's end right from `x`, if it would seem to pass through a sibling's arrival.
 
         It ends `shortfall` gaps before its receiver.
         """
         sent = self.events.get(message.source, BEFORE)
         src, dst = (self._lanes[pid] for pid in message.link)
-        copies = (m.target for m in message.source.sent if m.target and m.end < message.end)
-        arrivals = sorted((self.events[e], self._lanes[e.pid]) for e in copies if e in self.events)
-        clearance = EVENT_GAP * self._scale
+        rise = dst - src - copysign(shortfall, dst - src)
+        earlier = (m.target for m in message.source.sent if m.target and m.end < message.end)
+        arrivals = sorted((self.events[e], self._lanes[e.pid]) for e in earlier if e in self.events)
+        clearance = EVENT_GAP * self.scale
         for arrival, lane in arrivals:
-            share = (lane - src) / (dst - src - copysign(shortfall, dst - src) or 1)
-            if 0 < share < 1 and abs(sent + share * (x - sent) - arrival) < clearance:
+            share = (lane - src) / (rise or 1)  # of the arrow, up to the sibling's lifeline
+            crossing = sent + share * (x - sent)
+            if 0 < share < 1 and abs(crossing - arrival) < clearance:
                 x = sent + (arrival + clearance - sent) / share
         return x
 
     def _occupy(self, event: Event) -> None:
+        """Note the limits that a placed event sets for later ones."""
         x = self.events[event]
-        on = "on", self._lanes.get(event.pid, -1)
-        self._ends[on] = max(self._ends[on], x)
+        self._take(("on", self._get_lane(event)), x)
         if not event.is_visible:
             return
         self._reach = max(self._reach, x)
-        for strip, _, right in self._list_sides(event):
-            self._ends[strip] = max(self._ends[strip], x + right)
-            self._extent = max(self._extent, x + right)
-        if event.action in FAULTS:
-            self._floor = x + EVENT_GAP * self._scale
-        if event.action == "ask":
-            self._orders["input"] = max(self._orders["input"], x)
+        for claim in self._list_claims(event):
+            self._take(claim.strip, x + claim.right)
+            self._extent = max(self._extent, x + claim.right)
+        if event.is_fault:
+            self._floor = x + EVENT_GAP * self.scale
+        if event.verb is StepVerb.ASK:
+            self._last_input = max(self._last_input, x)
         if event.outputs:
-            self._orders["output"] = max(self._orders["output"], x)
+            self._last_output = max(self._last_output, x)
+
+    def _take(self, strip: Strip, end: float) -> None:
+        self._ends[strip] = max(self._ends[strip], end)
+
+
+def _claim_centred(strip: Strip, width: float) -> _Claim:
+    half = width / 2 + CAPTION_MARGIN
+    return _Claim(strip, half, half)
 
 
 def _begins_exchange(step: Step, previous: Step) -> bool:
     """Check whether a step after a delivery is no delivery, or that of an overtaken message."""
-    if previous.action != "deliver" or step.action != "deliver":
-        return previous.action == "deliver"
-    earlier = previous.ended[0]
+    if previous.verb is not StepVerb.DELIVER:
+        return False
+    if step.verb is not StepVerb.DELIVER:
+        return True
+    overtaker = previous.ended[0]
     message = step.ended[0]
-    return message.n < earlier.n and message.kind != earlier.kind
+    return message.n < overtaker.n and message.kind != overtaker.kind

@@ -1,13 +1,39 @@
-"""Finds what a step's words rely on in its past: earlier messages, and earlier outputs."""
+"""Chooses what a page shows of the time before its own steps.
+
+Narration often relies on something earlier: a delayed message, or a value that a node has output.
+So a step's figure begins with a few faint steps, and with the messages still in flight. Of all
+these, only what the words name gets a caption, and any forgery or violation.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
+from playground.teaching.slides.diagram.batches import list_batches
 from playground.teaching.slides.diagram.captions import Caption, Rank
-from playground.teaching.slides.diagram.record import Message, Step
-from playground.teaching.slides.diagram.summary import Beat
-from playground.teaching.slides.diagram.wording import Wording
+from playground.teaching.slides.diagram.events import Message, Step
+from playground.teaching.slides.diagram.layout import Past
+from playground.teaching.slides.diagram.message_captions import caption_batch
+from playground.teaching.slides.diagram.rings import find_rings
+from playground.teaching.slides.diagram.summary import (
+    Beat,
+    Focus,
+    Page,
+    find_mentioned,
+    list_at_named_nodes,
+    list_ended,
+    list_messages,
+)
+from playground.teaching.slides.diagram.wording import Rows, Wording
+
+MAX_BYSTANDERS = 9
+"""The most earlier messages in flight that are drawn although the narration ignores them."""
+
+MAX_PAST_CAPTIONS = 3
+
+MAX_OVERTAKEN = 6
+"""So many delayed messages can cross the whole figure without hiding its own."""
+
 
 MAX_RECALLED = 2
 """Words that fit more different messages or outputs are about none in particular."""
@@ -16,7 +42,67 @@ MAX_OWN_ARROWS = 12
 """A step with more arrows needs the room, and the attention, for itself."""
 
 
-class Recall:
+def recall_past(run: Sequence[Step], page: Page, focus: Focus, wording: Wording, gap: int) -> Past:
+    """Return the past of a page of a run."""
+    own_steps = run[page.steps.start : page.steps.stop]
+    own = list_messages(own_steps)
+    # This includes an edited message and a copy, which start where their original did.
+    arriving = [message for message in own if message.source.n < own_steps[0].n]
+    if focus.view != "step":
+        has_earlier_steps = run[max(page.steps.start - 1, 0)].n > 0
+        return Past(messages=arriving, is_cut=focus.view == "overview" and has_earlier_steps)
+
+    recall = _Recall(own, focus.reword(page.beat), wording)
+    flying = [message for message in page.carried if message.end > own_steps[-1].n]
+    mentioned = find_mentioned(flying, own, page.beat, focus.is_question)
+    mentioned = mentioned or recall.find_flying(flying)
+    steps = _list_past_steps(run, page)
+    ended = list_ended(steps)
+    named = [*mentioned, *recall.find_arrived(ended, mentioned)]
+    labels = _label_forgeries([*ended, *flying], wording) | wording.label_messages(named, page.beat)
+    captions = [
+        *_caption_last_batches(labels, gap),
+        *recall.caption_outputs(steps, own_steps),
+        *_caption_rings(steps, focus),
+    ]
+    messages = [*dict.fromkeys([*arriving, *mentioned, *_list_bystanders(flying)])]
+    overtaken = mentioned if len(mentioned) <= MAX_OVERTAKEN else []
+    return Past(steps, messages, captions, overtaken)
+
+
+def _list_past_steps(run: Sequence[Step], page: Page) -> Sequence[Step]:
+    steps = run[page.past : page.steps.start]
+    return steps if any(step.is_visible for step in steps) else []
+
+
+def _list_bystanders(flying: Sequence[Message]) -> Sequence[Message]:
+    if len(flying) <= MAX_BYSTANDERS:
+        return flying
+    return [message for message in flying if message.is_tampered]
+
+
+def _label_forgeries(messages: Sequence[Message], wording: Wording) -> dict[Message, Rows]:
+    """Label each forgery briefly: with its kind, and its best part if that is one word."""
+    labels = {}
+    for message in messages:
+        if message.is_tampered:
+            brief = [part for part in message.parts[:1] if " " not in part]
+            labels[message] = wording.stack(message, brief)
+    return labels
+
+
+def _caption_last_batches(labels: Mapping[Message, Rows], gap: int) -> list[Caption]:
+    batches = list_batches([*labels], labels)[-MAX_PAST_CAPTIONS:]
+    return [caption_batch(batch, labels[batch[0]], Rank.STORY, gap) for batch in batches]
+
+
+def _caption_rings(steps: Sequence[Step], focus: Focus) -> Iterator[Caption]:
+    for event, ring in find_rings(steps, focus).items():
+        if ring.caption:
+            yield Caption(Rank.STORY, "above", [event], ring.caption)
+
+
+class _Recall:
     """What the words of `beat` name, apart from the step's `own` messages."""
 
     def __init__(self, own: Sequence[Message], beat: Beat, wording: Wording) -> None:
@@ -26,7 +112,11 @@ class Recall:
         self._is_crowded = len(own) > MAX_OWN_ARROWS
         self._own_values = wording.find_named_values((p for m in own for p in m.parts), beat)
 
-    def find_by_value(self, messages: Sequence[Message]) -> list[Message]:
+    def find_flying(self, flying: Sequence[Message]) -> list[Message]:
+        """Return the messages in flight that the words name by a value."""
+        return self._find_by_value(list_at_named_nodes(flying, self._own, self._beat))
+
+    def _find_by_value(self, messages: Sequence[Message]) -> list[Message]:
         """Return those with a named value that none of the step's own messages has."""
         return self._keep_if_few([*filter(self._has_other_value, messages)])
 
@@ -35,7 +125,7 @@ class Recall:
         labelled = {message.content for message in flying}
         others = [message for message in ended if message.content not in labelled]
         by_kind = [*filter(self._is_named_by_kind, others)]
-        return self._keep_if_few(by_kind) or self.find_by_value(others)
+        return self._keep_if_few(by_kind) or self._find_by_value(others)
 
     def caption_outputs(self, past: Sequence[Step], own: Sequence[Step]) -> list[Caption]:
         """Caption the past outputs with a named value that the step does not show itself."""

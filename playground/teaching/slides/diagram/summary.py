@@ -1,4 +1,8 @@
-"""The stretch of a run that one figure shows, and what in it matters to the narration."""
+"""The steps that one figure shows, and what in them matters to the narration.
+
+Narration is matched by its words alone: it is about a message if it has the name of its kind, or of
+a node at one of its ends. A wrong guess costs only emphasis or a label.
+"""
 
 from __future__ import annotations
 
@@ -9,10 +13,13 @@ from functools import lru_cache
 from typing import Literal, NamedTuple
 
 from playground.protocol import Pid
-from playground.teaching.slides.diagram.record import Message, Step
+from playground.teaching.slides.diagram.events import Message, Step
 
 UNDER_WAY_WORDS = frozenset(["flight", "way", "delayed", "slow", "held", "late"])
 """Narration with one of these may be about messages that an earlier step sent."""
+
+MAX_COUNTED_KINDS = 3
+"""More kinds of message than this are only counted together."""
 
 
 class Beat(NamedTuple):
@@ -25,6 +32,10 @@ class Beat(NamedTuple):
     last: int
     words: frozenset[str] = frozenset()
     fields: Sequence[str] | None = None
+
+    @property
+    def is_about_delay(self) -> bool:
+        return not self.words.isdisjoint(UNDER_WAY_WORDS)
 
     def mentions(self, name: str) -> bool:
         """Check whether the narration has each word of a name, in any case and inflection."""
@@ -68,6 +79,10 @@ class Focus(NamedTuple):
     marked: Collection[Pid] = ()
     words: frozenset[str] = frozenset()
 
+    def reword(self, beat: Beat) -> Beat:
+        """Return a beat with the words that are on the slide."""
+        return beat._replace(words=self.words or beat.words)
+
 
 def list_words(text: str) -> frozenset[str]:
     """Return the words of a text, each also without a plural "s"."""
@@ -91,26 +106,46 @@ def list_messages(steps: Sequence[Step]) -> list[Message]:
     return [m for m in messages if m.fate != "withdrawn" or m.end > steps[-1].n]
 
 
+def list_ended(steps: Iterable[Step]) -> list[Message]:
+    """Return the messages that these steps deliver or lose."""
+    return [message for step in steps for message in step.ended if message.fate != "withdrawn"]
+
+
 def find_mentioned(
     flying: Sequence[Message], own: Sequence[Message], beat: Beat, is_question: bool
 ) -> list[Message]:
     """Return those of some earlier messages in flight that the narration talks about.
 
-    The name of a kind means the figure's `own` messages, unless the narration is about delay.
+    `own` are the messages of the figure's steps. The most definite way of naming wins.
     """
-    is_about_delay = not beat.words.isdisjoint(UNDER_WAY_WORDS)
-    near = list_near(flying, own, beat)
+    at_named_nodes = list_at_named_nodes(flying, own, beat)
+    if by_kind := _find_named_by_kind(at_named_nodes, own, beat, is_question):
+        return by_kind
+    if by_sender := _find_named_by_sender(at_named_nodes, own, beat):
+        return by_sender
+    # The word "flight" alone means the figure's own messages, unless all those have ended.
+    has_own_in_flight = any(message.end > beat.last for message in own)
+    return at_named_nodes if "flight" in beat.words and not has_own_in_flight else []
+
+
+def _find_named_by_kind(
+    flying: Sequence[Message], own: Sequence[Message], beat: Beat, is_question: bool
+) -> list[Message]:
+    """The name of a kind means the figure's `own` messages, unless the words are about delay.
+
+    With such words, and in a question, "votes" may also mean the kind `Vote`.
+    """
     own_kinds = {message.kind for message in own}
-    candidates = [m for m in near if is_about_delay or m.kind not in own_kinds]
+    candidates = [m for m in flying if beat.is_about_delay or m.kind not in own_kinds]
     named = [m for m in candidates if m.kind in beat.words]
-    if not named and (is_about_delay or is_question):
-        named = [m for m in candidates if beat.mentions(m.kind)]
-    named = named or _find_named_by_sender(near, own, beat)
-    is_explained = named or any(message.end > beat.last for message in own)
-    return near if "flight" in beat.words and not is_explained else named
+    if not named and (beat.is_about_delay or is_question):
+        return [m for m in candidates if beat.mentions(m.kind)]
+    return named
 
 
-def list_near(flying: Sequence[Message], own: Sequence[Message], beat: Beat) -> list[Message]:
+def list_at_named_nodes(
+    flying: Sequence[Message], own: Sequence[Message], beat: Beat
+) -> list[Message]:
     """Return the messages in flight from or to a narrated node, or all if none is named."""
     named = beat.words.intersection(pid for m in (*flying, *own) for pid in m.link)
     return [m for m in flying if not named or not named.isdisjoint(m.link)]
@@ -131,7 +166,7 @@ def choose_shown(steps: Sequence[Step], most: int, needed: Collection[int]) -> s
     if len(steps) <= most:
         return {*range(first, last + 1)}
     ends = [*sorted(n for n in needed if first <= n < last), last]
-    share = max(most // (len(ends) + 1), 1)
+    share = max(most // (len(ends) + 1), 1)  # the start gets one too
     shown = {*range(first, first + share)}
     for end in ends:
         shown.update(range(max(end - share + 1, first), end + 1))
@@ -140,6 +175,6 @@ def choose_shown(steps: Sequence[Step], most: int, needed: Collection[int]) -> s
 
 def count_kinds(messages: Iterable[Message]) -> str:
     counts = Counter(message.kind for message in messages)
-    if len(counts) > 3:
+    if len(counts) > MAX_COUNTED_KINDS:
         return f"{counts.total()} messages"
     return ", ".join(f"{count} {kind}" for kind, count in counts.items())

@@ -1,19 +1,26 @@
 """Decides which messages of a figure stand out, and which are routine and recede.
 
-In a step, only idle exchanges such as heartbeats recede. A long run would be a tangle, so it is an
-outline: acknowledgements recede too, and what its words name stands out. A run that tries again and
-again is divided into its attempts. An explanation needs only what leads to its cited events.
+Every message is drawn; a *routine* one is only faint. How many are routine depends on the figure:
+
+- In a step or a short run, *idle* exchanges are, such as heartbeats that change nothing, and so is
+  what a round sends to nodes that are down.
+- The overview of a long run would be a tangle, so it is an *outline*. Acknowledgements, repetitions
+  and messages in flight recede too, and what the slide's words name is *salient*. A run that tries
+  again and again is divided into its *attempts*.
+- An outline that explains a failure needs only what leads to its cited events, and the faults.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Sequence
 
 from playground.protocol import Pid
-from playground.teaching.slides.diagram.record import Event, Message, Step
-from playground.teaching.slides.diagram.summary import UNDER_WAY_WORDS, Beat, Focus, list_messages
-from playground.teaching.slides.diagram.wording import Rows, Wording
+from playground.session.verbs import StepVerb
+from playground.teaching.slides.diagram.batches import list_batches, split_into_fans
+from playground.teaching.slides.diagram.events import Event, Message, Step
+from playground.teaching.slides.diagram.summary import Beat, Focus, list_messages
+from playground.teaching.slides.diagram.wording import Wording
 
 MAX_DETAILED_BATCHES = 9
 MAX_DETAILED_ARROWS = 20
@@ -43,6 +50,8 @@ class Traffic:
     attempts  the messages with which an outline's attempts begin, one for each
     salient   those that stand out of an outline
     routine   those that recede
+
+    `batches.py` defines batches and fans.
     """
 
     def __init__(self, steps: Sequence[Step], beat: Beat, focus: Focus, wording: Wording) -> None:
@@ -56,7 +65,7 @@ class Traffic:
         self.batches = list_batches(messages, self.labels)
         is_large = len(self.batches) > MAX_DETAILED_BATCHES or len(messages) > MAX_DETAILED_ARROWS
         self.is_outline = focus.view == "overview" and is_large
-        fans = [fan for batch in self.batches for fan in _split_into_fans(batch)]
+        fans = [fan for batch in self.batches for fan in split_into_fans(batch)]
         self.is_roomy = not is_large and len(fans) <= MAX_LABELLED_FANS
         if self.is_roomy:
             self.batches = fans
@@ -70,17 +79,17 @@ class Traffic:
         messages = self._messages
         if self.focus.view == "step" and len(messages) <= MAX_SPARSE_STEP_ARROWS:
             return set()
-        unheard = set() if "lost" in self.beat.words else _find_unheard(self._steps)
+        undeliverable = set() if "lost" in self.beat.words else _find_undeliverable(self._steps)
         if self.focus.view == "overview" and len(messages) <= MAX_SPARSE_ARROWS:
-            return unheard
-        return unheard | _find_idle(messages, self.beat, self._find_changing())
+            return undeliverable
+        return undeliverable | _find_idle(messages, self.beat, self._find_changing())
 
     def is_straggler(self, message: Message) -> bool:
         """Check whether a message of an earlier step arrives, and its receiver does nothing."""
         event = message.target
         if message.n >= self._steps[0].n or event is None or not self.has_ended(message):
             return False
-        return not (event.sent or event.outputs or self._wording.list_changes(event, None))
+        return not (event.sent or event.outputs or self._wording.fields.list_changes(event, None))
 
     def list_news(self, message: Message) -> list[str]:
         """Return the values that a reply tells, and that its request lacks."""
@@ -90,8 +99,10 @@ class Traffic:
         return [*filter(self._wording.hues.find, news)]
 
     def _outline(self) -> None:
+        """Find the attempts and the salient messages, and let the background recede."""
         messages = self._messages
         self.attempts = self._find_attempts()
+        # A narrated refusal and the start of an attempt count even if they change nothing.
         self.routine -= {m for m in messages if m.is_refusal and self.beat.mentions(m.kind)}
         self.routine -= {*filter(self._begins_attempt, messages)}
         self.salient = {*filter(self._is_salient, messages)} - self.routine
@@ -105,26 +116,39 @@ class Traffic:
 
     def _find_changing(self) -> set[Event]:
         """Return the events that change something of interest. In a step, a refusal does too."""
-        refusals = (m for m in self._messages if m.is_refusal and self.focus.view == "step")
-        return {refusal.source for refusal in refusals} | {
-            event
-            for event in self._events
-            if event.outputs or event.status or self._wording.list_changes(event, self.beat.fields)
-        }
+        changing = {*filter(self._is_changing, self._events)}
+        if self.focus.view == "step":
+            changing |= {message.source for message in self._messages if message.is_refusal}
+        return changing
+
+    def _is_changing(self, event: Event) -> bool:
+        fields = self._wording.fields
+        return bool(event.outputs or event.status or fields.list_changes(event, self.beat.fields))
 
     def _find_attempts(self) -> list[Message]:
         """Return the messages with which timers begin one attempt after another, if any do."""
-        if sum(bool(event.status and event.view.leads) for event in self._events) > 1:
-            return []  # the elections count them
-        refused = {cause for m in self._messages if m.is_refusal for cause in m.source.received}
-        by_kind: dict[str, dict[tuple[str, ...], Message]] = defaultdict(dict)
+        elections = [event for event in self._events if event.status and event.view.leads]
+        if len(elections) > 1:
+            return []  # their captions already divide the run
+        for openings in self._group_openings():
+            is_retried = any(first.source.verb is StepVerb.FIRE for first in openings)
+            if len(openings) in ATTEMPTS and is_retried:
+                return openings
+        return []
+
+    def _group_openings(self) -> list[list[Message]]:
+        """Group by kind the messages that nodes send unprompted, one for each ballot or term.
+
+        That is taken to be a message's best part. An idle message counts only if it is refused.
+        """
+        refusals = (message for message in self._messages if message.is_refusal)
+        refused = {request for refusal in refusals for request in refusal.source.received}
+        by_kind: dict[str, dict[str, Message]] = defaultdict(dict)
         for first, *_ in self.batches:
-            is_earnest = first not in self.routine or first in refused
-            if first.source.action and first.parts and is_earnest:
-                by_kind[first.kind].setdefault(first.parts[:1], first)
-        series = ([*each.values()] for each in by_kind.values() if len(each) in ATTEMPTS)
-        retried = (each for each in series if any(m.source.action == "fire" for m in each))
-        return next(retried, [])
+            counts = first not in self.routine or first in refused
+            if first.source.verb and first.parts and counts:
+                by_kind[first.kind].setdefault(first.parts[0], first)
+        return [[*by_part.values()] for by_part in by_kind.values()]
 
     def _is_faulty(self, message: Message) -> bool:
         is_lost = message.fate == "lost" and self.has_ended(message)
@@ -143,22 +167,30 @@ class Traffic:
         return self._is_faulty(message) or message.is_refusal or message.end in self.focus.cited
 
     def _is_background(self, message: Message) -> bool:
+        """Check for an acknowledgement, or a message in flight if the words ignore delay."""
         if not self.has_ended(message):
-            return self.beat.words.isdisjoint(UNDER_WAY_WORDS)
+            return not self.beat.is_about_delay
         return self._is_acknowledgement(message)
 
     def _find_repeats(self) -> list[Message]:
-        """Return what recedes because the run goes round in circles, or is very long."""
+        """Return what recedes because the run is a cycle of attempts, or is very long."""
         has_outcome = self.focus.violations or any(event.outputs for event in self._events)
         if self.attempts and not has_outcome:
-            return [message for message in self._messages if message.n >= self.attempts[1].n]
-        if len(self._messages) <= MAX_TRACEABLE_ARROWS:
-            return []
-        busy = [batch for batch in self.batches if not self.routine.issuperset(batch)]
-        firsts = {batch[0].kind: batch for batch in reversed(busy)}
-        return [
-            message for batch in busy if batch is not firsts[batch[0].kind] for message in batch
-        ]
+            second_attempt = self.attempts[1].n
+            return [message for message in self._messages if message.n >= second_attempt]
+        return self._list_later_phases() if len(self._messages) > MAX_TRACEABLE_ARROWS else []
+
+    def _list_later_phases(self) -> list[Message]:
+        """Return the messages after the first batch of their kind. Routine batches do not count."""
+        later: list[Message] = []
+        kinds: set[str] = set()
+        for batch in self.batches:
+            if self.routine.issuperset(batch):
+                continue
+            if batch[0].kind in kinds:
+                later += batch
+            kinds.add(batch[0].kind)
+        return later
 
     def _is_acknowledgement(self, message: Message) -> bool:
         """Check whether a message is a reply that tells no value which its request lacks."""
@@ -169,87 +201,65 @@ class Traffic:
         cited = {*self.focus.cited, self._steps[-1].n}
         # An event with an output is cited for that, and not for what it sends.
         needed = {m for m in self._messages if m.n in self.focus.cited and not m.source.outputs}
-        waiting: set[Pid] = set()  # the nodes whose earlier events lead to a cited one
+        # Walk back through the causal past of the cited events.
+        reached: set[Pid] = set()  # the nodes whose earlier events lead to a cited one
         senders: set[Event] = set()
         for event in reversed(self._events):
-            if event.n in cited or event in senders or event.pid in waiting:
-                waiting.add(event.pid)
+            if event.n in cited or event in senders or event.pid in reached:
+                reached.add(event.pid)
                 needed.update(event.received)
                 senders.update(message.source for message in event.received)
         return {m for m in self._messages if m not in needed and not self._is_faulty(m)}
 
 
 def _list_requests(reply: Message) -> list[Message]:
+    """Return the messages from a reply's receiver that its sender was handling."""
     return [message for message in reply.source.received if message.link == reply.link[::-1]]
 
 
-def _split_into_fans(batch: Sequence[Message]) -> list[list[Message]]:
-    """Group messages by their senders, or by their receivers if these are fewer."""
-    by_sender: dict[Pid, list[Message]] = defaultdict(list)
-    by_receiver: dict[Pid, list[Message]] = defaultdict(list)
-    for message in batch:
-        by_sender[message.envelope.src].append(message)
-        by_receiver[message.envelope.dst].append(message)
-    return [*min(by_sender, by_receiver, key=len).values()]
-
-
 def _find_idle(
-    messages: Sequence[Message], beat: Beat, changing: Collection[object]
+    messages: Sequence[Message], beat: Beat, changing: Collection[Event]
 ) -> set[Message]:
     """Return the idle messages: a timer sent them, and they and their replies change nothing.
 
     `changing` has the events that change something of interest.
     """
     in_order = sorted(messages, key=lambda message: message.n)
-    effective: set[Message] = set()
-    for message in reversed(in_order):
-        event = message.target if message.end <= beat.last else None
-        if event and (event in changing or not effective.isdisjoint(event.sent)):
-            effective.add(message)
+    effective = _find_effective(in_order, beat, changing)
     idle: set[Message] = set()
     for message in in_order:
         source = message.source
-        if source.action == "fire" and source not in changing:
-            has_arrived = any(each.end <= beat.last for each in source.sent)
-            is_named = source.cause.partition(" ")[0] in beat.words
-            is_routine = has_arrived and effective.isdisjoint(source.sent) and not is_named
+        if source.verb is StepVerb.FIRE and source not in changing:
+            has_idle_cause = _is_idle_timer(source, beat, effective)
         else:
-            is_routine = bool(source.received) and idle.issuperset(source.received)
+            has_idle_cause = bool(source.received) and idle.issuperset(source.received)
         is_faulty = message.origin or (message.fate == "lost" and message.end <= beat.last)
-        if is_routine and not is_faulty and message.kind not in beat.words:
+        if has_idle_cause and not is_faulty and message.kind not in beat.words:
             idle.add(message)
     return idle
 
 
-def _find_unheard(steps: Sequence[Step]) -> set[Message]:
+def _find_effective(
+    in_order: Sequence[Message], beat: Beat, changing: Collection[Event]
+) -> set[Message]:
+    """Return the messages that lead to a `changing` event, directly or through later ones."""
+    effective: set[Message] = set()
+    for message in reversed(in_order):
+        arrival = message.target if message.end <= beat.last else None
+        if arrival and (arrival in changing or not effective.isdisjoint(arrival.sent)):
+            effective.add(message)
+    return effective
+
+
+def _is_idle_timer(event: Event, beat: Beat, effective: set[Message]) -> bool:
+    """A timer proves idle only once one of its messages has ended. A narrated one never does."""
+    has_ended = any(message.end <= beat.last for message in event.sent)
+    is_named = event.cause_kind in beat.words
+    return has_ended and effective.isdisjoint(event.sent) and not is_named
+
+
+def _find_undeliverable(steps: Sequence[Step]) -> set[Message]:
     """Return the messages that are lost at the end of a round, because their receivers are down."""
-    ends = (step for step in steps if step.action == "tick")
+    ends = (step for step in steps if step.verb is StepVerb.TICK)
     lost = ((m, step) for step in ends for m in step.ended if m.fate == "lost")
     return {message for message, step in lost if message.envelope.dst in step.state.world.down}
-
-
-def list_batches(
-    messages: Sequence[Message], labels: Mapping[Message, Rows]
-) -> list[list[Message]]:
-    """Group equal messages of one phase, such as a broadcast, or the replies to it.
-
-    A message that is forwarded has come more hops, and one that is sent again is of a later wave.
-    """
-    hops: dict[Message, int] = {}
-    senders: dict[object, dict[Event, int]] = defaultdict(dict)
-    batches: dict[object, list[Message]] = defaultdict(list)
-    for message in sorted(messages, key=lambda message: message.n):
-        hops[message] = max(
-            (hops.get(cause, 0) + 1 for cause in message.source.received), default=0
-        )
-        look = labels[message], message.origin, message.late, find_round(message)
-        sendings = senders[look, message.link]
-        wave = sendings.setdefault(message.source, len(sendings))
-        batches[look, hops[message], wave].append(message)
-    return [*batches.values()]
-
-
-def find_round(message: Message) -> int:
-    """Return the step that sent a message at the start of a round, or 0 if another cause did."""
-    source = message.source
-    return 0 if source.received or source.action or message.origin else source.n

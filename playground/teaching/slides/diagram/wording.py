@@ -3,23 +3,25 @@
 from __future__ import annotations
 
 import re
-from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
+from typing import assert_never
 
 from playground.protocol import Pid
 from playground.protocol.labels import SEPARATOR
-from playground.session.state import State
+from playground.session.verbs import StepVerb
 from playground.teaching.slides.diagram.cuts import describe_cuts
-from playground.teaching.slides.diagram.parts import colour, rank_parts
-from playground.teaching.slides.diagram.record import Event, Message, Step, find_operation
+from playground.teaching.slides.diagram.events import Event, Message, Step
+from playground.teaching.slides.diagram.fields import FieldRanks
+from playground.teaching.slides.diagram.step_looks import find_look
 from playground.teaching.slides.diagram.summary import Beat
+from playground.teaching.slides.label_text import NO_VALUE, find_part_name, spell_none
 from playground.teaching.slides.prose import abridge, measure, shorten
 from playground.teaching.slides.slide import MIN_SIZE
 from playground.text.styled_text import Line, line
 from playground.values import text
 from playground.views.hues import Hues
 from playground.views.node_rows import VariableRow, fit_value
-from playground.views.view import NodeView, event_text, node_view
+from playground.views.view import NodeView, group_by, node_view
 
 SIZE = MIN_SIZE
 ROW_HEIGHT = 34
@@ -32,6 +34,17 @@ NOTE_WIDTH = 460
 Rows = tuple[Line, ...]
 
 MAX_SPARSE_LABELS = 2
+"""A figure with so few different labels has room for a second part in each."""
+
+LABEL_PADDING = 14
+
+VALUE_COLUMNS = range(32, 5, -2)
+"""The widths in characters to which a field's value is shortened, until its row fits."""
+
+MAX_LISTED_OUTPUTS = 2
+"""Of more outputs in one event, a caption has the last, and counts the others."""
+
+MAX_ABBREVIATION_WORDS = 3
 
 MAX_CUTS_WIDTH = 640
 
@@ -41,13 +54,12 @@ FILLERS = ("at", "by", "for", "from", "in", "of", "on", "to")
 _OMITTED_ENTRIES = re.compile(r"(?<![^ ])\+\d+(?=,? |$)")
 """The count of a listing's other entries, which an audience would read as a sum."""
 
-CAUSE_TAGS = {"ask": "strong", "fire": "dim", "choose": "dim", "crash": "bad", "corrupt": "bad"}
-
 
 class Wording:
-    """Labels the messages of a run, and ranks the fields of its nodes.
+    """Words the moments, messages and events of a run.
 
     `expected` are the fields that the script checks, and `narrated` the words of its narration.
+    Where a method takes `most`, that is the most rows of its result.
     """
 
     def __init__(
@@ -60,64 +72,69 @@ class Wording:
     ) -> None:
         self.hues = hues
         self._lanes = lanes
-        self._last_tick = next((step for step in reversed(steps) if step.action == "tick"), None)
-        self._ranks = self._rank_rows(steps, expected, narrated)
-        self._least: dict[str, int] = defaultdict(int)  # the rank that a note needs, by role
-        for (role, _), rank in self._ranks.items():
-            self._least[role] = max(self._least[role], min(rank, 2))
-        views = [node_view(pid, None, steps[0].state) for pid in steps[0].state.world.nodes]
-        views += (event.view for step in steps for event in step.events.values())
-        self._card_rows = {row.name for view in views for row in view.rows}
-        times = [step.state.world.time for step in steps]
-        self._skewed = {pid for t in times if t for pid in t.clocks if t.local(pid) != t.now}
+        ticks = [step for step in steps if step.verb is StepVerb.TICK]
+        self._last_tick = ticks[-1] if ticks else None
+        self._skewed = _find_skewed_nodes(steps)
         self._violating = {step.n for step in steps if step.violates}
-        # A traitor that runs other code keeps the role that it plays for the others.
+        views = _list_views(steps)
+        self.fields = FieldRanks(steps, views, hues, expected, narrated)
+        # Each node's first role. A traitor that runs other code still plays it for the others.
         self.roles = {view.pid: view.role for view in reversed(views)}
-        colour(steps, hues)
-        rank_parts(steps, hues, narrated)
 
     def name_moment(self, step: Step) -> Line:
         """Return the label of a step that concerns all nodes."""
         world = step.state.world
-        if step.action == "tick":
-            ticks = step.state.ticks  # the last tick of a protocol begins no round
-            is_final = step is self._last_tick or any(e.outputs for e in step.events.values())
-            is_last = ticks > 1 and is_final and not step.sent
-            return line((f"end of round {ticks - 1}" if is_last else f"round {ticks}", "dim"))
-        if step.action == "advance":
-            assert world.time  # or it could not have passed
-            return line((f"time {text(round(world.time.now, 2))}", "dim"))
-        cuts = describe_cuts(world, self._lanes)
-        if step.action == "cut":
-            return wrap_cuts(cuts or "partition")
-        return line(("heal", "good"), *(wrap_cuts(f"; still {cuts}") if cuts else ()))
+        verb = step.moment
+        assert verb is not None
+        match verb:
+            case StepVerb.TICK:
+                return line((self._name_round(step), "dim"))
+            case StepVerb.ADVANCE:
+                assert world.time  # or it could not have passed
+                return line((f"time {text(round(world.time.now, 2))}", "dim"))
+            case StepVerb.CUT:
+                return wrap_cuts(describe_cuts(world, self._lanes) or "partition")
+            case StepVerb.HEAL:
+                cuts = describe_cuts(world, self._lanes)
+                remaining = wrap_cuts(f"; still {cuts}") if cuts else ()
+                return line(("heal", "good"), *remaining)
+            case _:
+                assert_never(verb)
+
+    def _name_round(self, tick: Step) -> str:
+        """Name the round that a tick begins. The last tick of a protocol only ends one."""
+        number = tick.state.ticks
+        is_final = tick is self._last_tick or any(event.outputs for event in tick.events.values())
+        if number > 1 and is_final and not tick.sent:
+            return f"end of round {number - 1}"
+        return f"round {number}"
 
     # ---- messages
 
     def label_messages(self, messages: Sequence[Message], beat: Beat) -> dict[Message, Rows]:
         """Label the messages of one figure with their kinds, and with one or two parts.
 
-        Unless the figure is sparse, the second must be a value, be narrated or forged, tell the
-        message from another on its link, or be the reason why one of its kind is refused.
+        The first part is a message's best. The second is the first that has one of the reasons
+        below, in their order.
         """
-        others: dict[object, set[tuple[str, ...]]] = defaultdict(set)
-        for message in messages:
-            others[message.kind, message.parts[:1], message.link].add(message.parts[1:])
-        is_sparse = len({(m.kind, m.parts) for m in messages}) <= MAX_SPARSE_LABELS
-        is_one_forgery = len({(m.kind, m.parts) for m in messages if m.is_tampered}) == 1
+        distinctive = _find_distinctive_parts(messages)
         grounds = _find_grounds(messages, beat)
+        is_sparse = _count_different(messages) <= MAX_SPARSE_LABELS
+        is_one_forgery = _count_different(m for m in messages if m.is_tampered) == 1
         labels = {}
         for message in messages:
             first = message.parts[:1]
             rest = message.parts[1:]
-            alike = others[message.kind, first, message.link]
-            needed = [part for part in rest if not all(part in parts for parts in alike)]
-            needed += list_named_fields(message, beat)
-            needed += [p for p in message.fields if (message.kind, _name_part(p)) in grounds]
-            needed += [part for part in rest if self.hues.find(part) or _is_named(part, beat)]
-            needed += rest if is_sparse or (message.is_tampered and is_one_forgery) else ()
-            needed = [part for part in needed if part not in first]
-            labels[message] = self.stack(message, [*first, *needed[:1]])
+            has_room = is_sparse or (message.is_tampered and is_one_forgery)
+            candidates = [
+                *distinctive[message],
+                *list_named_fields(message, beat),
+                *_list_refused_fields(message, grounds),
+                *(part for part in rest if self.hues.find(part) or _is_named(part, beat)),
+                *(rest if has_room else ()),
+            ]
+            second = [part for part in candidates if part not in first][:1]
+            labels[message] = self.stack(message, [*first, *second])
         return labels
 
     def find_named_values(self, texts: Iterable[str], beat: Beat) -> set[str]:
@@ -145,81 +162,29 @@ class Wording:
                 rows.append(shorten(cells, SIZE, PART_WIDTH))
         return tuple(rows)
 
-    # ---- nodes
-
-    def _rank_rows(
-        self, steps: Sequence[Step], expected: Collection[str], narrated: Collection[str]
-    ) -> dict[tuple[str, str], int]:
-        """A row matters if the script names it, if it holds a value, or if it changes whenever an
-        expected field does, as a row "ballot" may for the field `n`.
-        """
-        rows: dict[tuple[str, str], set[Event]] = defaultdict(set)
-        fields: dict[tuple[str, str], set[Event]] = defaultdict(set)
-        valued = set()
-        for step in steps:
-            for change in step.record.changes if step.record else ():
-                event = step.events[change.pid]
-                if change.field in expected and not event.status:
-                    fields[event.view.role, change.field].add(event)
-            for event in step.events.values():
-                for row in (row for row in event.view.rows if row.was is not None):
-                    rows[key := (event.view.role, row.name)].add(event)
-                    valued |= {key} if self.hues.find(row.now) else set()
-        unnamed = [events for key, events in fields.items() if key not in rows]
-        return {
-            key: (4 if key[1] in expected else 0)
-            + (2 if key in valued else 0)
-            + (1 if key[1] in narrated else 0)
-            + (2 if any(events <= at and 4 * len(events) > len(at) for at in unnamed) else 0)
-            for key, events in rows.items()
-        }
-
-    def rank(self, view: NodeView, row: VariableRow) -> int:
-        return self._ranks.get((view.role, row.name), 0)
-
-    def is_telling(self, view: NodeView, row: VariableRow) -> bool:
-        """Check whether a field is among those of its role that matter most."""
-        return self.rank(view, row) >= self._least[view.role]
-
-    def is_told(
-        self, view: NodeView, row: VariableRow, events: Sequence[Event], now: State
-    ) -> bool:
-        """Check whether a field only repeats what these events of its node say."""
-        said = [*(event.cause for event in events), *(o for event in events for o in event.outputs)]
-        if (operation := find_operation(view.pid, now)) is not None:
-            said.append(event_text(operation))
-        return repeats(row, said)
-
-    def list_changes(self, event: Event, fields: Sequence[str] | None) -> list[VariableRow]:
-        """Return the fields of interest that an event changes, the most telling first."""
-        view = event.view
-        if not view.up:
-            return []
-        if fields is not None:
-            changed = (row for row in self.choose_rows(view, fields) if row.was is not None)
-            return [row for row in changed if not re.fullmatch(r"0/\d+", row.now)]
-        if event.action == "ask" and event.mode == "waits":
-            return []  # a client's fields only repeat its request
-        rows = [row for row in view.rows if row.was is not None]
-        rows = [row for row in rows if self.is_telling(view, row)]
-        rows = [row for row in rows if not repeats(row, [event.cause, *event.outputs])]
-        return sorted(rows, key=lambda row: -self.rank(view, row))
+    # ---- events and fields
 
     def describe_cause(self, event: Event, most: int) -> list[Line]:
-        """Return an event's input, timer or fault, below its clock's reading if that is off."""
-        rows = self._wrap(event.cause, CAUSE_TAGS.get(event.action, "warn"), most)
-        is_timely = event.action in ("ask", "fire", "clock") or event.outputs or event.status
-        is_compared = self._skewed and event.n in self._violating  # with a clock that is off
-        if (event.pid in self._skewed or is_compared) and event.view.clock and is_timely:
+        """Return an event's input, timer or fault, below its clock's reading if that matters."""
+        rows = self._wrap(event.cause, find_look(event.verb).tag, most) if event.verb else []
+        if self._shows_clock(event):
             rows.insert(0, line((event.view.clock, "dim")))
         return rows
 
+    def _shows_clock(self, event: Event) -> bool:
+        """A clock that is off is read wherever time may count. At a violation, all others are."""
+        is_compared = bool(self._skewed) and event.n in self._violating
+        if not event.view.clock or not (event.pid in self._skewed or is_compared):
+            return False
+        has_timed_cause = event.verb in (StepVerb.ASK, StepVerb.FIRE, StepVerb.CLOCK)
+        return has_timed_cause or bool(event.outputs or event.status)
+
     def describe_outputs(self, event: Event, most: int) -> list[Line]:
         outputs = [_omit_evident_sender(output, event) for output in event.outputs]
-        if len(outputs) > 2:
+        if len(outputs) > MAX_LISTED_OUTPUTS:
             others = line((f"after {len(outputs) - 1} other outputs", "good"))
             return [*self.describe_output(outputs[-1], 1), others]
-        most = 1 if outputs[1:] else most
+        most = 1 if len(outputs) > 1 else most
         return [row for output in outputs for row in self.describe_output(output, most)]
 
     def describe_output(self, output: str, most: int) -> list[Line]:
@@ -235,10 +200,10 @@ class Wording:
         """Return an output's first part if that is short, and else its kind."""
         first = output.partition(SEPARATOR)[0]
         words = first.split()
-        return self.describe_output(first if len(words) <= 3 else words[0], 1)
+        return self.describe_output(first if len(words) <= MAX_ABBREVIATION_WORDS else words[0], 1)
 
     def describe_status(self, event: Event) -> list[Line]:
-        return self._wrap(event.status, "dim" if event.status == "ignored" else "now", 1)
+        return self._wrap(event.status, "dim" if event.mishap == "ignored" else "now", 1)
 
     def _wrap(self, text: str, tag: str, most: int) -> list[Line]:
         """Fit a text into `most` rows, by whole parts if it has several. Later ones may be lost."""
@@ -257,7 +222,7 @@ class Wording:
     def format_row(self, row: VariableRow, tag: str, room: int = NOTE_WIDTH) -> Line:
         """Return a field's name and as much of its value as fits."""
         name = row.name.replace("_", " ")
-        for columns in range(32, 5, -2):
+        for columns in VALUE_COLUMNS:
             value = spell_none(fit_value(row, columns))
             value = _OMITTED_ENTRIES.sub("…", value) if row.listing else value
             cells = self.hues.paint(line((f"{name}: ", tag), value))
@@ -265,12 +230,36 @@ class Wording:
                 return cells
         return shorten(cells, SIZE, room)
 
-    def choose_rows(self, view: NodeView, names: Sequence[str]) -> list[VariableRow]:
-        """Return a node's rows with these names. A name that no card has is that of a field."""
-        rows = {row.name: row for row in view.rows}
-        if not self._card_rows.issuperset(names):
-            rows |= {row.name: row for row in view.fields if row.name not in self._card_rows}
-        return [rows[name] for name in names if name in rows]
+
+def _list_views(steps: Sequence[Step]) -> list[NodeView]:
+    """Return each node at the start, and then after each of its events."""
+    start = steps[0].state
+    views = [node_view(pid, None, start) for pid in start.world.nodes]
+    return views + [event.view for step in steps for event in step.events.values()]
+
+
+def _find_skewed_nodes(steps: Sequence[Step]) -> set[Pid]:
+    """Return the nodes whose clocks ever differ from real time."""
+    skewed: set[Pid] = set()
+    for step in steps:
+        if time := step.state.world.time:
+            skewed.update(pid for pid in time.clocks if time.local(pid) != time.now)
+    return skewed
+
+
+def _count_different(messages: Iterable[Message]) -> int:
+    return len({(message.kind, message.parts) for message in messages})
+
+
+def _find_distinctive_parts(messages: Sequence[Message]) -> dict[Message, list[str]]:
+    """Return the later parts that tell each message from one on its link that begins alike."""
+    lookalikes = group_by(lambda m: (m.kind, m.parts[:1], m.link), messages)
+    distinctive = {}
+    for group in lookalikes.values():
+        shared = set.intersection(*({*message.parts[1:]} for message in group))
+        for message in group:
+            distinctive[message] = [part for part in message.parts[1:] if part not in shared]
+    return distinctive
 
 
 def _omit_evident_sender(output: str, event: Event) -> str:
@@ -280,30 +269,30 @@ def _omit_evident_sender(output: str, event: Event) -> str:
     return SEPARATOR.join(part for part in output.split(SEPARATOR) if part not in evident)
 
 
-def _name_part(part: str) -> str:
-    """Return "term" for "term 2", and "" for a part that is no name with a short value."""
-    words = part.split()
-    return words[0] if len(words) == 2 and words[0].isalpha() else ""
-
-
 def list_named_fields(message: Message, beat: Beat) -> list[str]:
     """Return the parts of a message whose names are narrated, if its kind is too."""
     if not beat.mentions(message.kind):
         return []
-    named = (part for part in message.fields if beat.mentions(_name_part(part)))
-    telling = (part for part in named if not part.endswith((" -", " 0", " none")))
-    return [part for part in telling if _name_part(part) not in FILLERS]
+    named = (part for part in message.fields if beat.mentions(find_part_name(part)))
+    telling = (part for part in named if not part.endswith((f" {NO_VALUE}", " 0", " none")))
+    return [part for part in telling if find_part_name(part) not in FILLERS]
 
 
 def _find_grounds(messages: Sequence[Message], beat: Beat) -> set[tuple[str, str]]:
-    """Return each kind that is refused, with the name of the part that the refusal objects to."""
-    return {
-        (request.kind, name)
-        for refusal in messages
-        if refusal.parts and refusal.is_refusal and refusal.n <= beat.last
-        if (name := _name_part(refusal.parts[0]))
-        for request in refusal.source.received
-    }
+    """Return each kind that is refused, with the name of the part that the refusal objects to.
+
+    That is the refusal's own best part: "Nack term 3" objects to the term of its request.
+    """
+    grounds: set[tuple[str, str]] = set()
+    for reply in messages:
+        is_shown_refusal = reply.parts and reply.is_refusal and reply.n <= beat.last
+        if is_shown_refusal and (name := find_part_name(reply.parts[0])):
+            grounds.update((request.kind, name) for request in reply.source.received)
+    return grounds
+
+
+def _list_refused_fields(message: Message, grounds: Collection[tuple[str, str]]) -> list[str]:
+    return [part for part in message.fields if (message.kind, find_part_name(part)) in grounds]
 
 
 def _is_named(part: str, beat: Beat) -> bool:
@@ -312,19 +301,9 @@ def _is_named(part: str, beat: Beat) -> bool:
     return beat.mentions(part) or (not value.isdigit() and beat.mentions(name))
 
 
-def repeats(row: VariableRow, texts: Iterable[str]) -> bool:
-    """Check whether some texts have every word of a field's value."""
-    words = {*re.findall(r"\w+", row.now.lower())}
-    return bool(words) and words <= {*re.findall(r"\w+", " ".join(texts).lower())}
-
-
 def measure_label(rows: Iterable[Line]) -> float:
-    return max((measure(row, SIZE) + 14 for row in rows), default=0)
+    return max((measure(row, SIZE) + LABEL_PADDING for row in rows), default=0)
 
 
 def wrap_cuts(cuts: str) -> Line:
     return shorten(line((cuts, "bad")), SIZE, MAX_CUTS_WIDTH)
-
-
-def spell_none(value: str) -> str:
-    return "(none)" if value == "-" else value

@@ -1,0 +1,48 @@
+"""Groups the messages of a figure that can share a label.
+
+A *batch* is the equal messages of one phase, such as a broadcast, or the replies to it. Phases are
+not declared, so two counts stand for them. A message's *hops* are the length of the chain of
+messages that has caused it, which tells a forwarded message from its original. Its *wave* counts
+the earlier events that sent the same on its link, which tells a retransmission from the first try.
+
+A *fan* is the part of a batch that has one sender, or one receiver.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Hashable, Mapping, Sequence
+
+from playground.teaching.slides.diagram.events import Event, Message
+from playground.teaching.slides.diagram.wording import Rows
+from playground.views.view import group_by
+
+
+def list_batches(
+    messages: Sequence[Message], labels: Mapping[Message, Rows]
+) -> list[list[Message]]:
+    """Return the batches, and the messages in each, in the order of their sending."""
+    hops: dict[Message, int] = {}
+    waves: dict[Hashable, dict[Event, int]] = defaultdict(dict)  # by look and link
+    batches: dict[Hashable, list[Message]] = defaultdict(list)
+    for message in sorted(messages, key=lambda message: message.n):
+        causes = message.source.received
+        hops[message] = max((hops.get(cause, 0) + 1 for cause in causes), default=0)
+        look = labels[message], message.origin, message.late, find_round(message)
+        sendings = waves[look, message.link]
+        wave = sendings.setdefault(message.source, len(sendings))
+        batches[look, hops[message], wave].append(message)
+    return [*batches.values()]
+
+
+def find_round(message: Message) -> int:
+    """Return the step that sent a message at the start of a round, or 0 if another cause did."""
+    source = message.source
+    return 0 if source.received or source.verb or message.origin else source.n
+
+
+def split_into_fans(batch: Sequence[Message]) -> list[list[Message]]:
+    """Group messages by their senders, or by their receivers if these are fewer."""
+    by_sender = group_by(lambda message: message.envelope.src, batch)
+    by_receiver = group_by(lambda message: message.envelope.dst, batch)
+    return [*min(by_sender, by_receiver, key=len).values()]

@@ -1,0 +1,307 @@
+"""Lists the rows that a node's card could have after some steps, each with the reason for it.
+
+A row is worth having if the steps have changed it, if the narration mentions it, or if the script
+chooses it. It is left out if a caption in the figure already says the same. `cards` then drops rows
+by their `Need`, until the rest fit.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from enum import IntEnum
+from typing import NamedTuple
+
+from playground.protocol import Pid
+from playground.protocol.labels import SEPARATOR
+from playground.session.state import State
+from playground.session.verbs import StepVerb
+from playground.teaching.slides.diagram.events import Event, Step, find_operation
+from playground.teaching.slides.diagram.fields import VALUE_POINTS, repeats_events
+from playground.teaching.slides.diagram.summary import Focus, Page
+from playground.teaching.slides.diagram.wording import SIZE, Wording
+from playground.teaching.slides.label_text import is_blank, repeats
+from playground.teaching.slides.prose import shorten
+from playground.text.styled_text import Line, line
+from playground.views.node_rows import VariableRow
+from playground.views.view import NodeView, event_text, node_view
+
+MAX_ROW_WIDTH = 460
+
+USUAL_FIELDS = 2
+"""The most fields on a card that are neither mentioned nor chosen."""
+
+
+STATUS_RANK = VALUE_POINTS + 1
+"""A status matters more than a field with a value, and less than one that the script checks."""
+
+STEM_LETTERS = 4
+"""A field and an output that share so many first letters are akin, as "decision" and "Decided"."""
+
+
+class Need(IntEnum):
+    """Why a card has a row. If there is no room for all, the first reasons win."""
+
+    FAULT = 0
+    NEWS = 1  # it has changed, and is mentioned or chosen
+    ASKED = 2  # it is mentioned or chosen
+    CHANGED = 3
+    CONTEXT = 4
+    PEER = 5  # an event has said it, but without it the node would seem to differ from another
+
+
+class Row(NamedTuple):
+    """A row of a card.
+
+    topic   rows with the same stay or go together, so that cards can be compared
+    field   the field that it shows, if any, with its `rank`
+    status  the whole status of which it shows a part, if any
+    """
+
+    topic: str
+    cells: Line
+    need: Need
+    is_new: bool = False
+    field: VariableRow | None = None
+    rank: int = 0
+    status: str | None = None
+
+
+class RowChooser:
+    """Chooses the rows of the cards after some steps. `before` is the state before them."""
+
+    def __init__(
+        self, steps: Sequence[Step], before: State, page: Page, focus: Focus, wording: Wording
+    ) -> None:
+        self._before = before
+        self._state = steps[-1].state
+        self._beat = page.beat
+        self._focus = focus
+        self._wording = wording
+        self._fields = wording.fields
+        self._is_still = page.is_still or not self._state.step
+        self._has_violation = any(step.n in focus.violations for step in steps)
+        self._named = page.beat.words.intersection(self._state.world.nodes)
+        self._events: dict[Pid, list[Event]] = {pid: [] for pid in self._state.world.nodes}
+        for event in (event for step in steps for event in step.events.values()):
+            self._events.setdefault(event.pid, []).append(event)
+
+    def list_rows(self, pid: Pid) -> list[Row]:
+        if pid not in self._state.world.nodes:  # it joins later
+            return []
+        view = node_view(pid, self._before, self._state)
+        is_overview = self._focus.view == "overview"
+        rows = self._list_overview_rows(view) if is_overview else self._list_step_rows(view)
+        marks_changes = self._focus.view == "step" and not self._is_still
+        return [
+            row._replace(
+                cells=shorten(self._wording.hues.paint(row.cells), SIZE, MAX_ROW_WIDTH),
+                is_new=row.is_new and marks_changes,
+            )
+            for row in rows
+        ]
+
+    def _list_step_rows(self, view: NodeView) -> list[Row]:
+        fields = self._list_fields(view)
+        rows = [
+            *self._list_faults(view),
+            *self._list_status(view),
+            *self._list_calls(view, fields),
+            *fields,
+        ]
+        if self._beat.fields is None:
+            rows += self._list_times(view)
+        return rows
+
+    def _list_overview_rows(self, view: NodeView) -> list[Row]:
+        """Return only fields, all optional, since outputs and faults have captions here."""
+        if not view.up:
+            return []
+        fields = self._list_fields(view)
+        if self._beat.fields is None:
+            if self._ends_with_output(view.role):
+                return []
+            fields = [row for row in fields if row.rank >= VALUE_POINTS]
+        return [row._replace(need=max(row.need, Need.CHANGED)) for row in fields]
+
+    def _ends_with_output(self, role: str) -> bool:
+        """Check whether a node of a role has had an output since its last change of interest."""
+        for events in self._events.values():
+            telling = [e for e in events if e.outputs or self._fields.list_changes(e, None)]
+            if telling and telling[-1].outputs and telling[-1].view.role == role:
+                return True
+        return False
+
+    def _is_addressed(self, view: NodeView) -> bool:
+        """Check whether the narration is about a node: by name, by role, or as one of all."""
+        is_general = not self._named or any(map(self._beat.mentions, ("all", "each", "every")))
+        return is_general or view.pid in self._named or self._beat.mentions(view.role)
+
+    def _has_done(self, pid: Pid, verb: StepVerb) -> bool:
+        return any(event.verb is verb for event in self._events[pid])
+
+    def _has_output(self, pid: Pid) -> bool:
+        return any(event.outputs for event in self._events[pid])
+
+    def _list_faults(self, view: NodeView) -> Iterator[Row]:
+        if not view.up and not self._has_done(view.pid, StepVerb.CRASH):
+            yield Row("down", line(("✗ down", "bad")), Need.FAULT)
+        if view.corrupt:
+            yield Row("traitor", line(("☠ traitor", "bad")), Need.FAULT)
+
+    def _list_status(self, view: NodeView) -> Iterator[Row]:
+        parts = self._list_status_parts(view)
+        is_named = any(self._beat.mentions(part.split()[0]) for part in parts)
+        is_asked = is_named and self._is_addressed(view)
+        if _is_phase(view):  # which the messages show
+            parts = [view.status] if is_asked and self._beat.fields is None else []
+        need = _find_status_need(view, is_asked)
+        if parts and need is not None:
+            cells = line((SEPARATOR.join(parts), "strong"))
+            is_new = view.status_changed
+            yield Row("status", cells, need, is_new, rank=STATUS_RANK, status=view.status)
+
+    def _list_status_parts(self, view: NodeView) -> list[str]:
+        """Return a status without its role and round. A leader among peers keeps its title."""
+        parts = view.status.split(SEPARATOR)
+        if view.leads and self._has_peers(view):
+            return parts
+        evident = "", view.role, *view.full_role.split(), f"round {self._state.ticks}"
+        return [part for part in parts if part.lower() not in evident]
+
+    def _has_peers(self, view: NodeView) -> bool:
+        others = (node for pid, node in self._state.world.nodes.items() if pid != view.pid)
+        return any(type(node) is type(view.node) for node in others)
+
+    def _list_calls(self, view: NodeView, fields: Sequence[Row]) -> Iterator[Row]:
+        """Yield an open operation or the last output, unless it stands beside its event."""
+        operation = find_operation(view.pid, self._state)
+        if operation is not None:
+            if not self._has_done(view.pid, StepVerb.ASK):
+                yield Row("called", line(("called: ", "dim"), event_text(operation)), Need.CONTEXT)
+            return
+        output = view.since or view.decision
+        wants_no_state = self._beat.fields == []
+        if not output or wants_no_state or self._has_output(view.pid):
+            return
+        if not any(row.field and _is_akin(output, row.field.name) for row in fields):
+            yield from self._recall_output(view, output)
+
+    def _recall_output(self, view: NodeView, output: str) -> Iterator[Row]:
+        """An old output may no longer be true of its node, so it needs a good reason to show."""
+        kind, *values = output.split()
+        [cells] = self._wording.describe_output(output, 1)
+        names_value = any(map(self._beat.mentions, values))
+        names_output = self._beat.mentions(kind) and (names_value or not values)
+        is_addressed = self._is_addressed(view) and view.up and not view.corrupt
+        if self._has_violation or (is_addressed and names_output):
+            yield Row("output", cells, Need.ASKED)
+        elif is_addressed and self._is_still and names_value:
+            yield Row("output", cells, Need.CONTEXT)
+
+    def _list_times(self, view: NodeView) -> Iterator[Row]:
+        if not self._is_addressed(view):
+            return
+        if view.clock and (self._beat.mentions("clock") or view.drifts):
+            yield Row("clock", line((view.clock, "dim")), Need.ASKED)
+        for timer in view.timers:
+            kind = type(timer.fire.timer.bare).__name__
+            if kind in self._beat.words or "timer" in self._beat.words:
+                yield Row("timer", line(("timer: ", "dim"), timer.text), Need.CONTEXT)
+
+    def _list_fields(self, view: NodeView) -> list[Row]:
+        """Return the fields that have a need, in the order of the node's pane or of the script."""
+        chosen = self._beat.fields
+        candidates = view.rows if chosen is None else self._fields.choose_rows(view, chosen)
+        changed = self._find_changed(view, candidates)
+        needs = self._choose_fields(view, candidates, changed)
+        return [
+            Row(
+                topic=f"field {row.name}",
+                cells=self._wording.format_row(row, "dim", MAX_ROW_WIDTH),
+                need=needs[row.name],
+                is_new=row.name in changed,
+                field=row,
+                rank=self._fields.rank(view, row),
+            )
+            for row in candidates
+            if row.name in needs
+        ]
+
+    def _find_changed(self, view: NodeView, candidates: Sequence[VariableRow]) -> set[str]:
+        """Return the fields that the steps have changed, or that a recovery shows to be lost."""
+        rows = [*candidates]
+        for event in self._events[view.pid]:
+            if event.verb is StepVerb.RECOVER:
+                rows += event.view.rows
+        return {row.name for row in rows if row.was is not None}
+
+    def _choose_fields(
+        self, view: NodeView, candidates: Sequence[VariableRow], changed: Collection[str]
+    ) -> dict[str, Need]:
+        """Take the fields by their rank. Once there are a few, only those that are asked for."""
+        needs: dict[str, Need] = {}
+        for row in sorted(candidates, key=lambda row: -self._fields.rank(view, row)):
+            need = self._find_need(view, row, is_new=row.name in changed)
+            taken = sum(1 for each in needs.values() if each != Need.PEER)
+            if need is not None and (need <= Need.ASKED or taken < USUAL_FIELDS):
+                needs[row.name] = need
+        return needs
+
+    def _find_need(self, view: NodeView, row: VariableRow, is_new: bool) -> Need | None:
+        """Return why a card has a field, or None."""
+        if is_blank(row):
+            return Need.NEWS if is_new and self._is_loss(view, row) else None
+        is_chosen = self._beat.fields is not None
+        is_round = row.name == "round" and self._state.ticks  # which a vertical line names
+        if self._is_output(view, row) or (is_round and not is_chosen):
+            return None
+        if is_chosen or self._is_mentioned(view, row):
+            return Need.NEWS if is_new else Need.ASKED
+        if repeats_events(view, row, self._events[view.pid], self._state):
+            return Need.PEER
+        return self._find_optional_need(view, row, is_new)
+
+    def _find_optional_need(self, view: NodeView, row: VariableRow, is_new: bool) -> Need | None:
+        if self._beat.mentions(row.name):  # of another node, with which it may be compared
+            return Need.CHANGED if is_new else Need.CONTEXT
+        if not self._fields.is_telling(view, row):
+            return None
+        if is_new and view.up:
+            return Need.CHANGED
+        is_subject = view.pid in self._named or (self._is_still and self._is_addressed(view))
+        return Need.CONTEXT if is_subject and self._fields.rank(view, row) >= VALUE_POINTS else None
+
+    def _is_loss(self, view: NodeView, row: VariableRow) -> bool:
+        """Check whether it is news that a field has become blank. After an output, it is not."""
+        if self._focus.view != "step":
+            return False
+        if self._has_done(view.pid, StepVerb.RECOVER):
+            return True
+        is_named = self._beat.fields is not None or row.name in self._beat.words
+        return is_named and row.is_empty and not self._has_output(view.pid)
+
+    def _is_output(self, view: NodeView, row: VariableRow) -> bool:
+        """Check whether a field is an output in other words, as "decision: A" is "Decided A"."""
+        outputs = (output for event in self._events[view.pid] for output in event.outputs)
+        return repeats(row, (output for output in outputs if _is_akin(output, row.name)))
+
+    def _is_mentioned(self, view: NodeView, row: VariableRow) -> bool:
+        return self._beat.mentions(row.name) and self._is_addressed(view)
+
+
+def _is_phase(view: NodeView) -> bool:
+    """Check whether a status has only the role and a phase, as "acceptor · waiting" does."""
+    has_number = any(map(str.isdigit, view.status))
+    return view.status.startswith(view.role + SEPARATOR) and not view.leads and not has_number
+
+
+def _find_status_need(view: NodeView, is_asked: bool) -> Need | None:
+    if view.status_changed:
+        return Need.NEWS if is_asked or view.leads else Need.CHANGED
+    if view.leads:
+        return Need.ASKED
+    return Need.CONTEXT if is_asked else None
+
+
+def _is_akin(output: str, field: str) -> bool:
+    return output.lower()[:STEM_LETTERS] == field[:STEM_LETTERS]

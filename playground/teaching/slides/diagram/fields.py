@@ -1,0 +1,143 @@
+"""Finds the fields of each role that matter in a run, so that a figure can leave out the others.
+
+A field is a row of a node's card. If it ever changes, it gets points for each sign that the lesson
+is about it, and their sum is its *rank*. It is *telling* if its rank is at least `VALUE_POINTS`, or
+if no field of its role ranks higher. So a role whose fields change always has a telling one.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Sequence
+
+from playground.session.state import State
+from playground.session.verbs import StepVerb
+from playground.teaching.slides.diagram.events import Event, Step, find_operation
+from playground.teaching.slides.label_text import is_zero_tally, repeats
+from playground.views.hues import Hues
+from playground.views.node_rows import VariableRow
+from playground.views.view import NodeView, event_text
+
+EXPECTED_POINTS = 4
+VALUE_POINTS = 2
+PROXY_POINTS = 2
+NARRATED_POINTS = 1
+"""The script checks the field; it holds a proposed value; it stands for a variable that the script
+checks, as a row "ballot" may for `n`; its name is in the narration, which may be by chance."""
+
+MIN_PROXY_SHARE = 0.25
+"""A row stands for a variable if it changes only with it, and in over this share of its changes."""
+
+Field = tuple[str, str]
+"""A role, and the name of a row or a variable."""
+
+
+class FieldRanks:
+    """`views` are all that the run has, and `expected` the fields that its script checks."""
+
+    def __init__(
+        self,
+        steps: Sequence[Step],
+        views: Sequence[NodeView],
+        hues: Hues,
+        expected: Collection[str],
+        narrated: Collection[str],
+    ) -> None:
+        self._ranks = _rank_fields(steps, hues, expected, narrated)
+        self._telling_ranks: dict[str, int] = defaultdict(int)  # the least, by role
+        for (role, _), rank in self._ranks.items():
+            self._telling_ranks[role] = max(self._telling_ranks[role], min(rank, VALUE_POINTS))
+        self._card_rows = {row.name for view in views for row in view.rows}
+
+    def rank(self, view: NodeView, row: VariableRow) -> int:
+        return self._ranks.get((view.role, row.name), 0)
+
+    def is_telling(self, view: NodeView, row: VariableRow) -> bool:
+        return self.rank(view, row) >= self._telling_ranks[view.role]
+
+    def list_changes(self, event: Event, chosen: Sequence[str] | None) -> list[VariableRow]:
+        """Return the `chosen` fields that an event changes, or else the telling ones by rank."""
+        view = event.view
+        if not view.up:
+            return []
+        if chosen is not None:
+            changed = _keep_changed(self.choose_rows(view, chosen))
+            return [row for row in changed if not is_zero_tally(row)]
+        if event.verb is StepVerb.ASK and event.mode == "waits":
+            return []  # a client's fields only repeat its request
+        captions = [event.cause, *event.outputs]
+        telling = [row for row in _keep_changed(view.rows) if self.is_telling(view, row)]
+        news = [row for row in telling if not repeats(row, captions)]
+        return sorted(news, key=lambda row: -self.rank(view, row))
+
+    def choose_rows(self, view: NodeView, names: Sequence[str]) -> list[VariableRow]:
+        """Return a node's rows with these names. A name that no card has is that of a variable."""
+        rows = {row.name: row for row in view.rows}
+        if not self._card_rows.issuperset(names):
+            rows |= {row.name: row for row in view.fields if row.name not in self._card_rows}
+        return [rows[name] for name in names if name in rows]
+
+
+def repeats_events(view: NodeView, row: VariableRow, events: Sequence[Event], now: State) -> bool:
+    """Check whether a field only repeats the captions of its node's events, or its open request."""
+    captions = [text for event in events for text in (event.cause, *event.outputs)]
+    if (operation := find_operation(view.pid, now)) is not None:
+        captions.append(event_text(operation))
+    return repeats(row, captions)
+
+
+def _keep_changed(rows: Sequence[VariableRow]) -> list[VariableRow]:
+    return [row for row in rows if row.was is not None]
+
+
+def _rank_fields(
+    steps: Sequence[Step], hues: Hues, expected: Collection[str], narrated: Collection[str]
+) -> dict[Field, int]:
+    changes, with_values = _find_row_changes(steps, hues)
+    variable_changes = _find_variable_changes(steps, expected)
+    without_row = [events for field, events in variable_changes.items() if field not in changes]
+    ranks = dict.fromkeys(changes, 0)
+    for field, events in changes.items():
+        _, name = field
+        if name in expected:
+            ranks[field] += EXPECTED_POINTS
+        if field in with_values:
+            ranks[field] += VALUE_POINTS
+        if name in narrated:
+            ranks[field] += NARRATED_POINTS
+        if any(_is_proxy(events, of_variable) for of_variable in without_row):
+            ranks[field] += PROXY_POINTS
+    return ranks
+
+
+def _is_proxy(of_row: set[Event], of_variable: set[Event]) -> bool:
+    return of_row <= of_variable and len(of_row) > MIN_PROXY_SHARE * len(of_variable)
+
+
+def _find_row_changes(
+    steps: Sequence[Step], hues: Hues
+) -> tuple[dict[Field, set[Event]], set[Field]]:
+    """Return the events that change each row, and the rows that come to hold a proposed value."""
+    changes: dict[Field, set[Event]] = defaultdict(set)
+    with_values: set[Field] = set()
+    for step in steps:
+        for event in step.events.values():
+            for row in _keep_changed(event.view.rows):
+                field = event.view.role, row.name
+                changes[field].add(event)
+                if hues.find(row.now):
+                    with_values.add(field)
+    return changes, with_values
+
+
+def _find_variable_changes(
+    steps: Sequence[Step], names: Collection[str]
+) -> dict[Field, set[Event]]:
+    """Return the events that change each of some variables, unless a new status shows that."""
+    changes: dict[Field, set[Event]] = defaultdict(set)
+    for step in steps:
+        for change in step.record.changes if step.record else ():
+            event = step.events[change.pid]
+            if change.field in names and not event.status:
+                changes[event.view.role, change.field].add(event)
+    return changes

@@ -1,0 +1,57 @@
+"""How a diagram shows each kind of step. mypy lists `find_look` if a kind is missing there."""
+
+from __future__ import annotations
+
+from functools import cache
+from typing import Literal, NamedTuple, assert_never
+
+from playground.session.verbs import StepVerb
+
+Fate = Literal["in flight", "delivered", "lost", "withdrawn"]
+
+MomentVerb = Literal[StepVerb.TICK, StepVerb.ADVANCE, StepVerb.CUT, StepVerb.HEAL]
+"""A *moment* is a step that concerns all nodes. It is drawn as a vertical line."""
+
+
+class StepLook(NamedTuple):
+    """A step acts on a message, on one node, or on all nodes. Each has its fields here.
+
+    fate      what becomes of its message
+    tag       the colour of the caption at its node
+    is_fault  it is always captioned at its node, and keeps its order with all other events
+    moment    its verb, if it concerns all nodes
+    """
+
+    fate: Fate = "in flight"
+    tag: str = "warn"
+    is_fault: bool = False
+    moment: MomentVerb | None = None
+
+
+@cache
+def find_look(verb: StepVerb) -> StepLook:
+    match verb:
+        case StepVerb.DELIVER:
+            return StepLook(fate="delivered")
+        case StepVerb.DROP:
+            return StepLook(fate="lost")
+        case StepVerb.EDIT:  # the edited message gets an arrow of its own
+            return StepLook(fate="withdrawn")
+        case StepVerb.DUPLICATE | StepVerb.REPLAY | StepVerb.FORGE:  # these add an arrow
+            return StepLook(fate="in flight")
+        case StepVerb.HOLD | StepVerb.RELEASE:  # these only delay one
+            return StepLook(fate="in flight")
+        case StepVerb.ASK:
+            return StepLook(tag="strong")
+        case StepVerb.FIRE | StepVerb.CHOOSE:
+            return StepLook(tag="dim")
+        case StepVerb.SUSPECT | StepVerb.TRUST | StepVerb.LEADER | StepVerb.CLOCK:
+            return StepLook(tag="warn")
+        case StepVerb.CRASH | StepVerb.CORRUPT:
+            return StepLook(tag="bad", is_fault=True)
+        case StepVerb.RECOVER:
+            return StepLook(tag="warn", is_fault=True)
+        case StepVerb.TICK | StepVerb.ADVANCE | StepVerb.CUT | StepVerb.HEAL:
+            return StepLook(moment=verb)
+        case _:
+            assert_never(verb)

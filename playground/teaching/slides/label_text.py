@@ -1,0 +1,60 @@
+"""Reads the labels, values and statuses that a protocol shows, to tell how much they say.
+
+A protocol's author words these freely, with `label_as` and `__pane__`, so they exist only as text.
+A label is the name of its event and then *parts*, as in "Vote term 7 · granted". What is read here
+only decides what a slide has room for, and never what it claims about a run.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+
+from playground.protocol import Event
+from playground.protocol.labels import SEPARATOR, describe
+from playground.views.node_rows import VariableRow
+from playground.views.view import event_text
+
+NO_VALUE = describe(None)
+EMPTY_VALUES = ("", NO_VALUE, "{}", "()")
+
+LOWEST_BALLOT = describe((0, ""))
+"""The usual first ballot or timestamp, which no node has chosen."""
+
+_ZERO_TALLY = re.compile(r"0/\d+")
+
+
+def split_label(event: Event) -> list[str]:
+    """Return the parts of an event's label. One without any has a single empty part."""
+    return event_text(event).removeprefix(type(event).__name__).strip().split(SEPARATOR)
+
+
+def find_part_name(part: str) -> str:
+    """Return "term" for "term 2", and "" for a part that is no name with a short value."""
+    words = part.split()
+    return words[0] if len(words) == 2 and words[0].isalpha() else ""
+
+
+def has_initial_value(part: str) -> bool:
+    """Check whether a part has a counter or a ballot at its lowest, as "term 0" does."""
+    return part.endswith((" 0", LOWEST_BALLOT))
+
+
+def is_zero_tally(row: VariableRow) -> bool:
+    """Check whether a row counts no votes yet, as "0/3" does."""
+    return bool(_ZERO_TALLY.fullmatch(row.now))
+
+
+def is_blank(row: VariableRow) -> bool:
+    """Check whether a row is empty, or says as little: no value, no ballot or no votes."""
+    return row.is_empty or row.now in ("none", LOWEST_BALLOT, "{}", "()") or is_zero_tally(row)
+
+
+def repeats(row: VariableRow, texts: Iterable[str]) -> bool:
+    """Check whether some texts have every word of a row's value."""
+    words = {*re.findall(r"\w+", row.now.lower())}
+    return bool(words) and words <= {*re.findall(r"\w+", " ".join(texts).lower())}
+
+
+def spell_none(value: str) -> str:
+    return "(none)" if value == NO_VALUE else value
