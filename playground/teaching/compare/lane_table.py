@@ -1,4 +1,9 @@
-"""The verdicts of a comparison in words, with a row for each lane."""
+"""The verdicts of a comparison in words, with a row for each lane.
+
+The table is built as a list of columns, and has to fit a terminal of any width. If it is too wide,
+it first loses early phases of a partition, then long names are shortened, and last each row is cut.
+Room that is left lets verdicts name their properties, and then goes to a column of outputs.
+"""
 
 from __future__ import annotations
 
@@ -9,8 +14,9 @@ from playground.session.outlook import foresee
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verdicts import run_to_end
-from playground.teaching.compare.differences import output_facts
-from playground.teaching.compare.lanes import LaneSummary, SideBySide, summarize
+from playground.teaching.compare.differences import join_facts, output_facts
+from playground.teaching.compare.lanes import SideBySide
+from playground.teaching.compare.summaries import LaneSummary, summarize
 from playground.teaching.compare.verdict_table import Service, tabulate_phases
 from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, line, line_width, make_visible
@@ -51,74 +57,128 @@ def draw_lane_table(lanes: SideBySide, chosen: int, columns: int) -> list[Line]:
 
     Registers get a column for each phase of a partition, and other protocols one for their outputs.
     """
-    sessions = lanes.sessions
-    views = [*(lanes.rows[-1].views.values() if lanes.rows else map(summarize, sessions.values()))]
-    phases = [
-        [line((name, "dim")), *(line(SERVICE_WORDS[each]) for each in services)]
-        for name, services in tabulate_phases(lanes)
-    ]
-    names = [line(("  available, consistent?" if phases else "", "dim"))]
-    names += [name_lane(n, name, "▶ " if n == chosen else "  ") for n, name in enumerate(sessions)]
-    brief, full = (
-        [[*list_verdicts(*each, named)] for each in zip(views, sessions.values(), strict=True)]
-        for named in (False, True)
-    )
+    summaries = _list_summaries(lanes)
+    phases = _tabulate_services(lanes)
+    names = _tabulate_names(lanes, chosen, "  available, consistent?" if phases else "")
     # The phases already tell what clients notice, so the worst news is enough beside them.
-    verdicts = [
-        line(("properties", "dim")),
-        *(_join(v[: 1 if phases else None], "  ") for v in brief),
-    ]
-    room = columns + GAP - min(_measure(names), NAME_COLUMNS)
-    while phases[1:]:
-        needed = min(_measure(verdicts), VERDICT_COLUMNS if phases[2:] else MIN_VERDICT_COLUMNS)
-        if sum(map(_measure, phases)) + needed <= room:
-            break
-        del phases[0]
-    room = columns + GAP - _measure(verdicts) - sum(map(_measure, phases))
-    names = [elide_line(name, max(room, NAME_COLUMNS) - GAP) for name in names]
+    most = 1 if phases else None
+    brief = _tabulate_verdicts(lanes, summaries, most, named=False)
+    full = _tabulate_verdicts(lanes, summaries, most, named=True)
+
+    room = columns + GAP  # no gap follows the last column
+    phases = _keep_last_phases(phases, brief, room - min(_measure(names), NAME_COLUMNS))
+    name_room = max(room - _measure_all([*phases, brief]), NAME_COLUMNS)
+    names = [elide_line(name, name_room - GAP) for name in names]
+    room -= _measure_all([names, *phases])
+    verdicts = _choose_fitting(full, brief, room)
+    room -= _measure(verdicts)
+
     table = [names, *phases, verdicts]
-    room = columns + GAP - sum(map(_measure, table[:-1]))
-    for n, facts in enumerate(full, start=1):
-        named = _join(facts[: 1 if phases else None], "  ")
-        verdicts[n] = named if _measure([named]) <= room else verdicts[n]
-    if not phases:
-        outputs = [_join(output_facts(view), "; ") for view in views]
-        if any(outputs) and room - _measure(verdicts) >= MIN_OUTPUT_COLUMNS:
+    if not phases and room >= MIN_OUTPUT_COLUMNS:
+        outputs = [join_facts(output_facts(summary), "; ") for summary in summaries]
+        if any(outputs):
             table.append([line(("last outputs", "dim")), *outputs])
-    gap = " " * min(max(columns - sum(map(_measure, table)), 0) // len(table), GAP)
-    padded = [
-        [_pad(cell, _measure(column)) + line(gap) for cell in column] for column in table[:-1]
+    return _join_columns(table, columns)
+
+
+def _list_summaries(lanes: SideBySide) -> list[LaneSummary]:
+    if lanes.rows:
+        return [*lanes.rows[-1].views.values()]
+    return [summarize(session) for session in lanes.sessions.values()]
+
+
+def _tabulate_names(lanes: SideBySide, chosen: int, heading: str) -> Column:
+    names = [line((heading, "dim"))]
+    for index, name in enumerate(lanes.sessions):
+        names.append(name_lane(index, name, "▶ " if index == chosen else "  "))
+    return names
+
+
+def _tabulate_services(lanes: SideBySide) -> list[Column]:
+    """Return a column for each phase of a partition, or none unless all lanes are registers."""
+    return [
+        [line((phase, "dim")), *(line(SERVICE_WORDS[each]) for each in services)]
+        for phase, services in tabulate_phases(lanes)
     ]
-    return [elide_line(sum(row, ()), columns) for row in zip(*padded, table[-1], strict=True)]
+
+
+def _tabulate_verdicts(
+    lanes: SideBySide, summaries: Sequence[LaneSummary], most: int | None, named: bool
+) -> Column:
+    """Return a column with the `most` worst verdicts of each lane."""
+    column = [line(("properties", "dim"))]
+    for summary, session in zip(summaries, lanes.sessions.values(), strict=True):
+        verdicts = [*list_verdicts(summary, session, named)]
+        column.append(join_facts(verdicts[:most], "  "))
+    return column
+
+
+def _keep_last_phases(phases: list[Column], verdicts: Column, room: int) -> list[Column]:
+    """Leave out early phases until the others fit beside the verdicts. The last always stays."""
+    while len(phases) > 1:
+        shortened = VERDICT_COLUMNS if len(phases) > 2 else MIN_VERDICT_COLUMNS
+        if _measure_all(phases) + min(_measure(verdicts), shortened) <= room:
+            break
+        phases = phases[1:]
+    return phases
+
+
+def _choose_fitting(full: Column, brief: Column, room: int) -> Column:
+    pairs = zip(full, brief, strict=True)
+    return [long if _measure([long]) <= room else short for long, short in pairs]
+
+
+def _join_columns(table: Sequence[Column], columns: int) -> list[Line]:
+    """Return the rows of a table. With room to spare, its gaps are up to twice as wide."""
+    spare = max(columns - _measure_all(table), 0)
+    wider = " " * min(spare // len(table), GAP)
+    *leading, last = table
+    padded = [[_pad(cell, _measure(column)) + line(wider) for cell in column] for column in leading]
+    return [elide_line(sum(row, ()), columns) for row in zip(*padded, last, strict=True)]
 
 
 def name_lane(index: int, name: str, mark: str) -> Line:
     """Return a lane's name after the key that selects it. A visible `mark` highlights both."""
-    tags = ("key", "key") if mark.strip() else ("dim", "name")
-    return line(*zip((f"{mark}{index + 1} ", make_visible(name)), tags, strict=True))
+    key = f"{mark}{index + 1} "
+    if mark.strip():
+        return line((key, "key"), (make_visible(name), "key"))
+    return line((key, "dim"), (make_visible(name), "name"))
 
 
 def list_verdicts(lane: LaneSummary, session: Session, named: bool) -> Iterator[Cell]:
     """Yield a lane's verdicts, worst first. With `named`, they name the failed properties."""
 
-    def name_all(titles: Iterable[str]) -> str:
-        return f"{', '.join(titles)}: " if named else ""
+    def name_all(properties: Iterable[str]) -> str:
+        return f"{', '.join(map(lane.short_title, properties))}: " if named else ""
 
     if lane.alarms:
-        shown = find_violation(session.state)  # the one that the lane's cards are about
-        names = sorted(lane.alarms, key=lambda name: not (shown and name == shown.property))
-        yield f"✗ {name_all(map(lane.short_title, names))}violated", "bad"
+        yield f"✗ {name_all(_order_alarms(lane, session))}violated", "bad"
     for word in ("blocked", "livelock"):
-        if goals := [lane.short_title(goal) for goal, verdict in lane.goals if verdict == word]:
+        if goals := [goal for goal, verdict in lane.goals if verdict == word]:
             text, tag = _qualify_goals(session, session.state)[word]
             yield f"{VERDICT_SYMBOLS[word]} {name_all(goals)}{text}", tag
     if session.outside():
         yield "! outside the model" if named else "! assumption", "warn"
+    yield from _list_good_news(lane)
+
+
+def _order_alarms(lane: LaneSummary, session: Session) -> list[str]:
+    """Return the violated properties, first the one that the lane's cards are about."""
+    shown = find_violation(session.state)
+    first = shown.property if shown else None
+    return sorted(lane.alarms, key=lambda name: name != first)
+
+
+def _list_good_news(lane: LaneSummary) -> Iterator[Cell]:
+    """Yield the verdicts of a lane in which nothing has failed."""
     words = {word for _, word in lane.goals}
-    if not lane.alarms and words <= {"open", "reached"}:
-        yield "✓ safe", "good"
-        if words:
-            yield ("… goals open", "warn") if "open" in words else ("✓ goals reached", "good")
+    if lane.alarms or not words <= {"open", "reached"}:
+        return
+    yield "✓ safe", "good"
+    if "open" in words:
+        yield "… goals open", "warn"
+    elif words:
+        yield "✓ goals reached", "good"
 
 
 @lru_cache(maxsize=16)
@@ -126,21 +186,24 @@ def _qualify_goals(session: Session, state: State) -> dict[str, Cell]:
     """Return each verdict of a lane with whom it affects, as far as a column has room for that."""
     words = session.verdicts()
     outlook = run_to_end(foresee(state, session.properties, list_cut_off(state), words))
-    asking = dict.fromkeys(request.pid for request in list_unanswerable(state, outlook))
+    unanswered = dict.fromkeys(request.pid for request in list_unanswerable(state, outlook))
     # A node that is down waits for nothing: it is what the others wait for.
-    if waiting := node_list(pid for pid in asking if pid not in state.world.down):
+    if waiting := node_list(pid for pid in unanswered if pid not in state.world.down):
         return {word: (f"{word} for {waiting}", "bad") for word in words.values()}
-    rows = qualify_rows(property_rows(session, words), state, outlook._replace(unanswered=()))
-    return {row.word: (row.verdict[0], "bad") if asking else row.verdict for row in rows}
-
-
-def _join(facts: Sequence[Cell], between: str) -> Line:
-    cells = [cell for text, tag in facts for cell in ((make_visible(text), tag), (between, "dim"))]
-    return line(*cells[:-1])
+    qualified: dict[str, Cell] = {}
+    for row in qualify_rows(property_rows(session, words), state, outlook._replace(unanswered=())):
+        text, tag = row.verdict
+        qualified[row.word] = text, "bad" if unanswered else tag
+    return qualified
 
 
 def _measure(column: Column) -> int:
+    """Return the width of a column with the gap after it."""
     return max(map(line_width, column)) + GAP
+
+
+def _measure_all(table: Iterable[Column]) -> int:
+    return sum(map(_measure, table))
 
 
 def _pad(cells: Line, columns: int) -> Line:

@@ -3,108 +3,28 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
 from playground.catalog import catalog
 from playground.catalog.comparison import Lane, load
 from playground.catalog.parts import Numbering, Until, check_parts
-from playground.protocol.services import Executed
 from playground.session.long_run import LongTask
 from playground.session.playback import expectations
 from playground.session.playback.expectations import Expectation, flatten
 from playground.session.playback.waivers import find_waived
 from playground.session.session import Session
-from playground.session.verdicts import Status
 from playground.teaching.compare.lane_command import Turn, take_turn
-from playground.teaching.compare.partition_status import PartitionStatus, partition_status
+from playground.teaching.compare.summaries import GOAL_PHRASES as GOAL_PHRASES  # TEMPORARY
+from playground.teaching.compare.summaries import ComparisonRow as ComparisonRow  # TEMPORARY
+from playground.teaching.compare.summaries import LaneSummary as LaneSummary  # TEMPORARY
+from playground.teaching.compare.summaries import summarize
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.grammar import parse
-from playground.text.property_names import caption, full_title
-from playground.values import Map, text
-from playground.views.view import event_text
-
-GOAL_PHRASES = {"open": "not reached yet"}
-"""The verdicts on a goal that are unclear as a single word."""
 
 HISTORY_COMMANDS = frozenset({"undo", "redo", "goto", "bookmark"})
 """Commands that move through the history. They are not suggested, as lanes undo only together."""
-
-
-@dataclass(frozen=True)
-class LaneSummary:
-    """A summary of one lane.
-
-    goals    the verdict of each goal
-    outputs  the last output of each node, in the notation; `output_labels` has them for people
-    broken   the violated properties; those in `waived` are not shown as failures
-    refused  why commands of the last step were refused
-    labels   the label of each property, by name
-
-    For a register, `partition_status` has the availability and consistency that its clients see.
-    """
-
-    goals: tuple[tuple[str, Status], ...]
-    outputs: tuple[tuple[str, str], ...]
-    broken: tuple[str, ...]
-    refused: tuple[str, ...]
-    partition_status: PartitionStatus
-    labels: Map[str, str] = Map()
-    output_labels: tuple[tuple[str, str], ...] = ()
-    waived: tuple[str, ...] = ()
-
-    @property
-    def alarms(self) -> list[str]:
-        return [name for name in self.broken if name not in self.waived]
-
-    def short_title(self, name: str) -> str:
-        return caption(name, self.labels.get(name, ""))
-
-    def full_title(self, name: str) -> str:
-        return full_title(name, self.labels.get(name, ""))
-
-    def __str__(self) -> str:
-        outputs = ", ".join(f"{pid} {what}" for pid, what in self.output_labels)
-        parts = [
-            f"{self.full_title(goal)}: {GOAL_PHRASES.get(word, word)}" for goal, word in self.goals
-        ]
-        parts.append(outputs)
-        parts += [f"{pid} waits" for pid in self.partition_status.waiting]
-        parts += [f"{self.full_title(name)}: violated" for name in self.broken]
-        parts += [f"refused: {line}" for line in self.refused]
-        return "; ".join(p for p in parts if p) or "nothing yet"
-
-
-@dataclass(frozen=True)
-class ComparisonRow:
-    """One step of the script in all lanes, with the results of its expectations."""
-
-    number: int
-    say: str
-    views: dict[str, LaneSummary]
-    expectations: list[tuple[str, Expectation]]
-
-    @property
-    def differs(self) -> bool:
-        """Whether the lanes differ in a shared goal's verdict, in their outputs (from any node), in
-        violations or refusals, or in availability and consistency.
-        """
-        views = list(self.views.values())
-        shared = set.intersection(*({name for name, _ in v.goals} for v in views))
-        register = all(v.partition_status.totals for v in views)
-        seen = {
-            (
-                tuple(sorted((n, w) for n, w in v.goals if n in shared)),
-                frozenset(what for _, what in v.outputs),
-                bool(v.broken),
-                bool(v.refused),
-                tuple((s.available, s.consistent) for s in v.partition_status.totals if register),
-            )
-            for v in views
-        }
-        return len(seen) > 1
 
 
 class SideBySide:
@@ -122,6 +42,14 @@ class SideBySide:
         self.numbering = Numbering(self.comparison.step)
         self._numbers = {lane.name: i for i, lane in enumerate(self.comparison.lane)}
         self.lanes = [*map(self._find_lane, lanes)] if lanes else self.comparison.lane
+        self._check_lanes()
+        self.sessions = {lane.name: self._open_lane(lane) for lane in self.lanes}
+        self.turns: list[Turn] = []
+        self.rows: list[ComparisonRow] = []
+        """The result of each turn."""
+        self._check_script()
+
+    def _check_lanes(self) -> None:
         names = [lane.name for lane in self.lanes]
         for name in names:
             if names.count(name) > 1:
@@ -134,11 +62,6 @@ class SideBySide:
             raise BadInput(
                 f"a comparison needs at least two lanes; choose from {', '.join(self._numbers)}"
             )
-        self.sessions = {lane.name: self._open_lane(lane) for lane in self.lanes}
-        self.turns: list[Turn] = []
-        self.rows: list[ComparisonRow] = []
-        """The result of each turn."""
-        self._check()
 
     @property
     def titled(self) -> dict[str, Session]:
@@ -153,7 +76,7 @@ class SideBySide:
     @property
     def done(self) -> int:
         """The number of completed steps of the script."""
-        return sum(turn.complete for turn in self.turns)
+        return sum(1 for turn in self.turns if turn.complete)
 
     @property
     def over(self) -> bool:
@@ -170,8 +93,8 @@ class SideBySide:
         for step in self.comparison.step:
             yield from step.do
         for lane in self.comparison.lane:
-            for meant in lane.words.values():
-                yield from [meant] if isinstance(meant, str) else meant
+            for expansion in lane.words.values():
+                yield from [expansion] if isinstance(expansion, str) else expansion
 
     def play(self, until: Until | None = None) -> Iterator[ComparisonRow]:
         """Play the script up to the step or part `until`, yielding a row for each part."""
@@ -194,15 +117,17 @@ class SideBySide:
         """Start a command, or the script's next step, as a task for `finish`. Raises BadInput."""
         if line is None and self.done == self.total:
             raise BadInput("the script has ended")
-        written = self.comparison.step[self.done].do if line is None else line.split("\n")
-        meant = {
-            lane.name: [m for each in written for m in self._expand_line(lane, each)]
+        if line is None:
+            written = self.comparison.step[self.done].do
+            heading = f"step {self.numbering.label(self.done + 1)} of the script"
+        else:
+            written = line.split("\n")
+            heading = line
+        commands = {
+            lane.name: [command for each in written for command in self._expand_line(lane, each)]
             for lane in self.lanes
         }
-        heading = line
-        if heading is None:
-            heading = f"step {self.numbering.label(self.done + 1)} of the script"
-        return take_turn(heading, self.sessions, meant, scripted=line is None)
+        return take_turn(heading, self.sessions, commands, scripted=line is None)
 
     def finish(self, turning: LongTask[Turn]) -> ComparisonRow:
         """Run a task to completion, unless it was stopped, and return its row.
@@ -218,8 +143,11 @@ class SideBySide:
         if not turn.scripted and all(refused.values()):
             self.back()
             raise BadInput(next(iter(refused.values()))[0])
-        last = self.rows[-1].views if self.rows else {}
-        views = {n: summarize(s, refused[n], last.get(n)) for n, s in self.sessions.items()}
+        earlier = self.rows[-1].views if self.rows else {}
+        views = {
+            name: summarize(session, refused[name], earlier.get(name))
+            for name, session in self.sessions.items()
+        }
         self.rows.append(self._row_for(number, turn, views))
         return self.rows[-1]
 
@@ -228,17 +156,22 @@ class SideBySide:
         if not turn.complete:
             return ComparisonRow(number, turn.heading, views, [])
         step = self.comparison.step[number]
-        whole = self.numbering.number(number + 1)
-        compared = [
-            (name, e)
-            for name, session in self.sessions.items()
-            for what, expected in flatten(session, step.expect.get(name, {}))
-            for e in expectations.compare(session, whole, what, expected)
-        ]
-        compared += [
-            (name, Expectation(whole, "exception", "none", why, False)) for name, why in turn.raised
-        ]
+        shown_number = self.numbering.number(number + 1)  # which the parts of a step share
+        compared: list[tuple[str, Expectation]] = []
+        for name in self.sessions:
+            compared += self._compare(name, step.expect.get(name, {}), shown_number)
+        for name, why in turn.raised:
+            compared.append((name, Expectation(shown_number, "exception", "none", why, False)))
         return ComparisonRow(number + 1, step.say, views, compared)
+
+    def _compare(
+        self, name: str, table: dict[str, Any], number: int
+    ) -> Iterator[tuple[str, Expectation]]:
+        """Yield the result of each expectation in a lane's table, with the lane's name."""
+        session = self.sessions[name]
+        for what, expected in flatten(session, table):
+            for result in expectations.compare(session, number, what, expected):
+                yield name, result
 
     def back(self) -> bool:
         """Undo the last turn in all lanes. Return False if there is none."""
@@ -265,23 +198,21 @@ class SideBySide:
         found: list[tuple[str, Expectation]] = []
         for lane in self.lanes:
             session = self.sessions[lane.name]
-            for what, expected in flatten(session, lane.end):
-                compared = expectations.compare(session, 0, what, expected)
-                found += [(lane.name, e) for e in compared]
+            found += self._compare(lane.name, lane.end, 0)
             bugs = expectations.unexpected_bugs(session, self.list_expectations(lane))
             found += [(lane.name, e) for e in bugs]
         return found
 
     def warnings(self) -> list[str]:
         """Describe outdated expectations, and the bugs besides those that each lane expects."""
-        further = expectations.further_violations
         checked = [*(each for row in self.rows for each in row.expectations), *self.end()]
-        return [f"{name}: {e.warning}" for name, e in checked if e.warning] + [
-            f"{lane.name}: {warning}"
-            for lane in self.lanes
-            for warning in further(self.sessions[lane.name], self.list_expectations(lane))
-            + expectations.describe_unknown_exemptions(self.sessions[lane.name])
-        ]
+        warnings = [f"{name}: {result.warning}" for name, result in checked if result.warning]
+        for lane in self.lanes:
+            session = self.sessions[lane.name]
+            further = expectations.further_violations(session, self.list_expectations(lane))
+            exemptions = expectations.describe_unknown_exemptions(session)
+            warnings += [f"{lane.name}: {warning}" for warning in (*further, *exemptions)]
+        return warnings
 
     def list_expectations(self, lane: Lane) -> list[dict[str, object]]:
         return [lane.end, *(step.expect.get(lane.name, {}) for step in self.file.comparison.step)]
@@ -297,8 +228,10 @@ class SideBySide:
                 sentence = describe_unknown(f"word of lane {lane.name}", word, lane.words)
                 raise BadInput(sentence, self.file.place(*keys) if keys else None)
         if re.fullmatch(r"\$\w+", line):
-            meant = lane.words[line[1:]]
-            return meant if isinstance(meant, list) else [meant] if meant else []
+            expansion = lane.words[line[1:]]
+            if isinstance(expansion, list):
+                return expansion
+            return [expansion] if expansion else []
         return [re.sub(r"\$(\w+)", lambda m: str(lane.words[m.group(1)]), line)]
 
     def _find_lane(self, name: str) -> Lane:
@@ -312,38 +245,40 @@ class SideBySide:
         try:
             protocol = catalog.load(lane.protocol, self.path.parent)
             model = lane.model.over(protocol, protocol.setup(lane.setup))
-            tables = [lane.end, *(step.expect.get(lane.name, {}) for step in self.comparison.step)]
-            waived = find_waived(protocol.properties, model, tables)
+            waived = find_waived(protocol.properties, model, self.list_expectations(lane))
             return Session(protocol, lane.setup, model, waived)
         except BadInput as error:
             where = self.file.place("lane", self._numbers[lane.name])
             raise error.at(where) from None
 
-    def _check(self) -> None:
+    def _check_script(self) -> None:
         """Validate every command and expectation of the script in every lane."""
         for number, step in enumerate(self.comparison.step):
             if step.ask and step.ask.answer not in step.ask.choices:
                 where = self.file.place("step", number, "ask", "answer")
                 raise BadInput(f"the answer {step.ask.answer!r} is not one of the choices", where)
-            named = [("expect", name) for name in step.expect]
-            for key, name in [*named, *(("lanes", name) for name in step.lanes or ())]:
-                if name not in self._numbers:
-                    where = self.file.place("step", number, key, name)
-                    raise BadInput(describe_unknown("lane", name, self._numbers), where)
+            self._check_lane_names(step.expect, "step", number, "expect")
+            self._check_lane_names(step.lanes or (), "step", number, "lanes")
             for lane in self.lanes:
-                for i, written in enumerate(step.do):
-                    for line in self._expand_line(lane, written, "step", number, "do", i):
-                        self._check_syntax(line, "step", number, "do", i)
+                for index, written in enumerate(step.do):
+                    self._check_syntax(lane, written, "step", number, "do", index)
                 expected = step.expect.get(lane.name, {})
                 self._check_expectations(lane, expected, "step", number, "expect", lane.name)
         for lane in self.lanes:
             self._check_expectations(lane, lane.end, "lane", self._numbers[lane.name], "end")
 
-    def _check_syntax(self, line: str, *keys: str | int) -> None:
-        try:
-            parse(line)
-        except BadInput as error:
-            raise error.at(self.file.place(*keys)) from None
+    def _check_lane_names(self, names: Iterable[str], *keys: str | int) -> None:
+        for name in names:
+            if name not in self._numbers:
+                where = self.file.place(*keys, name)
+                raise BadInput(describe_unknown("lane", name, self._numbers), where)
+
+    def _check_syntax(self, lane: Lane, written: str, *keys: str | int) -> None:
+        for line in self._expand_line(lane, written, *keys):
+            try:
+                parse(line)
+            except BadInput as error:
+                raise error.at(self.file.place(*keys)) from None
 
     def _check_expectations(self, lane: Lane, table: dict[str, Any], *keys: str | int) -> None:
         session = self.sessions[lane.name]
@@ -352,27 +287,3 @@ class SideBySide:
                 expectations.check(session, what, expected)
             except BadInput as error:
                 raise error.at(self.file.place(*keys, what)) from None
-
-
-def summarize(
-    session: Session, refused: tuple[str, ...] = (), last: LaneSummary | None = None
-) -> LaneSummary:
-    """Summarize the current state of a session. `last` is the summary before, if any."""
-    words = session.verdicts()
-    goals = [p.name for p in session.properties if p.kind == "eventually"]
-    told = session.state.told
-    outputs = {
-        pid: told[pid].output
-        for pid in session.world.rules.pids
-        if pid in told and not isinstance(told[pid].output, Executed)  # the client reports it
-    }
-    return LaneSummary(
-        goals=tuple((name, words[name]) for name in goals if words[name] != "violated"),
-        outputs=tuple((pid, text(each).removesuffix("()")) for pid, each in outputs.items()),
-        output_labels=tuple((pid, event_text(each)) for pid, each in outputs.items()),
-        broken=tuple(name for name, word in words.items() if word == "violated"),
-        waived=tuple(each.property for each in session.state.broken if each.waived),
-        refused=refused,
-        partition_status=partition_status(session, last.partition_status if last else None),
-        labels=Map((p.name, p.label) for p in session.properties),
-    )

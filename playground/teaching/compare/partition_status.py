@@ -62,7 +62,9 @@ class ClientStatus:
         """The status in words, such as "available, not consistent"."""
         known = (("available", self.available), ("consistent", self.consistent))
         words = [word if holds else f"not {word}" for word, holds in known if holds is not None]
-        return ", ".join(words) or ("down" if self.asked else "not asked")
+        if words:
+            return ", ".join(words)
+        return "down" if self.asked else "not asked"
 
 
 @dataclass(frozen=True)
@@ -91,9 +93,7 @@ class PartitionStatus:
     def judge_sides(self) -> Iterator[ClientStatus]:
         """Yield `totals`, without credit for the replies from before the partition."""
         for total in self.totals:
-            side = {client.who for client in self.clients if client.side == total.side}
-            own = (event for pid, event in self.events[self.earlier :] if pid in side)
-            replies = [event for event in own if not isinstance(event, Input | Crashed)]
+            replies = self._list_new_replies(total.side)
             has_read = any(isinstance(reply, registers.Returned) for reply in replies)
             if total.available is False or has_read:
                 yield total
@@ -102,6 +102,11 @@ class PartitionStatus:
                 consistent = False if total.consistent is False else None
                 yield replace(total, available=available, consistent=consistent)
 
+    def _list_new_replies(self, side: int | None) -> list[Event]:
+        clients = {client.who for client in self.clients if client.side == side}
+        own = (event for pid, event in self.events[self.earlier :] if pid in clients)
+        return [event for event in own if not isinstance(event, Input | Crashed)]
+
 
 def phases(statuses: Iterable[PartitionStatus]) -> list[tuple[str, ClientStatus]]:
     """Return a name and the last status for each phase of a partition.
@@ -109,18 +114,25 @@ def phases(statuses: Iterable[PartitionStatus]) -> list[tuple[str, ClientStatus]
     The phases are the time before it, each of its sides, and the time after it. A phase without any
     request or reply is omitted.
     """
+    ends = _list_phase_ends(statuses)
+    first_name = "before" if len(ends) > 1 else "overall"
+    found: list[tuple[str, ClientStatus]] = []
+    for number, end in enumerate(ends):
+        is_split = len(end.sides) > 1
+        undivided_name = "after" if number else first_name
+        found += [(side.place if is_split else undivided_name, side) for side in end.judge_sides()]
+    return found
+
+
+def _list_phase_ends(statuses: Iterable[PartitionStatus]) -> list[PartitionStatus]:
+    """Return the last status with each set of sides. New sides count once a client has an event."""
     ends: list[PartitionStatus] = []
     for now in statuses:
         if ends and ends[-1].sides == now.sides:
             ends[-1] = replace(now, earlier=ends[-1].earlier)
         elif not ends or len(ends[-1].events) != len(now.events):
             ends.append(now)
-    found: list[tuple[str, ClientStatus]] = []
-    for number, end in enumerate(ends):
-        whole = "after" if number else "before" if len(ends) > 1 else "overall"
-        names = [s.place if len(end.sides) > 1 else whole for s in end.totals]
-        found += zip(names, end.judge_sides(), strict=True)
-    return found
+    return ends
 
 
 def partition_status(session: Session, last: PartitionStatus | None = None) -> PartitionStatus:
@@ -161,12 +173,12 @@ def build_history(session: Session, events: Events) -> History:
     nodes = session.history.at(0).world.nodes.values()
     initial = [value for node in nodes for _, value, _ in variables(node) if isinstance(value, str)]
     written = [(op.key, op.value) for op in history if not kinds.is_read(op)]
-    first: dict[Hashable, Operation] = {}
+    initial_writes: dict[Hashable, Operation] = {}  # by key
     for read in filter(kinds.is_read, history):
         if read.result in initial and (read.key, read.result) not in written:
             write = Operation(None, "write", read.result, invoked=-2, responded=-1, key=read.key)
-            first.setdefault(read.key, write)
-    return [*first.values(), *history]
+            initial_writes.setdefault(read.key, write)
+    return [*initial_writes.values(), *history]
 
 
 def _is_observed(session: Session, trace: object) -> bool:
@@ -192,14 +204,14 @@ def _judge_clients(session: Session, events: Events, history: History) -> Iterat
     for side, group in _group_nodes(world).items():
         for pid in filter(asked.__contains__, group):
             yield ClientStatus(
-                pid,
-                side,
-                format_positional(asked[pid]),
-                _format_answer(latest[pid], describe_in_full),
-                _is_available(latest[pid], pid in busy, pid in world.down),
-                is_consistent(history, {pid}),
-                last_operations.get(pid) in stale,
-                _format_answer(latest[pid], text),
+                who=pid,
+                side=side,
+                asked=format_positional(asked[pid]),
+                answer=_format_answer(latest[pid], describe_in_full),
+                available=_is_available(latest[pid], pid in busy, pid in world.down),
+                consistent=is_consistent(history, {pid}),
+                stale=last_operations.get(pid) in stale,
+                notation=_format_answer(latest[pid], text),
             )
 
 
@@ -217,7 +229,9 @@ def _find_last_split(session: Session) -> World:
 
 def _is_available(last: Event, waits: bool, down: bool) -> bool | None:
     """Return whether a client is available, or None if it has crashed since its request."""
-    return False if waits else None if down or isinstance(last, Input | Crashed) else True
+    if waits:
+        return False
+    return None if down or isinstance(last, Input | Crashed) else True
 
 
 def _as_register(world: World) -> Events:

@@ -36,14 +36,18 @@ def notes_at(here: LecturePlace, columns: int = 76) -> LectureNotes:
 
     Raises BadInput, or IndexError if a file has since shrunk.
     """
-    if not (here.script or here.course):
-        return LectureNotes("", "", [line("This run has no script, and so no notes.")], [])
     place = CoursePlace(course.load(Path(here.course)), here.part) if here.course else None
-    if not here.script:
-        assert place is not None, "a page is part of a course"
+    if here.script:
+        return _make_script_notes(course.load_script(Path(here.script)), here, place)
+    if place:
         now = parse_paragraphs(place.part.notes) or _quote_page(place.part.text, columns)
         return LectureNotes(place.title, _describe_plan(place), now, _next_part(place), place.began)
-    script = course.load_script(Path(here.script))
+    return LectureNotes("", "", [line("This run has no script, and so no notes.")], [])
+
+
+def _make_script_notes(
+    script: Script, here: LecturePlace, place: CoursePlace | None
+) -> LectureNotes:
     now = _join_blocks(*_current_notes(script, here.step, place.part.notes if place else ""))
     numbering = Numbering(script.step)
     if here.detour or here.diverged:
@@ -51,8 +55,11 @@ def notes_at(here: LecturePlace, columns: int = 76) -> LectureNotes:
         warning = f"This run has diverged from the script. These notes are for step {label}."
         now = _join_blocks([line((warning, "warn"))], now)
     following = _join_blocks(*_upcoming_notes(script, here, place))
-    plan = f"step {numbering.place(here.step)}" + (f" · {_describe_plan(place)}" if place else "")
-    return LectureNotes(script.title, plan, now, following, place.began if place else 0)
+    plan = f"step {numbering.place(here.step)}"
+    if place is None:
+        return LectureNotes(script.title, plan, now, following)
+    plan += f" · {_describe_plan(place)}"
+    return LectureNotes(script.title, plan, now, following, place.began)
 
 
 def _quote_page(text: str, columns: int) -> list[Line]:

@@ -101,16 +101,25 @@ def publish(here: LecturePlace) -> None:
     path = position_file()
     now = time.time()
     before, began = _read_position() or (None, now)
-    if before is None or (before.course or before.script) != (here.course or here.script):
+    is_new_lecture = before is None or _name_lecture(before) != _name_lecture(here)
+    if is_new_lecture or _follows_long_break(path, now):
         began = now
-    with suppress(OSError):
-        if now - path.stat().st_mtime > MAX_BREAK_HOURS * 3600:
-            began = now
     with suppress(OSError, BadInput):
         if here != before or began == now:
             path.parent.mkdir(parents=True, exist_ok=True)
             write_text(json.dumps({**_replace_paths(here), "began": began}), path)
         _hold_lock(_lock_file())
+
+
+def _name_lecture(place: LecturePlace) -> str:
+    return place.course or place.script
+
+
+def _follows_long_break(path: Path, now: float) -> bool:
+    try:
+        return now - path.stat().st_mtime > MAX_BREAK_HOURS * 3600
+    except OSError:
+        return False
 
 
 def pause() -> None:
@@ -126,9 +135,8 @@ def read() -> tuple[LecturePlace, float] | None:
 
 def _read_position() -> tuple[LecturePlace, float] | None:
     try:
-        fields = LecturePlace._field_defaults | json.loads(
-            position_file().read_text(encoding="utf-8")
-        )
+        stored = json.loads(position_file().read_text(encoding="utf-8"))
+        fields = LecturePlace._field_defaults | stored
         look = fields["look"]
         fields["look"] = [*look[:3], *look[-2:]]  # earlier versions had two more in the middle
         place = msgspec.convert([fields[name] for name in LecturePlace._fields], LecturePlace)

@@ -1,0 +1,118 @@
+"""How each lane of a comparison stands after a turn, and whether the lanes differ."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Hashable
+from dataclasses import dataclass
+
+from playground.protocol import Event, Pid
+from playground.protocol.services import Executed
+from playground.session.playback.expectations import Expectation
+from playground.session.session import Session
+from playground.session.verdicts import Status
+from playground.teaching.compare.partition_status import PartitionStatus, partition_status
+from playground.text.property_names import caption, full_title
+from playground.values import Map, text
+from playground.views.view import event_text
+
+GOAL_PHRASES = {"open": "not reached yet"}
+"""The verdicts on a goal that are unclear as a single word."""
+
+
+@dataclass(frozen=True)
+class LaneSummary:
+    """A summary of one lane.
+
+    goals    the verdict of each goal
+    outputs  the last output of each node, in the notation; `output_labels` has them for people
+    broken   the violated properties; those in `waived` are not shown as failures
+    refused  why commands of the last step were refused
+    labels   the label of each property, by name
+
+    For a register, `partition_status` has the availability and consistency that its clients see.
+    """
+
+    goals: tuple[tuple[str, Status], ...]
+    outputs: tuple[tuple[str, str], ...]
+    broken: tuple[str, ...]
+    refused: tuple[str, ...]
+    partition_status: PartitionStatus
+    labels: Map[str, str] = Map()
+    output_labels: tuple[tuple[str, str], ...] = ()
+    waived: tuple[str, ...] = ()
+
+    @property
+    def alarms(self) -> list[str]:
+        return [name for name in self.broken if name not in self.waived]
+
+    def short_title(self, name: str) -> str:
+        return caption(name, self.labels.get(name, ""))
+
+    def full_title(self, name: str) -> str:
+        return full_title(name, self.labels.get(name, ""))
+
+    def __str__(self) -> str:
+        outputs = ", ".join(f"{pid} {what}" for pid, what in self.output_labels)
+        parts = [
+            f"{self.full_title(goal)}: {GOAL_PHRASES.get(word, word)}" for goal, word in self.goals
+        ]
+        parts.append(outputs)
+        parts += [f"{pid} waits" for pid in self.partition_status.waiting]
+        parts += [f"{self.full_title(name)}: violated" for name in self.broken]
+        parts += [f"refused: {line}" for line in self.refused]
+        return "; ".join(p for p in parts if p) or "nothing yet"
+
+
+@dataclass(frozen=True)
+class ComparisonRow:
+    """One step of the script in all lanes, with the results of its expectations."""
+
+    number: int
+    say: str
+    views: dict[str, LaneSummary]
+    expectations: list[tuple[str, Expectation]]
+
+    @property
+    def differs(self) -> bool:
+        """Whether the lanes differ in a shared goal's verdict, in their outputs (from any node), in
+        violations or refusals, or in availability and consistency.
+        """
+        lanes = self.views.values()
+        shared_goals = set.intersection(*({goal for goal, _ in lane.goals} for lane in lanes))
+        are_registers = all(lane.partition_status.totals for lane in lanes)
+        return len({_project(lane, shared_goals, are_registers) for lane in lanes}) > 1
+
+
+def _project(lane: LaneSummary, goals: Collection[str], is_register: bool) -> Hashable:
+    """Return what can be compared between lanes whose nodes and properties have other names."""
+    verdicts = frozenset((goal, word) for goal, word in lane.goals if goal in goals)
+    outputs = frozenset(output for _, output in lane.outputs)
+    sides = lane.partition_status.totals if is_register else ()
+    service = tuple((side.available, side.consistent) for side in sides)
+    return verdicts, outputs, bool(lane.broken), bool(lane.refused), service
+
+
+def summarize(
+    session: Session, refused: tuple[str, ...] = (), last: LaneSummary | None = None
+) -> LaneSummary:
+    """Summarize the current state of a session. `last` is the summary before, if any."""
+    words = session.verdicts()
+    goals = [p.name for p in session.properties if p.kind == "eventually"]
+    outputs = _find_last_outputs(session)
+    return LaneSummary(
+        goals=tuple((name, words[name]) for name in goals if words[name] != "violated"),
+        outputs=tuple((pid, text(each).removesuffix("()")) for pid, each in outputs.items()),
+        output_labels=tuple((pid, event_text(each)) for pid, each in outputs.items()),
+        broken=tuple(name for name, word in words.items() if word == "violated"),
+        waived=tuple(each.property for each in session.state.broken if each.waived),
+        refused=refused,
+        partition_status=partition_status(session, last.partition_status if last else None),
+        labels=Map((p.name, p.label) for p in session.properties),
+    )
+
+
+def _find_last_outputs(session: Session) -> dict[Pid, Event]:
+    """Leave out a replica's execution of a request, which the client's reply reports."""
+    told = session.state.told
+    outputs = {pid: told[pid].output for pid in session.world.rules.pids if pid in told}
+    return {pid: output for pid, output in outputs.items() if not isinstance(output, Executed)}
