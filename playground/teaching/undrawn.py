@@ -95,7 +95,7 @@ def _list_narration(value: object, keys: Keys) -> Iterator[tuple[Keys, str]]:
 
 
 def _check_text(text: str, key: str | int) -> Iterator[Remark]:
-    is_plain = key == "question"
+    is_plain = key == "question"  # which cannot have the links to the web that narration can
     page = read_page(text if is_plain else WEB_LINK.sub(r"\g<text>", text))
     link = "a link" if is_plain else "a link other than [text](https://…)"
     found = [(source_line, link) for source_line in page.findings.links]

@@ -61,7 +61,8 @@ def _list_moves(task: Task) -> Iterator[str]:
 def _count(limit: int | None, noun: str) -> str:
     if limit is None:
         return f"{noun}s"
-    return f"{NUMBER_WORDS.get(limit, limit)} {noun if limit == 1 else f'{noun}s'}"
+    inflected = noun if limit == 1 else f"{noun}s"
+    return f"{NUMBER_WORDS.get(limit, limit)} {inflected}"
 
 
 def _list_inputs(task: Task) -> Iterator[str]:

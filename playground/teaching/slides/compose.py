@@ -32,6 +32,9 @@ from playground.text.styled_text import Line, line
 
 HEADING_SIZES = (40, 34, MIN_SIZE)
 
+RULE_HEIGHT = 10
+"""The coloured stripe along the top of each slide."""
+
 TITLE_SIZE = 76
 CAPTION_SIZE = 32
 ALARM_SIZE = MIN_SIZE
@@ -64,33 +67,41 @@ def draw_heading(title: str, place: str) -> Iterator[Element]:
     cells = line((" ".join(title.split()), "title"))
     room = x - MARGIN - 2 * HEADING_SIZES[0]
     size = next((each for each in HEADING_SIZES if measure(cells, each) <= room), MIN_SIZE)
-    yield Band(0, 10, "rule")
+    yield Band(0, RULE_HEIGHT, "rule")
     for row in abridge(cells, size, 1, room):
         yield Text(MARGIN, HEADING_HEIGHT - 22, size, row.cells)
     if place:
         yield Text(x, HEADING_HEIGHT - 24, MIN_SIZE, right)
 
 
-def wrap_title(title: str, caption: str) -> list[Row]:
-    """Return the rows of a title page that stand above its text."""
-    above = abridge(line((caption, "dim")), CAPTION_SIZE, 3, PAGE_WIDTH) if caption else []
-    return [*above, *abridge(line((" ".join(title.split()), "title")), TITLE_SIZE, 4, PAGE_WIDTH)]
+def wrap_caption(caption: str) -> list[Row]:
+    """Return the rows of a title page that stand above its title."""
+    return abridge(line((caption, "dim")), CAPTION_SIZE, 3, PAGE_WIDTH) if caption else []
+
+
+def wrap_title(title: str) -> list[Row]:
+    return abridge(line((" ".join(title.split()), "title")), TITLE_SIZE, 4, PAGE_WIDTH)
+
+
+def find_title_top(height: int) -> int:
+    """Return where the contents of a title page begin, so that they are just above the middle."""
+    return (HEIGHT - height) * 9 // 20
 
 
 def _draw_title(page: Page) -> Iterator[Element]:
-    below = wrap_paragraphs(page.paragraphs, page.size, PAGE_WIDTH)
-    below[:1] = [row._replace(gap=page.size) for row in below[:1]]
-    rows = [*wrap_title(page.title, page.place), *below]
+    summary = wrap_paragraphs(page.paragraphs, page.size, PAGE_WIDTH)
+    if summary:
+        summary[0] = summary[0]._replace(gap=page.size)
+    rows = [*wrap_caption(page.place), *wrap_title(page.title), *summary]
     yield Band(0, HEIGHT, "narration")
-    yield Band(0, 10, "rule")
-    yield from place_rows(rows, PAGE_MARGIN, (HEIGHT - measure_height(rows)) * 9 // 20)
+    yield Band(0, RULE_HEIGHT, "rule")
+    yield from place_rows(rows, PAGE_MARGIN, find_title_top(measure_height(rows)))
 
 
 def _draw_below_figure(page: Page) -> Iterator[Element]:
     alarm_height = measure_alarms(page.alarms)
     if page.alarms:
-        is_bad = any(tag == "bad" for alarm in page.alarms for _, tag in alarm)
-        yield Band(page.bottom, alarm_height, "alarm" if is_bad else "card")
+        yield Band(page.bottom, alarm_height, page.alarm_fill)
         yield from place_rows(wrap_alarms(page.alarms), MARGIN, page.bottom + ALARM_PADDING)
     top = page.bottom + alarm_height
     if page.text:

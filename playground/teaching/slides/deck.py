@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from pathlib import Path
+from typing import NamedTuple
 
 from playground.catalog import comparisons, scenario
 from playground.catalog.course import CourseFile, CoursePlace
@@ -26,6 +27,21 @@ from playground.text.errors import BadInput
 from playground.text.styled_text import line, style_prose
 from playground.views.lesson_rules import LessonRules
 from playground.views.rules import RuleSheet
+
+
+class _Lesson(NamedTuple):
+    """A script that has been played.
+
+    conclusion   None if its slides end without the whole run
+    is_overview  it is a comparison that keeps to the overview of its lanes
+    """
+
+    title: str
+    caption: str
+    frames: Sequence[Frame]
+    rules: LessonRules
+    conclusion: str | None
+    is_overview: bool = False
 
 
 class Deck:
@@ -52,30 +68,19 @@ class Deck:
         """
         check_figures(script)
         if isinstance(script, Playback):
-            frames = [*record_scenario(script, until)]
-            rules = LessonRules(script.scenario, script.session, script.file.path, place)
-            title = script.scenario.title
-            is_challenge = script.scenario.challenge is not None
-            caption = caption or ("Challenge" if is_challenge else script.session.protocol.title)
-            conclusion = None if is_challenge else script.conclusion  # it may give the solution
+            lesson = _play_scenario(script, until, place)
         else:
-            frames = [*record_comparison(script, until)]
-            rules = LessonRules(script.comparison, script.titled, script.path, place)
-            title = script.comparison.title
-            caption = caption or " · ".join(script.titled)
-            conclusion = script.comparison.lesson
-        if place and place.part.title:
-            title = place.part.title
-        self._add_part(make_title_pages("lesson", title, caption), place)
-        self.pages += _make_body(title, frames, rules, script.numbering)
-        is_overview = isinstance(script, SideBySide) and script.comparison.figure == "overview"
-        self._add_causes(title, frames[-1], is_overview)
-        if script.over and conclusion is not None:
-            self.pages += make_ending(title, frames[-1], conclusion)
-        self.warnings += [warning for frame in frames for warning in frame.warnings]
-        self.unmet += [
-            f"{title}, step {frame.place}: {text}" for frame in frames for text in frame.unmet
-        ]
+            lesson = _play_comparison(script, until, place)
+        title = place.part.title if place and place.part.title else lesson.title
+        last = lesson.frames[-1]
+        self._add_part(make_title_pages("lesson", title, caption or lesson.caption), place)
+        self.pages += _make_body(title, lesson.frames, lesson.rules, script.numbering)
+        self._add_causes(title, last, lesson.is_overview)
+        if script.over and lesson.conclusion is not None:
+            self.pages += make_ending(title, last, lesson.conclusion)
+        for frame in lesson.frames:
+            self.warnings += frame.warnings
+            self.unmet += [f"{title}, step {frame.place}: {text}" for text in frame.unmet]
 
     def _add_causes(self, title: str, last: Frame, is_overview: bool) -> None:
         """Explain a lesson's failures.
@@ -134,6 +139,25 @@ class Deck:
 
 def open_script(path: Path) -> Playback | SideBySide:
     return SideBySide(path) if comparisons.exists(str(path)) else Playback(scenario.load(path))
+
+
+def _play_scenario(playback: Playback, until: Until | None, place: CoursePlace | None) -> _Lesson:
+    script = playback.scenario
+    frames = [*record_scenario(playback, until)]
+    rules = LessonRules(script, playback.session, playback.file.path, place)
+    if script.challenge is not None:  # whose conclusion may give the solution away
+        return _Lesson(script.title, "Challenge", frames, rules, conclusion=None)
+    caption = playback.session.protocol.title
+    return _Lesson(script.title, caption, frames, rules, playback.conclusion)
+
+
+def _play_comparison(lanes: SideBySide, until: Until | None, place: CoursePlace | None) -> _Lesson:
+    script = lanes.comparison
+    frames = [*record_comparison(lanes, until)]
+    rules = LessonRules(script, lanes.titled, lanes.path, place)
+    caption = " · ".join(lanes.titled)
+    is_overview = script.figure == "overview"
+    return _Lesson(script.title, caption, frames, rules, script.lesson, is_overview)
 
 
 def _check_week(file: CourseFile, week: int) -> None:

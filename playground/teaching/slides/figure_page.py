@@ -17,7 +17,7 @@ from playground.teaching.slides.page import Page, Paragraph
 from playground.teaching.slides.prose import measure_height, split_paragraph
 from playground.teaching.slides.shots import Shot
 from playground.teaching.slides.slide import HEADING_HEIGHT, HEIGHT, MIN_SIZE
-from playground.teaching.slides.verdicts import describe_alarms, keep_news
+from playground.teaching.slides.verdicts import describe_alarms, has_failed, keep_news
 
 NARRATION_SIZES = (36, 34, 32, MIN_SIZE)
 """The font sizes of narration. It gets the largest at which it needs only the usual height."""
@@ -42,11 +42,13 @@ def make_figure_page(
 ) -> Page:
     """Draw a figure in the room that the text leaves. `unmet` are the failed expectations."""
     size = _choose_size(text)
-    alarms = describe_alarms(keep_news(shot.run) if shot.run else None, unmet)
+    run = keep_news(shot.run) if shot.run else None
+    alarms = describe_alarms(run, unmet)
     bottom = HEIGHT - _measure_band(text, size) - measure_alarms(alarms)
     name = f"{title} · {shot.run.title}" if shot.run and shot.run.name else title
     figure = shot.draw(HEADING_HEIGHT, bottom)
-    return Page("figure", name, place, text, size, figure, HEADING_HEIGHT, bottom, alarms)
+    page = Page("figure", name, place, text, size, figure, HEADING_HEIGHT, bottom, alarms)
+    return page._replace(is_failure=bool(unmet) or (run is not None and has_failed(run)))
 
 
 def _choose_size(text: Sequence[Paragraph]) -> int:
@@ -75,8 +77,9 @@ def divide_text(
     It shares its page only with narration that does not force the smallest size on it.
     """
     is_whole = _measure(question, MIN_SIZE) <= MAX_QUESTION_HEIGHT
-    loose = narration if is_whole else [*narration, *question]
-    groups = [[part] for paragraph in loose for part in _split(paragraph)]
+    divisible = narration if is_whole else [*narration, *question]
+    # A page may end only between two groups.
+    groups = [[part] for paragraph in divisible for part in _split(paragraph)]
     if question and is_whole:
         groups.append([*question])
     texts: list[list[Paragraph]] = [[]]

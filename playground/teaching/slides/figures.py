@@ -1,4 +1,7 @@
-"""Draws a protocol's picture between its caption and its note. Of several, a slide shows one."""
+"""Draws a protocol's picture between its caption and its note. Of several, a slide shows one.
+
+`now` is a picture's drawing after a step, and `then` that before it, which tells what has changed.
+"""
 
 from __future__ import annotations
 
@@ -42,9 +45,11 @@ def list_pictures(run: Snapshot, unjudged: bool = False) -> Drawings:
 
 def choose_picture(run: Snapshot, unjudged: bool = False) -> tuple[Picture, Drawing, Drawing]:
     """Return the picture that matters most at a step, as it is after and before that."""
-    pairs = zip(run.session.protocol.pictures, list_pictures(run, unjudged), strict=True)
-    picture, (now, then) = max(pairs, key=lambda pair: _rank(run, *pair[1]))
-    return picture, now, then
+    drawn = list_pictures(run, unjudged)
+    ranks = [_rank(run, now, then) for now, then in drawn]
+    best = ranks.index(max(ranks))
+    now, then = drawn[best]
+    return run.session.protocol.pictures[best], now, then
 
 
 def draw_picture(run: Snapshot, top: int, bottom: int, unjudged: bool = False) -> Figure:
@@ -64,7 +69,7 @@ def draw_every_picture(run: Snapshot, top: int) -> tuple[list[Element], int]:
 
 def count_values(drawing: Drawing) -> int:
     """Return the number of filled cells, of bars, or of arrows and nodes with a state."""
-    return sum(bool(text_of(value)) for value in _list_values(drawing))
+    return sum(1 for value in _list_values(drawing) if text_of(value))
 
 
 def marks_failure(drawing: Drawing) -> bool:

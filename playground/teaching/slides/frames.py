@@ -21,9 +21,10 @@ from playground.teaching.slides.narration_blocks import read_narration
 from playground.teaching.slides.snapshots import Recorder, ScriptStep, Snapshot
 from playground.text.blocks import Paragraph
 from playground.text.errors import BadInput, describe_unknown
-from playground.text.styled_text import Line, line
+from playground.text.styled_text import Line, line, plain_text
 from playground.views.hues import Hues
 from playground.views.stage.captions import describe_step
+from playground.views.view import PropertyRow
 from playground.why import Explanation, explain
 
 MAX_UNNARRATED_STEPS = 300
@@ -43,11 +44,12 @@ class Frame(NamedTuple):
     failures  at the end of a lesson, the explanation of each run that has failed
     is_blank  the step needs no slide, and has a frame only because it is the last
     warnings  for the lecturer, on what the slide lacks
+    said      the author's own words in the `narration`, as plain text
     """
 
     place: str
     done: int
-    narration: Sequence[Paragraph | Line]
+    narration: Sequence[Paragraph]
     question: Question | None
     runs: list[Snapshot]
     featured: Sequence[int] = (0,)
@@ -58,6 +60,7 @@ class Frame(NamedTuple):
     failures: Sequence[tuple[Snapshot, Explanation]] = ()
     is_blank: bool = False
     warnings: Sequence[BadInput] = ()
+    said: str = ""
 
     @property
     def is_comparison(self) -> bool:
@@ -93,65 +96,97 @@ def _list_tables(script: Scenario) -> list[Mapping[str, Any]]:
 
 
 def check_figures(script: Playback | SideBySide) -> None:
-    """Refuse a picture that no run has, and a field that none ever has. Raises BadInput.
-
-    A card may have a row only for a while, so a name that is unknown now makes a copy play.
-    """
+    """Refuse a picture that no run has, and a field that none ever has. Raises BadInput."""
     steps = list_steps(script)
     recorders = follow(script)
     chosen = {name for step in steps for name in step.fields or ()}
-    known = {name: None for each in recorders if chosen for name in each.collect_fields()}
-    if chosen - known.keys():
-        copy = Playback(script.file) if isinstance(script, Playback) else SideBySide(script.path)
-        recorders = follow(copy)
-        for _ in copy.play():
-            known |= {name: None for each in recorders for name in each.collect_fields()}
-            if chosen <= known.keys():
-                break
-    pictured = any(each.session.protocol.pictures for each in recorders)
+    known = _find_fields(script, recorders, chosen) if chosen else []
+    has_picture = any(each.session.protocol.pictures for each in recorders)
     for number, step in enumerate(steps):
-        if unknown := [name for name in step.fields or () if name not in known]:
-            where = script.file.place("step", number, "fields")
-            raise BadInput(describe_unknown("field", unknown[0], known), where)
-        if "picture" in list_figures(step) and not pictured:
+        for name in step.fields or ():
+            if name not in known:
+                where = script.file.place("step", number, "fields")
+                raise BadInput(describe_unknown("field", name, known), where)
+        if "picture" in list_figures(step) and not has_picture:
             where = script.file.place("step", number, "figure")
             raise BadInput('the protocol has no picture; choose "diagram" or "stage"', where)
 
 
+def _find_fields(
+    script: Playback | SideBySide, recorders: Sequence[Recorder], wanted: set[str]
+) -> list[str]:
+    """Return the names of the fields that the nodes have, up to the last of the `wanted` ones.
+
+    A card may have a row only for a while, so a name that is unknown now makes a copy play.
+    """
+    known = _collect_fields(recorders)
+    if not wanted <= known.keys():
+        copy = Playback(script.file) if isinstance(script, Playback) else SideBySide(script.path)
+        recorders = follow(copy)
+        for _ in copy.play():
+            known |= _collect_fields(recorders)
+            if wanted <= known.keys():
+                break
+    return [*known]
+
+
+def _collect_fields(recorders: Sequence[Recorder]) -> dict[str, None]:
+    return dict.fromkeys(name for each in recorders for name in each.collect_fields())
+
+
 def record_scenario(playback: Playback, until: Until | None) -> Iterator[Frame]:
     """Play a scenario up to step `until`. A challenge stops at its task. Raises BadInput."""
-    script = playback.scenario
+    steps = playback.scenario.step
     [recorder] = follow(playback)
-    steps = script.step
-    hues = recorder.hues
     shown = choose_steps(steps, playback.numbering, until)
-    task = Task(playback.file) if script.challenge else None
+    task = Task(playback.file) if playback.scenario.challenge else None
     task_step = _find_task(steps, shown, playback.numbering.last)
-    unmet: list[str] = []
     if not shown:
         frame = Frame("", 0, [], None, [recorder.take(ScenarioStep(), {}, last=True)])
         yield _add_task(frame, task, is_narrated=False) if task else frame
     last = max(shown, default=0)
+    unmet: list[str] = []
     for number, step, _, expectations in playback.play(until):
         unmet += describe_unmet(expectations)
         if number == len(steps):
             unmet += describe_unmet(playback.end())
         recorder.choose_fields(step.fields)
-        if number in shown:
-            expected = {**script.end, **step.expect} if number == len(steps) else step.expect
-            run = recorder.take(step, expected, number == last)
-            run = _withhold_stuck_goals(run, expected) if task else run
-            narration = narrate(step, hues) or describe_commands(step, run)
-            concludes = number == last and playback.over and not script.challenge
-            failures = [*explain_expected(run, _list_tables(script))] if concludes else []
-            frame = Frame(playback.place, number, narration, step.ask, [run], unmet=unmet)
-            notes = collect_notes(steps, shown, number)
-            frame = frame._replace(is_blank=len(shown) > 1 and _is_blank(step, frame, notes))
-            frame = frame._replace(figures=list_figures(step), notes=notes, failures=failures)
-            if task and number == task_step:
-                frame = _add_task(frame, task, _is_narrated(step))
-            yield frame
-            unmet = unmet if number == last else []  # the last frame also reports on the tail
+        if number not in shown:
+            continue
+        frame = _take_frame(playback, recorder, shown, number, unmet)
+        if task and number == task_step:
+            frame = _add_task(frame, task, _is_narrated(step))
+        yield frame
+        if number != last:  # the last frame keeps the list, and so also reports on the tail
+            unmet = []
+
+
+def _take_frame(
+    playback: Playback, recorder: Recorder, shown: set[int], number: int, unmet: Sequence[str]
+) -> Frame:
+    """Return the frame of step `number`, which has just been played."""
+    script = playback.scenario
+    step = script.step[number - 1]
+    is_last = number == max(shown)
+    expected = {**script.end, **step.expect} if number == len(script.step) else step.expect
+    run = recorder.take(step, expected, is_last)
+    if script.challenge:
+        run = _withhold_stuck_goals(run, expected)
+    narration = read_narration(step.say, recorder.hues)
+    concludes = is_last and playback.over and not script.challenge
+    frame = Frame(
+        playback.place,
+        number,
+        narration or describe_commands(step, run),
+        step.ask,
+        [run],
+        figures=list_figures(step),
+        unmet=unmet,
+        notes=collect_notes(script.step, shown, number),
+        failures=[*explain_expected(run, _list_tables(script))] if concludes else [],
+        said=join_paragraphs(narration),
+    )
+    return frame._replace(is_blank=len(shown) > 1 and _is_blank(step, frame))
 
 
 def choose_steps(
@@ -177,10 +212,10 @@ def _is_narrated(step: ScriptStep) -> bool:
     return bool(step.ask or parse_narration(step.say))
 
 
-def _is_blank(step: ScriptStep, frame: Frame, notes: Sequence[Line]) -> bool:
+def _is_blank(step: ScriptStep, frame: Frame) -> bool:
     """Check whether a step's slide would only repeat the previous figure, with nothing to say."""
     has_moved = any(run.state is not run.before for run in frame.runs)
-    return not (_is_narrated(step) or step.figure or has_moved or notes or frame.unmet)
+    return not (_is_narrated(step) or step.figure or has_moved or frame.notes or frame.unmet)
 
 
 def collect_notes(steps: Sequence[ScriptStep], shown: Collection[int], number: int) -> list[Line]:
@@ -212,28 +247,36 @@ def explain_failure(
     run: Snapshot, words: Collection[str] = STUCK, preferred: str = ""
 ) -> Iterator[tuple[Snapshot, Explanation]]:
     """Explain a violation, or else a goal whose verdict is one of `words`."""
-    stuck = [row for row in run.verdicts if row.word in words]
-    chosen = (row for row in run.verdicts if row.word == "violated" and row.caption == preferred)
-    violation = run._replace(known=()).violation
+    failed = _choose_failure(run, words, preferred)
+    if failed is None:
+        return
     try:
-        if failed := next(chosen, violation) if violation else next(iter(stuck), None):
-            found = explain(run.session, failed.name)
-            yield from [(run, found)] if found else []
+        explanation = explain(run.session, failed.name)
     except BadInput:  # the run is too long to explain, which does not spoil its other slides
         return
+    if explanation:
+        yield run, explanation
 
 
-def narrate(step: ScriptStep, hues: Hues) -> list[Paragraph | Line]:
-    return [*read_narration(step.say, hues)]
+def _choose_failure(run: Snapshot, words: Collection[str], preferred: str) -> PropertyRow | None:
+    worst = run._replace(known=()).violation  # whether or not it is new
+    if worst is None:
+        return next((row for row in run.verdicts if row.word in words), None)
+    violated = (row for row in run.verdicts if row.word == "violated")
+    return next((row for row in violated if row.caption == preferred), worst)
 
 
-def describe_commands(step: ScriptStep, run: Snapshot | None = None) -> list[Paragraph | Line]:
+def join_paragraphs(paragraphs: Iterable[Paragraph]) -> str:
+    return " ".join(plain_text(paragraph.cells) for paragraph in paragraphs)
+
+
+def describe_commands(step: ScriptStep, run: Snapshot | None = None) -> list[Paragraph]:
     """Return the text for a step without narration."""
     if step.ask:
         return []
     if run and run.only_event:
-        return [run.track.hues.paint(describe_step(run.only_event))]
-    return [line((" · ".join(step.do), "code"))] if step.do else []
+        return [Paragraph(run.track.hues.paint(describe_step(run.only_event)))]
+    return [Paragraph(line((" · ".join(step.do), "code")))] if step.do else []
 
 
 def _find_task(steps: Sequence[ScriptStep], shown: Collection[int], last: int) -> int:
@@ -256,10 +299,10 @@ def _add_task(frame: Frame, task: Task, is_narrated: bool) -> Frame:
         par = None
         frame = frame._replace(warnings=[error])
     goal = describe_goal(task)
-    moves = describe_moves(task, par)
+    moves = Paragraph(describe_moves(task, par))
     if is_narrated:
         return frame._replace(narration=[*frame.narration, moves], notes=[*frame.notes, goal])
-    return frame._replace(narration=[*frame.narration, goal, moves], is_blank=False)
+    return frame._replace(narration=[*frame.narration, Paragraph(goal), moves], is_blank=False)
 
 
 def describe_unmet(expectations: Iterable[Expectation]) -> list[str]:

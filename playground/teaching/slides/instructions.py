@@ -11,6 +11,7 @@ The patterns search a *mask* of the text, in which code keeps its length and sho
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 
 from playground.text.command_help import SCREEN_HELP
 from playground.text.errors import BadInput
@@ -46,6 +47,7 @@ _NAMED_KEY = "\ue003"  # `space`
 _CHARACTER = "\ue004"  # `x`
 _OTHER = "\ue005"
 
+# Code, and the ways to name a key: as code, in words, in quotes, or as a character on its own.
 _CODE = f"[{_CONTROL}-{_OTHER}]+"
 _KEY = f"[{_NAMED_KEY}{_CHARACTER}]+"
 _SPELLED_KEY = r"(?:the space ?bar|(?:the \S+|any) keys?|the (?:left|right|up|down) arrow)\b"
@@ -68,18 +70,31 @@ _INSTRUCTION = re.compile(
     "|".join(
         [
             _CONTROL,
+            # Press `x`. You can hit the space bar.
             rf"{_READER}(?!hit \d)(?:press|hit|tap)(?:ing|ting|ping)? (?:{_KEY}|{_BARE_KEY})",
+            # Now use the arrow keys.
             rf"^{_ADVERBS}(?:press {_CODE}|use the (?:arrow keys|space ?bar)|type {_KEY} and then)",
+            # Type crash p1.
             rf"^{_ADVERBS}type (?:{'|'.join(COMMAND_WORDS)}) [a-z]+\d",
+            # Then run `finish`.
             rf"{_READER}{_TYPE} (?:in |the command )?[{_COMMAND}{_WORD}]",
+            # Use `x` to drop it.
             rf"{_READER}(?:type|use) (?:{_KEY} to |[{_COMMAND}{_NAMED_KEY}])",
+            # Stop it with `crash p1`.
             rf"(?:{_CLAUSE}| (?:with|using|via|as in) |\b(?:try|type|run): ){_COMMAND}",
+            # `space` plays the next step.
             rf"{_CLAUSE}{_NAMED_KEY}+ (?:plays|advances|continues|shows|opens|closes|goes|steps)\b",
+            # Continue with `space`.
             rf"\b(?:continue|advance|go on|go back|step) with {_NAMED_KEY}",
+            # Click on p1.
             rf"(?:^{_ADVERBS}|{_YOU}|: )(?:double-|right-)?click (?:on |{_CLICKED})",
+            # Deliver it by clicking the message.
             rf"{_READER}(?:click|clicking|a click)(?: on)? {_TARGET}",
+            # Try it yourself.
             rf"(?:{_CLAUSE}|{_YOU})try (?:it|this|that)(?: out| now)?(?:[.:!]| yourself|$)",
+            # Try it with five nodes.
             rf"^{_ADVERBS}try (?:it|this|that) (?:with|on|in|again)\b",
+            # To see why: playground why
             r"(?:^|: |\()playground [a-z]",
         ]
     ),
@@ -107,20 +122,32 @@ def is_command(code: str) -> bool:
 def find_instruction(mask: str, text: str) -> int | None:
     """Return a position inside the first instruction of a sentence, if it has one."""
     found = [match.end() - 1 for match in _INSTRUCTION.finditer(mask)]
-    for match in _KEY_AS_SUBJECT.finditer(mask):
-        verb = KEY_VERBS.get(text[slice(*match.span("key"))])
-        if verb and match["verb"] in (f"{verb}s", f"{verb}es"):
-            found.append(match.start("key"))
-    for match in _WITH_KEY.finditer(mask):
-        start, end = match.span("key" if match["key"] else "aside")
-        verb = KEY_VERBS.get(text[start:end])
-        order = re.compile(rf"{_READER}{verb}\b[^,;:]*$", re.IGNORECASE)
-        if verb and order.search(mask, max(start - _MAX_CLAUSE_LENGTH, 0), start):
-            found.append(start)
+    found += _find_acting_keys(mask, text)
+    found += _find_keys_as_means(mask, text)
     return min(found, default=None)
 
 
+def _find_acting_keys(mask: str, text: str) -> Iterator[int]:
+    """Yield where a key is the subject of its own verb, as in "`x` drops it"."""
+    for match in _KEY_AS_SUBJECT.finditer(mask):
+        start, end = match.span("key")
+        verb = KEY_VERBS.get(text[start:end])
+        if verb and match["verb"] in (f"{verb}s", f"{verb}es"):
+            yield start
+
+
+def _find_keys_as_means(mask: str, text: str) -> Iterator[int]:
+    """Yield where a key follows its own verb, as in "drop it with `x`" or "drop it (`x`)"."""
+    for match in _WITH_KEY.finditer(mask):
+        start, end = match.span("key" if match["key"] else "aside")
+        verb = KEY_VERBS.get(text[start:end])
+        imperative = re.compile(rf"{_READER}{verb}\b[^,;:]*$", re.IGNORECASE)
+        if verb and imperative.search(mask, max(start - _MAX_CLAUSE_LENGTH, 0), start):
+            yield start
+
+
 def _classify(code: str) -> str:
+    """Return the character that stands for a piece of code in a mask."""
     first = code.removeprefix("$ ").partition(" ")[0]
     has_arguments = " " in code.strip()
     if first == "playground" and has_arguments:

@@ -1,4 +1,10 @@
-"""The requests, replies and other outputs that the overview of a comparison shows for a lane."""
+"""The requests, replies and other outputs that the overview of a comparison shows for a lane.
+
+Each is an `Answer`: one line in the box of a side. A lane that is a store has a line for each read
+and write, with a mark on a stale read. Any other lane has one for each request, and then the latest
+outputs that are no replies, such as decisions. While `asking`, a question is open, and the lines do
+not judge what has just happened.
+"""
 
 from __future__ import annotations
 
@@ -8,7 +14,7 @@ from math import inf
 from typing import NamedTuple
 
 from playground.protocol import Output, Pid
-from playground.protocol.consistency.history import History, Operation, format_value
+from playground.protocol.consistency.history import History, Operation
 from playground.protocol.labels import SEPARATOR
 from playground.protocol.replies import (
     declared_reply,
@@ -19,6 +25,12 @@ from playground.protocol.replies import (
 from playground.protocol.services import Executed
 from playground.session.requests import ClientRequest, can_be_answered
 from playground.teaching.compare.partition_status import find_stale_reads
+from playground.teaching.slides.label_text import split_label
+from playground.teaching.slides.lane_operations import (
+    describe_call,
+    describe_result,
+    describe_stale_read,
+)
 from playground.teaching.slides.lane_standing import LaneStanding
 from playground.teaching.slides.snapshots import Snapshot
 from playground.text.styled_text import Cell, Line, line
@@ -55,13 +67,7 @@ def list_answers(lane: LaneStanding, asking: bool) -> list[Answer]:
     return [*_merge([_describe_request(each, lane, asking) for each in requests]), *outputs]
 
 
-def _merge(requests: Sequence[Answer]) -> Sequence[Answer]:
-    """Let nodes share their lines if they have made the same requests, with the same outcomes."""
-    by_node = group_by(lambda each: each.pids[0], requests)
-    groups = group_by(lambda pid: tuple(each.cells for each in by_node[pid]), naturally(by_node))
-    if len(groups) == len(by_node):
-        return requests
-    return [each._replace(pids=pids) for pids in groups.values() for each in by_node[pids[0]]]
+# ---- reads and writes
 
 
 def list_stale_reads(lane: LaneStanding, asking: bool) -> set[Operation]:
@@ -71,27 +77,45 @@ def list_stale_reads(lane: LaneStanding, asking: bool) -> set[Operation]:
 
 
 def _list_operations(lane: LaneStanding, since: int, asking: bool) -> Iterator[Answer]:
-    world = lane.run.state.world
-    history = sorted(lane.whole.read_history(world), key=lambda op: op.invoked)
-    written = {None, *(op.value for op in history)}
+    """Yield the operations that have changed after step `since`, and last those that still wait."""
+    history = sorted(lane.whole.read_history(lane.run.state.world), key=lambda op: op.invoked)
     earlier = set(lane.whole.read_history(lane.run.track.get_state(since).world))
-    # A set of siblings is no value of a register, but it is not out of date.
-    stale = {op for op in list_stale_reads(lane, asking) if op.result in written}
-    pending = {request.pid for request in lane.run.state.requests if _waits(request, lane.run)}
-    latest = {op.process: op for op in history}
-    has_keys = bool(lane.whole.store and lane.whole.store.has_keys)
+    waiting = _find_waiting(lane.run, history)
+    stale = _find_outdated(lane, history, asking)
     held_up = _list_waiting_at_heal(lane)
-    for op in sorted(history, key=lambda op: inf if op.responded is None else op.responded):
-        waits = op.responded is None and op is latest[op.process] and op.process in pending
+    has_keys = bool(lane.whole.store and lane.whole.store.has_keys)
+    for op in sorted(history, key=_get_response_time):
         is_initial_value = op.process is None
-        if waits or not (op in earlier or is_initial_value):
-            outcome = [_describe_wait(lane, asking)] if waits else _describe_result(op, op in stale)
-            if op in stale:
-                outcome += _name_newer(op, history)
-            elif op.responded is not None:
-                outcome += _explain_timing(op, history, op.invoked in held_up)
-            cells = line(_describe_call(op, has_keys), " → ", *outcome)
-            yield Answer([str(op.process)], cells, waits=waits, is_stale=op in stale)
+        if op in waiting:
+            outcome = [_describe_wait(lane, asking)]
+        elif op in earlier or is_initial_value:
+            continue
+        elif op in stale:
+            outcome = describe_stale_read(op, history)
+        else:
+            outcome = describe_result(op, history, was_held_up=op.invoked in held_up)
+        cells = line(describe_call(op, has_keys), " → ", *outcome)
+        yield Answer([str(op.process)], cells, waits=op in waiting, is_stale=op in stale)
+
+
+def _get_response_time(op: Operation) -> float:
+    return inf if op.responded is None else op.responded
+
+
+def _find_waiting(run: Snapshot, history: History) -> set[Operation]:
+    """Return the last operation of each client that waits for its reply."""
+    clients = {request.pid for request in run.state.requests if _waits(request, run)}
+    latest = {op.process: op for op in history}
+    return {op for op in latest.values() if op.responded is None and op.process in clients}
+
+
+def _find_outdated(lane: LaneStanding, history: History, asking: bool) -> set[Operation]:
+    """Return the stale reads of a written value.
+
+    A set of siblings is no value of a register, but it is not out of date.
+    """
+    written = {None, *(op.value for op in history)}
+    return {op for op in list_stale_reads(lane, asking) if op.result in written}
 
 
 def _list_waiting_at_heal(lane: LaneStanding) -> set[int]:
@@ -105,33 +129,16 @@ def _list_waiting_at_heal(lane: LaneStanding) -> set[int]:
     return {op.invoked for op in history if op.responded is None}
 
 
-def _precedes(first: Operation, second: Operation) -> bool:
-    return first.responded is not None and first.responded < second.invoked
+# ---- other requests
 
 
-def _list_writes(read: Operation, history: History) -> list[Operation]:
-    return [op for op in history if op.f == "write" and op.key == read.key and op.outcome != "fail"]
-
-
-def _name_newer(read: Operation, history: History) -> list[Cell]:
-    """Name the last write that lies wholly between a stale read and all writes of its result."""
-    writes = _list_writes(read, history)
-    sources = [op for op in writes if op.value == read.result]
-    earlier = (op for op in writes if _precedes(op, read))
-    newer = [op for op in earlier if all(_precedes(source, op) for source in sources)]
-    return [(f": {format_value(newer[-1].value)} is newer", "bad")] if sources and newer else []
-
-
-def _explain_timing(op: Operation, history: History, was_held_up: bool) -> list[Cell]:
-    """The lines are in the order of the replies, which hides that an operation began earlier.
-
-    A read that stands below an acknowledged write may have overlapped it, and so may miss it.
-    """
-    writes = _list_writes(op, history) if op.f == "read" else []
-    above = (each for each in writes if (each.responded or inf) < (op.responded or inf))
-    if overlapped := [each for each in above if not _precedes(each, op)]:
-        return [(f" (overlapped write {format_value(overlapped[-1].value)})", "dim")]
-    return [(" (was waiting at the heal)", "dim")] if was_held_up else []
+def _merge(requests: Sequence[Answer]) -> Sequence[Answer]:
+    """Let nodes share their lines if they have made the same requests, with the same outcomes."""
+    by_node = group_by(lambda each: each.pids[0], requests)
+    groups = group_by(lambda pid: tuple(each.cells for each in by_node[pid]), naturally(by_node))
+    if len(groups) == len(by_node):
+        return requests
+    return [each._replace(pids=pids) for pids in groups.values() for each in by_node[pids[0]]]
 
 
 def _describe_wait(lane: LaneStanding, asking: bool) -> Cell:
@@ -140,23 +147,8 @@ def _describe_wait(lane: LaneStanding, asking: bool) -> Cell:
     return ("waits", "warn") if is_held_up else ("…", "dim")
 
 
-def _describe_call(op: Operation, has_keys: bool) -> str:
-    if op.f == "read":
-        return f"read {op.key}" if has_keys else "read"
-    value = format_value(op.value)
-    return f"write {op.key}={value}" if has_keys else f"write {value}"
-
-
-def _describe_result(op: Operation, is_stale: bool) -> list[Cell]:
-    if op.responded is None:
-        return [("no reply", "warn")]
-    if op.f == "write":
-        return [("ok", "good")]
-    value = (format_value(op.result), "strong")
-    return [value, (" ✗ stale", "bad")] if is_stale else [value]
-
-
 def _is_current(request: ClientRequest, run: Snapshot, since: int) -> bool:
+    """Check whether a request was made or answered after step `since`, or still waits."""
     rule = reply_rule(request.reply) if request.reply is not None else None
     if rule and rule.anywhere and not rule.final:  # its deliveries tell of it
         return False
@@ -196,12 +188,28 @@ def _describe_request(request: ClientRequest, lane: LaneStanding, asking: bool) 
     return Answer([request.pid], line(asked))
 
 
+# ---- other outputs
+
+
 def _list_outputs(lane: LaneStanding, first: int, since: int) -> Iterator[Answer]:
     """Yield the nodes' latest outputs after step `first`, other than replies.
 
     They are compared with each other, so all are shown if one has come `since` then.
     """
     run = lane.run
+    world = run.state.world
+    outputs = _collect_outputs(run, first)
+    ignored = () if lane.summary.alarms else world.down  # it may share in a violation
+    pids = [pid for pid in world.rules.pids if pid in outputs and pid not in ignored]
+    told = run.state.told
+    if any(told[pid].step > since for pid in pids if pid in told):
+        by_text = group_by(lambda pid: _join_outputs(outputs[pid], run.track.hues), pids)
+        for text, group in by_text.items():
+            yield Answer(group, line((text, "strong")), is_request=False)
+
+
+def _collect_outputs(run: Snapshot, first: int) -> dict[Pid, list[Output]]:
+    """Return each node's outputs after step `first` that no request's line shows."""
     replies = {
         (request.pid, request.reply)
         for request in run.state.requests
@@ -211,20 +219,13 @@ def _list_outputs(lane: LaneStanding, first: int, since: int) -> Iterator[Answer
     for pid, output in _walk_outputs(run, first):
         if (pid, output) not in replies and not isinstance(output, Executed):
             outputs.setdefault(pid, []).append(output)
-    told = run.state.told
-    ignored = () if lane.summary.alarms else run.state.world.down  # it may share in a violation
-    pids = [pid for pid in run.state.world.rules.pids if pid in outputs and pid not in ignored]
-    if any(told[pid].step > since for pid in pids if pid in told):
-        texts = {pid: _join_outputs(outputs[pid], run.track.hues) for pid in pids}
-        for text, group in group_by(texts.__getitem__, pids).items():
-            yield Answer(group, line((text, "strong")), is_request=False)
+    return outputs
 
 
 def _walk_outputs(run: Snapshot, first: int) -> Iterator[tuple[Pid, Output]]:
-    start = run.track.start.step
-    for step in run.track.steps[first - start + 1 : run.state.step - start + 1]:
+    for step in run.track.list_steps(first, run.state.step):
         for pid, output in step.record.told if step.record else ():
-            is_kept = event_text(output) in step.events[pid].outputs  # a crash may take it back
+            is_kept = output in step.events[pid].emitted  # a crash may take it back
             if is_kept and isinstance(output, Output):
                 yield pid, output
 
@@ -244,6 +245,5 @@ def _join_outputs(outputs: Sequence[Output], hues: Hues) -> str:
 
 
 def _find_value(output: Output, hues: Hues) -> str:
-    """Return the part of an output's label that has a value in it, or ""."""
-    label = event_text(output).removeprefix(type(output).__name__).strip()
-    return SEPARATOR.join(filter(hues.find, label.split(SEPARATOR)))
+    """Return the parts of an output's label that have a value in them, or ""."""
+    return SEPARATOR.join(filter(hues.find, split_label(output)))

@@ -1,9 +1,14 @@
-"""The nodes in the overview of a comparison: their values or fields, and their condition."""
+"""The nodes in the overview of a comparison: their values or fields, and their condition.
+
+A node is shown as a *chip*, a rounded outline with a word in it, and a *flag* such as "down" below.
+Nodes with equal chips share one, which lists their names. But where a store's values are short and
+names do not matter, each server gets a small circle of its own, so that majorities can be counted.
+"""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from playground.protocol import Pid
@@ -20,8 +25,8 @@ from playground.views.node_rows import VariableRow
 from playground.views.partitions import list_servers, node_list
 from playground.views.view import NodeView, group_by, node_view
 
-MAX_COIN_LETTERS = 3
-MAX_COINS = 7
+MAX_CIRCLE_LETTERS = 3
+MAX_CIRCLES = 7
 """The longest value, and the most servers of a lane, for which each server gets a circle."""
 
 _SELF_EXPLANATORY = re.compile(r"(?!true|false).*[^\W\d]{3}")
@@ -37,18 +42,22 @@ class Chip(NamedTuple):
     is_changed: bool = False
 
 
-def list_chips(standing: Standing, lane: LaneStanding, pids: Sequence[Pid]) -> Iterator[Chip]:
+def list_chips(standing: Standing, lane: LaneStanding, pids: Sequence[Pid]) -> list[Chip]:
+    """Return the chips of the nodes on one side."""
     servers = [pid for pid in pids if pid in list_servers(lane.run.state.world)]
     if standing.fields or not lane.whole.store:
         chips = {pid: _describe_fields(lane, pid, standing.shown_fields) for pid in pids}
     else:
         chips = {pid: _describe_server(lane, _view(lane, pid)) for pid in servers}
         if standing.is_anonymous and _has_short_values(lane):
-            yield from chips.values()
-            return
+            return [*chips.values()]
     # Where there are sides, it matters which servers are on them.
-    placed = servers if lane.is_split else []
-    shown = [pid for pid, chip in chips.items() if chip.cells or chip.flag or pid in placed]
+    return [*_merge(chips, always_shown=servers if lane.is_split else [])]
+
+
+def _merge(chips: Mapping[Pid, Chip], always_shown: Collection[Pid]) -> Iterator[Chip]:
+    """Yield one chip with the names of all nodes that have it. Empty ones are usually left out."""
+    shown = [pid for pid, chip in chips.items() if chip.cells or chip.flag or pid in always_shown]
     for chip, group in group_by(lambda pid: chips[pid]._replace(is_changed=False), shown).items():
         names = node_list(group) + ("  " if chip.cells else "")
         is_changed = any(chips[pid].is_changed for pid in group)
@@ -71,20 +80,21 @@ def _has_short_values(lane: LaneStanding) -> bool:
     world = lane.run.state.world
     store = lane.whole.store
     servers = list_servers(world)
-    if not store or store.has_keys or len(servers) > MAX_COINS:
+    if not store or store.has_keys or len(servers) > MAX_CIRCLES:
         return False
     copies = [store.read(world.nodes[pid]) for pid in servers]
     return all(
-        copy is not None and len(_word_contents(copy, False)) <= MAX_COIN_LETTERS for copy in copies
+        copy is not None and len(_word_contents(copy, False)) <= MAX_CIRCLE_LETTERS
+        for copy in copies
     )
 
 
 def _describe_server(lane: LaneStanding, view: NodeView) -> Chip:
     store = lane.whole.store
     assert store and view.node and view.before
-    flag = _find_fault(view) or _find_raised(lane, view)
+    flag = _find_fault(view) or _find_true_variable(lane, view)
     if lane.whole.has_partition:  # it matters on which side the leader is
-        flag = flag or _name_office(view)
+        flag = flag or _name_leader(view)
     contents = store.read(view.node)
     if not view.up or contents is None:
         return Chip((), flag, not view.up)
@@ -112,15 +122,25 @@ def _describe_fields(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> Chip
         return Chip((), flag, is_down=True)
     chosen = choose_rows(lane, pid, names)
     rows = [row for row in chosen if not row.is_empty or row.was is not None]
-    if view.leads and (_has_rival(lane, view) or (not rows and _has_begun_to_lead(lane, view))):
-        flag = flag or _name_office(view)
+    if not flag and _is_notable_leader(lane, view, has_fields=bool(rows)):
+        flag = _name_leader(view)
     if not rows:
         return Chip((), flag)
-    if len(chosen) == 1 and _SELF_EXPLANATORY.match(rows[0].now):
-        text = rows[0].now
-    else:
-        text = " · ".join(f"{row.name}: {spell_none(row.now)}" for row in rows)
-    return Chip(line(text), flag, is_changed=any(row.was is not None for row in rows))
+    is_changed = any(row.was is not None for row in rows)
+    return Chip(_word_fields(rows, is_only_field=len(chosen) == 1), flag, is_changed=is_changed)
+
+
+def _word_fields(rows: Sequence[VariableRow], is_only_field: bool) -> Line:
+    if is_only_field and _SELF_EXPLANATORY.match(rows[0].now):
+        return line(rows[0].now)
+    return line(" · ".join(f"{row.name}: {spell_none(row.now)}" for row in rows))
+
+
+def _is_notable_leader(lane: LaneStanding, view: NodeView, has_fields: bool) -> bool:
+    """Check for one of two leaders, or for a new one of which nothing else is shown."""
+    if not view.leads:
+        return False
+    return _has_rival(lane, view) or (not has_fields and _has_begun_to_lead(lane, view))
 
 
 def _find_fault(view: NodeView) -> Line:
@@ -129,7 +149,7 @@ def _find_fault(view: NodeView) -> Line:
     return line(("traitor", "bad")) if view.corrupt else ()
 
 
-def _find_raised(lane: LaneStanding, view: NodeView) -> Line:
+def _find_true_variable(lane: LaneStanding, view: NodeView) -> Line:
     """Return a Boolean variable that is true, if the node's status or the script names it."""
     named = {*view.status.split(), *lane.run.track.expected}
     for name, value, _ in variables(view.node) if view.node else ():
@@ -138,7 +158,7 @@ def _find_raised(lane: LaneStanding, view: NodeView) -> Line:
     return ()
 
 
-def _name_office(view: NodeView) -> Line:
+def _name_leader(view: NodeView) -> Line:
     """Return what a node calls itself if it leads: it may be a primary, or hold a lock."""
     return line((view.status.partition(SEPARATOR)[0].lower(), "good")) if view.leads else ()
 

@@ -8,7 +8,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from playground.catalog.comparison import ComparisonStep
 from playground.catalog.parts import Until
 from playground.catalog.scenario import ScenarioStep
-from playground.teaching.compare.lanes import LaneSummary, SideBySide, summarize
+from playground.session.playback.expectations import Expectation
+from playground.teaching.compare.lanes import SideBySide
+from playground.teaching.compare.summaries import ComparisonRow, LaneSummary, summarize
 from playground.teaching.slides.frames import (
     Frame,
     choose_steps,
@@ -17,12 +19,14 @@ from playground.teaching.slides.frames import (
     describe_unmet,
     explain_expected,
     follow,
+    join_paragraphs,
     list_figures,
-    narrate,
 )
 from playground.teaching.slides.lane_marks import COST_NOUNS
 from playground.teaching.slides.lane_standing import LaneRun, LaneStanding, Standing
-from playground.teaching.slides.snapshots import Snapshot
+from playground.teaching.slides.narration_blocks import read_narration
+from playground.teaching.slides.page import Paragraph
+from playground.teaching.slides.snapshots import Recorder, Snapshot
 from playground.teaching.slides.why_slides import CAP_CONSISTENCY
 from playground.text.styled_text import line
 from playground.why import Explanation
@@ -40,60 +44,94 @@ _SAMENESS = re.compile(
 
 def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]:
     """Play a comparison up to step `until`. Raises BadInput."""
-    recorders = dict(zip(lanes.sessions, follow(lanes), strict=True))
     steps = lanes.comparison.step
-    hues = recorders[lanes.lanes[0].name].hues
+    recorders = follow(lanes)
     shown = choose_steps(steps, lanes.numbering, until)
+    recorder = _ComparisonRecorder(lanes, recorders, shown)
+    if not shown:
+        yield recorder.take_start()
     last = max(shown, default=0)
     unmet: list[str] = []
-    standing: Standing | None = None
-    fields: Sequence[str] | None = None
-    if not shown:
-        runs = [recorder.take(ScenarioStep(), {}) for recorder in recorders.values()]
-        summaries = {name: summarize(session) for name, session in lanes.sessions.items()}
-        yield Frame("", 0, [], None, runs, (), standing=_take_standing(runs, summaries, None))
     for row in lanes.play(until):
-        step = steps[row.number - 1]
-        checked = [*row.expectations, *(lanes.end() if row.number == len(steps) else ())]
-        unmet += [f"{name}: {text}" for name, e in checked for text in describe_unmet([e])]
-        fields = fields if step.fields is None else step.fields
-        for recorder in recorders.values():
-            recorder.choose_fields(step.fields)
+        unmet += _describe_unmet(row.expectations)
+        if row.number == len(steps):
+            unmet += _describe_unmet(lanes.end())
+        recorder.choose_fields(steps[row.number - 1].fields)
         if row.number not in shown:
             continue
-        narration = narrate(step, hues) or describe_commands(step)
-        narration += [
-            line((f"{lane.heading} refused: {why}", "warn"))
-            for lane in lanes.lanes
-            for why in row.views[lane.name].refused
+        yield recorder.take(row, unmet)
+        if row.number != last:  # the last frame keeps the list, and so also reports on the tail
+            unmet = []
+
+
+class _ComparisonRecorder:
+    """Takes the frames of the `shown` steps, with one of the `recorders` for each lane."""
+
+    def __init__(self, lanes: SideBySide, recorders: Sequence[Recorder], shown: set[int]) -> None:
+        self._lanes = lanes
+        self._recorders = dict(zip(lanes.sessions, recorders, strict=True))
+        self._hues = recorders[0].hues  # which all share
+        self._shown = shown
+        self._standing: Standing | None = None
+        self._fields: Sequence[str] | None = None
+
+    def choose_fields(self, fields: Sequence[str] | None) -> None:
+        """Show these fields from now on. None keeps the earlier choice."""
+        if fields is not None:
+            self._fields = fields
+        for recorder in self._recorders.values():
+            recorder.choose_fields(fields)
+
+    def take_start(self) -> Frame:
+        runs = [recorder.take(ScenarioStep(), {}) for recorder in self._recorders.values()]
+        summaries = {name: summarize(session) for name, session in self._lanes.sessions.items()}
+        return Frame("", 0, [], None, runs, (), standing=_take_standing(runs, summaries, None))
+
+    def take(self, row: ComparisonRow, unmet: Sequence[str]) -> Frame:
+        """Return the frame of the step that has just been played."""
+        lanes = self._lanes
+        step = lanes.comparison.step[row.number - 1]
+        is_last = row.number == max(self._shown)
+        runs = [
+            recorder.take(step, step.expect.get(name, {}), is_last)
+            for name, recorder in self._recorders.items()
         ]
-        is_last = row.number == last
-        runs = [r.take(step, step.expect.get(name, {}), is_last) for name, r in recorders.items()]
         step = lanes.comparison.complete_figure(step)
         featured = _choose_lanes(step, runs)
-        twins = _find_twins(step, featured, len(runs), standing)
-        standing = _take_standing(runs, row.views, standing)._replace(
+        twins = _find_twins(step, featured, len(runs), self._standing)
+        self._standing = _take_standing(runs, row.views, self._standing)._replace(
             names_nodes=_names_nodes(step, runs),
             twins=twins,
-            fields=fields,
+            fields=self._fields,
             costs=_list_costs(step),
             is_chosen=step.shows_overview,
             has_own_lanes=step.lanes is not None,
         )
-        yield Frame(
+        narration = read_narration(step.say, self._hues)
+        return Frame(
             lanes.place,
             row.number,
-            narration,
+            [*(narration or describe_commands(step)), *_describe_refusals(lanes, row)],
             step.ask,
             runs,
             featured=twins or featured,
             figures=list_figures(step),
-            standing=standing,
+            standing=self._standing,
             unmet=unmet,
-            notes=collect_notes(steps, shown, row.number),
-            failures=_explain_lanes(lanes, standing) if is_last and lanes.over else (),
+            notes=collect_notes(lanes.comparison.step, self._shown, row.number),
+            failures=_explain_lanes(lanes, self._standing) if is_last and lanes.over else (),
+            said=join_paragraphs(narration),
         )
-        unmet = unmet if is_last else []
+
+
+def _describe_unmet(checked: Sequence[tuple[str, Expectation]]) -> list[str]:
+    return [f"{lane}: {text}" for lane, result in checked for text in describe_unmet([result])]
+
+
+def _describe_refusals(lanes: SideBySide, row: ComparisonRow) -> Iterator[Paragraph]:
+    for lane in lanes.lanes:
+        for why in row.views[lane.name].refused:
+            yield Paragraph(line((f"{lane.heading} refused: {why}", "warn")))
 
 
 def _explain_lanes(lanes: SideBySide, standing: Standing) -> list[tuple[Snapshot, Explanation]]:
@@ -110,17 +148,21 @@ def _take_standing(
     lanes = []
     for number, run in enumerate(runs):
         earlier = previous.lanes[number] if previous else None
-        if earlier and earlier.run.track is run.track:
-            lanes.append(earlier._replace(run=run, summary=summaries[run.name]))
-        else:  # the script has begun, or gone back and taken another path
-            whole = LaneRun(run.session, run.track)
-            lanes.append(LaneStanding(run, whole, summaries[run.name], run.track.start.step))
+        lanes.append(_update_lane(earlier, run, summaries[run.name]))
     if any(lane.has_clients_news for lane in lanes):
         lanes = [lane._replace(since=lane.start.step) for lane in lanes]
     checked = [*dict.fromkeys(name for run in runs for name in run.fields)]
-    if previous and not checked and all(run.state is run.before for run in runs):
+    is_still = all(run.state is run.before for run in runs)
+    if previous and is_still and not checked:  # it only comments on the step before
         checked = [*previous.checked]
     return Standing(lanes, previous, checked=checked)
+
+
+def _update_lane(earlier: LaneStanding | None, run: Snapshot, summary: LaneSummary) -> LaneStanding:
+    if earlier and earlier.run.track is run.track:
+        return earlier._replace(run=run, summary=summary)
+    # The script has begun, or gone back and taken another path.
+    return LaneStanding(run, LaneRun(run.session, run.track), summary, run.track.start.step)
 
 
 def _list_costs(step: ComparisonStep) -> list[str]:
@@ -152,14 +194,23 @@ def _choose_lanes(step: ComparisonStep, runs: Sequence[Snapshot]) -> list[int]:
     names = [run.name for run in runs]
     if step.lanes is not None:
         return [names.index(name) for name in dict.fromkeys(step.lanes) if name in names]
-    said = " ".join(step.say.split())
-    named: list[int] = []
-    numbers = {name: n for n, run in enumerate(runs) for name in (run.name, run.title)}
-    for name in sorted(numbers, key=len, reverse=True):  # "Paxos Commit" does not name "Paxos"
-        short = re.escape(re.sub(r"\s*\(.*", "", name) or name)
-        said, count = re.subn(rf"(?<!\w){short}(?!\w)", "", said, flags=re.IGNORECASE)
-        named = sorted({*named, numbers[name]}) if count else named
+    named = _find_named_lanes(step.say, runs)
     if step.figure and not named:
         return [*range(len(runs))]
-    active = [n for n in named if runs[n].state is not runs[n].before]
-    return active if len(named) <= MAX_NAMED_LANES else []
+    if len(named) > MAX_NAMED_LANES:
+        return []
+    return [n for n in named if runs[n].state is not runs[n].before]
+
+
+def _find_named_lanes(narration: str, runs: Sequence[Snapshot]) -> list[int]:
+    """Return the lanes whose name or title is narrated, with or without its part in brackets."""
+    rest = " ".join(narration.split())
+    numbers = {name: n for n, run in enumerate(runs) for name in (run.name, run.title)}
+    named = set()
+    # Longer names are taken out first, so that "Paxos Commit" does not name "Paxos".
+    for name in sorted(numbers, key=len, reverse=True):
+        short = re.escape(re.sub(r"\s*\(.*", "", name) or name)
+        rest, count = re.subn(rf"(?<!\w){short}(?!\w)", "", rest, flags=re.IGNORECASE)
+        if count:
+            named.add(numbers[name])
+    return sorted(named)

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from playground.session.state import cost
+from playground.session.verdicts import Status
 from playground.teaching.compare.partition_status import BETWEEN_SIDES
 from playground.teaching.slides.lane_answers import Answer, list_stale_reads
 from playground.teaching.slides.lane_standing import LaneStanding, Standing
@@ -23,6 +24,22 @@ def list_marks(
     """Yield a lane's marks, the worst first. An open question gets none that is new."""
     lane = standing.lanes[index]
     failures = standing.recall_failures(index) if asking else lane.failures
+    yield from _name_violations(standing, lane, failures, asking)
+    has_clients = lane.whole.store or any(answer.is_request for answer in answers)
+    if standing.has_partition and has_clients:  # what they see says more than the goals
+        yield from _judge_availability(standing.previous if asking else standing, index, answers)
+    elif failures:
+        yield from _name_stuck_goal(lane, failures)
+    elif not asking:
+        yield from _name_contrast(standing, lane)
+    yield from _describe_network(lane, answers)
+    if not asking:
+        yield from _describe_cost(lane, standing.costs)
+
+
+def _name_violations(
+    standing: Standing, lane: LaneStanding, failures: Mapping[str, Status], asking: bool
+) -> Iterator[Line]:
     violated = [name for name, word in failures.items() if word == "violated"]
     if standing.is_about_cap and list_stale_reads(lane, asking):
         yield line(("✗ inconsistent", "bad"))
@@ -30,16 +47,13 @@ def list_marks(
         yield from (line((f"✗ {lane.summary.short_title(name)}", "bad")) for name in violated)
     if violated and lane.run.outside:
         yield line(("! outside the model", "warn"))
-    has_clients = lane.whole.store or any(answer.is_request for answer in answers)
-    if standing.has_partition and has_clients:  # what they see says more than the goals
-        yield from _judge_availability(standing.previous if asking else standing, index, answers)
-    elif failures and not violated:
+
+
+def _name_stuck_goal(lane: LaneStanding, failures: Mapping[str, Status]) -> Iterator[Line]:
+    """Yield the first goal that is stuck, unless a violation outweighs it."""
+    if "violated" not in failures.values():
         goal, word = next(iter(failures.items()))
         yield line((f"{VERDICT_SYMBOLS[word]} {lane.summary.short_title(goal)}: {word}", "bad"))
-    elif not failures and not asking:
-        yield from _name_contrast(standing, lane)
-    yield from _describe_network(lane, answers)
-    yield from _describe_cost(lane, () if asking else standing.costs)
 
 
 def _judge_availability(
@@ -56,7 +70,8 @@ def _judge_availability(
 def _name_contrast(standing: Standing, lane: LaneStanding) -> Iterator[Line]:
     """Yield the property that the most other lanes violate, of those that this lane keeps."""
     summary = lane.summary
-    kept = summary.labels.keys() - {*summary.broken, *dict(summary.goals)}
+    goals = {goal for goal, _ in summary.goals}
+    kept = summary.labels.keys() - goals - {*summary.broken}
     violated = (name for other in standing.lanes for name in other.summary.alarms)
     for name, _ in Counter(name for name in violated if name in kept).most_common(1):
         yield line((f"✓ {summary.short_title(name)}", "good"))

@@ -97,7 +97,10 @@ def _draw_caption(marked: Sequence[Pid], bottom: int) -> Iterator[Element]:
 
 
 def find_blind_nodes(first: Snapshot, second: Snapshot) -> list[Pid]:
-    """Return the correct nodes that have taken steps, and cannot tell two runs apart."""
+    """Return the correct nodes that have taken steps, and cannot tell two runs apart.
+
+    This is the indistinguishability of impossibility proofs: their local histories are equal.
+    """
     blind = []
     for pid in first.state.world.rules.pids:
         if _is_correct(first, pid) and _is_correct(second, pid):
@@ -116,7 +119,7 @@ def _list_local_history(run: Snapshot, pid: Pid) -> list[object]:
     """Return all that a node can know: its first state, and each event with the state after it."""
     track = run.track
     history: list[object] = [track.start.world.nodes.get(pid)]
-    for step in track.steps[1 : run.state.step - track.start.step + 1]:
+    for step in track.list_steps(track.start.step, run.state.step):
         if event := step.events.get(pid):
             received = [(m.envelope.src, m.envelope.message) for m in event.received]
             history.append((event.cause, received, event.view.clock, event.view.node))

@@ -25,12 +25,16 @@ Sides = dict[str, tuple[Pid, ...]]
 
 
 class SideBox(NamedTuple):
-    """A side of a partition, or all of a lane that has none; then its `label` is ""."""
+    """A side of a partition, or all of a lane that has none; then its `label` is "".
+
+    is_between  it is no side, and has the nodes that reach several
+    """
 
     label: str
     chips: Sequence[Chip]
     lines: Sequence[Line]
     fill: Fill
+    is_between: bool = False
 
 
 class LaneRow(NamedTuple):
@@ -49,11 +53,15 @@ def describe_lane(standing: Standing, index: int, asking: bool) -> LaneRow:
     lane = standing.lanes[index]
     partition = partition_of(lane.run.state.world)
     answers = list_answers(lane, asking)
-    groups = {f"side {n}": side for n, side in enumerate(partition.sides, 1)}
-    groups = _align(groups, standing.lanes[0]) if partition.split else {"": partition.sides[0]}
+    if partition.split:
+        numbered = {f"side {n}": side for n, side in enumerate(partition.sides, 1)}
+        sides = _align(numbered, standing.lanes[0])
+    else:
+        sides = {"": partition.sides[0]}
+    boxes = [_fill_box(standing, lane, label, pids, answers) for label, pids in sides.items()]
     if is_answered_between(lane, answers):
-        groups[BETWEEN_SIDES] = partition.bridges
-    boxes = [_fill_box(standing, lane, label, pids, answers) for label, pids in groups.items()]
+        between = _fill_box(standing, lane, BETWEEN_SIDES, partition.bridges, answers)
+        boxes.append(between._replace(is_between=True))
     marks = [*list_marks(standing, index, answers, asking)]
     return LaneRow(index + 1, lane.run.title, marks, boxes)
 
@@ -65,7 +73,8 @@ def _align(sides: Sides, first: LaneStanding) -> Sides:
         label: [n for n, other in enumerate(above) if not {*side}.isdisjoint(other)]
         for label, side in sides.items()
     }
-    if sorted(places.values()) != [[n] for n in range(len(sides))]:
+    is_one_to_one = sorted(places.values()) == [[n] for n in range(len(sides))]
+    if not is_one_to_one:
         return sides
     return {label: sides[label] for label in sorted(sides, key=places.__getitem__)}
 
@@ -118,8 +127,7 @@ def _word_answer(answer: Answer, is_anonymous: bool) -> Line:
 def _describe_traffic(lane: LaneStanding) -> Iterator[Line]:
     """Yield the messages between nodes that have arrived in a step."""
     run = lane.run
-    first = max(run.before.step - run.track.start.step, 0) + 1
-    steps = run.track.steps[first : run.state.step - run.track.start.step + 1]
+    steps = run.track.list_steps(run.before.step, run.state.step)
     arrived = (m for step in steps for m in step.ended if m.fate == "delivered")
     counts = Counter(m.kind for m in arrived if m.envelope.src != m.envelope.dst)
     kinds = [f"{count} {kind}" for kind, count in counts.items()]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from functools import partial
+from math import ceil
 
 from playground.catalog.scenario import FigureName
 from playground.teaching.slides import lane_pair
@@ -38,18 +39,20 @@ def shoot_last_lanes(frame: Frame) -> list[Shot]:
     assert frame.standing
     standing = frame.standing
     featured = _choose_featured(frame, standing)
+    if standing.is_about_cap:
+        split = next((each for each in standing.walk_back() if each.is_split), standing)
+        return _shoot_settled(split, "" if split is standing else "during the partition")
     if standing.twins or len(featured) == len(standing.lanes) == 2:
         names = [name for name in frame.figures if name != "none"]
-        pair = _shoot_pair(standing, featured, names, asking=False)
-        if pair and not standing.is_about_cap:
+        if pair := _shoot_pair(standing, featured, names, asking=False):
             return [pair]
-    caption = ""
-    if standing.is_about_cap:
-        split = (each for each in standing.walk_back() if any(n.is_split for n in each.lanes))
-        standing = next(split, standing)
-        caption = "" if standing is frame.standing else "during the partition"
+    return _shoot_settled(standing, caption="")
+
+
+def _shoot_settled(standing: Standing, caption: str) -> list[Shot]:
+    """Return an overview in which nothing is marked as just changed."""
     settled = [lane.run._replace(before=lane.run.state, paused=None) for lane in standing.lanes]
-    return [*_shoot_overview(standing.show(settled), False, caption)]
+    return [*_shoot_overview(standing.show(settled), asking=False, caption=caption)]
 
 
 def _shoot_featured(
@@ -114,13 +117,14 @@ def _needs_overview(standing: Standing, featured: Sequence[int]) -> bool:
     if others and standing.has_own_lanes and not standing.twins:
         return True
     fails = any(standing.lanes[n].failures != standing.recall_failures(n) for n in others)
-    return fails or any(lane.is_split for lane in standing.lanes)
+    return fails or standing.is_split
 
 
 def _shoot_overview(standing: Standing, asking: bool, caption: str = "") -> Iterator[Shot]:
+    """Yield the overview, divided evenly among as few slides as hold its rows."""
     rows = [describe_lane(standing, n, asking) for n in range(len(standing.lanes))]
     rows = [row for row in rows if not row.is_empty] or rows
-    slides = -(-len(rows) // MAX_LANES)
+    slides = ceil(len(rows) / MAX_LANES)
     for n in range(slides):
         own = rows[n * len(rows) // slides : (n + 1) * len(rows) // slides]
         yield Shot(partial(draw_overview, own, caption))

@@ -1,4 +1,9 @@
-"""How the lanes of a comparison stand after a step: what has to be noted while the script plays."""
+"""How the lanes of a comparison stand after a step: what has to be noted while the script plays.
+
+A `Standing` has a `LaneStanding` for each lane at one step. All standings of a lane share a
+`LaneRun`, which knows the whole run, so that early slides already have the form that later ones
+need. A *phase* is a part of a run in which the sides of the network stay the same.
+"""
 
 from __future__ import annotations
 
@@ -16,8 +21,8 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verbs import StepVerb
 from playground.session.verdicts import Status
-from playground.teaching.compare.lanes import LaneSummary
 from playground.teaching.compare.partition_status import build_history, read_register_events
+from playground.teaching.compare.summaries import LaneSummary
 from playground.teaching.slides.lane_store import Store
 from playground.teaching.slides.snapshots import Snapshot, Track
 from playground.views.partitions import partition_of
@@ -48,7 +53,7 @@ class LaneRun:
         return build_history(self.session, read_register_events(self.session, world) or ())
 
     def find_phase_start(self, step: int) -> int:
-        """Return the step that formed the sides which hold after `step`."""
+        """Return the step that began the phase that `step` is in."""
         first = self.track.start.step
         sides = partition_of(self.worlds[step - first]).sides
         while step > first and partition_of(self.worlds[step - first - 1]).sides == sides:
@@ -56,7 +61,7 @@ class LaneRun:
         return step
 
     def find_phase_end(self, step: int) -> int:
-        """Return the last step after which the sides still hold that do after `step`."""
+        """Return the last step of the phase that `step` is in."""
         first, *later = self.worlds[step - self.track.start.step :]
         sides = partition_of(first).sides
         same = takewhile(lambda world: partition_of(world).sides == sides, later)
@@ -105,7 +110,7 @@ class LaneStanding(NamedTuple):
         track = self.run.track
         now = self.run.state.step
         end = track.get_state(self.whole.find_phase_end(now))
-        records = (step.record for step in track.steps[: now - track.start.step + 1])
+        records = (step.record for step in track.list_steps(track.start.step, now))
         timeouts = {each.pid: each.n for each in records if each and each.action is StepVerb.FIRE}
         unanswered = (each for each in end.requests if each.pending and not each.crashed)
         return any(timeouts.get(request.pid, 0) > request.step for request in unanswered)
@@ -143,6 +148,11 @@ class Standing(NamedTuple):
     @property
     def shown_fields(self) -> Sequence[str]:
         return self.fields or self.checked
+
+    @property
+    def is_split(self) -> bool:
+        """Whether a lane has a partition now."""
+        return any(lane.is_split for lane in self.lanes)
 
     @property
     def has_partition(self) -> bool:

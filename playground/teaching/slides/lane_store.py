@@ -32,11 +32,16 @@ Contents = frozenset[tuple[Hashable, Any]]
 """Pairs of a key and a value. A register's only key is None."""
 
 _Variable = tuple[type[Role], str]
+"""A role, and the name of one of its variables."""
 
 
 @dataclass
 class _Evidence:
-    """What one variable of a role has held in a run, and at which servers."""
+    """What one variable of a role has held in a run.
+
+    holders     the servers at which it has held more than their own unanswered writes
+    is_refuted  it has held too much, or has lost its value
+    """
 
     holders: set[Pid] = field(default_factory=set)
     held: set[tuple[Hashable, Any]] = field(default_factory=set)
@@ -60,10 +65,8 @@ class Store:
         self._keys = {key for key, _ in self._written}
         self.has_keys = len({op.key for op in history}) > 1
         self._unanswered = {(op.process, (op.key, op.value)) for op in writes if op.outcome != "ok"}
-        returned = self._written & {(op.key, op.result) for op in history if op.f == "read"}
-        acknowledged = (op for op in writes if op.outcome == "ok")
-        numbers = {(op.key, op.value) for op in acknowledged if isinstance(op.value, int | float)}
-        self._copies = _choose_copies(self._gather_evidence(worlds), returned | numbers)
+        required = _find_required(history, self._written)
+        self._copies = _choose_copies(self._gather_evidence(worlds), required)
 
     def read(self, node: Role) -> Contents | None:
         """Return what a server stores, or None if that is unknown."""
@@ -79,7 +82,7 @@ class Store:
 
     def _gather_evidence(self, worlds: Iterable[World]) -> dict[_Variable, _Evidence]:
         found: dict[_Variable, _Evidence] = defaultdict(_Evidence)
-        nodes: dict[Pid, Role] = {}
+        nodes: dict[Pid, Role] = {}  # as last observed; most steps leave a node as it is
         filled: dict[Pid, set[str]] = defaultdict(set)
         for world in worlds:
             for pid in list_servers(world):
@@ -124,6 +127,14 @@ class Store:
                     return None
                 contents |= pairs
         return frozenset(contents)
+
+
+def _find_required(history: History, written: Contents) -> Contents:
+    """Return the values that a copy must have held: the read ones, and acknowledged numbers."""
+    returned = written & {(op.key, op.result) for op in history if op.f == "read"}
+    acknowledged = (op for op in history if op.f == "write" and op.outcome == "ok")
+    numbers = {(op.key, op.value) for op in acknowledged if isinstance(op.value, int | float)}
+    return returned | numbers
 
 
 def _choose_copies(found: Mapping[_Variable, _Evidence], required: Contents) -> set[_Variable]:

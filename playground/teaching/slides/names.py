@@ -34,7 +34,8 @@ def mark_names(cells: Line, hues: Hues) -> Line:
 def _paint_values(cell: Cell, hues: Hues) -> Iterator[Cell]:
     whole, own_tag = cell
     at = 0
-    is_prose = own_tag not in ("code", "strong") or len(whole) > 1  # else "a" is no article
+    # A single letter that the author has set off is a value, even if it could be an article.
+    is_prose = own_tag not in ("code", "strong") or len(whole) > 1
     for text, tag in hues.paint((cell,), prose=is_prose):
         is_quoted = whole[:at].endswith(_QUOTES) and whole[at + len(text) :].startswith(_QUOTES)
         is_set_off = own_tag == "code" or (own_tag == "strong" and text == whole) or is_quoted
@@ -47,7 +48,9 @@ def mark_nodes(cells: Line, hues: Hues) -> Line:
     if "a" not in hues.nodes:
         return cells
     peers = "".join(pid for pid in hues.nodes if re.fullmatch("[b-z]", pid))
-    pattern = _NODE_A.pattern + (rf"|(?<![\w'.-])[{peers}](?![\w-]|\.\w)" if peers else "")
+    pattern = _NODE_A.pattern
+    if peers:
+        pattern += rf"|(?<![\w'.-])[{peers}](?![\w-]|\.\w)"  # alone, unlike those of "e.g."
     whole = "".join(text for text, _ in cells)
     found = {match.start() for match in re.finditer(pattern, whole)}
     letters = [(letter, tag) for text, tag in cells for letter in text]

@@ -1,7 +1,10 @@
 """Narration as slides show it: without the instructions that work only on the screen or in a shell.
 
 An instruction takes along what would dangle without it: the rest of its sentence, a following "Then
-watch what happens", and the words that introduce a block of commands.
+watch what happens", and the words that introduce a block of commands. A clause before it stays if
+it can stand alone: "p1 has a majority, so press `space`" becomes "p1 has a majority."
+
+`instructions` finds the instructions, and defines the *mask* that the patterns here search.
 """
 
 from __future__ import annotations
@@ -9,7 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
-from typing import TypeVar
+from typing import Literal, TypeVar
 
 from playground.teaching.slides.instructions import find_instruction, is_command, mask_code
 from playground.text.blocks import Block, Paragraph, split_tag
@@ -18,14 +21,22 @@ from playground.text.styled_text import Line, line, merge_cells, plain_text, sli
 
 B = TypeVar("B", bound=Block)
 
+_Previous = Literal["statement", "go on", "detour"]
+"""What the last sentence was: no instruction, one to play on, or one that leaves the script. What
+happens after the last kind is on no slide."""
+
 _ABBREVIATIONS = (r"\w\.\w", "Fig", "Sec", "Ch", "No", "pp", "al", "cf", "vs", "approx", "resp")
 _NO_ABBREVIATION = "".join(rf"(?<!\b{each})" for each in _ABBREVIATIONS)
 _SENTENCE = re.compile(rf".+?(?:{_NO_ABBREVIATION}(?<!\betc(?=\. [a-z]))[.?!]['\")]*\s+|$)")
 """A sentence may begin with anything, such as a number or the name of a node or a program."""
 
 _LABEL = re.compile(r"(?:Hint|Note|Tip|Task|Exercise)(?: \d+)?: ")
+"""It belongs to its whole paragraph, and stays as long as any sentence does."""
+
 _ASIDE = re.compile(r" \([^()]*\)")
+
 _JOINT = re.compile(r", (?:and|so|but|then|or) |[;:] | [–—] ")
+"""What stands between two clauses."""
 
 _STATEMENT = re.compile(
     r"(?:(?:now|then),? )?+(?:(?:if|when|once|after|before|while|to)\b[^,]*, )*+"
@@ -44,15 +55,24 @@ _SEQUEL = re.compile(
     re.IGNORECASE,
 )
 _CONSEQUENCE = re.compile(r"(?:then|afterwards|after that|or)\b", re.IGNORECASE)
+"""The beginnings of sentences that depend on an instruction before them."""
+
 _GO_ON = re.compile(r"\b(?:press|hit)(?:t?ing)? (?:the )?\W?space", re.IGNORECASE)
 """This instruction plays the script, as the next slide does, so what it leads to stays true."""
 
 _OUTCOME = re.compile(
     r"[;:] | [–—] |,? and (?=(?:the|an?|each|every|all|both|no|it|they|[a-z]\d*) )"
 )
+"""What stands between an instruction and a clause with a subject of its own."""
+
 _EMPTY_SEQUEL = re.compile(r"(?:\w+,? ){0,3}what happens\W*$", re.IGNORECASE)
+"""A sentence such as "Watch what happens", which says nothing even after `_GO_ON`."""
+
 _WORD = re.compile(r"(?:[a-z]{2,}|a) ")
+"""An ordinary word, which gets a capital if it comes to begin a sentence."""
+
 _MEANS = re.compile(r"\b(?:Press|Hit|Type|Use) \S+ to (?=[a-z])")
+"""The key in "Press `x` to drop it", up to the verb that says what it does."""
 
 
 def parse_narration(text: str) -> list[Line]:
@@ -137,29 +157,40 @@ def _drop_sentences(cells: Line, follows_instruction: bool) -> tuple[Line, bool]
     label = _LABEL.match(text)
     start = label.end() if label else 0
     sentences = [*_split_sentences(slice_line(cells, start, len(text)))]
+    previous: _Previous = "detour" if follows_instruction else "statement"
     kept: list[Line] = []
-    leaves_script = follows_instruction  # so that what "then" happens is on no slide
     for sentence in sentences:
-        if _has_link(sentence):
-            kept.append(sentence)
-            follows_instruction = leaves_script = False
-            continue
-        words = plain_text(sentence)
-        if follows_instruction and _EMPTY_SEQUEL.match(words):
-            continue
-        if leaves_script and (_SEQUEL.match(words) or _CONSEQUENCE.match(words)):
-            continue
-        rest = _drop_asides(sentence)
-        position = find_instruction(mask_code(rest), plain_text(rest))
-        follows_instruction = position is not None
-        leaves_script = follows_instruction and not _GO_ON.search(words)
-        kept.append(rest if position is None else _keep_statement(rest, position))
-        if position is not None and not leaves_script:
-            kept.append(_keep_outcome(rest, position))
+        if not _is_dangling(sentence, previous):
+            remains, previous = _trim_sentence(sentence)
+            kept += remains
+    ends_with_instruction = previous != "statement"
     if kept == sentences:
-        return cells, follows_instruction
+        return cells, ends_with_instruction
     rest = _join(kept)
-    return (slice_line(cells, 0, start) + rest if rest else ()), follows_instruction
+    return (slice_line(cells, 0, start) + rest if rest else ()), ends_with_instruction
+
+
+def _is_dangling(sentence: Line, previous: _Previous) -> bool:
+    """Check whether a sentence makes no sense without the instruction before it."""
+    if previous == "statement" or _has_link(sentence):
+        return False
+    text = plain_text(sentence)
+    if _EMPTY_SEQUEL.match(text):
+        return True
+    return previous == "detour" and bool(_SEQUEL.match(text) or _CONSEQUENCE.match(text))
+
+
+def _trim_sentence(sentence: Line) -> tuple[list[Line], _Previous]:
+    """Return what remains of a sentence without its instructions, and what it was."""
+    if _has_link(sentence):
+        return [sentence], "statement"
+    rest = _drop_asides(sentence)
+    position = find_instruction(mask_code(rest), plain_text(rest))
+    if position is None:
+        return [rest], "statement"
+    if _GO_ON.search(plain_text(sentence)):
+        return [_keep_statement(rest, position), _keep_outcome(rest, position)], "go on"
+    return [_keep_statement(rest, position)], "detour"
 
 
 def _split_sentences(cells: Line) -> Iterator[Line]:

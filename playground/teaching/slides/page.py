@@ -11,12 +11,19 @@ from typing import Literal, NamedTuple
 
 from playground.teaching.slides.slide import Figure
 from playground.text.blocks import Block, Image, Paragraph, Role, Table
-from playground.text.styled_text import Line
+from playground.text.styled_text import Line, line
 
 __all__ = ["Block", "Image", "Page", "PageKind", "Paragraph", "Role", "Table"]
 
 PageKind = Literal["course", "week", "lesson", "text", "figure"]
 """The first three are title pages, each of which begins a section."""
+
+CHOICE_NUMBER_TAG = "choice number"
+RIGHT_CHOICE_TAG = "right"
+"""These tags mark the number before a choice, and the right choice after a repeated question. They
+have no other use, so a writer can tell both by them, also after a paragraph has been split."""
+
+RIGHT_CHOICE_SIGN = "✓"
 
 
 class Page(NamedTuple):
@@ -28,6 +35,7 @@ class Page(NamedTuple):
     alarms  failing verdicts and unmet expectations, which stand between the figure and the text
     notes   the lecturer's private notes
     short_place  a step's position as a slide shows it, such as "3/8"
+    is_failure   its alarms report a failure, and not only the loss of what is not promised
     """
 
     kind: PageKind
@@ -41,11 +49,16 @@ class Page(NamedTuple):
     alarms: Sequence[Line] = ()
     notes: Sequence[Line] = ()
     short_place: str = ""
+    is_failure: bool = True
 
     @property
     def corner(self) -> str:
         """What stands at the right of the heading. A slide shows by itself that it asks."""
         return self.short_place or self.place
+
+    @property
+    def alarm_fill(self) -> str:
+        return "alarm" if self.is_failure else "card"
 
     @property
     def paragraphs(self) -> list[Paragraph]:
@@ -54,5 +67,7 @@ class Page(NamedTuple):
     @property
     def speaker_notes(self) -> list[Line]:
         """The private notes, and then what the figure leaves out."""
-        omitted = "; ".join(self.figure.remarks)
-        return [*self.notes, *([((f"About the figure: {omitted}.", ""),)] if omitted else [])]
+        notes = [*self.notes]
+        if omitted := "; ".join(self.figure.remarks):
+            notes.append(line(f"About the figure: {omitted}."))
+        return notes

@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
 from typing import NamedTuple
 
+from playground.teaching.slides.page import CHOICE_NUMBER_TAG, RIGHT_CHOICE_TAG
 from playground.teaching.slides.slide import TEXT_WIDTH, Text
 from playground.text.blocks import BULLET, Paragraph, as_paragraph, split_tag
 from playground.text.elision import elide_line
@@ -30,7 +31,9 @@ from playground.text.styled_text import (
     width,
 )
 
-BOLD_TAGS = frozenset({*HUES, "title", "name", "key", "now", "strong", "bad", "right"})
+BOLD_TAGS = frozenset(
+    {*HUES, "title", "name", "key", "now", "strong", "bad", CHOICE_NUMBER_TAG, RIGHT_CHOICE_TAG}
+)
 
 REGULAR_WIDTHS = {
     222: "'ijl’", 278: " !,./:;I[\\]ft|·", 333: "()-`r{}", 389: '"*•', 401: "₀₁₂₃₄₅₆₇₈₉",
@@ -44,6 +47,8 @@ BOLD_WIDTHS = {
     722: "&ABCDHKNRU", 778: "GOQw", 833: "M✓✗", 889: "%m", 944: "W",
 }  # fmt: skip
 """The characters of each advance width, in thousandths of the font size."""
+
+MONOSPACE_WIDTH = 0.6
 
 LINE_SPACING = 1.3
 PARAGRAPH_SPACING = 0.35
@@ -77,15 +82,25 @@ class Row(NamedTuple):
 
 @lru_cache(maxsize=4096)
 def _measure_char(char: str, tag: str) -> float:
-    if (tag == "code" and char.isascii()) or not width(char):
-        return 0.6 * width(char)
-    base = unicodedata.normalize("NFD", char)[0]
+    """Return a character's width in units of the font size."""
+    if not width(char):
+        return 0
+    if tag == "code" and char.isascii():
+        return MONOSPACE_WIDTH * width(char)
+    base = unicodedata.normalize("NFD", char)[0]  # without its accents
     for advance, chars in (BOLD_WIDTHS if tag in BOLD_TAGS else REGULAR_WIDTHS).items():
         if base in chars:
             return advance / 1000
+    return _estimate_char(char)
+
+
+def _estimate_char(char: str) -> float:
+    """Guess the width of a character without metrics. Too wide is safer than too narrow."""
     if width(char) > 1:
         return 1 if char.isalpha() else 1.25  # an emoji is wider than an ideograph
-    return 0.65 if char.isalnum() and not char.isupper() else 0.9 if char.isalpha() else 1
+    if char.isalnum() and not char.isupper():
+        return 0.65
+    return 0.9 if char.isalpha() else 1  # a capital, or a symbol
 
 
 def measure(cells: Iterable[Cell], size: int) -> float:
@@ -110,6 +125,7 @@ def _list_advances(cells: Iterable[Cell]) -> Iterator[float]:
 def shorten(cells: Line, size: int, room: float) -> Line:
     """Fit a line into `room` pixels. If it is longer, it ends with an ellipsis."""
     whole = short = tuple((make_visible(text), tag) for text, tag in cells)
+    # Eliding counts columns, so these are cut in proportion until the pixels fit.
     columns = line_width(whole)
     while (length := measure(short, size)) > room and columns > 1:
         columns = min(columns - 1, int(columns * room / length) + 1)
@@ -173,12 +189,15 @@ def _clean(cells: Line) -> Line:
 
 
 def _find_breaks(cells: Line, size: int, room: int, indent: int) -> Iterator[tuple[int, int]]:
-    """Yield the start and the end of each row, as indexes of the text."""
+    """Yield the start and the end of each row, as indexes of the text.
+
+    Each row takes as many words as fit. All rows but the first are indented.
+    """
     whole = plain_text(cells)
     advances = [size * advance for advance in _list_advances(cells)]
     start = 0
     used = 0.0
-    for word in _WORD.finditer(whole):
+    for word in _WORD.finditer(whole):  # with the spaces before it
         at = word.start()
         needed = sum(advances[word.start() : word.end()])
         if at > start and used + needed > room and needed <= room - indent:
@@ -186,7 +205,7 @@ def _find_breaks(cells: Line, size: int, room: int, indent: int) -> Iterator[tup
             start = at = word.end() - len(word[0].lstrip())
             used = indent
         for index in range(at, word.end()):  # only a word longer than a line breaks here
-            if used + advances[index] > room + 0.01:
+            if used + advances[index] > room + 0.01:  # beyond any error of rounding
                 yield start, index
                 start = index
                 used = indent
@@ -198,7 +217,7 @@ def abridge(paragraph: Line, size: int, most: int, room: int = TEXT_WIDTH) -> li
     """Wrap a paragraph to at most `most` rows. If it is longer, they end with an ellipsis."""
     rows = wrap_paragraphs([paragraph], size, room)
     if len(rows) > most:
-        rows = wrap_paragraphs([paragraph], size, room - 2 * size)[:most]
+        rows = wrap_paragraphs([paragraph], size, room - 2 * size)[:most]  # room for the ellipsis
         rows[-1] = rows[-1]._replace(cells=line(*rows[-1].cells, (" …", "dim")))
     return rows
 

@@ -33,8 +33,8 @@ def draw_run(
     track = run.track
     beat = Beat(run.state.step, fields=track.beats[run.beat].fields)
     page = Page(range(run.state.step - track.start.step + 1), beat)
-    told = [beat._replace(words=words)] if words else track.beats[: run.beat + 1]
-    violations = run.find_violations(told)
+    narration = [beat._replace(words=words)] if words else track.beats[: run.beat + 1]
+    violations = run.find_violations(narration)
     focus = Focus("overview", violations=violations, marked=marked, words=words)
     return track.diagram.draw(page, top, bottom, focus, left, right)
 
@@ -78,5 +78,7 @@ def _find_whole_attempts(diagram: Diagram, beat: Beat, first: int) -> int:
     attempts = Traffic(steps, beat, Focus("overview"), diagram.wording).attempts
     if not attempts:
         return first
-    openings = [message.n - start for message in attempts[: len(attempts) - min(ATTEMPTS) + 1]]
-    return max((index for index in openings[1:] if index <= first), default=0)
+    # The first attempt is shown from the start of the run, and the last few must stay.
+    possible = attempts[1 : len(attempts) - min(ATTEMPTS) + 1]
+    indexes = (opening.n - start for opening in possible)
+    return max((index for index in indexes if index <= first), default=0)

@@ -1,4 +1,8 @@
-"""Chooses the figures that show a run at a step of its script."""
+"""Chooses the figures that show a run at a step of its script.
+
+A figure's height depends on the text below it, so it is chosen first, as a *shot*, and drawn later.
+While `asking`, a question is open, and the figure must not give its answer away.
+"""
 
 from __future__ import annotations
 
@@ -47,24 +51,32 @@ def shoot(run: Snapshot, names: Sequence[FigureName], asking: bool) -> Iterator[
 
 
 def _choose_figures(run: Snapshot) -> Sequence[FigureName]:
-    """Choose the diagram of the step, unless that cannot explain it.
-
-    A network or a given state needs the protocol's picture before anything has happened. So does
-    an exchange that was too dense for its arrows to be traced. A livelock is a repetition, which
-    only the whole run shows.
-    """
+    """Choose the diagram of the step, unless that cannot explain it."""
     if not run.state.step:
-        is_given = run.state.world.rules.given
-        telling = (is_given or isinstance(now, Network) for now, _ in figures.list_pictures(run))
-        return ["picture"] if any(telling) else ["diagram"]
-    is_still = run.state.step == run.before.step
-    if any(row.word == "livelock" and (is_still or row not in run.known) for row in run.verdicts):
+        return ["picture"] if _sets_scene(run) else ["diagram"]
+    if _is_about_livelock(run):  # a repetition, which only the whole run shows
         return ["run"]
-    if has_diagram(run) and _count_arrows(run) > MAX_TRACEABLE_ARROWS:
-        pictures = figures.list_pictures(run)
-        if any(now != then and not isinstance(now, Timeline) for now, then in pictures):
-            return ["diagram", "picture"]
-    return ["diagram"]
+    is_too_dense = has_diagram(run) and _count_arrows(run) > MAX_TRACEABLE_ARROWS
+    return ["diagram", "picture"] if is_too_dense and _has_picture_changed(run) else ["diagram"]
+
+
+def _sets_scene(run: Snapshot) -> bool:
+    """Check whether a picture shows a network or a given state, before anything has happened."""
+    is_given = run.state.world.rules.given
+    return any(is_given or isinstance(now, Network) for now, _ in figures.list_pictures(run))
+
+
+def _is_about_livelock(run: Snapshot) -> bool:
+    """Check whether a step finds a livelock, or only comments on one."""
+    is_still = run.state.step == run.before.step
+    livelocks = (row for row in run.verdicts if row.word == "livelock")
+    return any(is_still or row not in run.known for row in livelocks)
+
+
+def _has_picture_changed(run: Snapshot) -> bool:
+    """A timeline does not count, since it shows no state."""
+    pictures = figures.list_pictures(run)
+    return any(now != then and not isinstance(now, Timeline) for now, then in pictures)
 
 
 def _count_arrows(run: Snapshot) -> int:

@@ -8,7 +8,7 @@ edited since.
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from hashlib import sha256
 from pathlib import Path
 
@@ -36,9 +36,7 @@ def write_signed(
     try:
         if folder.exists() and not folder.is_dir():
             raise BadInput(f"{folder} is not a folder; slides need one, such as -o slides")
-        earlier = [name for name in _list_names(folder) if own_names.fullmatch(name)]
-        left_over = [folder / name for name in earlier if name not in files]
-        stale = [path for path in left_over if _is_signed(path)]
+        stale = _list_stale(folder, files.keys(), own_names)
         for path in [*(folder / name for name in files), *stale]:
             _check_replaceable(path, force)
         write_folder(folder, {name: _encode(each) for name, each in files.items()}, stale)
@@ -46,6 +44,13 @@ def write_signed(
         raise BadInput(f"{error.filename or folder} can't be written: {error.strerror}") from None
     except ValueError:
         raise BadInput(f"{str(folder)!r} is not a valid folder name") from None
+
+
+def _list_stale(folder: Path, kept: Collection[str], own_names: re.Pattern[str]) -> list[Path]:
+    """Return the files of an earlier export that this one does not have."""
+    earlier = filter(own_names.fullmatch, _list_names(folder))
+    left_over = (folder / name for name in earlier if name not in kept)
+    return [path for path in left_over if _is_signed(path)]
 
 
 def _list_names(folder: Path) -> list[str]:

@@ -20,6 +20,10 @@ HEADING_HEIGHT = 88
 MIN_SIZE = 30
 """The smallest text that the back of a lecture hall can read."""
 
+FADED_SHAPE_OPACITY = 0.4
+FADED_TEXT_OPACITY = 0.68
+"""Faded text is less faint than a shape, since it must still be read."""
+
 
 class Text(NamedTuple):
     """A line of proportional text, by the start of its baseline.

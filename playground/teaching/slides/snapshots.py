@@ -1,4 +1,9 @@
-"""Follows a session while its script plays, and keeps what the figures of each step need."""
+"""Follows a session while its script plays, and keeps what the figures of each step need.
+
+The session moves on, and a script may even go back with `undo`. So each narrated step is kept as a
+`Snapshot`, which points into a `Track`: the run along one branch of the history. A track only
+grows. When the script goes back, a new track begins, and earlier snapshots keep the old one.
+"""
 
 from __future__ import annotations
 
@@ -29,6 +34,9 @@ ScriptStep = ScenarioStep | ComparisonStep
 
 MAX_SHARED_STEPS = 100
 """How much of the past a diagram keeps when its script goes back and takes another path."""
+
+STUCK_WORDS = (*STUCK, "block", "deadlock")
+"""Narration with one of these is probably about a goal that is stuck."""
 
 
 @dataclass
@@ -66,6 +74,11 @@ class Track:
         history = session.history
         walk = history.walk(first, last) if first <= last else ()
         self.moves += [(history.action(n), result) for n, result in walk]
+
+    def list_steps(self, after: int, last: int) -> list[Step]:
+        """Return the steps whose numbers are greater than `after`, up to `last`."""
+        first_index = max(after - self.start.step, 0) + 1
+        return self.steps[first_index : last - self.start.step + 1]
 
     def get_state(self, step: int) -> State:
         index = step - self.start.step - 1
@@ -123,6 +136,7 @@ class Snapshot(NamedTuple):
 
     @property
     def only_event(self) -> StepRecord | None:
+        """The record of the beat's step, if it has just one."""
         beats = self.track.beats
         last = self.state.step
         first = beats[self.beat - 1].last if self.beat else self.track.start.step
@@ -171,31 +185,41 @@ class Recorder:
         yield from (row.name for view in views for row in view.rows)
 
     def take(self, step: ScriptStep, expected: Mapping[str, Any], last: bool = False) -> Snapshot:
+        """Return the run after a step with these expectations, which may be the `last` shown."""
         session = self.session
-        before = self._before
-        state = session.state
         first = self._rewind() + 1
         track = self._track
-        track.extend(session, state.step)
+        track.extend(session, session.state.step)
         words = list_words(f"{step.say} {step.ask.question if step.ask else ''}")
-        beat = Beat(state.step, words, self._fields)
-        fields = self._fields or self._list_checked(expected)
-        run = Snapshot(self._name, session, track, len(track.beats), before, state, fields)
-        run = run._replace(title=self._title)
+        beat = Beat(session.state.step, words, self._fields)
+        run = Snapshot(
+            name=self._name,
+            session=session,
+            track=track,
+            beat=len(track.beats),
+            before=self._before,
+            state=session.state,
+            fields=self._fields or self._list_checked(expected),
+            title=self._title,
+        )
         if step.ask and (answered := self._find_answer(step.ask, first)):
+            # The step becomes two beats: up to the answer, and from it on.
             paused = run._replace(state=track.get_state(answered - 1))
             run = run._replace(beat=run.beat + 1, before=paused.state, paused=paused)
             track.beats.append(beat._replace(last=answered - 1))
         track.beats.append(beat)
-        self._before = state
+        run = self._add_verdicts(run, expected, last or not words.isdisjoint(STUCK_WORDS))
+        self._before = session.state
         self._branch = session.history.branch
-        earlier = self._verdicts
-        suspected = last or not words.isdisjoint((*STUCK, "block", "deadlock"))
-        self._verdicts = [*self._judge(expected, before.step, suspected)]
-        shown = {(row.name, row.word) for row in earlier}
+        return run._replace(words=words | list_words(step.ask.why if step.ask else ""))
+
+    def _add_verdicts(
+        self, run: Snapshot, expected: Mapping[str, Any], may_be_stuck: bool
+    ) -> Snapshot:
+        shown = {(row.name, row.word) for row in self._verdicts}
+        self._verdicts = [*self._list_verdicts(expected, may_be_stuck)]
         known = [row for row in self._verdicts if (row.name, row.word) in shown]
-        run = run._replace(words=words | list_words(step.ask.why if step.ask else ""))
-        return run._replace(verdicts=self._verdicts, known=known, outside=session.outside())
+        return run._replace(verdicts=self._verdicts, known=known, outside=self.session.outside())
 
     def _list_checked(self, table: Mapping[str, Any]) -> list[str]:
         """Return the fields that a table of expectations checks."""
@@ -205,47 +229,65 @@ class Recorder:
     def _rewind(self) -> int:
         """Return the last step that has stayed. If the script went back, begin a new track."""
         history = self.session.history
-        old = self._track
         shared = min(self._before.step, history.step)
         while shared and history.branch.owner(shared) is not self._branch.owner(shared):
             shared -= 1
         if shared < self._before.step:
+            old = self._track
             first = max(shared - MAX_SHARED_STEPS, 0)
             kept = [beat for beat in old.beats if first <= beat.last < shared]
-            cut = next(beat for beat in old.beats if beat.last >= shared)._replace(last=shared)
-            self._track = replace(old, start=history.at(first), moves=[], beats=[*kept, cut])
+            interrupted = next(beat for beat in old.beats if beat.last >= shared)
+            beats = [*kept, interrupted._replace(last=shared)]
+            self._track = replace(old, start=history.at(first), moves=[], beats=beats)
         return shared
 
     def _find_answer(self, question: Question, first: int) -> int | None:
-        """Return the first step whose output spells the answer, if the last output does.
+        """Return the first step from `first` on with an output that spells a question's answer.
 
-        A question that names only other nodes refers to an output, and does not ask for it.
+        If the question names nodes, only their outputs count. Otherwise the step's last output has
+        to spell the answer too. Any other question only refers to an output.
         """
-        records = map(self._track.make_record, range(first, self.session.state.step + 1))
         answer = list_words(question.answer.lower())
-        asked = list_words(question.question)
-        named = asked & self.session.world.nodes.keys()
-        outputs = [(r.n, pid, event_text(output)) for r in records for pid, output in r.told]
-        spelling = [
-            n
-            for n, pid, text in outputs
-            if answer and answer <= list_words(text.lower()) and (pid in named or not named)
-        ]
-        return spelling[0] if spelling and (named or spelling[-1] == outputs[-1][0]) else None
+        if not answer:
+            return None
+        named = list_words(question.question) & self.session.world.nodes.keys()
+        steps = range(first, self.session.state.step + 1)
+        records = [record for record in map(self._track.make_record, steps) if record.told]
+        spelling = [record.n for record in records if _spells(record, answer, named)]
+        if spelling and (named or spelling[-1] == records[-1].n):
+            return spelling[0]
+        return None
 
-    def _judge(
-        self, expected: Mapping[str, Any], since: int, suspected: bool
+    def _list_verdicts(
+        self, expected: Mapping[str, Any], may_be_stuck: bool
     ) -> Iterator[PropertyRow]:
-        """Finding a stuck goal takes a long continuation, so only seek one where it is likely."""
+        """Yield the failures, the goals that the step has reached, and what it expects.
+
+        Finding a stuck goal takes a long continuation, so one is only sought where it is likely.
+        """
         session = self.session
-        words: Mapping[str, Status] = dict.fromkeys((p.name for p in session.properties), "holds")
-        words = {**words, **dict.fromkeys(session.state.goals, "reached")}
-        words = {**words, **{broken.property: "violated" for broken in session.state.broken}}
-        hints = *expected.values(), *(row.word for row in self._verdicts)
-        if judged := suspected or any(word in hints for word in STUCK):
-            words = session.verdicts()
+        hints = [*expected.values(), *(row.word for row in self._verdicts)]
+        seeks_stuck = may_be_stuck or any(word in hints for word in STUCK)
+        words = session.verdicts() if seeks_stuck else _read_known_verdicts(session)
         for row in property_rows(session, words):
-            named = not expected.keys().isdisjoint((row.name, row.label, *row.ids))
-            new = session.state.goals.get(row.name, 0) > since and row.word == "reached"
-            if new or row.word in ("violated", *STUCK) or (named and (judged or not row.goal)):
+            has_failed = row.word in ("violated", *STUCK)
+            reached_at = session.state.goals.get(row.name, 0)
+            is_just_reached = row.word == "reached" and reached_at > self._before.step
+            is_expected = not expected.keys().isdisjoint((row.name, row.label, *row.ids))
+            is_certain = seeks_stuck or not row.goal
+            if has_failed or is_just_reached or (is_expected and is_certain):
                 yield row
+
+
+def _spells(record: StepRecord, answer: frozenset[str], nodes: Collection[Pid]) -> bool:
+    """Check whether an output has all words of an answer. With `nodes`, it must be theirs."""
+    outputs = (output for pid, output in record.told if pid in nodes or not nodes)
+    return any(answer <= list_words(event_text(output).lower()) for output in outputs)
+
+
+def _read_known_verdicts(session: Session) -> dict[str, Status]:
+    """Return the verdicts that need no continuation. An open goal gets "holds"."""
+    words: dict[str, Status] = dict.fromkeys((p.name for p in session.properties), "holds")
+    words |= dict.fromkeys(session.state.goals, "reached")
+    words |= dict.fromkeys((broken.property for broken in session.state.broken), "violated")
+    return words

@@ -12,6 +12,7 @@ from math import ceil
 from typing import NamedTuple
 
 from playground.teaching.slides.geometry import trace_box
+from playground.teaching.slides.label_text import EMPTY_VALUES
 from playground.teaching.slides.prose import LINE_SPACING, measure, shorten
 from playground.teaching.slides.slide import (
     MIN_SIZE,
@@ -43,8 +44,6 @@ SIZES = (40, 34, MIN_SIZE)
 MAX_CARD_WIDTH = 560
 SPACING = 20
 
-EMPTY_VALUES = ("", "-", "{}", "()")
-
 
 class CardRow(NamedTuple):
     cells: Line
@@ -66,7 +65,8 @@ def draw_stage(run: Snapshot, top: int, bottom: int, is_only_figure: bool = True
     cards = _make_cards(run)
     flights = _describe_flights(run) if is_only_figure or _speaks_of_flights(run) else ()
     height = bottom - top - (2 * MIN_SIZE + SPACING if flights else SPACING)
-    most = MAX_COLUMNS * max(height // (_measure_card(cards, MIN_SIZE) + SPACING), 1)
+    most_rows = max(height // (_measure_card(cards, MIN_SIZE) + SPACING), 1)
+    most = MAX_COLUMNS * most_rows
     remarks = []
     if len(cards) > most:
         cards, hidden = _keep_changed(cards, most - 1)
@@ -84,9 +84,8 @@ def _make_cards(run: Snapshot) -> list[Card]:
     groups: dict[tuple[str, tuple[CardRow, ...], str], list[str]] = {}
     for pid in pids:
         view = node_view(pid, run.before, run.state)
-        groups.setdefault((view.role, (*_list_rows(view, run),), _choose_fill(view)), []).append(
-            pid
-        )
+        look = view.role, tuple(_list_rows(view, run)), _choose_fill(view)
+        groups.setdefault(look, []).append(pid)
     return [
         Card(_name_nodes(own, pids), len(own), rows, fill)
         for (_, rows, fill), own in groups.items()
@@ -142,7 +141,8 @@ def _keep_changed(cards: Sequence[Card], most: int) -> tuple[list[Card], int]:
 def _name_nodes(pids: Sequence[str], cluster: Sequence[str]) -> str:
     if len(pids) <= MAX_NAMES:
         return ", ".join(pids)
-    if cluster.index(pids[-1]) - cluster.index(pids[0]) == len(pids) - 1:
+    are_consecutive = cluster.index(pids[-1]) - cluster.index(pids[0]) == len(pids) - 1
+    if are_consecutive:
         return f"{pids[0]} to {pids[-1]}"
     return f"{pids[0]} and {len(pids) - 1} others"
 
@@ -161,8 +161,10 @@ def _describe_flights(run: Snapshot) -> Line:
         own = [envelope for envelope in envelopes if type(envelope.message) is kind]
         ends = {"from": naturally({e.src for e in own}), "to": naturally({e.dst for e in own})}
         sole = [f"{word} {pids[0]}" for word, pids in ends.items() if len(pids) == 1]
-        parts.append(" ".join([f"{count} × {kind.__name__}" if own[1:] else kind.__name__, *sole]))
-    parts += ["others"] if len(counts) > MAX_KINDS else []
+        counted = f"{count} × {kind.__name__}" if count > 1 else kind.__name__
+        parts.append(" ".join([counted, *sole]))
+    if len(counts) > MAX_KINDS:
+        parts.append("others")
     cells = line(("in flight: ", "dim"), join_words(parts))
     return shorten(cells, MIN_SIZE, TEXT_WIDTH) if parts else ()
 
@@ -173,6 +175,7 @@ def _measure_card(cards: Sequence[Card], size: int) -> int:
 
 
 def _draw_cards(cards: Sequence[Card], top: int, height: int) -> Iterator[Element]:
+    """Draw the cards as a centred grid, in the largest text that fits."""
     rows = ceil(len(cards) / MAX_COLUMNS)
     columns = ceil(len(cards) / rows)
     width = min((TEXT_WIDTH + SPACING) // columns - SPACING, MAX_CARD_WIDTH)

@@ -16,21 +16,28 @@ from playground.teaching.slides.lane_shots import shoot_lanes
 from playground.teaching.slides.names import mark_nodes
 from playground.teaching.slides.narration import reword_question
 from playground.teaching.slides.narration_blocks import read_narration
-from playground.teaching.slides.page import Page, Paragraph
+from playground.teaching.slides.page import (
+    CHOICE_NUMBER_TAG,
+    RIGHT_CHOICE_SIGN,
+    RIGHT_CHOICE_TAG,
+    Page,
+    Paragraph,
+)
 from playground.teaching.slides.shots import Shot, shoot
 from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.text_page import make_text_pages
-from playground.text.blocks import as_paragraph
-from playground.text.styled_text import Line, line, plain_text, style_prose
+from playground.text.styled_text import Line, line, style_prose
+from playground.views.view import PropertyRow
 
-_NO_PREDICTION = re.compile(r"\b(why|can|would|could|should|what if)\b", re.IGNORECASE)
+_HYPOTHETICAL = re.compile(r"\b(why|can|would|could|should|what if)\b", re.IGNORECASE)
+"""A question with such a word is not about what the script does next, unless it says so."""
 
 
 def make_step_pages(title: str, frame: Frame, following: Frame | None) -> list[Page]:
     """Return a step's pages. The first has its notes."""
     if frame.is_blank:
         return []
-    narration = [*map(as_paragraph, frame.narration)]
+    narration = frame.narration
     question = _describe_question(frame.question, frame.runs[0]) if frame.question else []
     if _is_text_only(frame):
         place = _name_place(frame, question)
@@ -61,7 +68,8 @@ def _make_answer_pages(
         shots = [_reveal(outcome, frame)]
     else:
         shots = _list_shots(frame, asking=False)
-        shots = shots if any(run.paused for run in frame.runs) else shots[-1:]
+        if not any(run.paused for run in frame.runs):  # the question has shown them all
+            shots = shots[-1:]
     texts = divide_text(answer)
     pairs = [(shot, texts[0]) for shot in shots[:-1]]
     pairs += [(shots[-1], text) for text in texts]
@@ -102,10 +110,16 @@ def _withhold(run: Snapshot, frame: Frame) -> Snapshot:
     """Return a run without the verdicts that might answer a question. What an earlier slide or the
     narration has revealed stays.
     """
-    said = _join_narration(frame).lower()
-    named = [row for row in run.verdicts if "violat" in said and row.caption.lower() in said]
-    known = [r for r in run.verdicts if r in run.known or (r.word == "violated" and r in named)]
-    return run.paused or run._replace(verdicts=known, outside=())
+    if run.paused:
+        return run.paused
+    revealed = [row for row in run.verdicts if row in run.known or _is_announced(row, frame)]
+    return run._replace(verdicts=revealed, outside=())
+
+
+def _is_announced(row: PropertyRow, frame: Frame) -> bool:
+    """Check whether the lesson's author says that this property is violated."""
+    said = frame.said.lower()
+    return row.word == "violated" and "violat" in said and row.caption.lower() in said
 
 
 def _reveal(shot: Shot, asked: Frame) -> Shot:
@@ -118,15 +132,11 @@ def _reveal(shot: Shot, asked: Frame) -> Shot:
 
 def _is_prediction(frame: Frame, question: Question, following: Frame) -> bool:
     """Check whether a question asks for a prediction, which the next step then plays."""
-    if question.proof or any(run.paused for run in frame.runs):
+    if not any(run.state.step > run.before.step for run in following.runs):
         return False
-    moves = any(run.state.step > run.before.step for run in following.runs)
-    supposed = "Suppose" in _join_narration(frame)
-    return moves and not supposed and not _NO_PREDICTION.search(question.question)
-
-
-def _join_narration(frame: Frame) -> str:
-    return " ".join(plain_text(as_paragraph(each).cells) for each in frame.narration)
+    is_answered = question.proof or any(run.paused for run in frame.runs)
+    is_hypothetical = "Suppose" in frame.said or _HYPOTHETICAL.search(question.question)
+    return not (is_answered or is_hypothetical)
 
 
 def _style_question(question: Question) -> Line:
@@ -136,7 +146,7 @@ def _style_question(question: Question) -> Line:
 
 def _describe_question(question: Question, run: Snapshot) -> list[Paragraph]:
     choices = [
-        line((f"({n}) ", "key"), *mark_nodes(line(choice), run.track.hues))
+        line((f"({n}) ", CHOICE_NUMBER_TAG), *mark_nodes(line(choice), run.track.hues))
         for n, choice in enumerate(question.choices, 1)
     ]
     asked = Paragraph(_style_question(question), "question")
@@ -144,6 +154,7 @@ def _describe_question(question: Question, run: Snapshot) -> list[Paragraph]:
 
 
 def _describe_answer(question: Question, run: Snapshot) -> list[Paragraph]:
-    answer = line(*_style_question(question), "  ", (f"✓ {question.answer}", "right"))
+    right_choice = f"{RIGHT_CHOICE_SIGN} {question.answer}", RIGHT_CHOICE_TAG
+    answer = line(*_style_question(question), "  ", right_choice)
     why = read_narration(question.why, run.track.hues)
     return [each._replace(role="answer") for each in (Paragraph(answer), *why)]

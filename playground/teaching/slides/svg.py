@@ -13,9 +13,20 @@ from collections.abc import Iterator, Sequence
 from html import escape
 
 from playground.teaching.slides.geometry import Circle, Cross, Outline, Polyline, Rectangle
-from playground.teaching.slides.page import Page
+from playground.teaching.slides.page import CHOICE_NUMBER_TAG, RIGHT_CHOICE_TAG, Page
 from playground.teaching.slides.prose import BOLD_TAGS, measure
-from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Bitmap, Shape, Slide, Text
+from playground.teaching.slides.slide import (
+    FADED_SHAPE_OPACITY,
+    FADED_TEXT_OPACITY,
+    HEIGHT,
+    MARGIN,
+    WIDTH,
+    Band,
+    Bitmap,
+    Shape,
+    Slide,
+    Text,
+)
 from playground.text.blocks import split_tag
 from playground.text.styled_text import line, make_visible, plain_text
 
@@ -25,6 +36,10 @@ MONOSPACE = "Consolas, Menlo, 'DejaVu Sans Mono', 'Liberation Mono', 'Courier Ne
 XLINK = 'xmlns:xlink="http://www.w3.org/1999/xlink"'
 """Presentation programs read SVG 1.1, whose `href` needs this namespace."""
 
+MIN_ASCII_SHARE = 0.7
+MAX_UNDERESTIMATE = 1.3
+"""A line's length is trusted if this share of it is ASCII. Otherwise it may be so much longer."""
+
 INK = "#1c1f24"
 
 COLOURS = {
@@ -33,8 +48,8 @@ COLOURS = {
     "title": "#1f3f6e", "key": "#2f5d9b", "arrow": "#2f5d9b", "kind": "#2f5d9b",
     "code": "#2c5c70", "now": "#b04a00", "good": "#1d6b34", "warn": "#7d5800",
     "bad": "#b3261e", "refusal": "#b3261e", "dim": "#5a616b", "old": "#5a616b",
-    "wire": "#7d8590", "faint": "#cdd2d9", "right": "#1d6b34",
-    "ink": INK, "message": "#3f5068",
+    "wire": "#7d8590", "faint": "#cdd2d9", "ink": INK, "message": "#3f5068",
+    CHOICE_NUMBER_TAG: "#2f5d9b", RIGHT_CHOICE_TAG: "#1d6b34",
 }  # fmt: skip
 """The colour of each tag: the screen's light theme, with more contrast for a projector."""
 
@@ -123,7 +138,7 @@ def _render_shape(shape: Shape) -> str:
     if shape.dashes:
         style += f' stroke-dasharray="{shape.dashes}"'
     if shape.faded:
-        style += ' opacity="0.4"'
+        style += f' opacity="{FADED_SHAPE_OPACITY}"'
     return f'<path class="{shape.name}" d="{_trace(shape.outline)}" {style}/>'
 
 
@@ -168,11 +183,13 @@ def _render_text(text: Text, page_width: int) -> str:
     length = measure(text.cells, text.size)
     place = f'x="{text.x}" y="{text.y}" font-size="{text.size}"'
     if text.faded:
-        place += ' opacity="0.68"'
+        place += f' opacity="{FADED_TEXT_OPACITY}"'
     # A line is held to its measured length, so that a wider font overlaps nothing. That of other
     # scripts is only an estimate, which is used only to keep them within the margin.
-    latin = measure(line(re.sub(r"[^ -~]", "", plain_text(text.cells))), text.size)
-    if latin > 0.7 * length or text.x + length * 1.3 > page_width - MARGIN:
+    ascii_length = measure(line(re.sub(r"[^ -~]", "", plain_text(text.cells))), text.size)
+    is_measured = ascii_length > MIN_ASCII_SHARE * length
+    may_overflow = text.x + length * MAX_UNDERESTIMATE > page_width - MARGIN
+    if is_measured or may_overflow:
         place += _stretch(length)
     return f'<text {place} xml:space="preserve">{"".join(spans)}</text>'
 

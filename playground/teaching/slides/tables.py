@@ -5,13 +5,16 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from itertools import accumulate
 
-from playground.teaching.slides.geometry import trace_box
+from playground.teaching.slides.geometry import Rectangle, trace_box
 from playground.teaching.slides.prose import LINE_SPACING
 from playground.teaching.slides.slide import Element, Shape, Text
 from playground.text.styled_text import Line, plain_text
 
 TableRow = Sequence[Sequence[Line]]
 """The lines of each cell."""
+
+CellPlace = tuple[int, int]
+"""A row and a column."""
 
 
 def measure_padding(size: int) -> int:
@@ -27,28 +30,40 @@ def draw_table(
     rows: Sequence[TableRow],
     widths: Sequence[int],
     size: int,
-    x: int,
-    y: int,
-    changed: Collection[tuple[int, int]] = (),
+    corner: tuple[int, int],
+    *,
+    changed: Collection[CellPlace],
+    failed: Collection[CellPlace],
 ) -> Iterator[Element]:
-    """Draw a heading and rows, each of which begins with its name.
+    """Draw a heading and rows, each of which begins with its name, from the top left `corner`.
 
-    The cells in `changed`, given by row and column, get a frame.
+    The `changed` cells get a frame, and the `failed` ones the colour of an alarm.
     """
-    padding = measure_padding(size)
+    x, y = corner
     lefts = [*accumulate(widths, initial=x)]
     for number, row in enumerate(rows):
         height = measure_row(row, size)
         for column, (left, lines) in enumerate(zip(lefts, row, strict=False)):
             box = trace_box(left + 2, y + 2, widths[column] - 4, height - 4)
-            if column and not any(plain_text(cells).strip() for cells in lines):
-                yield Shape("cell", box, "faint", width=1.5)
-            elif column:
-                bad = any(tag == "bad" for _, tag in lines[0][:1])
-                yield Shape("cell", box, fill="alarm" if bad else "card" if number else "head")
+            if column:  # a row's name has no box
+                yield _draw_cell(box, lines, not number, (number, column) in failed)
             if (number, column) in changed:
                 yield Shape("changed", box, "now")
-            for n, cells in enumerate(lines):
-                baseline = y + padding // 2 + n * round(size * LINE_SPACING) + size
-                yield from [Text(left + padding, baseline, size, cells)] if cells else []
+            yield from _draw_lines(lines, size, left, y)
         y += height
+
+
+def _draw_cell(box: Rectangle, lines: Sequence[Line], is_heading: bool, has_failed: bool) -> Shape:
+    if not any(plain_text(cells).strip() for cells in lines):
+        return Shape("cell", box, "faint", width=1.5)
+    if has_failed:
+        return Shape("cell", box, fill="alarm")
+    return Shape("cell", box, fill="head" if is_heading else "card")
+
+
+def _draw_lines(lines: Sequence[Line], size: int, left: int, top: int) -> Iterator[Text]:
+    padding = measure_padding(size)
+    for n, cells in enumerate(lines):
+        if cells:
+            baseline = top + padding // 2 + n * round(size * LINE_SPACING) + size
+            yield Text(left + padding, baseline, size, cells)

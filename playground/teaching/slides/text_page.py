@@ -104,12 +104,17 @@ def _paginate(blocks: Sequence[Block], size: int) -> list[list[Block]]:
         used = _measure_blocks(texts[-1], size) + _measure_gap(block, size) if texts[-1] else 0
         for part in _split(block, size, PAGE_HEIGHT - used):
             if texts[-1] and not _fits([*texts[-1], part], size):
-                last = texts[-1][-1]
-                is_heading = isinstance(last, Paragraph) and last.form == "heading"
-                moves = is_heading and len(texts[-1]) > 1 and _fits([last, part], size)
-                texts.append([texts[-1].pop()] if moves else [])
+                heading = [texts[-1].pop()] if _strands_heading(texts[-1], part, size) else []
+                texts.append(heading)
             texts[-1].append(part)
     return texts
+
+
+def _strands_heading(full: Sequence[Block], following: Block, size: int) -> bool:
+    """Check whether a full slide ends with a heading that can move to the next."""
+    last = full[-1]
+    is_heading = isinstance(last, Paragraph) and last.form == "heading"
+    return is_heading and len(full) > 1 and _fits([last, following], size)
 
 
 def _split(block: Block, size: int, free: int) -> Sequence[Block]:
@@ -127,8 +132,10 @@ def place_blocks(page: Page) -> Iterator[PlacedBlock]:
     heights = [_measure_block(block, page.size) for block in page.text]
     spare = PAGE_HEIGHT - _measure_blocks(page.text, page.size)
     images = [(n, block) for n, block in enumerate(page.text) if isinstance(block, Image)]
-    for served, (n, image) in enumerate(images):
-        growth = min(_measure_full_height(image) - heights[n], spare // (len(images) - served))
+    # Each image grows by its share of the spare height, and leaves the rest to those after it.
+    for done, (n, image) in enumerate(images):
+        share = spare // (len(images) - done)
+        growth = min(_measure_full_height(image) - heights[n], share)
         heights[n] += growth
         spare -= growth
     y = PAGE_TOP if page.figure.elements else PAGE_TOP + spare // 3

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from playground.teaching.slides.compose import wrap_title
+from playground.teaching.slides.compose import wrap_caption, wrap_title
 from playground.teaching.slides.narration_blocks import read_narration
 from playground.teaching.slides.page import Page, PageKind
 from playground.teaching.slides.prose import measure_height, wrap_paragraphs
@@ -14,7 +14,8 @@ SUBTITLE_SIZE = 44
 def make_title_pages(kind: PageKind, title: str, caption: str, summary: str = "") -> list[Page]:
     """Return a title page. A `summary` that does not fit on it follows as text."""
     text = read_narration(summary)
-    rows = [*wrap_title(title, caption), *wrap_paragraphs(text, SUBTITLE_SIZE, PAGE_WIDTH)]
+    below = wrap_paragraphs(text, SUBTITLE_SIZE, PAGE_WIDTH)
+    rows = [*wrap_caption(caption), *wrap_title(title), *below]
     if measure_height(rows) + SUBTITLE_SIZE <= PAGE_HEIGHT:
         return [Page(kind, title, caption, text, SUBTITLE_SIZE)]
     return [Page(kind, title, caption, (), SUBTITLE_SIZE), *make_text_pages(title, "", text)]

@@ -15,6 +15,9 @@ from playground.text.styled_text import Line, line
 from playground.views.view import VERDICT_SYMBOLS, PropertyRow
 from playground.why.summary import describe_stuck, is_noun, name_assumptions
 
+VERDICT_SPACING = 5
+"""The spaces between verdicts that share a line."""
+
 
 def describe_alarms(run: Snapshot | None, unmet: Sequence[str]) -> list[Line]:
     """Return a line for unmet expectations, one for a new violation, and one for other failures.
@@ -32,19 +35,32 @@ def describe_alarms(run: Snapshot | None, unmet: Sequence[str]) -> list[Line]:
         headline = f"✗ {quote_title(explained.caption)} is violated"
         account = quote_values(line(f": {explained.why}"), run.track.hues)
         alarms.append(line((headline, "bad"), *account))
-    failing = [row for row in run.verdicts if row.word in ("violated", *STUCK)]
+    if others := _name_other_failures(run, explained):
+        alarms.append(space_out(others, VERDICT_SPACING))
+    return alarms
+
+
+def has_failed(run: Snapshot) -> bool:
+    """Check whether a run's alarms have more than the loss of something that is not promised."""
+    has_new_violation = run.violation is not None and run.violation not in run.known
+    return has_new_violation or any(map(_is_promised, _list_failing(run)))
+
+
+def _list_failing(run: Snapshot) -> list[PropertyRow]:
+    return [row for row in run.verdicts if row.word in ("violated", *STUCK)]
+
+
+def _name_other_failures(run: Snapshot, explained: PropertyRow | None) -> list[Line]:
+    failing = _list_failing(run)
     new = [row for row in failing if row not in run.known]
     promised = [row for row in failing if _is_promised(row) and row is not explained]
-    others = [
+    return [
         *_name_violated(promised, "Also violated" if explained else "Violated"),
         *_name_stuck(promised, "livelock", run),
         *_name_stuck(promised, "blocked", run),
         *_name_unpromised(new),
         *_name_broken_assumptions(new, run),
     ]
-    if others:
-        alarms.append(space_out(others, 5))
-    return alarms
 
 
 def keep_news(run: Snapshot) -> Snapshot:
@@ -61,9 +77,11 @@ def _find_waiting_goals(run: Snapshot) -> Collection[str]:
     """
     state = run.state
     words = {row.name: row.word for row in run.verdicts if row.word == "blocked"}
-    if not words or state.faults or state.outside or state.world.down or state.world.cuts:
+    has_faults = state.faults or state.outside or state.world.down or state.world.cuts
+    if not words or has_faults:
         return ()
-    if not (state.asks or state.numbers):
+    has_begun = state.asks or state.numbers  # any input, or any message
+    if not has_begun:
         return words
     return run_to_end(foresee(state, run.session.properties, (), words)).detected
 
@@ -89,7 +107,7 @@ def _name_stuck(rows: Sequence[PropertyRow], verdict: Status, run: Snapshot) -> 
 
 def _name_unpromised(rows: Sequence[PropertyRow]) -> Iterator[Line]:
     if titles := [quote_title(row.caption) for row in rows if not _is_promised(row)]:
-        verb = "do not hold, and are" if titles[1:] else "does not hold, and is"
+        verb = "do not hold, and are" if len(titles) > 1 else "does not hold, and is"
         yield line((f"{join_words(titles)} {verb} not promised", "dim"))
 
 

@@ -31,7 +31,7 @@ from playground.teaching.slides.slide import (
 )
 from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.svg import render_figure
-from playground.teaching.slides.verdicts import describe_alarms
+from playground.teaching.slides.verdicts import VERDICT_SPACING, describe_alarms
 from playground.text.styled_text import Line, line
 from playground.views.view import property_rows
 
@@ -51,9 +51,10 @@ def draw_whole_run(script: Playback | SideBySide) -> str:
     steps = list_steps(script)[: script.done]
     elements: list[Element] = []
     y = SPACING
-    whole = ScenarioStep(" ".join(step.say for step in steps))
+    whole = ScenarioStep(" ".join(step.say for step in steps))  # the script as a single step
+    fields = [name for step in steps for name in step.fields or ()]
     for title, recorder in zip(titles, follow(script), strict=True):
-        recorder.choose_fields([name for step in steps for name in step.fields or ()] or None)
+        recorder.choose_fields(fields or None)
         run = recorder.take(whole, {}, last=True)
         for _, found in explain_failure(run):
             run.track.late = found.late
@@ -91,8 +92,9 @@ def _wrap_passed(run: Snapshot) -> list[Row]:
     passed = [row for row in rows if row.word not in ("violated", *STUCK)]
     lines: list[Line] = []
     for row in passed:
-        verdict = line((f"{row.sign} {row.caption}: {row.word}", row.verdict[1]))
-        joined = space_out([*lines[-1:], verdict], 5)
+        _, tag = row.verdict
+        verdict = line((f"{row.sign} {row.caption}: {row.word}", tag))
+        joined = space_out([*lines[-1:], verdict], VERDICT_SPACING)
         if measure(joined, MIN_SIZE) <= TEXT_WIDTH:
             lines[-1:] = [joined]
         else:

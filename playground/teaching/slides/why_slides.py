@@ -43,18 +43,24 @@ def list_why_notes(found: Explanation) -> list[Line]:
 
 
 def _choose_lines(run: Snapshot, found: Explanation, failure: Point) -> list[tuple[Line, Point]]:
-    """Return the failure and its first causes. Each gets one row, unless rows are left over."""
+    """Return the failure and its first causes. Each gets one row, unless rows are left over.
+
+    A point has several wordings, from the longest to the shortest.
+    """
     bug = run.session.bug
     doc = bug.doc if bug and len(bug.changes) < 2 else ""
     chosen = []
     spare = MAX_ROWS - 1
-    for point in (_paint(run, each) for each in list_causes(found, doc)):
-        cells = _fit(point.wordings, min(spare, 1)) or _fit(point.wordings[-1:], spare)
+    for cause in list_causes(found, doc):
+        point = _paint(run, cause)
+        in_one_row = _fit(point.wordings, min(spare, 1))
+        cells = in_one_row or _fit(point.wordings[-1:], spare)
         if cells:
             chosen.append((cells, point))
             spare -= _count_rows(cells)
-    headline = shorten(failure.wordings[-1], MIN_SIZE, NARRATION_WIDTH)
-    return [(_fit(failure.wordings, spare + 1) or headline, failure), *chosen]
+    headline = _fit(failure.wordings, spare + 1)
+    headline = headline or shorten(failure.wordings[-1], MIN_SIZE, NARRATION_WIDTH)
+    return [(headline, failure), *chosen]
 
 
 def _paint(run: Snapshot, point: Point) -> Point:

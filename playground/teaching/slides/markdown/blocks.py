@@ -9,8 +9,16 @@ from textwrap import indent
 
 from playground.teaching.slides.markdown.inline import clean, render_code, render_image, render_line
 from playground.teaching.slides.markdown.pictures import locate_image
-from playground.teaching.slides.page import Block, Image, Paragraph, Table
-from playground.text.styled_text import Line, plain_text
+from playground.teaching.slides.page import (
+    CHOICE_NUMBER_TAG,
+    RIGHT_CHOICE_SIGN,
+    RIGHT_CHOICE_TAG,
+    Block,
+    Image,
+    Paragraph,
+    Table,
+)
+from playground.text.styled_text import Cell, Line, plain_text
 
 NO_CAPTION = "<!-- -->"
 """After an image, this keeps its alternative text from becoming a caption."""
@@ -31,7 +39,7 @@ _ALIGNMENT_RULES = {"left": ":{}-", "center": ":{}:", "right": "-{}:"}
 
 # Most decks have answers and alarms. As formulas, their signs would make Quarto's slides load
 # MathJax from the web.
-_ANSWER_SIGN = re.compile("^✓")
+_ANSWER_WORD = "Answer:"
 _ALARM_SIGN = re.compile(r"^[^\x00-\x7f\w](?= )")
 
 
@@ -40,24 +48,31 @@ def render_blocks(blocks: Sequence[Block], measure_image: Callable[[Image], int]
     parts: list[str] = []
     margins: list[int] = []  # the column at which the text of each open list item begins
     for block, rows in _group_code(blocks):
-        depth = block.depth if isinstance(block, Paragraph) else 0
         mark = _choose_mark(block)
-        continues_list = bool(mark and margins)
-        del margins[min(depth, MAX_LISTS - 1) if mark else depth :]
+        if parts:
+            continues_list = mark and margins
+            parts.append("\n" if continues_list else "\n\n")
+        del margins[_count_open_items(block, mark) :]
         margin = margins[-1] if margins else 0
         if mark:
             margins.append(margin + len(mark))
-        text = mark + _render_block(block, rows, measure_image)
-        parts += ["\n" if continues_list else "\n\n", indent(text, " " * margin)]
-    return "".join(parts[1:])
+        parts.append(indent(mark + _render_block(block, rows, measure_image), " " * margin))
+    return "".join(parts)
+
+
+def _count_open_items(block: Block, mark: str) -> int:
+    """Return how many list items a block stands under."""
+    depth = block.depth if isinstance(block, Paragraph) else 0
+    return min(depth, MAX_LISTS - 1) if mark else depth
 
 
 def _group_code(blocks: Sequence[Block]) -> Iterator[tuple[Block, list[str]]]:
     """Yield each block. Neighbouring rows of code are yielded once: the first, and all texts."""
 
     def find_code_depth(block: Block) -> int | None:
-        is_code = isinstance(block, Paragraph) and block.form == "code" and not block.mark
-        return block.depth if isinstance(block, Paragraph) and is_code else None
+        if isinstance(block, Paragraph) and block.form == "code" and not block.mark:
+            return block.depth
+        return None
 
     for depth, group in groupby(blocks, find_code_depth):
         if depth is None:
@@ -70,8 +85,8 @@ def _group_code(blocks: Sequence[Block]) -> Iterator[tuple[Block, list[str]]]:
 def _choose_mark(block: Block) -> str:
     if not isinstance(block, Paragraph):
         return ""
-    if block.role == "choice" and block.cells and block.cells[0][1] == "key":
-        return block.cells[0][0]  # "(1) " begins a list in Pandoc's Markdown too
+    if choice_number := "".join(text for text, tag in block.cells if tag == CHOICE_NUMBER_TAG):
+        return choice_number  # "(1) " begins a list in Pandoc's Markdown too
     if block.number is not None:
         return f"{block.number}. "
     return "- " if block.mark else ""
@@ -86,16 +101,17 @@ def _render_block(block: Block, code: list[str], measure_image: Callable[[Image]
             return render_image(block.description, locate_image(block), percent) + NO_CAPTION
         case Paragraph() if code:
             return _render_code_block(code)
-        case Paragraph(cells=((_, "key"), *choice), role="choice"):
-            return render_line(tuple(choice))
-        case _:
-            return render_line(_spell_answer_sign(block.cells))
+        case Paragraph():
+            return render_line(tuple(_reword_choices(block.cells)))
 
 
-def _spell_answer_sign(cells: Line) -> Line:
-    return tuple(
-        (_ANSWER_SIGN.sub("Answer:", text) if tag == "right" else text, tag) for text, tag in cells
-    )
+def _reword_choices(cells: Line) -> Iterator[Cell]:
+    """Leave out a choice's number, which has become its mark, and spell out an answer's sign."""
+    for text, tag in cells:
+        if tag == RIGHT_CHOICE_TAG and text.startswith(RIGHT_CHOICE_SIGN):
+            yield _ANSWER_WORD + text.removeprefix(RIGHT_CHOICE_SIGN), tag
+        elif tag != CHOICE_NUMBER_TAG:
+            yield text, tag
 
 
 def render_alarm(alarm: Line) -> str:

@@ -33,6 +33,7 @@ BLOCK_GAP = 0.6
 """The space above a paragraph or a picture, in units of the font size."""
 
 MIN_SCALE = 0.4
+"""A picture shrinks no further, even if the slide then overflows, since it could not be read."""
 
 
 class Fit(NamedTuple):
@@ -61,6 +62,7 @@ def _find_scale(page: Page, size: int) -> float:
     free = HEIGHT - SPARE_HEIGHT - heading_rows * HEADING_SIZE * LINE_SPACING
     free -= sum(_measure_text(block, size) for block in [*page.text, *map(Paragraph, page.alarms)])
     images = [block for block in page.text if isinstance(block, Image)]
+    # The pictures' height at their full size, as a share of the text's width.
     wanted = sum(measure_share(page, each) * each.height / each.width for each in images)
     if page.figure.elements:
         free -= BLOCK_GAP * size

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 from functools import partial
-from itertools import dropwhile
 
 from playground.teaching.slides.alt_text import describe_figure
 from playground.teaching.slides.markdown.blocks import render_alarm, render_blocks
@@ -16,7 +15,7 @@ from playground.teaching.slides.markdown.document import render_document, render
 from playground.teaching.slides.markdown.fitting import measure_share
 from playground.teaching.slides.markdown.inline import render_image, render_plain
 from playground.teaching.slides.markdown.pictures import Pictures
-from playground.teaching.slides.page import Block, Image, Page, Paragraph
+from playground.teaching.slides.page import RIGHT_CHOICE_TAG, Block, Image, Page, Paragraph
 from playground.teaching.slides.slide import Shape, Text
 from playground.text.styled_text import Line, line
 
@@ -47,7 +46,8 @@ def _list_following_kinds(pages: Sequence[Page]) -> list[str]:
     kind = ""
     for page in reversed(pages):
         kinds.append(kind)
-        kind = kind if page.kind == "text" else page.kind
+        if page.kind != "text":
+            kind = page.kind
     return kinds[::-1]
 
 
@@ -116,7 +116,7 @@ class _Handout:
             if before is None or page.text != before.text:
                 text += page.paragraphs
         self._add_blocks(pages[0], _label(f"Question {number}.", _drop_question(text)))
-        self._last_number = 0
+        self._last_number = 0  # so that each answer shows or names its figure
         self._alarms = ()
         for page in pages:
             self._add_figure(page, is_answer=True)
@@ -186,6 +186,8 @@ def _label(label: str, text: Sequence[Paragraph]) -> list[Paragraph]:
 def _drop_question(answer: Sequence[Paragraph]) -> Sequence[Paragraph]:
     """Return an answer from the right choice on. A slide repeats the question before that."""
     for index, paragraph in enumerate(answer):
-        if cells := tuple(dropwhile(lambda cell: cell[1] != "right", paragraph.cells)):
+        tags = [tag for _, tag in paragraph.cells]
+        if RIGHT_CHOICE_TAG in tags:
+            cells = paragraph.cells[tags.index(RIGHT_CHOICE_TAG) :]
             return [paragraph._replace(cells=cells), *answer[index + 1 :]]
     return answer

@@ -30,6 +30,7 @@ def make_caption(picture: Picture, drawing: Drawing, shown: str) -> Line:
     omitted = [heading for heading in _list_headings(drawing) if heading not in shown]
     if not first or any(heading.lower() in first.lower() for heading in omitted):
         first = name
+    # The first of these that fits is taken.
     for clauses in ([first, *legend], [name, *legend], [first], [name]):
         cells = line(("  ·  ".join(clause.rstrip(".:;") for clause in clauses), "dim"))
         if measure(cells, MIN_SIZE) <= TEXT_WIDTH:

@@ -1,8 +1,14 @@
-"""Draws a picture that is a network, as boxes and arrows."""
+"""Draws a picture that is a network, as boxes and arrows.
+
+All boxes have one size. The text gets the largest size at which `graph_layout` finds a place for
+each box, and each arrow's label finds one on its arrow. Points and extents are complex numbers, and
+`node` is the extent of a box.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from itertools import chain
 from typing import NamedTuple
 
 from playground.protocol.pictures import Arrow, Cell, Network, Table
@@ -27,6 +33,7 @@ from playground.views.network import MAX_DRAWN_NODES, merge_arrows
 SIZES = (40, 34, MIN_SIZE)
 
 MAX_LABEL_WIDTH = 400
+LABEL_PADDING = MIN_SIZE / 2
 
 HEAD_LENGTH = 24
 
@@ -58,38 +65,54 @@ class Label(NamedTuple):
             yield Text(round(x), round(baseline), self.size, cells, centred=True)
 
 
+class Graph(NamedTuple):
+    """A network whose nodes have their places."""
+
+    arrows: Mapping[Link, Arrow]
+    places: Places
+    node: complex
+
+    def find_ends(self, link: Link) -> tuple[complex, complex]:
+        """Return where the line between two nodes' centres leaves their boxes."""
+        start, end = (self.places[name] for name in link)
+        span = end - start
+        boxes = max(abs(span.real) / self.node.real, abs(span.imag) / self.node.imag)
+        inside = span / boxes / 2
+        return start + inside, end - inside
+
+
 def draw_network(now: Network, then: Network, hues: Hues, top: int, bottom: int) -> Figure | None:
     """Draw a network. Return None if it is too large, or a label finds no room."""
     arrows = merge_arrows(now.arrows)
-    names = [*dict.fromkeys([*now.nodes, *(name for link in arrows for name in link)])]
+    names = [*dict.fromkeys([*now.nodes, *chain.from_iterable(arrows)])]
     if len(names) > MAX_DRAWN_NODES or any(src == dst for src, dst in arrows):
         return None
-    links = [(src, dst) for src, dst in arrows if src < dst or (dst, src) not in arrows]
     area = complex(TEXT_WIDTH, bottom - top - MIN_SIZE)
     middle = complex(WIDTH, top + bottom) / 2
     for size in SIZES:
         labels = {name: _label_node(name, now.nodes.get(name, ""), hues, size) for name in names}
-        widest = max(label.extent.real for label in labels.values())
-        tallest = max(label.extent.imag for label in labels.values())
-        node = complex(max(widest, 1.5 * size) + size, tallest + size / 2)
-        offsets = arrange(names, links, node, area)
+        node = _measure_node(labels.values(), size)
+        offsets = arrange(names, _list_links(arrows), node, area)
         if offsets is None:
             continue
         places = {name: middle + offset for name, offset in offsets.items()}
-        texts = _label_arrows(arrows, places, node, hues, size)
-        if texts is None:
-            continue
-        elements: list[Element] = []
-        for link in links:
-            elements += _draw_link(link, arrows, places, node)
-        for name, label in labels.items():
-            elements.append(_draw_node(name, now, then, _trace_around(places[name], node)))
-            elements += label._replace(centre=places[name]).draw()
-        for label in texts:
-            backing = _trace_around(label.centre, label.extent + MIN_SIZE / 2)
-            elements += [Shape("label", backing, fill="paper"), *label.draw()]
-        return Figure(elements)
+        graph = Graph(arrows, places, node)
+        arrow_labels = _label_arrows(graph, hues, size)
+        if arrow_labels is not None:
+            nodes = _draw_nodes(now, then, labels, graph)
+            return Figure([*_draw_links(graph), *nodes, *_draw_arrow_labels(arrow_labels)])
     return None
+
+
+def _list_links(arrows: Mapping[Link, Arrow]) -> list[Link]:
+    """Return the lines to draw. Two opposite arrows share one."""
+    return [(src, dst) for src, dst in arrows if src < dst or (dst, src) not in arrows]
+
+
+def _measure_node(labels: Collection[Label], size: int) -> complex:
+    widest = max(label.extent.real for label in labels)
+    tallest = max(label.extent.imag for label in labels)
+    return complex(max(widest, 1.5 * size) + size, tallest + size / 2)
 
 
 def tabulate_network(network: Network) -> Table:
@@ -110,6 +133,15 @@ def _label_node(name: str, state: object, hues: Hues, size: int) -> Label:
     return Label([shorten(cells, size, MAX_LABEL_WIDTH) for cells in rows if cells], size)
 
 
+def _draw_nodes(
+    now: Network, then: Network, labels: Mapping[str, Label], graph: Graph
+) -> Iterator[Element]:
+    for name, label in labels.items():
+        centre = graph.places[name]
+        yield _draw_node(name, now, then, _trace_around(centre, graph.node))
+        yield from label._replace(centre=centre).draw()
+
+
 def _draw_node(name: str, now: Network, then: Network, box: Rectangle) -> Shape:
     state = now.nodes.get(name, "")
     fill = FILLS.get(mark_of(state), "card")
@@ -123,62 +155,76 @@ def _trace_around(centre: complex, extent: complex) -> Rectangle:
     return trace_box(corner.real, corner.imag, extent.real, extent.imag, 14)
 
 
-def _find_ends(link: Link, places: Places, node: complex) -> tuple[complex, complex]:
-    """Return where the line between two nodes' centres leaves their boxes."""
-    start, end = (places[name] for name in link)
-    span = end - start
-    inside = span / max(abs(span.real) / node.real, abs(span.imag) / node.imag) / 2
-    return start + inside, end - inside
+def _draw_links(graph: Graph) -> Iterator[Shape]:
+    for link in _list_links(graph.arrows):
+        yield from _draw_link(link, graph)
 
 
-def _draw_link(
-    link: Link, arrows: Mapping[Link, Arrow], places: Places, node: complex
-) -> Iterator[Shape]:
+def _draw_link(link: Link, graph: Graph) -> Iterator[Shape]:
     """Draw both directions as one line. If neither has a label, that needs no arrowheads."""
-    both = [arrows[each] for each in (link, link[::-1]) if each in arrows]
+    both = [graph.arrows[each] for each in (link, link[::-1]) if each in graph.arrows]
     marks = {arrow.mark for arrow in both}
     mark = next((each for each in COLOURS if each in marks), "")
     colour = COLOURS.get(mark, "message")
-    start, end = _find_ends(link, places, node)
+    start, end = graph.find_ends(link)
     outline = trace_line((start.real, start.imag), (end.real, end.imag))
     dashes = "10 10" if mark == "dim" else ""
     yield Shape("link", outline, colour, width=6 if mark == "bad" else 3, dashes=dashes)
     for arrow in both:
         if len(both) == 1 or (arrow.text and mark != "dim"):
-            tail, tip = _find_ends((arrow.src, arrow.dst), places, node)
-            back = (tail - tip) / abs(tail - tip) * HEAD_LENGTH
-            corners = tip, tip + back * (1 + 0.4j), tip + back * (1 - 0.4j)
-            head = trace_line(*((p.real, p.imag) for p in corners), closed=True)
-            yield Shape("arrowhead", head, fill=colour)
+            yield _draw_head(*graph.find_ends((arrow.src, arrow.dst)), colour)
 
 
-def _label_arrows(
-    arrows: Mapping[Link, Arrow], places: Places, node: complex, hues: Hues, size: int
-) -> list[Label] | None:
+def _draw_head(tail: complex, tip: complex, colour: str) -> Shape:
+    back = (tail - tip) / abs(tail - tip) * HEAD_LENGTH
+    corners = tip, tip + back * (1 + 0.4j), tip + back * (1 - 0.4j)  # turned to either side
+    head = trace_line(*((p.real, p.imag) for p in corners), closed=True)
+    return Shape("arrowhead", head, fill=colour)
+
+
+def _label_arrows(graph: Graph, hues: Hues, size: int) -> list[Label] | None:
     """Place each label on its arrow, clear of nodes and other labels, or else return None."""
-    taken = [(centre, node + complex(HEAD_LENGTH, HEAD_LENGTH)) for centre in places.values()]
+    with_heads = graph.node + complex(HEAD_LENGTH, HEAD_LENGTH)
+    taken = [(centre, with_heads) for centre in graph.places.values()]
     labels = []
-    for link, arrow in arrows.items():
-        opposite = arrows.get(link[::-1])
-        if not arrow.text or (opposite and opposite.text == arrow.text and link > link[::-1]):
+    for link, arrow in graph.arrows.items():
+        opposite = graph.arrows.get(link[::-1])
+        opposite_text = opposite.text if opposite else ""
+        is_duplicate = opposite_text == arrow.text and link > link[::-1]
+        if not arrow.text or is_duplicate:
             continue
         cells = paint_value(Cell(add_symbol(arrow.text, arrow.mark), arrow.mark), hues)
         label = Label([shorten(cells, size, MAX_LABEL_WIDTH)], size)
-        start, end = _find_ends(link, places, node)
-        # Of two labels on one line, each stands near its own arrowhead.
-        is_shared = opposite and opposite.text not in ("", arrow.text)
-        shares = [s for s in LABEL_POSITIONS if s > 0.5] if is_shared else LABEL_POSITIONS
-        centres = (start + (end - start) * share for share in shares)
+        centres = _list_centres(graph, link, has_two_labels=opposite_text not in ("", arrow.text))
         centre = next((each for each in centres if _is_free(each, label.extent, taken)), None)
         if centre is None:
             return None
-        taken.append((centre, label.extent + MIN_SIZE / 2))
+        taken.append((centre, label.extent + LABEL_PADDING))
         labels.append(label._replace(centre=centre))
     return labels
 
 
+def _list_centres(graph: Graph, link: Link, has_two_labels: bool) -> list[complex]:
+    """Return the places for a label. Of two on one line, each stands near its own arrowhead."""
+    start, end = graph.find_ends(link)
+    shares = (share for share in LABEL_POSITIONS if share > 0.5 or not has_two_labels)
+    return [start + (end - start) * share for share in shares]
+
+
+def _draw_arrow_labels(labels: Sequence[Label]) -> Iterator[Element]:
+    for label in labels:
+        backing = _trace_around(label.centre, label.extent + LABEL_PADDING)
+        yield Shape("label", backing, fill="paper")
+        yield from label.draw()
+
+
 def _is_free(centre: complex, extent: complex, taken: Sequence[tuple[complex, complex]]) -> bool:
+    """Check that a box is within the margins, and clear of those with these centres and extents."""
     if abs(centre.real - WIDTH / 2) + extent.real / 2 > TEXT_WIDTH / 2:
         return False
-    pairs = ((other - centre, (own + extent) / 2) for other, own in taken)
-    return all(abs(gap.real) >= need.real or abs(gap.imag) >= need.imag for gap, need in pairs)
+    for other_centre, other_extent in taken:
+        apart = other_centre - centre
+        touching = (other_extent + extent) / 2
+        if abs(apart.real) < touching.real and abs(apart.imag) < touching.imag:
+            return False
+    return True

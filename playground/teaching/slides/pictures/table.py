@@ -1,8 +1,13 @@
-"""Draws a picture that is a table."""
+"""Draws a picture that is a table.
+
+Empty rows and columns go first. If the table is still too large at the smallest size, it keeps its
+most important columns, and then its most important rows. Both are chosen by `_select`, which gets
+the columns as the rows of the transposed table. The headings and the rows' names always stay.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from itertools import groupby
 from typing import NamedTuple
 
@@ -10,7 +15,13 @@ from playground.protocol.pictures import DOWN, LEADS, Table
 from playground.teaching.slides.pictures.values import ELLIPSIS, paint_value
 from playground.teaching.slides.prose import abridge, measure
 from playground.teaching.slides.slide import MIN_SIZE, TEXT_WIDTH, WIDTH, Figure
-from playground.teaching.slides.tables import TableRow, draw_table, measure_padding, measure_row
+from playground.teaching.slides.tables import (
+    CellPlace,
+    TableRow,
+    draw_table,
+    measure_padding,
+    measure_row,
+)
 from playground.text.english import format_count
 from playground.text.styled_text import Line, line, make_visible, plain_text
 from playground.views.hues import Hues
@@ -55,8 +66,12 @@ def draw_table_picture(
     entries, rows_left_out = _fit_rows(entries, bottom - top)
     layout = _choose_layout(entries, bottom - top)
     x = (WIDTH - sum(layout.widths)) // 2
-    y = top + (bottom - top - layout.height) * 2 // 5
-    elements = draw_table(layout.rows, layout.widths, layout.size, x, y, _list_changed(entries))
+    y = top + (bottom - top - layout.height) * 2 // 5  # a little above the middle
+    body = _index_body(entries)
+    failed = {place for place, entry in body.items() if entry.is_bad}
+    elements = draw_table(
+        layout.rows, layout.widths, layout.size, (x, y), changed=_list_changed(body), failed=failed
+    )
     counts = {"column": columns_left_out, "row": rows_left_out}
     remarks = [f"without {format_count(n, noun)}" for noun, n in counts.items() if n]
     return Figure([*elements], remarks)
@@ -76,6 +91,7 @@ def _read_entries(now: Table, then: Table, hues: Hues) -> Entries:
 
 
 def _name_row(row: Sequence[object]) -> str:
+    """Return the name by which a row is found again, although its node has since crashed or won."""
     return text_of(row[0]).removesuffix(LEADS).removesuffix(DOWN)
 
 
@@ -85,27 +101,33 @@ def _drop_empty(entries: Entries, table: Table, pids: Collection[str]) -> Entrie
     It is for a node, as in a replica without entries, for a hole between numbered slots, and where
     the step has just emptied a cell.
     """
-
-    def is_needed(name: str, own: Iterable[Entry]) -> bool:
-        return name.rpartition(" ")[2] in pids or any(e.cells or e.is_new for e in own)
-
-    body = entries[1:]
+    heading, *body = entries
     if not any(entry.cells for row in body for entry in row[1:]):
         return entries
-    columns = [x for x, name in enumerate(table.head) if is_needed(name, (r[x] for r in body))]
-    slots = [x for x, name in enumerate(table.head) if name.isdecimal() and x < columns[-1]]
-    named = zip(map(_name_row, table.rows), body, strict=True)
-    rows = [entries[0], *(row for name, row in named if is_needed(name, row[1:]))]
-    return [[row[x] for x in sorted({0, *columns, *slots})] for row in rows]
+    named_rows = zip(map(_name_row, table.rows), body, strict=True)
+    rows = [row for name, row in named_rows if _is_needed(name, row[1:], pids)]
+    columns = _list_needed_columns(table.head, body, pids)
+    return [[row[x] for x in columns] for row in (heading, *rows)]
+
+
+def _list_needed_columns(head: Sequence[str], body: Entries, pids: Collection[str]) -> list[int]:
+    columns = _transpose(body)
+    needed = [x for x, name in enumerate(head) if _is_needed(name, columns[x], pids)]
+    earlier_slots = [x for x, name in enumerate(head) if name.isdecimal() and x < needed[-1]]
+    return sorted({0, *needed, *earlier_slots})
+
+
+def _is_needed(name: str, entries: Iterable[Entry], pids: Collection[str]) -> bool:
+    is_of_node = name.rpartition(" ")[2] in pids
+    return is_of_node or any(entry.cells or entry.is_new for entry in entries)
 
 
 def _fit_columns(entries: Entries, extras: Sequence[str]) -> tuple[Entries, int]:
     """Keep the most important columns that fit. Also return the number of the others."""
 
     def fits(columns: Entries) -> bool:
-        return (
-            sum(_lay_out(_transpose(columns), MIN_SIZE, MAX_CELL_WIDTHS[-1]).widths) <= TEXT_WIDTH
-        )
+        narrowest = _lay_out(_transpose(columns), MIN_SIZE, MAX_CELL_WIDTHS[-1])
+        return sum(narrowest.widths) <= TEXT_WIDTH
 
     columns = _transpose(entries)
     optional = [x for x, (head, *_) in enumerate(columns) if plain_text(head.cells) in extras]
@@ -126,8 +148,9 @@ def _select(
     """
 
     def rank(index: int) -> tuple[bool, bool, bool, int]:
-        own = lines[index]
-        return index not in optional, any(e.is_new for e in own), any(e.is_bad for e in own), index
+        is_new = any(entry.is_new for entry in lines[index])
+        is_bad = any(entry.is_bad for entry in lines[index])
+        return index not in optional, is_new, is_bad, index
 
     if fits(lines):
         return lines, 0
@@ -184,11 +207,15 @@ def _wrap(cells: Line, size: int, most: int) -> list[Line]:
     return [row.cells for row in abridge(cells, size, MAX_CELL_ROWS, most)]
 
 
-def _list_changed(entries: Entries) -> set[tuple[int, int]]:
-    """Return the cells to frame. If everything is new, frames would single out nothing."""
-    cells = {
-        (y, x): entry for y, row in enumerate(entries) for x, entry in enumerate(row) if x and y
+def _index_body(entries: Entries) -> dict[CellPlace, Entry]:
+    """Return the entries other than the headings and the rows' names."""
+    return {
+        (y, x): entry for y, row in enumerate(entries[1:], 1) for x, entry in enumerate(row[1:], 1)
     }
-    if all(entry.is_new for entry in cells.values() if entry.cells and entry is not GAP):
+
+
+def _list_changed(body: Mapping[CellPlace, Entry]) -> set[CellPlace]:
+    """Return the cells to frame. If everything is new, frames would single out nothing."""
+    if all(entry.is_new for entry in body.values() if entry.cells and entry is not GAP):
         return set()
-    return {place for place, entry in cells.items() if entry.is_new}
+    return {place for place, entry in body.items() if entry.is_new}

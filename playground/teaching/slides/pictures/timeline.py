@@ -1,4 +1,10 @@
-"""Draws a picture that is a timeline. The ends of bars are in order, but not to scale."""
+"""Draws a picture that is a timeline. The ends of bars are in order, but not to scale.
+
+All starts and ends are sorted by their time. From left to right, each is put just after the one
+before, or further if the label of a bar that ends there needs it. So bars overlap exactly if their
+times do, and every label fits its bar. This is done in units of the font size, which is then chosen
+so that the whole fits. If even the smallest is too large, labels wrap, and then bars are left out.
+"""
 
 from __future__ import annotations
 
@@ -42,6 +48,12 @@ MIN_ADVANCE = 0.6
 
 PADDING = 0.4
 AXIS_HEIGHT = 1.6
+
+MIN_DURATION = 0.5
+"""In the timeline's own time, so that a bar that ends as it starts still has two ends."""
+
+BASELINE_DROP = 0.35
+"""How far the baseline of a row is below its middle."""
 
 TIP_LENGTH = 24
 """In pixels. The tip of an ongoing bar may reach into the margin."""
@@ -94,11 +106,9 @@ def draw_timeline(now: Timeline, then: Timeline, hues: Hues, top: int, bottom: i
         if layout.choose_size(bottom - top) >= MIN_SIZE:
             return Figure([*_draw(layout, top, bottom)])
     kept = _select(lanes, bottom - top)
-    total = sum(len(lane.spans) for lane in lanes)
+    left_out = sum(len(lane.spans) for lane in lanes) - len(kept)
     layout = _lay_out(_mark_gaps(lanes, kept))
-    return Figure(
-        [*_draw(layout, top, bottom)], [f"without {format_count(total - len(kept), 'bar')}"]
-    )
+    return Figure([*_draw(layout, top, bottom)], [f"without {format_count(left_out, 'bar')}"])
 
 
 def _read_lanes(now: Timeline, then: Timeline, hues: Hues, room: int) -> list[Lane]:
@@ -110,7 +120,7 @@ def _read_lanes(now: Timeline, then: Timeline, hues: Hues, room: int) -> list[La
         for bar in sorted(bars, key=lambda each: each.start):
             cells = paint_value(Cell(add_symbol(bar.text, bar.mark), bar.mark), hues)
             label = [row.cells for row in abridge(cells, MIN_SIZE, MAX_LABEL_ROWS, room)]
-            end = inf if bar.end is None else max(bar.end, bar.start + 0.5)
+            end = inf if bar.end is None else max(bar.end, bar.start + MIN_DURATION)
             spans.append(Span(bar.start, end, label, bar, bar not in known))
         if spans:
             lanes.append(Lane(shorten(line((name, "title")), MIN_SIZE, MAX_NAME_WIDTH), spans))
@@ -121,8 +131,10 @@ def _select(lanes: Sequence[Lane], height: int) -> set[Place]:
     """Return as many bars as fit: the marked, the new and the latest, in that order."""
 
     def rank(place: Place) -> tuple[bool, bool, float, float]:
-        span = lanes[place[0]].spans[place[1]]
-        return bool(span.bar and span.bar.mark in FILLS), span.is_new, span.end, span.start
+        y, n = place
+        span = lanes[y].spans[n]
+        is_marked = bool(span.bar and span.bar.mark in FILLS)
+        return is_marked, span.is_new, span.end, span.start
 
     places = [(y, n) for y, lane in enumerate(lanes) for n in range(len(lane.spans))]
     kept: set[Place] = set()
@@ -141,7 +153,9 @@ def _mark_gaps(lanes: Sequence[Lane], kept: Collection[Place]) -> list[Lane]:
         flagged = (((y, n) in kept, span) for n, span in enumerate(lanes[y].spans))
         for is_kept, pairs in groupby(flagged, lambda pair: pair[0]):
             run = [span for _, span in pairs]
-            spans += run if is_kept else [Span(run[0].start, run[0].start + 0.5, [ELLIPSIS])]
+            spans += (
+                run if is_kept else [Span(run[0].start, run[0].start + MIN_DURATION, [ELLIPSIS])]
+            )
         shown.append(Lane(lanes[y].name, spans))
     return shown if len(shown) == len(lanes) else [*shown, Lane(ELLIPSIS, [])]
 
@@ -181,28 +195,31 @@ def _draw(layout: Layout, top: int, bottom: int) -> Iterator[Element]:
     size = max(layout.choose_size(bottom - top), MIN_SIZE)
     width = max(layout.width * size, MIN_WIDTH)
     left = (WIDTH - width) / 2
+    # The names keep their width, and the axis after them is stretched over the rest.
     origin = min(layout.xs.values())
-    first = left + origin * size
-    last = left + width
-    scale = (last - first) / (layout.width - origin)
-    xs = {at: first + (x - origin) * scale for at, x in layout.xs.items()}
+    axis_start = left + origin * size
+    axis_end = left + width
+    scale = (axis_end - axis_start) / (layout.width - origin)
+    xs = {at: axis_start + (x - origin) * scale for at, x in layout.xs.items()}
     height = layout.row_height * size
-    y = top + (bottom - top - layout.height * size) * 0.4 + height / 2
+    spare = bottom - top - layout.height * size
+    y = top + spare * 0.4 + height / 2  # the first row's middle; the whole is a little high
     is_all_new = all(span.is_new for row in layout.rows for span in row.spans if span.bar)
     for row in layout.rows:
-        yield Text(round(left), round(y + 0.35 * size), size, row.name)
-        yield Shape("lane", trace_line((first, y), (last, y)), "faint", width=2)
+        yield Text(round(left), round(y + BASELINE_DROP * size), size, row.name)
+        yield Shape("lane", trace_line((axis_start, y), (axis_end, y)), "faint", width=2)
+        bar_top = y - height / 2 + size / 5
+        bar_bottom = y + height / 2 - size / 5
         for span in row.spans:
-            box = xs[span.start], y - height / 2 + size / 5, xs[span.end], y + height / 2 - size / 5
-            yield _draw_bar(span, *box, is_framed=span.is_new and not is_all_new)
+            is_framed = span.is_new and not is_all_new
+            yield _draw_bar(span, (xs[span.start], bar_top, xs[span.end], bar_bottom), is_framed)
             yield from _draw_label(span.label, xs[span.start], y, size)
         y += height
-    yield from _draw_axis(first, last, y - height / 2 + size / 4)
+    yield from _draw_axis(axis_start, axis_end, y - height / 2 + size / 4)
 
 
-def _draw_bar(
-    span: Span, left: float, top: float, right: float, bottom: float, is_framed: bool
-) -> Shape:
+def _draw_bar(span: Span, box: tuple[float, float, float, float], is_framed: bool) -> Shape:
+    left, top, right, bottom = box
     if span.bar is None:
         return Shape("gap", trace_box(left, top, right - left, bottom - top), fill="paper")
     corners = [(right, top), (left, top), (left, bottom), (right, bottom)]
@@ -210,12 +227,14 @@ def _draw_bar(
         corners.append((right + TIP_LENGTH, (top + bottom) / 2))
     outline = trace_line(*corners, closed=True)
     fill = FILLS.get(span.bar.mark, "card")
-    return Shape("bar", outline, "now" if is_framed else "wire", fill, 4 if is_framed else 2)
+    if is_framed:
+        return Shape("bar", outline, "now", fill, width=4)
+    return Shape("bar", outline, "wire", fill, width=2)
 
 
 def _draw_label(label: Sequence[Line], x: float, y: float, size: int) -> Iterator[Text]:
     for n, cells in enumerate(label):
-        baseline = y + size * (0.35 + (n - (len(label) - 1) / 2) * LINE_SPACING)
+        baseline = y + size * (BASELINE_DROP + (n - (len(label) - 1) / 2) * LINE_SPACING)
         yield Text(round(x + PADDING * size), round(baseline), size, cells)
 
 

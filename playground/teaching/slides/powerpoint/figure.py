@@ -40,7 +40,9 @@ def render_figure(page: Page) -> str:
     if not pieces:
         return ""
     areas = [*map(_find_piece_area, pieces)]
-    whole = enclose(p for x, y, w, h in areas for p in ((x, y), (x + w, y + h)))
+    corners = [(area.x, area.y) for area in areas]
+    corners += [(area.x + area.width, area.y + area.height) for area in areas]
+    whole = enclose(corners)
     name = render_name("Figure", describe_figure(page))
     transform = render_area(whole) + render_area(whole, "a:chOff", "a:chExt")
     return (

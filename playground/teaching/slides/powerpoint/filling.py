@@ -16,9 +16,11 @@ from playground.teaching.slides.compose import (
     CAPTION_SIZE,
     TITLE_SIZE,
     draw_heading,
+    find_title_top,
     measure_alarms,
     pack_choices,
     wrap_alarms,
+    wrap_caption,
     wrap_title,
 )
 from playground.teaching.slides.page import Page
@@ -90,12 +92,12 @@ def _fill_heading(slide: Slide, page: Page) -> None:
 
 def _fill_title(slide: Slide, page: Page) -> None:
     """Stack the caption, the title and the summary a little above the middle."""
-    rows = wrap_title(page.title, page.place)
-    caption = [row for row in rows if row.size == CAPTION_SIZE]
-    title = rows[len(caption) :]
+    caption = wrap_caption(page.place)
+    title = wrap_title(page.title)
+    rows = [*caption, *title]
     summary = wrap_paragraphs(page.paragraphs, page.size, PAGE_WIDTH)
     gap = page.size if summary else 0
-    top = (HEIGHT - measure_height(rows) - gap - measure_height(summary)) * 9 // 20
+    top = find_title_top(measure_height(rows) + gap + measure_height(summary))
     bottom = top + measure_height(rows)
     area = Area(PAGE_MARGIN, bottom - measure_height(title), PAGE_WIDTH, measure_height(title))
     text = render_line(line(plain_text(_unwrap(title, line(page.title)))), TITLE_SIZE, slide)
@@ -125,12 +127,11 @@ def _list_letters(cells: Line) -> str:
 def _fill_below_figure(slide: Slide, page: Page) -> None:
     height = measure_alarms(page.alarms)
     if page.alarms:
-        is_bad = any(tag == "bad" for alarm in page.alarms for _, tag in alarm)
         alarms = (_unwrap(wrap_alarms([alarm]), alarm) for alarm in page.alarms)
         lines = [render_line(alarm, ALARM_SIZE, slide, "l") for alarm in alarms]
         body = render_body(lines, render_insets(left=MARGIN, right=MARGIN // 2), "ctr")
         area = Area(0, page.bottom, WIDTH, height)
-        _add(slide, render_text_box("Verdicts", area, body, "alarm" if is_bad else "card"))
+        _add(slide, render_text_box("Verdicts", area, body, page.alarm_fill))
     top = page.bottom + height
     paragraphs = [*pack_choices(page.paragraphs, page.size)]
     body = _render_text(slide, paragraphs, page.size, NARRATION_INSETS)

@@ -26,7 +26,7 @@ from playground.teaching.slides.prose import (
     measure,
     measure_indent,
 )
-from playground.teaching.slides.slide import Text
+from playground.teaching.slides.slide import FADED_TEXT_OPACITY, Text
 from playground.teaching.slides.svg import COLOURS
 from playground.text.blocks import Paragraph, split_tag
 from playground.text.styled_text import Line, line, merge_cells, plain_text
@@ -36,7 +36,6 @@ SINGLE_SPACING = 1.2
 
 SPACING = f'<a:lnSpc><a:spcPct val="{to_percentage(LINE_SPACING / SINGLE_SPACING)}"/></a:lnSpc>'
 
-FADED_OPACITY = 0.68
 
 MAX_LIST_NUMBER = 32767
 
@@ -134,7 +133,8 @@ def render_figure_runs(text: Text) -> str:
     """Render a row of a figure. It keeps its font and colours in any theme, as its box does."""
     runs = []
     for words, tag in merge_cells(text.cells):
-        fill = render_fill(tag if tag in COLOURS else "ink", FADED_OPACITY if text.faded else 1)
+        opacity = FADED_TEXT_OPACITY if text.faded else 1
+        fill = render_fill(tag if tag in COLOURS else "ink", opacity)
         font = f'<a:latin typeface="{MONOSPACE if tag == "code" else SANS}"/>'
         runs.append(_render_run(words, text.size, tag in BOLD_TAGS, fill + font))
     return "".join(runs)

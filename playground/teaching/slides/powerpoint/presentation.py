@@ -53,6 +53,7 @@ def render_presentation(pages: Sequence[Page]) -> bytes:
 def _add_slide(presentation: Presentation, number: int, layout: SlideLayout) -> Slide:
     name = PackURI(f"/ppt/slides/slide{number}.xml")
     package = presentation.part.package
+    # python-pptx has no annotations for this method.
     part = SlidePart.new(name, package, layout.part)  # type: ignore[no-untyped-call]
     link = presentation.part.rels._add_relationship(RELATIONSHIP_TYPE.SLIDE, part)
     entry = f'<p:sldId id="{FIRST_SLIDE_ID + number - 1}" r:id="{link}"/>'
@@ -78,7 +79,8 @@ def _add_notes(slide: Slide, number: int, notes: Sequence[Line], master: NotesMa
 
 def _add_sections(presentation: Presentation, pages: Sequence[Page]) -> None:
     """Begin a section at each week, or at each lesson if there is at most one week."""
-    kind = "week" if sum(page.kind == "week" for page in pages) > 1 else "lesson"
+    weeks = [page for page in pages if page.kind == "week"]
+    kind = "week" if len(weeks) > 1 else "lesson"
     starts = [n for n, page in enumerate(pages) if n == 0 or page.kind == kind]
     if len(starts) == 1:
         return

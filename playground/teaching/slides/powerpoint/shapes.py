@@ -13,9 +13,7 @@ from playground.teaching.slides.powerpoint.markup import (
     to_emu,
     to_percentage,
 )
-from playground.teaching.slides.slide import Shape
-
-FADED_OPACITY = 0.4
+from playground.teaching.slides.slide import FADED_SHAPE_OPACITY, Shape
 
 RECTANGLE = '<a:prstGeom prst="rect"><a:avLst/></a:prstGeom>'
 
@@ -78,7 +76,7 @@ def enclose(points: Iterable[tuple[float, float]]) -> Area:
 
 
 def _get_opacity(shape: Shape) -> float:
-    return FADED_OPACITY if shape.faded else 1
+    return FADED_SHAPE_OPACITY if shape.faded else 1
 
 
 def _render_geometry(outline: Outline) -> str:

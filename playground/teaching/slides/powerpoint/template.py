@@ -17,7 +17,7 @@ from pptx.shapes.base import BaseShape
 from pptx.slide import SlideLayout, SlideMaster
 from pptx.util import Emu
 
-from playground.teaching.slides.compose import HEADING_SIZES, TEXT_PADDING, TITLE_SIZE
+from playground.teaching.slides.compose import HEADING_SIZES, RULE_HEIGHT, TEXT_PADDING, TITLE_SIZE
 from playground.teaching.slides.figure_page import NARRATION_SIZES, USUAL_TEXT_HEIGHT
 from playground.teaching.slides.geometry import trace_box
 from playground.teaching.slides.powerpoint.markup import (
@@ -53,7 +53,6 @@ THEME_COLOURS = {
 }  # fmt: skip
 """The tag of each colour of the theme, in the order that the schema requires."""
 
-RULE_HEIGHT = 10
 HEADING_AREA = Area(MARGIN, RULE_HEIGHT, WIDTH - 2 * MARGIN, HEADING_HEIGHT - RULE_HEIGHT)
 TEXT_AREA = Area(PAGE_MARGIN, PAGE_TOP, PAGE_WIDTH, PAGE_HEIGHT)
 
