@@ -30,7 +30,7 @@ from playground.text.styled_text import Line, line, style_prose
 from playground.views.view import PropertyRow
 
 _HYPOTHETICAL = re.compile(r"\b(why|can|would|could|should|what if)\b", re.IGNORECASE)
-"""A question with such a word is not about what the script does next, unless it says so."""
+"""Without the key `prediction`, a question with such a word is not about the script's next step."""
 
 
 def make_step_pages(title: str, frame: Frame, following: Frame | None) -> list[Page]:
@@ -134,6 +134,8 @@ def _is_prediction(frame: Frame, question: Question, following: Frame) -> bool:
     """Check whether a question asks for a prediction, which the next step then plays."""
     if not any(run.state.step > run.before.step for run in following.runs):
         return False
+    if question.prediction is not None:
+        return question.prediction
     is_answered = question.proof or any(run.paused for run in frame.runs)
     is_hypothetical = "Suppose" in frame.said or _HYPOTHETICAL.search(question.question)
     return not (is_answered or is_hypothetical)

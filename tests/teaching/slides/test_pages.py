@@ -71,6 +71,23 @@ def test_a_question_and_its_answer_have_a_page_each(tmp_path: Path) -> None:
     assert list_shapes(compose(answered), "delivered")
 
 
+@pytest.mark.parametrize(
+    ("say", "keys", "shows_next_step"),
+    [
+        ("One.", {"question": "Who would promise?"}, False),
+        ("Suppose that all is well.", {}, False),
+        ("Suppose so.", {"question": "Who would promise?", "prediction": True}, True),
+        ("One.", {"prediction": False}, False),
+    ],
+)
+def test_the_key_prediction_overrides_the_words_of_a_question(
+    tmp_path: Path, say: str, keys: dict[str, object], shows_next_step: bool
+) -> None:
+    steps = [{"say": say, "do": [PROPOSE], "ask": ASK | keys}, {"say": "Two.", "do": ["step"]}]
+    _, _, answered, *_ = make_pages(tmp_path, step=steps)
+    assert bool(list_shapes(compose(answered), "delivered")) == shows_next_step
+
+
 def test_a_step_may_have_text_alone_unless_it_contradicts_its_script(tmp_path: Path) -> None:
     steps = [
         {"say": "In general.", "do": [PROPOSE], "ask": ASK, "figure": "none"},
