@@ -35,6 +35,11 @@ def find_part_name(part: str) -> str:
     return words[0] if len(words) == 2 and words[0].isalpha() else ""
 
 
+def has_no_value(part: str) -> bool:
+    """Check whether a part's value is missing or zero, as in "vote none"."""
+    return part.endswith((f" {NO_VALUE}", " 0", " none"))
+
+
 def has_initial_value(part: str) -> bool:
     """Check whether a part has a counter or a ballot at its lowest, as "term 0" does."""
     return part.endswith((" 0", LOWEST_BALLOT))

@@ -1,4 +1,9 @@
-"""Plays a comparison and records, for each narrated step, everything that its slides show."""
+"""Plays a comparison and records, for each narrated step, everything that its slides show.
+
+A step's `Frame` has a snapshot of each lane, and their `Standing`, from which the overview is
+drawn. It also says which lanes are *featured* with diagrams of their own. Two lanes are *twins* if
+the script argues that a node cannot tell their runs apart.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""What stands below a lane's name: its verdicts, the faults that no box shows, and its cost."""
+"""What stands below a lane's name in the overview of a comparison.
+
+These *marks* are its verdicts, the faults that no box of a side shows, and its cost. `answers` are
+the lines in its boxes. While `asking`, a question is open, and only earlier verdicts are shown.
+"""
 
 from __future__ import annotations
 

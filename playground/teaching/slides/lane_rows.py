@@ -1,4 +1,8 @@
-"""What the overview of a comparison shows: a row for each lane, with a box for each side."""
+"""What the overview of a comparison shows: a row for each lane, with a box for each side.
+
+A row has *marks*, such as verdicts, below the lane's name. A box has *chips* for the nodes on that
+side of the partition, and a line for each *answer*: a request with its outcome, or an output.
+"""
 
 from __future__ import annotations
 

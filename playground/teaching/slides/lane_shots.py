@@ -1,4 +1,9 @@
-"""Chooses the figures of a comparison's step: diagrams of some lanes, or the overview of all."""
+"""Chooses the figures of a comparison's step: diagrams of some lanes, or the overview of all.
+
+A *shot* is a figure that is yet to be drawn. The *featured* lanes get diagrams, two side by side if
+they fit. *Twins* are two lanes that a node cannot tell apart, and are shown as whole runs. While
+`asking`, a question is open, and no figure may give its answer away.
+"""
 
 from __future__ import annotations
 

@@ -3,6 +3,9 @@
 A row is worth having if the steps have changed it, if the narration mentions it, or if the script
 chooses it. It is left out if a caption in the figure already says the same. `cards` then drops rows
 by their `Need`, until the rest fit.
+
+The page's `beat` has the words of the narration, and the chosen fields or None. A page is *still*
+if its narration only comments on earlier steps, or on the start.
 """
 
 from __future__ import annotations

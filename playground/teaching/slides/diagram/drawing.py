@@ -3,7 +3,9 @@
 A page shows nothing of what comes later, so that it can pose a question. In particular, a message
 in flight looks the same whatever will become of it.
 
-Arrows and events are drawn first, and note what they cover. The labels then avoid that.
+Arrows and events are drawn first, and note in the `Surroundings` what they cover. The labels then
+avoid that. An arrow's *weight* shows how much it matters: it is faint if it is earlier or routine,
+thick if the slide is about it, and otherwise thin. A *break* stands for omitted steps.
 """
 
 from __future__ import annotations
@@ -94,6 +96,7 @@ class Scene(NamedTuple):
     past     earlier steps, which show if the layout has room for them
     carried  earlier messages that show in any case
     traffic  its own messages
+    rings    the events to ring
     has_band its own steps are new, and shaded if there is a past
     """
 
@@ -124,7 +127,9 @@ class Drawing:
             for event, ring in scene.rings.items()
             if event.n >= self._first or self._past
         }
-        self._around = Surroundings(window.area, [], [], [], [], [*window.ys.values()])
+        self._around = Surroundings(
+            window.area, marks=[], dots=[], heads=[], strokes=[], lifelines=[*window.ys.values()]
+        )
         self._captioned = {subject for each in layout.captions for subject in each.subjects}
         self._events = self._list_events()
         self._settle_events()
@@ -175,23 +180,34 @@ class Drawing:
             yield f"no room for {format_count(dropped, 'label')}"
 
     def _draw_background(self) -> Iterator[Shape]:
+        yield from self._draw_highlights()
+        steps = [*self._past, *self._scene.steps]
+        run = self._scene.run
+        first_index = steps[0].n - run[0].n
+        before = run[max(first_index - 1, 0)].state
+        yield from draw_lifelines(self._window, before, steps)
+        yield from draw_partitions(self._window, before, steps)
+        yield from self._draw_moments()
+
+    def _draw_highlights(self) -> Iterator[Shape]:
+        """Shade the figure's own steps, every other attempt, and the marked lifelines."""
         layout = self._layout
         left, top, right, bottom = self._window.area
         if layout.start > left and self._scene.has_band:
-            band = trace_box(layout.start, top, layout.end - layout.start, bottom - top, 12)
+            band = trace_box(layout.start, top, layout.end - layout.start, bottom - top, radius=12)
             yield Shape("step", band, fill="step")
         yield from shade_attempts(self._attempts, self._window.area)
         for pid, y in self._window.ys.items():
             if pid in self._scene.focus.marked:
-                band = trace_box(left, y - HIGHLIGHT_HEIGHT / 2, right - left, HIGHLIGHT_HEIGHT, 12)
+                band_top = y - HIGHLIGHT_HEIGHT / 2
+                band = trace_box(left, band_top, right - left, HIGHLIGHT_HEIGHT, radius=12)
                 yield Shape("marked", band, fill="chip")
-        steps = [*self._past, *self._scene.steps]
-        run = self._scene.run
-        before = run[max(steps[0].n - run[0].n - 1, 0)].state
-        yield from draw_lifelines(self._window, before, steps)
-        yield from draw_partitions(self._window, before, steps)
-        for step, x in layout.moments.items():
-            outline = trace_line((x, top + ROW_HEIGHT + 4), (x, bottom))
+
+    def _draw_moments(self) -> Iterator[Shape]:
+        """Draw a vertical line for each step that concerns all nodes, below its label's row."""
+        area = self._window.area
+        for step, x in self._layout.moments.items():
+            outline = trace_line((x, area.top + ROW_HEIGHT + 4), (x, area.bottom))
             faded = step.n < self._first
             yield Shape("moment", outline, "wire", width=2, dashes="4 7", faded=faded)
 

@@ -1,7 +1,8 @@
 """Lists what a figure could say about its events, and about steps that concern all nodes.
 
 An event has at most two captions: its cause above its dot, and below it its outputs or else its
-changes. Each gets a `Rank`, by which `layout` keeps as many as fit.
+changes. Each gets a `Rank`, by which `layout` keeps as many as fit. The `beat` has the words of the
+narration, and the `focus` says how the figure is shown and which steps an explanation cites.
 """
 
 from __future__ import annotations
@@ -9,7 +10,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from playground.protocol import Pid
-from playground.protocol.labels import SEPARATOR
 from playground.session.verbs import PARTITION_VERBS, StepVerb
 from playground.teaching.slides.diagram.captions import FLAT_GAP, Caption, Rank, list_moments
 from playground.teaching.slides.diagram.cards import NO_CARD, CardContents
@@ -18,7 +18,7 @@ from playground.teaching.slides.diagram.rings import find_rings
 from playground.teaching.slides.diagram.summary import Beat, Focus
 from playground.teaching.slides.diagram.traffic import Traffic
 from playground.teaching.slides.diagram.wording import Wording
-from playground.teaching.slides.label_text import repeats
+from playground.teaching.slides.label_text import repeats, split_label
 from playground.teaching.slides.prose import space_out
 from playground.text.styled_text import Line
 from playground.views.node_rows import VariableRow
@@ -61,7 +61,7 @@ def _are_stamps(events: Sequence[Event]) -> bool:
     if len(events) < MIN_STAMPS or any(len(event.outputs) != 1 for event in events):
         return False
     is_one_kind = len({type(event.emitted[0]).__name__ for event in events}) == 1
-    parts = (event.outputs[0].split(SEPARATOR) for event in events)
+    parts = (split_label(event.emitted[0]) for event in events)
     return is_one_kind and min(map(len, parts)) >= MIN_STAMP_PARTS
 
 
@@ -145,7 +145,7 @@ class EventCaptioner:
         outputs = self._outputs
         rows = self._wording.describe_outputs(event, self._max_rows)
         if outputs.are_stamps and self._max_rows > 1:
-            rows = self._wording.stack_stamp(event.outputs[0])
+            rows = self._wording.stack_stamp(event.emitted[0])
             return Caption(Rank.ESSENTIAL, "below", [event], rows, len(rows))
         if event in self._rings or event.n in self._focus.cited:
             return Caption(Rank.ESSENTIAL, "below", [event], rows)

@@ -3,6 +3,10 @@
 Each batch of equal messages gets at most one caption. The batches are taken in the order of their
 sending, and the `Rank` of each depends on what is new in it: its kind, only its values, or nothing.
 A label then loses its values where they would add words but no insight.
+
+`traffic` has the batches, and knows which messages are *routine*, such as heartbeats. It also says
+whether the figure is *roomy*, with few arrows, or the *outline* of a long run. "The words" are
+those of the slide's narration.
 """
 
 from __future__ import annotations

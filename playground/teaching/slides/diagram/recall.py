@@ -3,6 +3,8 @@
 Narration often relies on something earlier: a delayed message, or a value that a node has output.
 So a step's figure begins with a few faint steps, and with the messages still in flight. Of all
 these, only what the words name gets a caption, and any forgery or violation.
+
+A page's *own* steps and messages are those that its narration, its `beat`, covers.
 """
 
 from __future__ import annotations

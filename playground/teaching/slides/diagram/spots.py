@@ -2,6 +2,9 @@
 
 The best spot of most labels costs 0. `placement` adds the cost of what a label would cover there,
 so the numbers here say how far a label will move to avoid something. They are a matter of taste.
+
+A spot is a point and a shift of the label from it. `across` and `down` are 0 for a label that is
+centred on the point, and 1 for one that lies wholly to its right, or below it.
 """
 
 from __future__ import annotations

@@ -8,6 +8,10 @@ Every message is drawn; a *routine* one is only faint. How many are routine depe
   and messages in flight recede too, and what the slide's words name is *salient*. A run that tries
   again and again is divided into its *attempts*.
 - An outline that explains a failure needs only what leads to its cited events, and the faults.
+
+The `beat` has the slide's words and its last step. The `focus` says whether the figure is a step or
+an overview, and which steps it cites. A *batch* is some equal messages of one phase, and a *fan*
+those of them with one sender or receiver. The limits below trade detail against clutter.
 """
 
 from __future__ import annotations
@@ -50,8 +54,6 @@ class Traffic:
     attempts  the messages with which an outline's attempts begin, one for each
     salient   those that stand out of an outline
     routine   those that recede
-
-    `batches.py` defines batches and fans.
     """
 
     def __init__(self, steps: Sequence[Step], beat: Beat, focus: Focus, wording: Wording) -> None:

@@ -1,4 +1,12 @@
-"""Chooses the few words that a diagram has room for: on its arrows, and beside its events."""
+"""Chooses the few words that a diagram has room for: on its arrows, and beside its events.
+
+A message's label has its kind, such as "Accept", and up to two *parts*, such as "value A". Its
+`fields` are all its parts, and its `parts` those worth showing, the best first. A *value* is one
+that the script proposes or writes: `hues` finds it in a text, and gives it a colour. A `Beat` has
+the words of the narration under a figure.
+
+Widths are in pixels. They trade the detail of one label against the number of labels that fit.
+"""
 
 from __future__ import annotations
 
@@ -6,6 +14,7 @@ import re
 from collections.abc import Collection, Iterable, Sequence
 from typing import assert_never
 
+from playground.protocol import Event as ProtocolEvent
 from playground.protocol import Pid
 from playground.protocol.labels import SEPARATOR
 from playground.session.verbs import StepVerb
@@ -14,7 +23,12 @@ from playground.teaching.slides.diagram.events import Event, Message, Step
 from playground.teaching.slides.diagram.fields import FieldRanks
 from playground.teaching.slides.diagram.step_looks import find_look
 from playground.teaching.slides.diagram.summary import Beat
-from playground.teaching.slides.label_text import NO_VALUE, find_part_name, spell_none
+from playground.teaching.slides.label_text import (
+    find_part_name,
+    has_no_value,
+    spell_none,
+    split_label,
+)
 from playground.teaching.slides.prose import abridge, measure, shorten
 from playground.teaching.slides.slide import MIN_SIZE
 from playground.text.styled_text import Line, line
@@ -147,9 +161,8 @@ class Wording:
         tag = "bad" if message.is_refusal else "strong"
         rows = [shorten(line((message.kind, tag)), SIZE, NOTE_WIDTH)]
         # A long value needs two rows, and is not worth cutting for the sake of another part.
-        values = filter(self.hues.find, parts)
-        long = [part for part in values if measure(self.hues.paint(line(part)), SIZE) > PART_WIDTH]
-        parts = long[:1] or parts
+        if long_value := next(filter(self._is_long_value, parts), None):
+            parts = [long_value]
         for part in parts:
             cells = self.hues.paint(line(part))
             joined = line(*rows[-1], " ", *cells)
@@ -162,6 +175,10 @@ class Wording:
                 rows.append(shorten(cells, SIZE, PART_WIDTH))
         return tuple(rows)
 
+    def _is_long_value(self, part: str) -> bool:
+        is_value = bool(self.hues.find(part))
+        return is_value and measure(self.hues.paint(line(part)), SIZE) > PART_WIDTH
+
     # ---- events and fields
 
     def describe_cause(self, event: Event, most: int) -> list[Line]:
@@ -172,7 +189,7 @@ class Wording:
         return rows
 
     def _shows_clock(self, event: Event) -> bool:
-        """A clock that is off is read wherever time may count. At a violation, all others are."""
+        """Show a skewed clock wherever time may matter, and at a violation the others too."""
         is_compared = bool(self._skewed) and event.n in self._violating
         if not event.view.clock or not (event.pid in self._skewed or is_compared):
             return False
@@ -190,11 +207,11 @@ class Wording:
     def describe_output(self, output: str, most: int) -> list[Line]:
         return self._wrap(f"→ {output}", "good", most)
 
-    def stack_stamp(self, output: str) -> list[Line]:
+    def stack_stamp(self, output: ProtocolEvent) -> list[Line]:
         """Return one of many outputs of a kind, such as timestamps, as narrow rows of its parts."""
-        parts = output.partition(" ")[2].split(SEPARATOR)
-        rows = SEPARATOR.join(parts[:-1]), parts[-1]
-        return [cells for row in rows for cells in self._wrap(row, "good", 1)]
+        parts = split_label(output)
+        upper = self._wrap(SEPARATOR.join(parts[:-1]), "good", 1)
+        return upper + self._wrap(parts[-1], "good", 1)
 
     def abbreviate_output(self, output: str) -> list[Line]:
         """Return an output's first part if that is short, and else its kind."""
@@ -212,7 +229,7 @@ class Wording:
             cells = self.hues.paint(line((part, tag)))
             joined = line(*rows[-1], (SEPARATOR, tag), *cells) if rows else cells
             if measure(joined, SIZE) <= NOTE_WIDTH:
-                rows[-1:] = [joined]
+                rows = [*rows[:-1], joined]
             elif len(rows) < most:
                 rows += [row.cells for row in abridge(cells, SIZE, most - len(rows), NOTE_WIDTH)]
             else:
@@ -224,7 +241,8 @@ class Wording:
         name = row.name.replace("_", " ")
         for columns in VALUE_COLUMNS:
             value = spell_none(fit_value(row, columns))
-            value = _OMITTED_ENTRIES.sub("…", value) if row.listing else value
+            if row.listing:
+                value = _OMITTED_ENTRIES.sub("…", value)
             cells = self.hues.paint(line((f"{name}: ", tag), value))
             if measure(cells, SIZE) <= room:
                 return cells
@@ -274,7 +292,7 @@ def list_named_fields(message: Message, beat: Beat) -> list[str]:
     if not beat.mentions(message.kind):
         return []
     named = (part for part in message.fields if beat.mentions(find_part_name(part)))
-    telling = (part for part in named if not part.endswith((f" {NO_VALUE}", " 0", " none")))
+    telling = (part for part in named if not has_no_value(part))
     return [part for part in telling if find_part_name(part) not in FILLERS]
 
 
