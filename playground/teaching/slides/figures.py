@@ -111,6 +111,7 @@ def _draw(
     body = _draw_body(run, now, then, top + CAPTION_HEIGHT, bottom - _measure_note(run, now))
     texts = [each for each in body.elements if isinstance(each, Text)]
     caption = make_caption(picture, now, " ".join(plain_text(each.cells) for each in texts))
+    # The body may not fill its room, so the caption and the note move close to its texts.
     y = top + MIN_SIZE + 6
     if texts and not isinstance(now, Network):  # whose arrows may rise above its texts
         y = max(y, min(each.y - each.size for each in texts) - CAPTION_HEIGHT)
@@ -122,6 +123,7 @@ def _draw(
 
 
 def _draw_body(run: Snapshot, now: Drawing, then: Drawing, top: int, bottom: int) -> Figure:
+    """Draw a picture by its kind. A network that finds no room becomes a table."""
     hues = run.track.hues
     if isinstance(now, Network) and (now.nodes or now.arrows):
         then = then if isinstance(then, Network) else Network({}, ())

@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 from playground.teaching.slides.geometry import trace_zigzag
 from playground.teaching.slides.lane_boxes import PADDING, Area, PlacedBox, draw_boxes
 from playground.teaching.slides.lane_rows import LaneRow
-from playground.teaching.slides.prose import abridge, measure, shorten
+from playground.teaching.slides.prose import Row, abridge, measure, shorten
 from playground.teaching.slides.slide import (
     MARGIN,
     MIN_SIZE,
@@ -121,10 +121,10 @@ def _draw_name(row: LaneRow, area: Area) -> Iterator[Text]:
     width = round(area.width) - NUMBER_WIDTH
     rows = abridge(name, NAME_SIZE, 2, width)
     rows += [each for cells in (*rest, *row.marks) for each in abridge(cells, MIN_SIZE, 2, width)]
-    while len(rows) > 1 and sum(each.size * NAME_SPACING for each in rows) > area.height + ROW_GAP:
+    while len(rows) > 1 and _measure_name_height(rows) > area.height + ROW_GAP:
         rows.pop()
         rows[-1] = rows[-1]._replace(cells=line(*rows[-1].cells, (" …", "dim")))
-    y = area.y + (area.height - sum(each.size * NAME_SPACING for each in rows)) / 2
+    y = area.y + (area.height - _measure_name_height(rows)) / 2
     number = line((str(row.number), "dim"))
     yield Text(round(area.x), round(y + NAME_SIZE * NAME_ASCENT), MIN_SIZE, number)
     for each in rows:
@@ -133,6 +133,10 @@ def _draw_name(row: LaneRow, area: Area) -> Iterator[Text]:
             round(area.x) + NUMBER_WIDTH, round(y + each.size * NAME_ASCENT), each.size, cells
         )
         y += each.size * NAME_SPACING
+
+
+def _measure_name_height(rows: Sequence[Row]) -> float:
+    return sum(row.size * NAME_SPACING for row in rows)
 
 
 def _divide_row(count: int, name_width: int, y: float, height: float) -> list[Area]:

@@ -90,6 +90,7 @@ def _fill_box(
     pids: Sequence[Pid],
     answers: Sequence[Answer],
 ) -> SideBox:
+    """Return the box of some nodes. Where no client has news, it counts the messages instead."""
     own = [*_select_answers(standing, lane, pids, answers)]
     lines = [_word_answer(each, standing.is_anonymous) for each in own]
     if not (standing.has_partition or lane.has_clients_news):

@@ -65,9 +65,11 @@ class Clearer:
     def clear(self) -> None:
         if len(self._arrows) > MAX_ARROWS:
             return
-        for arrow, passed in [*self._list_touches(self._arrows, self._events)]:
+        touches = [*self._list_touches(self._arrows, self._events)]
+        for arrow, passed in touches:
             for event in (passed, arrow.message.target):
-                if event and event in self._events and any(self._list_touches([arrow], [passed])):
+                still_touches = any(self._list_touches([arrow], [passed]))
+                if still_touches and event and event in self._events:
                     self._move(event)
 
     def _trace(self, arrow: Arrow) -> list[Point]:

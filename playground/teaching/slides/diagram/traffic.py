@@ -114,6 +114,7 @@ class Traffic:
             self.routine |= self._find_uncited()
 
     def has_ended(self, message: Message) -> bool:
+        """Check whether a message is no longer in flight after the figure's last step."""
         return message.end <= self._steps[-1].n
 
     def _find_changing(self) -> set[Event]:
@@ -162,10 +163,13 @@ class Traffic:
         return (message.kind, message.parts[:1]) in openings
 
     def _is_salient(self, message: Message) -> bool:
-        violates = message.end in self.focus.violations
-        return self._begins_attempt(message) or violates or self.beat.mentions(message.kind)
+        ends_in_violation = message.end in self.focus.violations
+        return (
+            self._begins_attempt(message) or ends_in_violation or self.beat.mentions(message.kind)
+        )
 
     def _is_notable(self, message: Message) -> bool:
+        """Check whether a message stays visible even in the background of an outline."""
         return self._is_faulty(message) or message.is_refusal or message.end in self.focus.cited
 
     def _is_background(self, message: Message) -> bool:

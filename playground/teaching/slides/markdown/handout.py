@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 from functools import partial
+from itertools import pairwise
 
 from playground.teaching.slides.alt_text import describe_figure
 from playground.teaching.slides.markdown.blocks import render_alarm, render_blocks
@@ -97,6 +98,7 @@ class _Handout:
         self._alarms = ()
 
     def _add_step(self, page: Page) -> None:
+        """Add a page's narration if it is new, then its figure, and then any question."""
         narration = [each for each in page.paragraphs if each.role == "narration"]
         if narration != self._narration:
             self._add_blocks(page, narration)
@@ -111,9 +113,9 @@ class _Handout:
         self._add_blocks(page, question)
 
     def _add_answer(self, number: int, pages: Sequence[Page]) -> None:
-        text: list[Paragraph] = []
-        for page, before in zip(pages, [None, *pages], strict=False):
-            if before is None or page.text != before.text:
+        text = pages[0].paragraphs
+        for before, page in pairwise(pages):
+            if page.text != before.text:  # or it only shows another figure
                 text += page.paragraphs
         self._add_blocks(pages[0], _label(f"Question {number}.", _drop_question(text)))
         self._last_number = 0  # so that each answer shows or names its figure
@@ -130,6 +132,7 @@ class _Handout:
         self._alarms = page.alarms
 
     def _add_figure(self, page: Page, is_answer: bool = False) -> None:
+        """Print a new figure, or refer to an earlier one unless the reader has just seen it."""
         if not page.figure.elements:
             return
         path = self._pictures.locate_figure(page)
