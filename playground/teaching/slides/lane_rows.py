@@ -1,4 +1,8 @@
-"""What the overview of a comparison shows: a row for each lane, with a box for each side."""
+"""What the overview of a comparison shows: a row for each lane, with a box for each side.
+
+A row has *marks*, such as verdicts, below the lane's name. A box has *chips* for the nodes on that
+side of the partition, and a line for each *answer*: a request with its outcome, or an output.
+"""
 
 from __future__ import annotations
 
@@ -25,12 +29,16 @@ Sides = dict[str, tuple[Pid, ...]]
 
 
 class SideBox(NamedTuple):
-    """A side of a partition, or all of a lane that has none; then its `label` is ""."""
+    """A side of a partition, or all of a lane that has none; then its `label` is "".
+
+    is_between  it is no side, and has the nodes that reach several
+    """
 
     label: str
     chips: Sequence[Chip]
     lines: Sequence[Line]
     fill: Fill
+    is_between: bool = False
 
 
 class LaneRow(NamedTuple):
@@ -49,11 +57,15 @@ def describe_lane(standing: Standing, index: int, asking: bool) -> LaneRow:
     lane = standing.lanes[index]
     partition = partition_of(lane.run.state.world)
     answers = list_answers(lane, asking)
-    groups = {f"side {n}": side for n, side in enumerate(partition.sides, 1)}
-    groups = _align(groups, standing.lanes[0]) if partition.split else {"": partition.sides[0]}
+    if partition.split:
+        numbered = {f"side {n}": side for n, side in enumerate(partition.sides, 1)}
+        sides = _align(numbered, standing.lanes[0])
+    else:
+        sides = {"": partition.sides[0]}
+    boxes = [_fill_box(standing, lane, label, pids, answers) for label, pids in sides.items()]
     if is_answered_between(lane, answers):
-        groups[BETWEEN_SIDES] = partition.bridges
-    boxes = [_fill_box(standing, lane, label, pids, answers) for label, pids in groups.items()]
+        between = _fill_box(standing, lane, BETWEEN_SIDES, partition.bridges, answers)
+        boxes.append(between._replace(is_between=True))
     marks = [*list_marks(standing, index, answers, asking)]
     return LaneRow(index + 1, lane.run.title, marks, boxes)
 
@@ -65,7 +77,8 @@ def _align(sides: Sides, first: LaneStanding) -> Sides:
         label: [n for n, other in enumerate(above) if not {*side}.isdisjoint(other)]
         for label, side in sides.items()
     }
-    if sorted(places.values()) != [[n] for n in range(len(sides))]:
+    is_one_to_one = sorted(places.values()) == [[n] for n in range(len(sides))]
+    if not is_one_to_one:
         return sides
     return {label: sides[label] for label in sorted(sides, key=places.__getitem__)}
 
@@ -77,6 +90,7 @@ def _fill_box(
     pids: Sequence[Pid],
     answers: Sequence[Answer],
 ) -> SideBox:
+    """Return the box of some nodes. Where no client has news, it counts the messages instead."""
     own = [*_select_answers(standing, lane, pids, answers)]
     lines = [_word_answer(each, standing.is_anonymous) for each in own]
     if not (standing.has_partition or lane.has_clients_news):
@@ -118,8 +132,7 @@ def _word_answer(answer: Answer, is_anonymous: bool) -> Line:
 def _describe_traffic(lane: LaneStanding) -> Iterator[Line]:
     """Yield the messages between nodes that have arrived in a step."""
     run = lane.run
-    first = max(run.before.step - run.track.start.step, 0) + 1
-    steps = run.track.steps[first : run.state.step - run.track.start.step + 1]
+    steps = run.track.list_steps(run.before.step, run.state.step)
     arrived = (m for step in steps for m in step.ended if m.fate == "delivered")
     counts = Counter(m.kind for m in arrived if m.envelope.src != m.envelope.dst)
     kinds = [f"{count} {kind}" for kind, count in counts.items()]

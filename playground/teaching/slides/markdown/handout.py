@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 from functools import partial
-from itertools import dropwhile
+from itertools import pairwise
 
 from playground.teaching.slides.alt_text import describe_figure
 from playground.teaching.slides.markdown.blocks import render_alarm, render_blocks
@@ -16,7 +16,7 @@ from playground.teaching.slides.markdown.document import render_document, render
 from playground.teaching.slides.markdown.fitting import measure_share
 from playground.teaching.slides.markdown.inline import render_image, render_plain
 from playground.teaching.slides.markdown.pictures import Pictures
-from playground.teaching.slides.page import Block, Image, Page, Paragraph
+from playground.teaching.slides.page import RIGHT_CHOICE_TAG, Block, Image, Page, Paragraph
 from playground.teaching.slides.slide import Shape, Text
 from playground.text.styled_text import Line, line
 
@@ -47,7 +47,8 @@ def _list_following_kinds(pages: Sequence[Page]) -> list[str]:
     kind = ""
     for page in reversed(pages):
         kinds.append(kind)
-        kind = kind if page.kind == "text" else page.kind
+        if page.kind != "text":
+            kind = page.kind
     return kinds[::-1]
 
 
@@ -97,6 +98,7 @@ class _Handout:
         self._alarms = ()
 
     def _add_step(self, page: Page) -> None:
+        """Add a page's narration if it is new, then its figure, and then any question."""
         narration = [each for each in page.paragraphs if each.role == "narration"]
         if narration != self._narration:
             self._add_blocks(page, narration)
@@ -111,12 +113,12 @@ class _Handout:
         self._add_blocks(page, question)
 
     def _add_answer(self, number: int, pages: Sequence[Page]) -> None:
-        text: list[Paragraph] = []
-        for page, before in zip(pages, [None, *pages], strict=False):
-            if before is None or page.text != before.text:
+        text = pages[0].paragraphs
+        for before, page in pairwise(pages):
+            if page.text != before.text:  # or it only shows another figure
                 text += page.paragraphs
         self._add_blocks(pages[0], _label(f"Question {number}.", _drop_question(text)))
-        self._last_number = 0
+        self._last_number = 0  # so that each answer shows or names its figure
         self._alarms = ()
         for page in pages:
             self._add_figure(page, is_answer=True)
@@ -130,6 +132,7 @@ class _Handout:
         self._alarms = page.alarms
 
     def _add_figure(self, page: Page, is_answer: bool = False) -> None:
+        """Print a new figure, or refer to an earlier one unless the reader has just seen it."""
         if not page.figure.elements:
             return
         path = self._pictures.locate_figure(page)
@@ -186,6 +189,8 @@ def _label(label: str, text: Sequence[Paragraph]) -> list[Paragraph]:
 def _drop_question(answer: Sequence[Paragraph]) -> Sequence[Paragraph]:
     """Return an answer from the right choice on. A slide repeats the question before that."""
     for index, paragraph in enumerate(answer):
-        if cells := tuple(dropwhile(lambda cell: cell[1] != "right", paragraph.cells)):
+        tags = [tag for _, tag in paragraph.cells]
+        if RIGHT_CHOICE_TAG in tags:
+            cells = paragraph.cells[tags.index(RIGHT_CHOICE_TAG) :]
             return [paragraph._replace(cells=cells), *answer[index + 1 :]]
     return answer
