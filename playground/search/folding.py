@@ -2,7 +2,7 @@
 
 A *fold* is a command `run fifo N` that stands for N steps. It replaces exactly the steps that the
 fair schedule takes anyway. So steps keep their numbers, and `why` cites the same ones in the
-printed trace and in the saved scenario. A step that `why` cites is never folded.
+printed trace and in the saved scenario. No new fold hides a step that `why` cites.
 
 A run has a *body*, which may be rewritten so that more of it folds (`straighten`), and an *ending*
 of commands that stay as they are. The invariant is that every rewritten or folded script has been

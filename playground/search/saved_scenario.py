@@ -94,6 +94,6 @@ def _expect_fact(session: Session, fact: Fact) -> dict[str, str]:
         values = [("output", session.state.told[fact.pid].output)]
     else:
         fields = variables(session.world.nodes[fact.pid])
-        values = [(name, value) for name, value, _ in fields if name in fact.name.split(", ")]
+        values = [(name, value) for name, value, _ in fields if name in fact.fields]
     expected = expect_values(session, fact.pid, values)
     return {what: value for what, value in expected if len(value) <= MAX_VALUE_LENGTH}

@@ -6,9 +6,7 @@ from functools import lru_cache
 from sys import getsizeof
 from typing import NamedTuple
 
-from playground.core import (
-    World,
-)
+from playground.core import World
 from playground.core.clocks import Clock
 from playground.core.world import ClientProgram
 from playground.protocol import Choice, Instant, Pid, Role, Timer

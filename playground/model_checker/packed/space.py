@@ -18,9 +18,7 @@ from collections.abc import Callable, Iterable
 from functools import partial
 from typing import NamedTuple
 
-from playground.core import (
-    Envelope,
-)
+from playground.core import Envelope
 from playground.model_checker.faults import Faults
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.packed.moves import MoveGenerator
@@ -87,7 +85,7 @@ class Space(MoveGenerator):
         is_cacheable = self.timed and not self.start.rules.model.delay
         self._common_cache = StepCache(self._common_steps, remember=is_cacheable)
         all_bodies = sum(field.mask for field in self.body_fields)
-        self._common_cache.mask = all_bodies | self.now.mask if is_cacheable else ALL_BITS
+        self._common_cache.mask = (all_bodies | self.now.mask) if is_cacheable else ALL_BITS
 
     def table(self) -> Table:
         """Return the inner loop's transition table. It is valid until a new message appears."""

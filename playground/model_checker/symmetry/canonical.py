@@ -96,21 +96,18 @@ class Symmetry:
         self._places = range(len(pids))
         self._signature_caches = [Memo(partial(self._signature_index, pid)) for pid in pids]
         self._signature_numbers: dict[str, int] = {}
-        self._renamed_parts: dict[
-            tuple[Pid, ...], list[Memo]
-        ] = {}  # for each order, one per `_part_masks`
+        # For each order, a cache of the renamed bits for each of `_part_masks`.
+        self._renamed_parts: dict[tuple[Pid, ...], list[Memo]] = {}
 
         # Masks, which `_refresh` computes again whenever the network has a new kind of message.
         self._known_kinds = -1
-        self._member_signatures: list[
-            tuple[int, Memo]
-        ] = []  # each member's bits, and its signatures
+        self._member_signatures: list[tuple[int, Memo]] = []  # each with the bits that it reads
         self._part_masks: list[int] = []  # the parts that are renamed: each node, then the history
         self._unrenamed_mask = 0
 
         # What the symmetry has been tested on.
-        self._tried = set[tuple[int, int, tuple[Action, ...]]]()
-        self._situations = set[tuple[int, int]]()
+        self._tried = set[tuple[int, int, tuple[Action, ...]]]()  # (node, state, move)
+        self._situations = set[tuple[int, int]]()  # (node, the bits under its mask)
         self._tested_orders = self._other_orders()
         self._samples = 0
         self._check_commutation(space.first)
