@@ -270,9 +270,8 @@ class MoveGenerator(Layout):
         if not (may_drop or may_duplicate):
             return
         duplicate_cost = 0 if self.copies_on_demand else self._budget_delta("duplicates")
-        duplicates_travel = (
-            self.patient and not self.merges_copies
-        )  # else they arrive as they are made
+        # A duplicate that does not travel arrives as it is made.
+        duplicates_travel = self.patient and not self.merges_copies
         # A duplicate joins the end of a FIFO link, so it matters how early it is made.  A loss can
         # wait until the message is first in line, unless messages in flight are counted.
         inbox = bits & self.network.inbox[i]
@@ -322,9 +321,8 @@ class MoveGenerator(Layout):
                     yield Move((Forge(wanted),), self._budget_delta("forgeries"), (made,))
                 else:
                     yield from self._forge_and_deliver(i, bits, made, Forge(wanted))
-            elif (
-                self.counts_messages
-            ):  # its receiver rejects a bad tag, but until then it is in flight
+            elif self.counts_messages:
+                # Its receiver rejects a bad tag, but until then it is in flight.
                 with suppress(NotEnabled):
                     bad = forge_envelope(replace(self.start, spoken=spoken), wanted)
                     yield Move((Forge(wanted),), self._budget_delta("forgeries"), (bad,))

@@ -46,7 +46,8 @@ class _ReadLog:
 
     @contextmanager
     def record_in(self, fields: set[Field]) -> Iterator[set[Field]]:
-        before, self.fields = self.fields, fields
+        before = self.fields
+        self.fields = fields
         try:
             yield fields
         finally:
