@@ -28,7 +28,6 @@ from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.state import InFlightMessage
 from playground.session.transitions import Verb
-from playground.session.verbs import StepVerb, find_verb
 from playground.text.errors import BadInput
 from playground.text.notation import name_text
 from playground.values import text
@@ -131,11 +130,9 @@ def spell_action(session: Session, action: Action) -> str:
 
 
 def spell_input(session: Session, ask: Ask) -> str:
-    """Format an input as `--ask` takes it, as in "p1 Propose value=A". The report of an oracle has
-    a command of its own, which is given whole.
+    """Format an input as `--ask` takes it, as in "p1 Propose value=A". That option does not know
+    the commands for an oracle's reports, such as `leader`, so these are written as inputs too.
     """
-    if find_verb(ask) is not StepVerb.ASK:
-        return spell_action(session, ask)
     inputs = " then ".join(map(spell_event, (ask.input, *ask.then)))
     return f"{name_text(ask.pid)} {inputs}"
 
