@@ -15,7 +15,7 @@ from playground.core import CannotStep
 from playground.fuzz.finding import ProtocolReduction, confirm_stall
 from playground.fuzz.hang_reduction import HangReduction
 from playground.fuzz.planning import Scope, make_plan
-from playground.fuzz.runs.fuzzer import FIRST_BATCH, LATER_BATCHES, Fuzzer
+from playground.fuzz.runs.fuzzer import Fuzzer, count_batch_steps
 from playground.model_checker.cluster.runner import REPORT_SECONDS, Tell
 from playground.model_checker.errors import SearchError, Stopped
 from playground.model_checker.exhaustive.coverage import LineTracer
@@ -48,7 +48,7 @@ class ProtocolSampler:
         self.fuzzer = fuzzer_for(session, scope)
 
     def count_steps(self, number: int) -> float:
-        return (LATER_BATCHES if number else FIRST_BATCH)[0]
+        return count_batch_steps(number)
 
     def run_batch(self, number: int, tally: Tally, poll: Poll) -> None:
         if number > 1:

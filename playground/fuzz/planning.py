@@ -137,7 +137,7 @@ def list_fault_kinds(limits: Limits) -> list[str]:
         "duplicates": "duplicating" in model.links,
         "crashes": crashes,
         "recoveries": crashes and model.recovery,
-        "oracle reports": limits.takers,
+        "oracle reports": limits.oracle_users,
         "clock drift": model.drift,
         "Byzantine nodes": limits.byzantine,
     }

@@ -1,15 +1,28 @@
 """Generates the fuzzer's random runs, on worlds and without a session.
 
-plan         what the fuzzer may do to a protocol
-limits       which actions stay inside the model
-inputs       the workload, repeated and varied
-traitors     what Byzantine nodes send
-twins        traitors that run as two honest copies
-adversary    the moves that strategies are made of
-policy       the random settings that a run passes on
-strategies   ways to combine moves; `waves` and `epochs` are two more
-guidance     picks the earlier runs that are worth continuing
-convergence  continues a run without faults, towards its goals
-fuzzer       numbered batches of runs
-shrinker     shortens a run that failed
+fuzzer          numbered batches of runs
+run_kinds       the kinds of run, and their shares of a batch
+phases          how each kind of run begins and goes on
+strategies      ways to combine moves into a phase; `waves`, `epochs` and `failures` are three more
+elections       an epoch's change of leader
+exchanges       an epoch's deliveries
+adversary       the moves that strategies are made of
+rates           the probabilities of faults
+policy          the random settings that a run passes on
+guidance        picks the earlier runs that are worth continuing
+plan            what the fuzzer may do to a protocol
+limits          which actions stay inside the model
+inputs          the workload, repeated and varied
+traitors        what Byzantine nodes send
+twins           traitors that run as two honest copies
+convergence     continues a run without faults, towards its goals
+hangs           decides whether a goal that needs further requests shows a bug
+workload_goals  finds the goals that further requests put out of reach
+shrinker        shortens a run that failed
+honest_run      looks for the same failure without traitors
+
+The probabilities in this package decide how soon a bug is found, never whether a run counts as one.
+They are heuristics, so their comments say what each one favours, and do not derive its value. A
+tuple is a menu from which one value is drawn, and a repeated value is drawn more often. Any change
+to the order of the draws changes the runs of every seed.
 """

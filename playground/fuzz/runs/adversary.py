@@ -1,7 +1,9 @@
 """The moves that strategies are made of.  A move that the model forbids does nothing.
 
-Partitions need no action of their own: a message that is not delivered stays in flight.  Where a
-round or a delay bound forbids that, it is delivered or lost just before time passes.
+Most moves take a `side`: the nodes that are connected at present, to which the move is confined.
+Partitions need no action of their own, since a message that is not delivered stays in flight.  It
+is *fresh* until a strategy passes it over, and *delayed* from then on.  Where a round or a delay
+bound forbids further delay, it is delivered or lost just before time passes.
 """
 
 from __future__ import annotations
@@ -28,6 +30,7 @@ from playground.core import (
 from playground.fuzz.runs.inputs import AskTemplate
 from playground.fuzz.runs.limits import Limits
 from playground.fuzz.runs.policy import Policy
+from playground.fuzz.runs.rates import Rates
 from playground.fuzz.runs.traitors import derive_forgery
 from playground.model_checker.errors import Raised
 from playground.model_checker.packed.behaviour import Body
@@ -44,52 +47,63 @@ MAX_REPETITIONS = 300
 """The limit on consecutive choices, and on batches of messages in one round."""
 
 
-class Rates(NamedTuple):
-    """The fault probabilities of one run.
+DELAYED_DUPLICATE_RATE = 0.7
+"""How often a duplicate is delayed, so that its receiver has moved on when it arrives."""
 
-    crash_point  that a step ends in a crash
-    reboot       that a crashed node recovers at once
-    loss         that a message which cannot be delayed any longer is lost
-    improvise    that a forgery is derived from the run instead of taken from the prepared ones
-    second       that the traitors echo what a correct node has just sent
-    pause        that time skips some deadlines, if delays are unbounded
-    stagger      that only one of the timers that are due fires, so that it can have its effect
-    """
+MAX_FORGERY_DEPTH = 4
+"""The reply to a forgery may be echoed by a forgery in turn. This limits how deep that goes."""
 
-    duplicate: float = 0
-    crash_point: float = 0
-    reboot: float = 0
-    loss: float = 0
-    improvise: float = 0
-    second: float = 0
-    pause: float = 0
-    stagger: float = 0
+ROUND_END_RATE = 0.5
+"""How often the round ends although a timer could fire instead."""
 
-    @classmethod
-    def draw(cls, random: Random) -> Rates:
-        return cls(
-            duplicate=random.choice((0, 0, 0, 0.3)),
-            crash_point=random.choice((0, 0, 0, 0, 0, 0, 0.03, 0.2)),
-            reboot=random.choice((1, 1, 0.5)),
-            loss=random.choice((0.1, 0.5, 0.9)),
-            improvise=random.choice((0, 0.3, 0.9)),
-            pause=random.choice((0, 0.3, 0.8)),
-            second=random.choice((0, 0.5, 1, 1)),
-            stagger=random.choice((0, 0.5, 1)),
-        )
+ROUND_CRASH_FACTOR = 3
+"""Raises the rate of crashes at the end of a round, where only one of the nodes risks one."""
+
+JOINT_TIMEOUT_RATE = 0.1
+BYZANTINE_JOINT_TIMEOUT_RATE = 0.8
+"""How often a timer expires at every node at once. A Byzantine view change needs a quorum of
+timeouts, while an election needs only one."""
+
+EARLY_STOP_RATE = 0.15
+EARLY_STOPS = (Instant(1, 2), Instant(9, 10))
+MAX_DENOMINATOR = 100
+"""How often time stops short of the next deadline, so that events also happen between deadlines,
+and which part of the way it goes. The limit keeps the fractions from growing ever longer."""
+
+RECOVERY_RATE = 0.7
+"""How often `crash` recovers a node instead. Nodes that stay down may prevent all progress."""
+
+DISRUPTIVE_REPORT_RATE = 0.8
+"""How often an oracle gives the most disruptive kind of report, instead of any kind."""
+
+LONE_REPORT_RATE = 0.5
+"""How often a report reaches a single node, so that the nodes disagree."""
+
+SELF_APPOINTMENT_RATE = 0.8
+"""How often that node is the leader whom the report names, since only the leader acts on it."""
+
+NEW_REQUEST_RATE = 0.9
+"""How often new requests compete with what is left of the workload."""
+
+
+class Recovery(NamedTuple):
+    """A node that sent messages as it recovered, and what the properties had observed by then."""
+
+    pid: Pid
+    observed: tuple[Any, ...]
 
 
 class Adversary:
     """Drives one run.
 
-    fresh     messages that the strategy has neither delivered nor delayed yet
-    unasked   what is left of the workload
-    requests  further inputs, of which `quota` may be drawn; `serial` counts those drawn
-    side      the nodes that the last wave reached
-    strayed   whether it has had an input that may rightly put a goal out of reach
-    operation the only kind of input that the run gets, if it is an operator's
-    recovery  the last node that sent messages as it recovered, and the observations until then
-    twins     for each traitor that runs as twins, the state of the one that sleeps
+    fresh      messages that the strategy has neither delivered nor delayed yet
+    unasked    what is left of the workload
+    requests   further inputs, of which `quota` may be drawn; `serial` counts those drawn
+    side       the nodes that the last wave reached
+    strayed    whether it has had an input that may rightly put a goal out of reach
+    operation  the only kind of input that the run gets, if it is an operator's
+    recovery   the last recovery in which a node sent messages
+    twins      for each traitor that runs as twins, the state of the one that sleeps
     """
 
     def __init__(self, run: Run, limits: Limits, random: Random) -> None:
@@ -100,13 +114,20 @@ class Adversary:
         self.fresh = list(run.network)
         self.unasked = list(limits.plan.inputs.workload)
         self.requests: Sequence[AskTemplate] = ()
-        self.quota = self.serial = self._nesting = 0
+        self.quota = 0
+        self.serial = 0
+        self._forgery_depth = 0
         self.strayed = False
         self.operation: type[Input] | None = None
-        self.recovery: tuple[Pid, tuple[Any, ...]] | None = None
+        self.recovery: Recovery | None = None
         self.policy = Policy(random)
         self.side: Sequence[Pid] = run.pids
         self.twins: Map[Pid, Body] = Map()
+
+    @property
+    def owes_goals(self) -> bool:
+        """Whether missing a goal would count against the protocol. Twins are outside the model."""
+        return not (self.strayed or self.twins)
 
     def fork(self) -> Adversary:
         other = object.__new__(Adversary)
@@ -125,6 +146,7 @@ class Adversary:
         run.checker = checker
 
     def attempt(self, action: Action) -> bool:
+        """Take an action if it is possible and inside the model, and return whether it was."""
         allowed = self.limits.allows(self.run, action)
         if allowed:
             self.fresh += self.run.apply(action)
@@ -135,27 +157,27 @@ class Adversary:
         if not self.limits.allows(self.run, action):
             return False
         pid = node_of(action)
-        crashes = self.random.random() < self.rates.crash_point and self._crash_mid_step(
-            pid, action
-        )
+        is_unlucky = self.random.random() < self.rates.crash_point
+        crashes = is_unlucky and self._crash_mid_step(pid, action)
         sent = self.run.apply(action)
         self.fresh += sent
         if crashes:
             self._maybe_reboot(pid)
         self.choose(pid)
-        if self.run.corrupt and self.random.random() < self.rates.second:
+        if self.run.corrupt and self.random.random() < self.rates.echo:
             self._echo_votes(sent)
         return True
 
     def _crash_mid_step(self, pid: Pid, action: Action) -> bool:
+        """Arrange that a node crashes in this step: after its last effect, or after any."""
         effects = self.run.reaction(pid, action).effects
         if not effects:
             return False
-        return self.attempt(
-            Crash(pid, self.random.choice((effects, self.random.randint(1, effects))))
-        )
+        crash_point = self.random.choice((effects, self.random.randint(1, effects)))
+        return self.attempt(Crash(pid, crash_point))
 
     def choose(self, pid: Pid) -> None:
+        """Make a node's pending choices, such as coin flips, at random."""
         for _ in range(MAX_REPETITIONS):
             options = self.run.agenda(pid).options
             if not (options and self.attempt(self.random.choice(options))):
@@ -164,6 +186,7 @@ class Adversary:
     # ---- messages
 
     def take_fresh(self) -> Envelope:
+        """Remove any fresh message and return it. It is delayed unless the caller delivers it."""
         return self.fresh.pop(self.random.randrange(len(self.fresh)))
 
     def deliver(self, envelope: Envelope) -> bool:
@@ -172,8 +195,9 @@ class Adversary:
         while run.model.fifo and envelope in run.network and run.head(envelope) != envelope:
             if not self._deliver_or_lose(run.head(envelope)):
                 return False
-        duplicate = self.random.random() < self.rates.duplicate
-        if duplicate and self.attempt(Duplicate(envelope)) and self.random.random() < 0.7:
+        wants_duplicate = self.random.random() < self.rates.duplicate
+        is_duplicated = wants_duplicate and self.attempt(Duplicate(envelope))
+        if is_duplicated and self.random.random() < DELAYED_DUPLICATE_RATE:
             self.fresh.pop()
         return self.handle_event(Deliver(envelope))
 
@@ -181,9 +205,8 @@ class Adversary:
         """Deliver a delayed message, or an earlier one again.  Nodes ignore most of these, so a few
         are tried for one that changes its receiver; the others stay for later."""
         run = self.run
-        old = dict.fromkeys(
-            run.network + (run.delivered_envelopes() if self.limits.replays else [])
-        )
+        repeatable = run.delivered_envelopes() if self.limits.replays else []
+        old = dict.fromkeys(run.network + repeatable)
         for envelope in self.fresh:
             old.pop(envelope, None)
         fitting = [e for e in old if e.dst in side and kind in (None, type(e.message))]
@@ -214,7 +237,8 @@ class Adversary:
                 e for e in self.run.network if sent_by is None or e.at is None or e.at <= sent_by
             ]
             self.random.shuffle(due)
-            if not sum(map(self._deliver_or_lose, due[:MAX_REPETITIONS])):
+            handled = [e for e in due[:MAX_REPETITIONS] if self._deliver_or_lose(e)]
+            if not handled:
                 return
 
     def send_forgery(self, side: Sequence[Pid]) -> None:
@@ -238,13 +262,15 @@ class Adversary:
         """Forge and deliver a message, unless its receiver would ignore it."""
         run = self.run
         forge = Forge(forgery)
-        deaf = forgery.dst in run.down | run.corrupt or run.agenda(forgery.dst).options
-        if deaf or self._nesting > MAX_PROBES or not self.limits.allows(run, forge):
+        if forgery.dst in run.down | run.corrupt or run.agenda(forgery.dst).options:
             return
-        if run.has_effect(Deliver(run.runner.forgery(forgery, run.corrupt).made), forge):
-            self._nesting += 1  # the reply to a forgery may be echoed in turn
+        if self._forgery_depth > MAX_FORGERY_DEPTH or not self.limits.allows(run, forge):
+            return
+        forged = run.runner.forgery(forgery, run.corrupt).made
+        if run.has_effect(Deliver(forged), forge):
+            self._forgery_depth += 1
             self.deliver(*run.apply(forge))
-            self._nesting -= 1
+            self._forgery_depth -= 1
 
     # ---- time
 
@@ -255,14 +281,14 @@ class Adversary:
             self._pass_time(side)
             return
         timers = [fire for pid in side for fire in run.timers(pid)]
-        if run.model.timing == "rounds" and (not timers or self.random.random() < 0.5):
+        if run.model.timing == "rounds" and (not timers or self.random.random() < ROUND_END_RATE):
             self._end_round()
         elif timers:
             self.handle_event(self.random.choice(timers))
 
     def suspect(self, side: Sequence[Pid]) -> None:
-        """Prefer a timer that changes its node, such as an election timeout, to a retransmission.
-        Sometimes it expires at every node, as a view change requires."""
+        """Fire a timer that may depose a leader. One that changes its node, such as an election
+        timeout, is preferred to one that only sends, such as a retransmission."""
         run = self.run
         timers = [fire for pid in side for fire in run.timers(pid)]
         self.random.shuffle(timers)
@@ -271,17 +297,22 @@ class Adversary:
         if fire is None or run.model.timing != "async":
             self.trigger_timeout(side)
             return
-        everywhere = self.random.random() < (0.8 if self.limits.byzantine else 0.1)
-        for each in [t for t in timers if t.timer == fire.timer] if everywhere else [fire]:
-            self.handle_event(each)
+        joint_rate = BYZANTINE_JOINT_TIMEOUT_RATE if self.limits.byzantine else JOINT_TIMEOUT_RATE
+        if self.random.random() < joint_rate:
+            for each in timers:
+                if each.timer == fire.timer:
+                    self.handle_event(each)
+        else:
+            self.handle_event(fire)
 
     def _end_round(self) -> None:
         self._flush()
         if not self.run.is_enabled(Tick()):
             return
         pid = self.random.choice(self.run.pids)
-        unlucky = pid not in self.run.down and self.random.random() < 3 * self.rates.crash_point
-        crashes = unlucky and self._crash_mid_step(pid, Tick())
+        crash_rate = ROUND_CRASH_FACTOR * self.rates.crash_point
+        is_unlucky = pid not in self.run.down and self.random.random() < crash_rate
+        crashes = is_unlucky and self._crash_mid_step(pid, Tick())
         self.fresh = list(self.run.apply(Tick()))
         self.run.check()  # the next deliveries often end a violation
         if crashes:
@@ -290,33 +321,39 @@ class Adversary:
             self.choose(pid)
 
     def _pass_time(self, side: Sequence[Pid]) -> None:
-        """Advance time. Without a delay bound, nodes outside `side` pause and fire timers late."""
+        """Advance time unless a timer is due, and fire those that are. Without a delay bound, nodes
+        outside `side` pause and fire their timers late."""
         run = self.run
-        delay = self.run.model.delay
+        delay = run.model.delay
         assert run.now is not None
         if delay is not None:
             side = run.pids
             self._flush(run.now - delay)
-        if not any(map(run.timers, side)):
-            due = run.until_due()
-            by = Instant(1) if due is None else due
-            if delay is None and self.random.random() < self.rates.pause:
-                deadlines = [
-                    when for pid in run.pids for when in run.agenda(pid).deadlines.values()
-                ]
-                by = max(by, self.random.choice(deadlines or [run.now]) - run.now)
-            if self.random.random() < 0.15 and by.denominator < 100:
-                by *= self.random.choice((Instant(1, 2), Instant(9, 10)))
-            if by:
-                run.check()  # a violation may expire with a lease
-                self.attempt(Elapse(by))
+        if not any(map(run.timers, side)) and (duration := self._draw_duration()):
+            run.check()  # a violation may expire with a lease
+            self.attempt(Elapse(duration))
         timers = [fire for pid in side for fire in run.timers(pid)]
         self.random.shuffle(timers)
-        staggered = self.rates.stagger and self.random.random() < self.rates.stagger
-        for fire in timers[:1] if staggered else timers:
+        is_staggered = self.rates.stagger and self.random.random() < self.rates.stagger
+        for fire in timers[:1] if is_staggered else timers:
             self.handle_event(fire)
 
+    def _draw_duration(self) -> Instant:
+        """Return how far time advances: mostly to the next deadline, and in a pause to any."""
+        run = self.run
+        random = self.random
+        assert run.now is not None
+        until_due = run.until_due()
+        duration = Instant(1) if until_due is None else until_due
+        if run.model.delay is None and random.random() < self.rates.pause:
+            deadlines = [when for pid in run.pids for when in run.agenda(pid).deadlines.values()]
+            duration = max(duration, random.choice(deadlines or [run.now]) - run.now)
+        if random.random() < EARLY_STOP_RATE and duration.denominator < MAX_DENOMINATOR:
+            duration *= random.choice(EARLY_STOPS)
+        return duration
+
     def drift(self, side: Sequence[Pid]) -> None:
+        """Make a node's clock as fast or as slow as the model allows."""
         if self.run.now is not None and (drift := self.run.model.drift):
             rate = 1 + self.random.choice((-drift, drift))
             self.attempt(SetClock(self.random.choice(side), rate))
@@ -325,9 +362,12 @@ class Adversary:
 
     def crash(self, side: Sequence[Pid]) -> None:
         """Crash a node, or recover one."""
-        if self.run.down and self.run.model.recovery and self.random.random() < 0.7:
-            self.recover(self.random.choice(sorted(self.run.down)))
-        elif self.attempt(Crash(pid := self.random.choice(side))):
+        run = self.run
+        if run.down and run.model.recovery and self.random.random() < RECOVERY_RATE:
+            self.recover(self.random.choice(sorted(run.down)))
+            return
+        pid = self.random.choice(side)
+        if self.attempt(Crash(pid)):
             self._maybe_reboot(pid)
 
     def _maybe_reboot(self, pid: Pid) -> None:
@@ -338,34 +378,46 @@ class Adversary:
         waiting = len(self.fresh)
         if self.attempt(Recover(pid)):
             if len(self.fresh) > waiting:
-                self.recovery = pid, self.run.ghosts
+                self.recovery = Recovery(pid, self.run.ghosts)
             self.choose(pid)
 
     def report_oracle(self, side: Sequence[Pid], kinds: Sequence[type[Input]] = ()) -> None:
         """Report a leader, a suspicion or a new view to one node or to all of a side."""
-        run = self.run
         random = self.random
-        kinds = kinds or list(self.limits.takers)  # the first is the most disruptive
-        kind = kinds[0] if random.random() < 0.8 else random.choice(kinds)
-        takers = self.limits.takers[kind]
-        informed = [pid for pid in takers if pid in side]
+        kinds = kinds or list(self.limits.oracle_users)  # the first is the most disruptive
+        kind = kinds[0] if random.random() < DISRUPTIVE_REPORT_RATE else random.choice(kinds)
+        informed = [pid for pid in self.limits.oracle_users[kind] if pid in side]
         if not informed:
             return
-        subjects = informed
-        if kind is Accuse:  # a detector also watches nodes that have none, as a master does
-            processes = self.limits.processes
-            subjects = [pid for pid in processes if pid in run.down or pid not in side] or processes
-        elif kind is Clear:
-            subjects = [pid for pid in self.limits.processes if pid in side]
-        who = random.choice(subjects)
-        reports = Appoint(who), Accuse(who), Clear(who), NewView(tuple(run.running_nodes()))
-        report = next(each for each in reports if type(each) is kind)
-        if kind is not NewView and random.random() < 0.5:
-            informed = [
-                who if kind is Appoint and random.random() < 0.8 else random.choice(informed)
-            ]
+        subject = random.choice(self._list_subjects(kind, side, informed))
+        report = self._make_report(kind, subject)
+        if kind is not NewView and random.random() < LONE_REPORT_RATE:
+            appoints_itself = kind is Appoint and random.random() < SELF_APPOINTMENT_RATE
+            informed = [subject if appoints_itself else random.choice(informed)]
         for pid in informed:
             self.handle_event(Ask(pid, report))
+
+    def _list_subjects(
+        self, kind: type[Input], side: Sequence[Pid], informed: list[Pid]
+    ) -> list[Pid]:
+        """Return the nodes that a report may name. A detector also watches nodes that have none,
+        as a master does."""
+        processes = self.limits.processes
+        if kind is Accuse:
+            unreachable = [pid for pid in processes if pid in self.run.down or pid not in side]
+            return unreachable or processes
+        if kind is Clear:
+            return [pid for pid in processes if pid in side]
+        return informed
+
+    def _make_report(self, kind: type[Input], subject: Pid) -> Input:
+        if kind is Appoint:
+            return Appoint(subject)
+        if kind is Accuse:
+            return Accuse(subject)
+        if kind is Clear:
+            return Clear(subject)
+        return NewView(tuple(self.run.running_nodes()))
 
     # ---- inputs
 
@@ -375,24 +427,36 @@ class Adversary:
         candidates: int = 2,
         requests: Sequence[AskTemplate] | None = None,
     ) -> None:
-        """Give a node its next input, one of the workload, or a new one from `requests`."""
-        run, requests = self.run, self.requests if requests is None else requests
+        """Try some candidates for an input, and submit the one that causes the most messages: a
+        leader sends more on a request than a node that only queues it."""
+        run = self.run
+        options = self._list_inputs(side, self.requests if requests is None else requests)
+        origins: dict[Ask, Ask | AskTemplate] = {}
+        for option in self.random.sample(options, min(len(options), candidates)):
+            drawn = self._invent(option) if isinstance(option, AskTemplate) else option
+            if drawn:
+                origins[drawn] = option
+        possible = [ask for ask in origins if self.limits.allows(run, ask)]
+        if possible:
+            ask = max(possible, key=lambda ask: len(run.reaction(ask.pid, ask).sent))
+            if origins[ask] in self.limits.plan.inputs.others:
+                self.strayed = True
+            self._submit(ask)
+
+    def _list_inputs(
+        self, side: Sequence[Pid], requests: Sequence[AskTemplate]
+    ) -> list[Ask | AskTemplate]:
+        """Return the next inputs of busy clients, and for idle ones the workload and `requests`."""
+        run = self.run
         idle = [pid for pid in side if run.body(pid).program is None]
         options: list[Ask | AskTemplate] = [ask for pid in side if (ask := run.next_input(pid))]
         options += [ask for ask in self.unasked if ask.pid in idle]
-        if self.serial < self.quota and (not options or self.random.random() < 0.9):
+        if self.serial < self.quota and (not options or self.random.random() < NEW_REQUEST_RATE):
             options += [request for request in requests if request.pid in idle]
-        tried = self.random.sample(options, min(len(options), candidates))
-        asks = {
-            self._invent(each) if isinstance(each, AskTemplate) else each: each for each in tried
-        }
-        possible = [ask for ask in asks if ask and self.limits.allows(run, ask)]
-        if possible:  # a leader sends more on a request than a node that only queues it
-            ask = max(possible, key=lambda ask: len(run.reaction(ask.pid, ask).sent))
-            self.strayed |= asks[ask] in self.limits.plan.inputs.others
-            self._submit(ask)
+        return options
 
     def _submit(self, ask: Ask) -> None:
+        """Give a node an input. Only a new request counts against the quota."""
         if ask in self.unasked:
             self.unasked.remove(ask)
         elif ask != self.run.next_input(ask.pid):
@@ -400,6 +464,7 @@ class Adversary:
         self.handle_event(ask)
 
     def ask_workload(self) -> None:
+        """Submit what is left of the workload, and keep what no node can take yet."""
         self.unasked = [ask for ask in self.unasked if not self.handle_event(ask)]
 
     def ask_unanimously(self) -> None:
@@ -423,6 +488,7 @@ class Adversary:
         return ask if self.is_accepted(ask) else None
 
     def is_accepted(self, ask: Ask) -> bool:
+        """Return whether an input would have an effect, and its handler would not refuse it."""
         try:
             return self.limits.allows(self.run, ask) and self.run.has_effect(ask)
         except Raised as raised:

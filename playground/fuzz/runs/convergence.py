@@ -66,6 +66,9 @@ from playground.protocol.replies import is_one_at_a_time
 STEPS = 600
 """The number of steps that a run gets to reach its goals after each round of requests."""
 
+DRAIN_STEPS = STEPS // 4
+"""The steps after which a timer fires although messages remain, as they may never drain."""
+
 IDLE_TIMEOUTS = 30
 """The number of consecutive timeouts without effect after which a run is considered stuck."""
 
@@ -183,7 +186,8 @@ def _retry(
     for attempt in range(1 + RETRIES):
         if asks := _submit_requests(adversary, stuck=bool(missed), last=attempt == RETRIES):
             rounds.append(asks)
-            missed = [goal for goal in settle(adversary, goals) if not attempt or goal in missed]
+            missed_now = settle(adversary, goals)
+            missed = [goal for goal in missed_now if attempt == 0 or goal in missed]
         if not missed:
             break
     return missed, tuple(rounds)
@@ -234,25 +238,27 @@ def _new_requests(adversary: Adversary, stuck: bool, last: bool) -> list[AskTemp
     inputs = adversary.limits.plan.inputs
     requests = [r for r in inputs.repeats if r.pid not in run.down]
     clients = {ask.pid for ask in inputs.workload}
-    if clients and clients.isdisjoint(run.down) and not (last and _excuses(run)):
+    asks_peers = not clients or not clients.isdisjoint(run.down) or (last and _excuses(run))
+    if not asks_peers:
         requests = [r for r in requests if r.pid in clients]
     if not stuck:
         return requests[:1]
     if last:
         requests += [r for r in inputs.others if not r.templates[0].fields]
-    return [r for r in requests if not is_one_at_a_time(r.templates[0].kind)]
+    return [r for r in requests if not is_one_at_a_time(r.kind)]
 
 
 def _reports(run: Run, limits: Limits) -> Iterator[Ask]:
-    """Yield the reports of accurate oracles."""
+    """Yield the reports of accurate oracles, for every user that is up."""
     faulty = run.down | _find_suspected(run)
-    for kind, takers in limits.takers.items():
-        subjects = [pid for pid in limits.processes if pid in takers or pid in faulty]
-        up = [pid for pid in takers if pid not in run.down]
-        reports: list[Input] = [Appoint(pid) for pid in up[:1]]
-        reports += [Accuse(pid) if pid in run.down else Clear(pid) for pid in subjects]
-        reports.append(NewView(tuple(up)))
-        yield from (Ask(pid, report) for pid in up for report in reports if type(report) is kind)
+    for kind, users in limits.oracle_users.items():
+        subjects = [pid for pid in limits.processes if pid in users or pid in faulty]
+        up = [pid for pid in users if pid not in run.down]
+        truths: list[Input] = [Appoint(pid) for pid in up[:1]]
+        truths += [Accuse(pid) if pid in run.down else Clear(pid) for pid in subjects]
+        truths.append(NewView(tuple(up)))
+        reports = [report for report in truths if type(report) is kind]
+        yield from (Ask(pid, report) for pid in up for report in reports)
 
 
 def settle(adversary: Adversary, goals: list[Check]) -> list[Property]:
@@ -263,7 +269,7 @@ def settle(adversary: Adversary, goals: list[Check]) -> list[Property]:
     quiet = 0
     while missed and len(run.log) < end and quiet < IDLE_TIMEOUTS:
         before = run.bodies[:]
-        _drain(adversary, min(end, len(run.log) + STEPS // 4))
+        _drain(adversary, min(end, len(run.log) + DRAIN_STEPS))
         state = run.snapshot()
         missed = [goal for goal in missed if not goal.holds(state)]
         if missed and not _give_owed_inputs(adversary):
@@ -276,7 +282,7 @@ def _give_owed_inputs(adversary: Adversary) -> bool:
     """Give idle clients the inputs that their users owe. Return whether that changed a node."""
     run = adversary.run
     before = run.bodies[:]
-    for pid in adversary.limits.debtors:
+    for pid in adversary.limits.owing_nodes:
         body = run.body(pid)
         is_idle = not (body.down or body.program or pid in run.corrupt)
         if is_idle and (owed := owed_input(body.role)) is not None:
@@ -285,9 +291,11 @@ def _give_owed_inputs(adversary: Adversary) -> bool:
 
 
 def _drain(adversary: Adversary, end: int) -> None:
+    """Deliver messages and continue clients, until nothing is left or the run has `end` steps."""
     run = adversary.run
     while len(run.log) < end:
         events: list[Action] = [ask for pid in run.pids if (ask := run.next_input(pid))]
         events += [Deliver(e) for e in run.network if e.dst not in run.down]
-        if not sum(map(adversary.handle_event, events)):
+        handled = [event for event in events if adversary.handle_event(event)]
+        if not handled:
             return

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 from functools import reduce
+from typing import NamedTuple
 
 from playground.core import Action, Ask, CannotStep, Corrupt, Crash, FaultAction, World, step
 from playground.fuzz.runs.convergence import Hang
@@ -26,12 +27,19 @@ from playground.protocol.detector import Oracle
 
 FREE_TRIALS = 4
 STEPS_PER_TRIAL = 1_000
-"""How many hangs of one sort are judged at once, and the steps of a batch that earn another."""
+"""How many hangs of one sort are judged at once, and the steps of a batch that earn another. Each
+takes a replay and a search, which must not use up the time for runs."""
 
 STEPS_PER_FAILED_PROOF = 50_000
 """The steps after which a sort is judged again once a search has given up on it, which is slow."""
 
-_Sort = tuple[str, bool, bool]
+
+class _Sort(NamedTuple):
+    """The hangs that share an allowance."""
+
+    goal: str
+    has_fault: bool
+    has_failed_node: bool
 
 
 def find_acquittal(plan: Plan, goal: Property, trace: Sequence[Action]) -> Acquittal | None:
@@ -97,7 +105,7 @@ class HangFilter:
     def is_bug(self, hang: Hang, steps: int) -> bool:
         """Judge a hang, unless one like it was, or the batch's `steps` so far allow no more."""
         has_failed_node = any(isinstance(action, Crash | Corrupt) for action in hang.faulty)
-        sort = hang.goal.name, _has_fault(hang), has_failed_node
+        sort = _Sort(hang.goal.name, _has_fault(hang), has_failed_node)
         allowance = FREE_TRIALS + steps // STEPS_PER_TRIAL
         if self._trials[sort] >= allowance or steps < self._paused_until[sort]:
             return False

@@ -52,5 +52,6 @@ def find_honest_run(
             fuzzer.run_batch(0, batch, tally, poll_within_budget)
             if tally.failure is not None and tally.has_found("safety"):
                 return tally.failure.actions
-            left, batch = left - tally.effort.size, batch + 1
+            left -= tally.effort.size
+            batch += 1
     return None

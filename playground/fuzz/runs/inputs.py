@@ -5,11 +5,17 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from itertools import chain
 from random import Random
 from typing import Any, NamedTuple
 
 from playground.core import Action, Ask
 from playground.protocol import Input, Pid
+
+OTHER_INPUTS_RATE = 0.5
+KIND_RATE = 0.6
+"""How often a run has inputs that the workload lacks, and then each kind of them. Leaving kinds out
+lets the rest go deeper."""
 
 
 class FreshValue(NamedTuple):
@@ -24,6 +30,12 @@ class Template(NamedTuple):
     kind: type[Input]
     fields: Mapping[str, Sequence[Any]]
 
+    def list_fresh_values(self) -> list[Any]:
+        """Return all values that the placeholders of the fields stand for."""
+        options = chain.from_iterable(self.fields.values())
+        placeholders = [option for option in options if isinstance(option, FreshValue)]
+        return [value for placeholder in placeholders for value in placeholder.values]
+
     def draw(self, random: Random, serial: int) -> Input:
         values = {name: random.choice(options) for name, options in self.fields.items()}
         for name, value in values.items():
@@ -37,6 +49,11 @@ class AskTemplate(NamedTuple):
 
     pid: Pid
     templates: tuple[Template, ...]
+
+    @property
+    def kind(self) -> type[Input]:
+        """The kind of the first input."""
+        return self.templates[0].kind
 
     def draw(self, random: Random, serial: int) -> Ask:
         """Draw the inputs. `serial` counts those that were drawn earlier in the run."""
@@ -69,7 +86,8 @@ class Inputs:
         given = [a for a in actions if isinstance(a, Ask) and a in self.workload]
         for pid in {ask.pid for ask in given}:
             listed = (ask for ask in self.workload if ask.pid == pid)
-            if not all(ask in listed for ask in given if ask.pid == pid):  # `in` consumes `listed`
+            # Each `in` consumes `listed` up to its match, so this tests for a subsequence.
+            if not all(ask in listed for ask in given if ask.pid == pid):
                 return True
         return False
 
@@ -77,22 +95,24 @@ class Inputs:
         """Return the texts in the workload, and the payloads of further requests."""
         given = [each for ask in self.workload for each in (ask.input, *ask.then)]
         values = [getattr(each, name) for each in given for name in each.names()]
-        templates = [t for request in (*self.repeats, *self.others) for t in request.templates]
-        for option in (o for t in templates for options in t.fields.values() for o in options):
-            values += option.values if isinstance(option, FreshValue) else ()
+        for request in (*self.repeats, *self.others):
+            for template in request.templates:
+                values += template.list_fresh_values()
         return [value for value in values if type(value) is str]
 
     def list_operations(self, pids: Collection[Pid]) -> list[type[Input]]:
         """Return the other kinds of input that name a node, as a change of membership does."""
-        firsts = (request.templates[0] for request in self.others)
-        named = (t.kind for t in firsts if any(each[0] in pids for each in t.fields.values()))
-        return list(dict.fromkeys(named))
+
+        def names_node(template: Template) -> bool:
+            return any(options[0] in pids for options in template.fields.values())
+
+        kinds = (request.kind for request in self.others if names_node(request.templates[0]))
+        return list(dict.fromkeys(kinds))
 
     def draw_unanimous(self, random: Random) -> list[Ask]:
         """Draw one input for all nodes that take it, unless its payload has to be unique."""
         templates = random.choice(self.repeats).templates if self.repeats else ()
-        options = [o for t in templates for values in t.fields.values() for o in values]
-        if len(templates) != 1 or any(isinstance(option, FreshValue) for option in options):
+        if len(templates) != 1 or templates[0].list_fresh_values():
             return []
         try:
             drawn = templates[0].draw(random, 0)
@@ -101,9 +121,9 @@ class Inputs:
         return [Ask(r.pid, drawn) for r in self.repeats if r.templates == templates]
 
     def select(self, random: Random) -> list[AskTemplate]:
-        """Choose the requests of one run.  Leaving kinds out lets the rest go deeper."""
+        """Choose the requests of one run: the repeats, and perhaps some kinds of the others."""
         kinds: Collection[type[Input]] = ()
-        if random.random() < 0.5:
-            every = dict.fromkeys(request.templates[0].kind for request in self.others)
-            kinds = [kind for kind in every if random.random() < 0.6]
-        return [*self.repeats, *(r for r in self.others if r.templates[0].kind in kinds)]
+        if random.random() < OTHER_INPUTS_RATE:
+            all_kinds = dict.fromkeys(request.kind for request in self.others)
+            kinds = [kind for kind in all_kinds if random.random() < KIND_RATE]
+        return [*self.repeats, *(request for request in self.others if request.kind in kinds)]

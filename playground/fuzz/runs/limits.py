@@ -21,6 +21,7 @@ from playground.core import (
     Duplicate,
     Edit,
     Elapse,
+    Envelope,
     Fire,
     Forge,
     Heal,
@@ -28,6 +29,7 @@ from playground.core import (
     Replay,
     SetClock,
     Tick,
+    World,
 )
 from playground.core.assumptions import tolerated_traitors
 from playground.core.client_programs import is_answered
@@ -56,16 +58,30 @@ def _is_reboot_safe(plan: Plan) -> bool:
     return any(part.stable_fields for node in plan.start.nodes.values() for _, part in stack(node))
 
 
+def _allows_replays(start: World) -> bool:
+    """Return whether a run may pretend that a delivered message had been duplicated. The duplicate
+    must have been able to stay in flight all the while, without anything noticing.
+    """
+    rules = start.rules
+    model = rules.model
+    if "duplicating" not in model.links or rules.memory:
+        return False
+    is_constrained = model.fifo or model.capacity or model.makes("synchrony")
+    return not (is_constrained or in_flight_indices(rules.observed))
+
+
 class Limits:
     """The fault model of a plan.
 
-    counted    the nodes whose faults count towards the model's bounds
-    crashes    how many of them may be down at once
-    byzantine  how many of them may be traitors
-    crashable  the nodes that may crash without being traitors
-    replays    a message that was delivered may arrive again at any later time
-    takers     the nodes that accept each kind of oracle report
-    debtors    the nodes whose users may owe them an input
+    processes      all nodes except shared memory
+    counted        the nodes whose faults count towards the model's bounds
+    crashes        how many of them may be down at once
+    byzantine      how many of them may be traitors
+    crashable      the nodes that may crash without being traitors
+    may_stay_down  the nodes without which the goals must still be reached
+    replays        a message that was delivered may arrive again at any later time
+    oracle_users   the nodes that accept each kind of oracle report, the most disruptive kind first
+    owing_nodes    the nodes whose users may owe them an input, such as an unlock
     """
 
     def __init__(self, plan: Plan) -> None:
@@ -75,31 +91,25 @@ class Limits:
         self.processes = [pid for pid in start.rules.pids if pid not in start.rules.memory]
         self.counted = frozenset(counted_nodes(start)).intersection(self.processes)
         self.byzantine = tolerated_traitors(start)
-        self.crashes = tolerated_crashes(start) or int(_is_reboot_safe(plan))
+        self.crashes = tolerated_crashes(start)
+        if not self.crashes and _is_reboot_safe(plan):
+            self.crashes = 1
         self._reliable = reliable_nodes(start)
-        fixed = [CrashGroup(group.members, group.crashes) for group in start.rules.groups]
-        self._groups = fixed or [CrashGroup(self.counted, self.crashes)]
-        self._tolerated = fixed or [CrashGroup(self.counted, self.model.crashes)]
+        # The crashes that runs may have, and those that the model tolerates, differ by that reboot.
+        declared = [CrashGroup(group.members, group.crashes) for group in start.rules.groups]
+        self._groups = declared or [CrashGroup(self.counted, self.crashes)]
+        self._tolerated = declared or [CrashGroup(self.counted, self.model.crashes)]
         self.crashable = [pid for pid in self.processes if has_room(self._groups, set(), pid)]
         self.may_stay_down = self._find_dispensable()
-        model = self.model
-        rules = start.rules
-        noticed = (
-            model.fifo
-            or model.capacity
-            or model.makes("synchrony")
-            or in_flight_indices(rules.observed)
-        )
-        self.replays = "duplicating" in model.links and not (noticed or rules.memory)
+        self.replays = _allows_replays(start)
         self._workload: dict[Pid, list[Input]] = {}
         for ask in plan.inputs.workload:
             self._workload.setdefault(ask.pid, []).extend((ask.input, *ask.then))
-        self.debtors = [pid for pid in self.processes if hasattr(start.nodes[pid], "__owes__")]
-        self.takers: dict[type[Input], list[Pid]] = {
-            kind: pids
-            for kind in (Appoint, Accuse, Clear, NewView)
-            if (pids := [p for p in self.processes if can_handle(start.nodes[p], kind)])
-        }
+        self.owing_nodes = [pid for pid in self.processes if hasattr(start.nodes[pid], "__owes__")]
+        self.oracle_users: dict[type[Input], list[Pid]] = {}
+        for kind in (Appoint, Accuse, Clear, NewView):
+            if users := [pid for pid in self.processes if can_handle(start.nodes[pid], kind)]:
+                self.oracle_users[kind] = users
 
     def _find_dispensable(self) -> frozenset[Pid]:
         """Return the nodes that may stay down: those whose role tolerates a minority of failures. A
@@ -108,12 +118,14 @@ class Limits:
         nodes = self.plan.start.nodes
         found = set[Pid]()
         for members, most in self._tolerated:
-            peers = Counter(type(nodes[pid]) for pid in members)
-            found |= {p for p in members if 2 * (most + self.byzantine) < peers[type(nodes[p])]}
+            faulty = most + self.byzantine
+            role_sizes = Counter(type(nodes[pid]) for pid in members)
+            found |= {pid for pid in members if 2 * faulty < role_sizes[type(nodes[pid])]}
         return frozenset(found)
 
     def tolerates(self, faulty: Set[Pid]) -> bool:
         """Return whether the model allows all these nodes to be faulty at the same time."""
+        # A failure beyond a group's crash bound counts as a Byzantine one.
         beyond = (len(faulty & {*members}) - most for members, most in self._tolerated)
         return sum(excess for excess in beyond if excess > 0) <= self.byzantine
 
@@ -133,13 +145,11 @@ class Limits:
             case Recover():
                 return self.model.recovery
             case Drop(e):
-                unsent = self.model.timing == "rounds" and e.src in run.down
-                return "lossy" in self.model.links or e.src in run.corrupt or unsent
+                return self._may_drop(run, e)
             case Duplicate(e):
                 return "duplicating" in self.model.links or e.src in run.corrupt
             case Forge(e):
-                linked = self.model.graph is None or e.dst in self.model.graph.get(e.src, ())
-                return e.src in run.corrupt and linked and not self.plan.start.rules.accesses(e)
+                return e.src in run.corrupt and self._is_on_link(e)
             case Elapse(by) if self.model.delay is not None:
                 due = run.until_due()
                 return due is None or by <= due
@@ -150,6 +160,18 @@ class Limits:
             case Replay() | Edit() | Cut() | Heal():
                 return False
         assert_never(action)
+
+    def _may_drop(self, run: Run, envelope: Envelope) -> bool:
+        if "lossy" in self.model.links or envelope.src in run.corrupt:
+            return True
+        # A node that crashes in a round may not have sent all of that round's messages.
+        return self.model.timing == "rounds" and envelope.src in run.down
+
+    def _is_on_link(self, envelope: Envelope) -> bool:
+        """Return whether a message goes to a neighbour, and is no access to shared memory."""
+        graph = self.model.graph
+        is_linked = graph is None or envelope.dst in graph.get(envelope.src, ())
+        return is_linked and not self.plan.start.rules.accesses(envelope)
 
     def _may_crash(self, run: Run, pid: Pid) -> bool:
         # One crash point at a time: the notation cannot cut one step short at two nodes.
@@ -164,7 +186,8 @@ class Limits:
     def _may_ask(self, run: Run, pid: Pid, asked: Input) -> bool:
         if asked in self._workload.get(pid, ()):
             return True
-        fallible = pid in self.takers.get(Clear, ()) and not self.plan.perfect_detector
+        # A detector may be wrong only if it can retract a suspicion.
+        fallible = pid in self.oracle_users.get(Clear, ()) and not self.plan.perfect_detector
         match asked:
             case Accuse(who):
                 return who != pid and (fallible or who in run.down)

@@ -11,7 +11,14 @@ from playground.core import Envelope
 T = TypeVar("T")
 
 WEIGHTS = (0, 0.3, 1, 1, 3)
-"""The weights that a kind of move, timer or input may get."""
+"""The weights that a kind of move, timer or input may get. Switching some kinds off leaves more
+steps for the others."""
+
+INHERITED_SHARES = (0, 0.7, 1)
+"""The share of its settings that a run may pass on: none, for a change of course; most; or all."""
+
+SPEEDS = range(100)
+"""The speeds of the kinds of message. Only their order matters, and ties should be rare."""
 
 
 class Policy:
@@ -30,8 +37,9 @@ class Policy:
         setting: T = self._settings[name]
         return setting
 
-    def get_speed(self, e: Envelope) -> int:
-        return self.get(("speed", type(e.message)), range(100))
+    def get_speed(self, envelope: Envelope) -> int:
+        """Return the speed of a message's kind, which decides a race between messages."""
+        return self.get(("speed", type(envelope.message)), SPEEDS)
 
     def select_kind(self, things: Sequence[T], kind_of: Callable[[T], type]) -> list[T]:
         """Draw a kind by its weight and return the things of that kind, if any has a weight."""
@@ -43,7 +51,9 @@ class Policy:
     def mutate(self) -> Policy:
         """Return a policy with all, most or none of these settings."""
         random = self._random
-        other = Policy(self._random)
-        kept = random.choice((0, 0.7, 1))
-        other._settings = {k: v for k, v in self._settings.items() if random.random() < kept}
-        return other
+        share = random.choice(INHERITED_SHARES)
+        child = Policy(random)
+        child._settings = {
+            name: setting for name, setting in self._settings.items() if random.random() < share
+        }
+        return child

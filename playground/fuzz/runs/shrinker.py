@@ -1,4 +1,9 @@
-"""Simplifies a run that failed, without leaving the model."""
+"""Simplifies a run that failed, without leaving the model.
+
+The search for a simpler run is that of `model_checker.traces.minimise`, which proposes edited runs.
+This module tries each with the fuzzer's caches and limits, and says whether it still fails in the
+same way. For a missed goal, that takes a liveness check at the end of every attempt.
+"""
 
 from __future__ import annotations
 
@@ -35,12 +40,11 @@ class Shrinker:
         self._runner = fuzzer.runner
         self.limits = fuzzer.limits
         self.failure = failure
-        liveness = failure.kind in ("liveness", "hang")
-        properties = [
-            p
-            for p in fuzzer.plan.properties
-            if (p.kind == "eventually") == liveness and (liveness or p.name == failure.name)
-        ]
+        planned = fuzzer.plan.properties
+        if failure.kind in ("liveness", "hang"):  # all goals affect how a run settles
+            properties = [p for p in planned if p.kind == "eventually"]
+        else:
+            properties = [p for p in planned if p.kind != "eventually" and p.name == failure.name]
         self._checker = Checker(self._runner.behaviour, properties)
         self.stall: Stall | None = None
         self.hang: Hang | None = None
@@ -96,18 +100,23 @@ class _Attempt:
         return other
 
     def conclude(self) -> Actions | None:
-        failure = self._shrinker.failure
-        if failure.kind == "hang":
-            return self._conclude_hang()
-        if failure.kind != "liveness":
-            return None
+        """Return the actions taken, if the run misses the same goal once its faults stop."""
+        match self._shrinker.failure.kind:
+            case "hang":
+                return self._conclude_hang()
+            case "liveness":
+                return self._conclude_stall()
+        return None
+
+    def _conclude_stall(self) -> Actions | None:
+        shrinker = self._shrinker
         try:
-            found = stall(self._run.fork(), self._shrinker.limits)
+            found = stall(self._run.fork(), shrinker.limits)
         except Raised:
             return None
-        if found is None or found.goal.name != failure.name or not self._shrinker.accept(found):
+        if found is None or found.goal.name != shrinker.failure.name or not shrinker.accept(found):
             return None
-        self._shrinker.stall = found
+        shrinker.stall = found
         return tuple(self._run.log)
 
     def _conclude_hang(self) -> Actions | None:
@@ -126,7 +135,7 @@ class _Attempt:
         rounds the workload comes first."""
         run = self._run
         workload = self._shrinker.limits.plan.inputs.workload
-        if isinstance(action, Tick) and action not in run.log:
+        if isinstance(action, Tick) and action not in run.log:  # the end of the first round
             original = self._shrinker.failure.actions
             early = original[: original.index(action)]
             return all(a in run.log for a in workload if a in early)

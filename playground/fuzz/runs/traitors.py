@@ -1,4 +1,10 @@
-"""Which nodes are Byzantine in a random run, and what they send."""
+"""Which nodes are Byzantine in a random run, and what they send.
+
+A message made from nothing is almost always ignored. So a forgery is derived from a message of the
+run itself, with some of its parts taken from another message of the same kind: a vote for the
+current view, say, with the value of an earlier one. It keeps the original's type. Whether a traitor
+could have made it, with the signatures in it, is checked when it is sent.
+"""
 
 from __future__ import annotations
 
@@ -13,24 +19,38 @@ from playground.protocol import Pid, Signed
 from playground.values import Record, fixed, replace
 
 RECENT_MESSAGES = 12
-"""The number of latest messages from which forgeries are mostly derived."""
+"""The number of latest messages from which forgeries are derived. Older ones tend to be ignored."""
+
+ALL_TRAITORS_RATE = 0.8
+"""How often a run has as many traitors as the model tolerates. Most attacks need them all."""
+
+FIRST_NODES_RATE = 0.5
+"""How often the traitors are among the first nodes, which usually lead first."""
+
+MUTATION_RATE = 0.5
+"""How often a message is changed at all, and then each of its fields and elements. Even odds make
+every combination of old and new parts equally likely."""
 
 
 def pick_corruptions(limits: Limits, random: Random) -> list[Corrupt]:
     """Choose traitors.  Each is silent, runs the honest code or follows a strategy, and may send
     forgeries besides."""
-    candidates = limits.plan.traitors
-    most = min(len(candidates), limits.byzantine - len(limits.plan.start.corrupt & limits.counted))
+    strategies = limits.plan.traitors
+    already_corrupt = limits.plan.start.corrupt & limits.counted
+    most = min(len(strategies), limits.byzantine - len(already_corrupt))
     if most <= 0:
         return []
-    count = most if random.random() < 0.8 else random.randrange(most)
-    pids = list(candidates)
-    if random.random() < 0.5:  # the first nodes usually lead first
-        pids = pids[: count + random.randrange(2)]
-    return [
-        Corrupt(pid, random.choice([None, candidates[pid][0], random.choice(candidates[pid])]))
-        for pid in random.sample(pids, count)
-    ]
+    count = most if random.random() < ALL_TRAITORS_RATE else random.randrange(most)
+    candidates = list(strategies)
+    if random.random() < FIRST_NODES_RATE:
+        candidates = candidates[: count + random.randint(0, 1)]
+    corruptions = []
+    for pid in random.sample(candidates, count):
+        honest_code = None
+        silence = strategies[pid][0]
+        any_strategy = random.choice(strategies[pid])
+        corruptions.append(Corrupt(pid, random.choice([honest_code, silence, any_strategy])))
+    return corruptions
 
 
 def derive_forgery(run: Run, receivers: Sequence[Pid], random: Random) -> Envelope | None:
@@ -47,8 +67,9 @@ def derive_forgery(run: Run, receivers: Sequence[Pid], random: Random) -> Envelo
     alike = [
         e for e in seen + recent if type(e.message) is type(message) and e.path == original.path
     ]
-    if random.random() < 0.5:
-        message = _mutate(message, random.choice(alike).message, traitor, random)
+    if random.random() < MUTATION_RATE:
+        donor = random.choice(alike).message
+        message = _mutate(message, donor, traitor, random)
     receiver = random.choice(alike).dst
     if receiver in run.corrupt or receiver not in receivers:
         return None
@@ -56,7 +77,9 @@ def derive_forgery(run: Run, receivers: Sequence[Pid], random: Random) -> Envelo
 
 
 def _mutate(value: Any, donor: Any, traitor: Pid, random: Random) -> Any:
-    """Change parts of a value without changing its type."""
+    """Replace parts of a value with those of `donor`. Where the two are equal, make a change: sign
+    in the traitor's name, thin out a set, or change one element of a tuple. Booleans are flipped.
+    """
     match value:
         case Signed():
             return donor if donor != value else replace(value, by=traitor)
@@ -64,11 +87,13 @@ def _mutate(value: Any, donor: Any, traitor: Pid, random: Random) -> Any:
             changes = {
                 name: _mutate(getattr(value, name), getattr(donor, name), traitor, random)
                 for name in value.__struct_fields__
-                if random.random() < 0.5
+                if random.random() < MUTATION_RATE
             }
             return replace(value, **changes)
         case frozenset() if donor == value:
-            return fixed(frozenset(each for each in fixed(value) if random.random() < 0.5))
+            # `fixed` gives a set an order that does not depend on the process.
+            kept = (each for each in fixed(value) if random.random() < MUTATION_RATE)
+            return fixed(frozenset(kept))
         case tuple() if value and donor == value:
             i = random.randrange(len(value))
             return (*value[:i], _mutate(value[i], value[i], traitor, random), *value[i + 1 :])

@@ -13,18 +13,21 @@ from playground.core import Action, Corrupt, Deliver, Forge
 from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.limits import Limits
 from playground.fuzz.runs.traitors import pick_corruptions
+from playground.protocol import Pid
 
 RESET_PROBABILITY = 0.15
-"""The probability that a twin that takes over starts afresh, or from the state of the other."""
+"""The probability that a twin that takes over starts afresh, or from the state of the other.
+That lets it forget its votes, or equivocate late. It is low, so that most twins keep a history."""
 
 
 def can_have_twins(limits: Limits) -> bool:
-    """Rounds and delay bounds do not let a twin sleep."""
+    """Return whether there may be traitors, and no round or delay bound keeps a twin awake."""
     model = limits.model
     return bool(limits.plan.traitors) and model.timing != "rounds" and model.delay is None
 
 
 def corrupt_as_twins(adversary: Adversary) -> None:
+    """Choose traitors that keep running the honest code, each with a sleeping copy of its state."""
     run = adversary.run
     for corruption in pick_corruptions(adversary.limits, adversary.random):
         if adversary.attempt(Corrupt(corruption.pid)):
@@ -42,10 +45,12 @@ def swap_twins(adversary: Adversary) -> None:
         if sleeping.down or sleeping.crash_point is not None:
             continue
         if random.random() < RESET_PROBABILITY:
-            waking = random.choice((behaviour.bodies[i][0], sleeping))
+            initial = behaviour.bodies[i][0]
+            waking = random.choice((initial, sleeping))
         adversary.twins |= {pid: sleeping}
         run.bodies[i] = behaviour.body_id(i, waking)
-        received = dict.fromkeys(e for e in run.delivered_envelopes() if e.dst == pid != e.src)
+        delivered = run.delivered_envelopes()
+        received = dict.fromkeys(e for e in delivered if e.dst == pid and e.src != pid)
         in_flight = set(run.network)
         run.network += [e for e in received if e not in in_flight]
 
@@ -56,10 +61,16 @@ def translate_twins(adversary: Adversary, actions: Iterable[Action]) -> Iterator
     run = adversary.run
     traitors = adversary.twins.keys()
     for action in actions:
-        e = getattr(action, "envelope", None)
-        nodes = (e.src, e.dst) if e else (getattr(action, "pid", None),)
-        if isinstance(action, Corrupt) or traitors.isdisjoint(nodes):
+        if isinstance(action, Corrupt) or traitors.isdisjoint(_list_involved(action)):
             yield action
         elif isinstance(action, Deliver) and action.envelope.dst not in traitors:
             yield Forge(action.envelope)
             yield Deliver(run.runner.forgery(action.envelope, run.corrupt).made)
+
+
+def _list_involved(action: Action) -> tuple[Pid, ...]:
+    """Return the two ends of an action's message, or else its node, if it has one."""
+    if envelope := getattr(action, "envelope", None):
+        return envelope.src, envelope.dst
+    pid = getattr(action, "pid", None)
+    return () if pid is None else (pid,)

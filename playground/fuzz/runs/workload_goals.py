@@ -25,16 +25,15 @@ PROBE_RUNS = 3
 def with_workload_goals(plan: Plan) -> Plan:
     """Mark the lasting goals that a fault-free run reaches only without further requests."""
     runner = Runner(Behaviour(plan.start, trusting=True))
-    plain = replace(plan, inputs=Inputs(plan.inputs.workload))
-    probes = (None, *plan.inputs.repeats[-PROBE_RUNS:])
-    names = frozenset(
-        p.name
-        for p in plan.properties
-        if p.kind == "eventually"
-        and p.lasting
-        and any(_misses_goal(runner, plan, p.name, first) for first in probes)
-        and not _misses_goal(runner, plain, p.name, None)
-    )
+    only_workload = replace(plan, inputs=Inputs(plan.inputs.workload))
+    first_requests = (None, *plan.inputs.repeats[-PROBE_RUNS:])
+
+    def is_workload_goal(name: str) -> bool:
+        is_fragile = any(_misses_goal(runner, plan, name, first) for first in first_requests)
+        return is_fragile and not _misses_goal(runner, only_workload, name, None)
+
+    lasting = [p.name for p in plan.properties if p.kind == "eventually" and p.lasting]
+    names = frozenset(filter(is_workload_goal, lasting))
     # The check that a goal stays reached has the goal's name, and would apply to every run.
     kept = tuple(p for p in plan.properties if p.kind == "eventually" or p.name not in names)
     return replace(plan, properties=kept, workload_goals=names)

@@ -1,17 +1,21 @@
 """Maps a run's state to its cells: its values under many small projections.
 
-A column is one field at one level of detail, and a projection combines up to three columns. A
-global projection has a cell for each combination of all nodes, in any order. A local one has a cell
-for each value of a single node, so it is coarse enough for a new cell to stand out.
+A *column* is one field at one level of detail, with a hash for each node. A projection combines up
+to three columns, and a node's *row* is its hashes in those. Take the shapes of `term` and of `log`
+in Raft. The *global* projection has a cell for each combination of all nodes' rows, in any order,
+such as "one node has a higher term and a shorter log than the other two". The *local* one has a
+cell for each row of a single node, so it is coarse enough for a new cell to stand out.
 
 No single projection suits every protocol, so there are many: each column that changes for the first
 time is used alone, and an important one also with the node's colour and with other important ones.
+
+A cell counts as entered only when one of its columns has changed, so the work for a phase depends
+on what the phase did, and a run that stays in a cell does not visit it again.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from functools import partial
 from random import Random
 from typing import NamedTuple
 
@@ -28,7 +32,14 @@ COLOUR: Column = "(colour)", "colours"
 
 IMPORTANT_WEIGHT = 3
 STEP_WEIGHT = 10
-"""The weights of colours and important fields, and of the kinds of step. The others have 1."""
+"""The weights of colours and important fields, and of the kinds of step. The others have 1.
+A new kind of step counts most, because it stands for behaviour that no run has shown."""
+
+LOCAL_COLOURS_FACTOR = 2
+"""A further factor for a local projection of colours alone, which is closest to the properties."""
+
+MAX_COLUMNS = 3
+"""The most columns in a projection. Each further one multiplies its cells."""
 
 
 class _Recipe(NamedTuple):
@@ -45,13 +56,15 @@ class Cells:
         self.fields = fields
         self._random = random
         self._steps = Grid(STEP_WEIGHT)
-        self._grids: dict[Column, dict[Grid, _Recipe]] = {COLOUR: {}}
+        self._grids: dict[Column, dict[Grid, _Recipe]] = {COLOUR: {}}  # those that use each column
         self._important = [COLOUR]
+        # The state of the run at the last call:
         self._table: Table = {}
         self._colouring: Colouring | None = None
         self._columns: dict[Column, Abstraction] = {}
 
     def follow(self, run: Run) -> None:
+        """Turn to another run, whose present state enters no cell."""
         self._table = {}
         self._colouring = None
         self._columns = {}
@@ -60,74 +73,98 @@ class Cells:
     def find_entered(self, run: Run) -> list[Cell]:
         """Return the cells that the run has entered since the last call, and its kinds of step."""
         before = self._columns
-        columns = self._columns = before | (fresh := self._read_columns(run))
+        updated = self._read_columns(run)
+        self._columns = before | updated
         touched: dict[Grid, _Recipe] = {}
-        for column, values in fresh.items():
+        for column, values in updated.items():
             if before.get(column) != values:
                 if column not in self._grids:
                     self._add_grids(column)
                 touched |= self._grids[column]
-        blanks = [(0,) * len(run.pids)] * 3
+        return self._project(run, touched, before) + self._classify_steps(run)
+
+    def _project(
+        self, run: Run, grids: dict[Grid, _Recipe], before: dict[Column, Abstraction]
+    ) -> list[Cell]:
+        """Return the state's cell in each global grid, and its new rows in each local one."""
+        # The same rows mean something else with traitors, or once something has been observed.
         context = hash((bool(run.corrupt), *map(bool, run.ghosts)))
+        blanks = [(0,) * len(run.pids)] * MAX_COLUMNS  # the defaults for columns without a value
+        get_now = self._columns.get
+        get_before = before.get
         cells: list[Cell] = []
-        now = columns.get
-        then = before.get
-        for grid, (used, is_local) in touched.items():
-            rows = zip(*map(now, used, blanks))  # noqa: B905 - a keyword doubles the cost
+        for grid, (columns, is_local) in grids.items():
+            rows = zip(*map(get_now, columns, blanks))  # noqa: B905 - a keyword doubles the cost
             if is_local:
-                old = {*zip(*map(then, used, blanks))}  # noqa: B905
+                known_rows = {*zip(*map(get_before, columns, blanks))}  # noqa: B905 - as above
                 for row in rows:
-                    if row not in old:
-                        old.add(row)
+                    if row not in known_rows:
+                        known_rows.add(row)
                         cells.append((grid, hash((context, row))))
             else:
                 cells.append((grid, hash((context, *sorted(rows)))))
-        kinds = [(self.fields.classify(c), columns[COLOUR][c[0]]) for c in run.changes]
-        return cells + [(self._steps, kind) for kind in dict.fromkeys(kinds)]
+        return cells
+
+    def _classify_steps(self, run: Run) -> list[Cell]:
+        """Return a cell for each kind of step that the run has taken, with its node's colour."""
+        colours = self._columns[COLOUR]
+        kinds: dict[tuple[int, int], None] = {}
+        for change in run.changes:
+            node_index = change[0]
+            kinds[self.fields.classify(change), colours[node_index]] = None
+        return [(self._steps, kind) for kind in kinds]
 
     def retire(self, grid: Grid) -> None:
+        """Stop using a projection, which has proved too fine."""
         for grids in self._grids.values():
             grids.pop(grid, None)
 
     def _read_columns(self, run: Run) -> dict[Column, Abstraction]:
         """Return the columns that may have changed since the last call."""
         fields = self.fields
-        before = self._table
-        old = self._colouring
+        old_table = self._table
         variables, seen, colouring = fields.read_state(run)
+        is_recoloured = colouring is not self._colouring
         self._table = variables | seen
         self._colouring = colouring
         columns = {COLOUR: colouring.nodes}
-        is_coloured = any(colouring.observed)
+        has_colours = any(colouring.observed)
         for name, outlines in self._table.items():
-            if moved := before.get(name) != outlines:
+            has_changed = old_table.get(name) != outlines
+            if has_changed:
                 for level, values in fields.shapes.abstract(outlines).items():
-                    if level != "names" or name in fields.important:
+                    if level != "names" or name in fields.important:  # names make many cells
                         columns[name, level] = values
-            if is_coloured and (moved or colouring is not old) and name in variables:
+            if has_colours and (has_changed or is_recoloured) and name in variables:
                 values = tuple(map(colouring.abstract, outlines))
                 if any(values) or (name, "colours") in self._columns:
                     columns[name, "colours"] = values
         return columns
 
     def _add_grids(self, new: Column) -> None:
+        """Create the projections of a column that has changed for the first time."""
         name, level = new
-        whole = [[new]]
-        local = []
-        weight = 1
-        if name in self.fields.important or level == "colours":
-            draw = partial(self._random.choices, self._important)
-            weight = IMPORTANT_WEIGHT
-            whole.append([*draw(k=self._random.choice((1, 2))), new])
-            local = [[*draw(k=1), new], [COLOUR, new]] if level != "names" else []
-            self._important.append(new)
         self._grids[new] = {}
-        for is_local, groups in ((False, whole), (True, local)):
-            for columns in _list_distinct(groups):
-                is_coloured = is_local and all(level == "colours" for _, level in columns)
-                grid = Grid(2 * weight if is_coloured else weight)
-                for column in columns:
-                    self._grids[column][grid] = _Recipe(columns, is_local)
+        if name not in self.fields.important and level != "colours":
+            self._add_grid(_Recipe((new,), is_local=False), weight=1)
+            return
+        # All combinations of important columns would be too many, so each batch draws its own.
+        random = self._random
+        partners = random.choices(self._important, k=random.choice(range(1, MAX_COLUMNS)))
+        for columns in _list_distinct([[new], [*partners, new]]):
+            self._add_grid(_Recipe(columns, is_local=False), IMPORTANT_WEIGHT)
+        if level != "names":
+            (partner,) = random.choices(self._important)
+            for columns in _list_distinct([[partner, new], [COLOUR, new]]):
+                has_only_colours = all(each == "colours" for _, each in columns)
+                factor = LOCAL_COLOURS_FACTOR if has_only_colours else 1
+                self._add_grid(_Recipe(columns, is_local=True), factor * IMPORTANT_WEIGHT)
+        self._important.append(new)
+
+    def _add_grid(self, recipe: _Recipe, weight: float) -> None:
+        grid = Grid(weight)
+        for column in recipe.columns:
+            self._grids[column][grid] = recipe
 
 
 def _list_distinct(groups: Iterable[Iterable[Column]]) -> Iterator[tuple[Column, ...]]:

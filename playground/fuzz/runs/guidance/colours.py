@@ -4,6 +4,11 @@ Most safety violations contradict an earlier observation. They come close when a
 that was not the observed one, or relies on nodes that lack it: a quorum of votes, a leader, a
 configuration. So each item and each node gets a colour, and a field is abstracted to the colours of
 the items and nodes that it mentions.
+
+An *item* is a record or a payload, such as a log entry. A *colour* is a set of observations, as a
+bit mask: for an item, those that include it; for a node, those whose items it holds in full. If A
+is the only committed entry, A has colour 1 and B has 0, as has a node whose log lacks A. Two votes
+from such nodes then differ from two votes of nodes that hold A, whatever their names and terms.
 """
 
 from __future__ import annotations
@@ -21,7 +26,7 @@ TRAITOR = -1
 
 def colour_node(observed: Observed, held: Collection[Hashable]) -> int:
     """Return a bit for each observation whose items are all among those that a node holds."""
-    return sum([items.issubset(held) << k for k, items in enumerate(observed)])
+    return sum([1 << k for k, items in enumerate(observed) if items.issubset(held)])
 
 
 class Colouring:
@@ -43,13 +48,16 @@ class Colouring:
             items = list(map(self._colour_item, value.items))
             counts = [(colour, min(items.count(colour), MAX_SIZE)) for colour in sorted({*items})]
             nodes = sorted([self.nodes[i] for i in {*value.pids}])
-            found = self._known[value] = hash((*counts, *nodes))
+            found = hash((*counts, *nodes))
+            self._known[value] = found
         return found
 
     def summarize(self, value: Outline) -> tuple[int, int]:
         """Return the strongest colour of a value's items, and the median one of its nodes."""
         nodes = sorted([self.nodes[i] for i in {*value.pids}]) or [0]
-        return max(map(self._colour_item, value.items), default=0), nodes[(len(nodes) - 1) // 2]
+        strongest = max(map(self._colour_item, value.items), default=0)
+        median = nodes[(len(nodes) - 1) // 2]
+        return strongest, median
 
     def _colour_item(self, item: Hashable) -> int:
-        return sum([(item in items) << k for k, items in enumerate(self.observed)])
+        return sum([1 << k for k, items in enumerate(self.observed) if item in items])

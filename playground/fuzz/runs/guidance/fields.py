@@ -1,7 +1,11 @@
 """Reads a run's state as a table with a row for each node and a column for each field.
 
-Besides a node's variables, its row says whether it is down and what the properties have observed
-of it.
+The fields of a node are its variables, their parts (such as `log.term`), whether it is down, and
+what the properties have observed of it. Each value is held as an `Outline`. Names in parentheses
+are those of fields that are not variables, so that they cannot clash with one.
+
+The table is read after every phase, and most of it has been seen before. So everything is cached,
+by the numbers that a Behaviour gives to the states of nodes: a new Behaviour needs new Fields.
 """
 
 from __future__ import annotations
@@ -20,8 +24,13 @@ from playground.protocol.roles import variables
 Table = dict[str, tuple[Outline, ...]]
 """For each field, the outline of its value at each node."""
 
-State = tuple[Table, Table, Colouring]
-"""The nodes' variables, what was observed of them, and the colours that follow."""
+
+class State(NamedTuple):
+    """The nodes' variables, what was observed of them, and the colours that follow."""
+
+    variables: Table
+    seen: Table
+    colouring: Colouring
 
 
 class _Row(NamedTuple):
@@ -50,7 +59,8 @@ class Fields:
         self.shapes = shapes
         self.important: set[str] = set()
         self.whole: set[str] = set()
-        self._last: tuple[Hashable, State] | None = None
+        self._last_key: Hashable = None
+        self._last_state: State | None = None
         self._behaviour = behaviour
         self._read = read
         self._rows: list[dict[int, _Row]] = [{} for _ in behaviour.pids]
@@ -61,10 +71,11 @@ class Fields:
         self._steps: dict[Change, int] = {}
 
     def read_state(self, run: Run) -> State:
-        state = (*run.bodies, run.ghosts, run.corrupt)
-        if self._last is None or state != self._last[0]:
-            self._last = state, self._read_state(run)
-        return self._last[1]
+        key = (*run.bodies, run.ghosts, run.corrupt)
+        if self._last_state is None or key != self._last_key:
+            self._last_state = self._read_state(run)
+            self._last_key = key
+        return self._last_state
 
     def _read_state(self, run: Run) -> State:
         known = self._rows
@@ -83,8 +94,8 @@ class Fields:
         key = observed, *colours
         if key not in self._colourings:
             self._colourings[key] = Colouring(observed, colours)
-        table = {name: each.outlines for name, each in seen.items()}
-        return self._transpose(rows), table, self._colourings[key]
+        seen_table = {name: each.outlines for name, each in seen.items()}
+        return State(self._transpose(rows), seen_table, self._colourings[key])
 
     def classify(self, change: Change) -> int:
         """Return a hash of the kind of a step."""
@@ -92,13 +103,16 @@ class Fields:
         if found is None:
             i, before, action, after = change
             bodies = self._behaviour.bodies[i]
-            found = self._steps[change] = hash(classify_step(bodies[before], action, bodies[after]))
+            found = hash(classify_step(bodies[before], action, bodies[after]))
+            self._steps[change] = found
         return found
 
     def _transpose(self, rows: list[_Row]) -> Table:
+        """Turn rows into columns. A node that lacks a field has the value None there."""
         names = rows[0].names
-        if all(row.names is names for row in rows):
-            return dict(zip(names, zip(*[row.outlines for row in rows], strict=True), strict=True))
+        if all(row.names is names for row in rows):  # all nodes have the same fields
+            columns = zip(*[row.outlines for row in rows], strict=True)
+            return dict(zip(names, columns, strict=True))
         absent = self.shapes.outline(None)
         table: dict[str, list[Outline]] = {}
         for i, row in enumerate(rows):
@@ -108,36 +122,46 @@ class Fields:
                 table[name][i] = outline
         return {name: tuple(outlines) for name, outlines in table.items()}
 
-    def _read_row(self, i: int, number: int) -> _Row:
-        body = self._behaviour.bodies[i][number]
-        row = {"(down)": self.shapes.outline(body.down)}
-        kept = []
-        for name, value, stable in variables(body.role):
-            row |= (parts := self._split(name, value))
+    def _read_row(self, index: int, number: int) -> _Row:
+        """Compute and cache the row of the node at `index`, in its state with this number."""
+        body = self._behaviour.bodies[index][number]
+        outlines = {"(down)": self.shapes.outline(body.down)}
+        important = []
+        for name, value, is_stable in variables(body.role):
+            parts = self._split(name, value)
+            outlines |= parts
             self.whole.add(name)
-            if stable or name.rpartition(".")[2] in self._read:
+            attribute = name.rpartition(".")[2]  # a layer's variable has the layer's path before it
+            if is_stable or attribute in self._read:
                 self.important.update(parts)
-                kept.append(parts[name])
-        items = {item for each in kept or row.values() for item in each.items}
-        names = self._names.setdefault(tuple(row), tuple(row))
-        found = self._rows[i][number] = _Row(names, tuple(row.values()), tuple(items))
-        return found
+                important.append(parts[name])
+        items = {item for outline in important or outlines.values() for item in outline.items}
+        # Equal tuples of names are shared, so that `_transpose` can compare them by identity.
+        names = self._names.setdefault(tuple(outlines), tuple(outlines))
+        row = _Row(names, tuple(outlines.values()), tuple(items))
+        self._rows[index][number] = row
+        return row
 
     def _split(self, name: str, value: Any) -> dict[str, Outline]:
-        key = name, type(value), value
+        key = name, type(value), value  # True equals 1, but has another outline
         found = self._parts.get(key)
         if found is None:
             parts = split_field(name, value)
-            found = self._parts[key] = {part: self.shapes.outline(inner) for part, inner in parts}
+            found = {part: self.shapes.outline(inner) for part, inner in parts}
+            self._parts[key] = found
         return found
 
     def _read_observation(self, facts: Any, corrupt: frozenset[Pid]) -> _Observation:
+        """Divide a set or a sequence of (node, fact) pairs among the nodes, without traitors'."""
         found = self._observations.get((facts, corrupt))
         if found is None:
-            kind = tuple if isinstance(facts, tuple) else frozenset
-            pids = self._behaviour.pids
-            own = (kind(fact for who, fact in facts if who == pid not in corrupt) for pid in pids)
-            outlines = tuple(map(self.shapes.outline, own))
-            items = frozenset(item for each in outlines for item in each.items)
-            found = self._observations[facts, corrupt] = _Observation(outlines, items)
+            container = tuple if isinstance(facts, tuple) else frozenset
+            trusted = [(who, fact) for who, fact in facts if who not in corrupt]
+            outlines = tuple(
+                self.shapes.outline(container(fact for who, fact in trusted if who == pid))
+                for pid in self._behaviour.pids
+            )
+            items = frozenset(item for outline in outlines for item in outline.items)
+            found = _Observation(outlines, items)
+            self._observations[facts, corrupt] = found
         return found

@@ -1,4 +1,17 @@
-"""Decides which earlier run to continue, by automatic projections and by those of the author."""
+"""Decides which earlier run to continue, by automatic projections and by those of the author.
+
+A projection maps states to a few values, its *cells*, and an archive saves a run for each cell and
+hands out those in rare cells first. The guide keeps four archives, so that the many cells of one
+cannot crowd out the few of another:
+
+automatic  combinations of the nodes' fields, for ordinary runs
+stages     the stages of conflicts between replicas, for deep runs
+operated   the same for an operator's runs
+declared   the protocol's own projections, for ordinary and deep runs
+
+The fuzzer calls `pick` for a saved run, `follow` as a run begins, and `note` after each phase. The
+guide follows one run at a time, and records only the cells that the run has newly entered.
+"""
 
 from __future__ import annotations
 
@@ -25,8 +38,8 @@ projection."""
 class Guide:
     """The guidance of one batch.
 
-    read    the attribute names that the safety properties use
-    stages  the archive of the conflicts, which deep runs continue; an operator's use `operated`
+    read       the attribute names that the safety properties use
+    conflicts  the projection of conflicts for the run that is being followed
     """
 
     def __init__(self, plan: Plan, runner: Runner, random: Random) -> None:
@@ -35,27 +48,36 @@ class Guide:
         self._random = random
         self._cells = Cells(self._make_fields(runner), random)
         self.conflicts = Conflicts()
-        self._archives = Archive(), Archive(), Archive(), Archive()
-        self._automatic, self._declared, self.stages, self.operated = self._archives
-        self._conflicts: dict[type | None, Conflicts] = defaultdict(Conflicts)
+        self._automatic = Archive()
+        self._declared = Archive()
+        self.stages = Archive()
+        self.operated = Archive()
+        self._archives = self._automatic, self._declared, self.stages, self.operated
+        self._conflicts_by_operation: dict[type | None, Conflicts] = defaultdict(Conflicts)
         self._grids = {Grid(1): projection for projection in plan.projections}
-        self._views: list[Cell] = []
-        self._stage: list[Cell] = []
+        # The run that is being followed:
+        self._declared_cells: list[Cell] = []
+        self._stage_cells: list[Cell] = []
         self._is_deep = False
 
     def pick(self, deep: bool, operated: bool = False) -> Adversary | None:
         """Return a copy of a saved run, if there is one."""
         if operated:
-            return self.operated.pick() if self.operated else None
-        declared = self._declared and self._random.random() < DECLARED_SHARE
-        archive = self._declared if declared else self.stages if deep else self._automatic
+            archive = self.operated
+        elif self._declared and self._random.random() < DECLARED_SHARE:
+            archive = self._declared
+        elif deep:
+            archive = self.stages
+        else:
+            archive = self._automatic
         return archive.pick() if archive else None
 
     def follow(self, adversary: Adversary, deep: bool) -> None:
         """Turn to a run. A deep one skips the automatic projections, which take the most time."""
-        self._is_deep, self._views = deep, self._project(adversary.run)
-        self.conflicts = self._conflicts[adversary.operation]
-        self._stage = self.conflicts.project(adversary, self._cells.fields)
+        self._declared_cells = self._project_declared(adversary.run)
+        self._is_deep = deep
+        self.conflicts = self._conflicts_by_operation[adversary.operation]
+        self._stage_cells = self.conflicts.project(adversary, self._cells.fields)
         if not deep:
             self._cells.follow(adversary.run)
 
@@ -67,8 +89,10 @@ class Guide:
     def note(self, adversary: Adversary) -> None:
         """Record the state that the run has reached. Raises Violated."""
         run = adversary.run
-        before, self._views = self._views, self._project(run)
-        self._declared.add(adversary, [cell for cell in self._views if cell not in before])
+        cells = self._project_declared(run)
+        entered = [cell for cell in cells if cell not in self._declared_cells]
+        self._declared_cells = cells
+        self._declared.add(adversary, entered)
         self._declared.make_room()  # a declared projection then starts again
         self.note_stage(adversary)
         if run.changes and not self._is_deep:
@@ -79,10 +103,12 @@ class Guide:
 
     def note_stage(self, adversary: Adversary) -> None:
         """Record only the conflicts. Raises Violated."""
-        before, self._stage = self._stage, self.conflicts.project(adversary, self._cells.fields)
-        # Other runs pass through the early stages so often that these would never be picked.
+        cells = self.conflicts.project(adversary, self._cells.fields)
+        entered = [cell for cell in cells if cell not in self._stage_cells]
+        self._stage_cells = cells
         archive = self.operated if adversary.operation else self.stages
-        archive.add(adversary, [c for c in self._stage if c not in before], self._is_deep)
+        # Other runs pass through the early stages so often that these would never be picked.
+        archive.add(adversary, entered, visit=self._is_deep)
         archive.make_room()
 
     def move_to(self, runner: Runner, checker: Checker) -> None:
@@ -96,5 +122,5 @@ class Guide:
         shapes = Shapes(runner.behaviour.pids, self._plan.inputs.list_texts())
         return Fields(runner.behaviour, shapes, self.read)
 
-    def _project(self, run: Run) -> list[Cell]:
+    def _project_declared(self, run: Run) -> list[Cell]:
         return [(grid, project_state(each, run)) for grid, each in self._grids.items()]

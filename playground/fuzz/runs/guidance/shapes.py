@@ -5,7 +5,8 @@ shape  its structure, with integers and payloads replaced by their rank among al
 names  the shape, with the names of the nodes in it
 
 The fourth level, colours, has a module of its own. Ranks keep relations and leave out actual
-values; otherwise every new term would be a discovery.
+values; otherwise every new term would be a discovery. So the terms 3, 7, 3 at three nodes have the
+same shape as 1, 2, 1, but not as 0, 2, 0: zero always has a rank, since it often means "none".
 
 Results are hashes. They differ between processes, so they may be compared only for equality.
 """
@@ -27,11 +28,18 @@ Abstraction = tuple[int, ...]
 MAX_SIZE = 3
 """The size from which all containers count as large."""
 
+NUMBER, NODE_NAME, PAYLOAD = 1, 2, 3
+"""The skeletons of the values that an outline sets aside. They only have to differ."""
+
 
 class Outline:
     """A value taken apart. Equal values share one outline, so outlines compare by identity.
 
-    skeleton  a hash of what is left without the numbers, payloads and node names
+    size      the length of a container, up to MAX_SIZE
+    numbers   the integers in it, in order
+    payloads  the payloads in it, each as its position among all payloads
+    pids      the names of nodes in it, each as the node's index
+    skeleton  a hash of what is left without these three
     items     the records and payloads in it, such as log entries
     entries   the values of a map or sequence by key; any other value with items is its only entry
     """
@@ -61,10 +69,11 @@ class Shapes:
         key = type(value), value
         found = self._outlines.get(key)
         if found is None:
-            found = self._outlines[key] = self._take_apart(value)
+            found = self._take_apart(value)
+            self._outlines[key] = found
             if isinstance(value, dict):
                 found.entries = {key: self.outline(inner) for key, inner in value.items()}
-            elif isinstance(value, tuple) and len({*map(type, value)}) == 1:
+            elif isinstance(value, tuple) and len({*map(type, value)}) == 1:  # of one type
                 found.entries = dict(enumerate(map(self.outline, value)))
             elif found.items:
                 found.entries = {0: found}
@@ -77,17 +86,18 @@ class Shapes:
         if (parts := parts_of(value)) is not None:
             whole = self._join(parts.values(), 0)
             whole.skeleton = hash((type(value), whole.skeleton))
-            whole.items += () if isinstance(value, Event) else (value,)
+            if not isinstance(value, Event):  # a stored message or input only wraps its items
+                whole.items += (value,)
             return whole
         leaf = Outline(0)
         if type(value) is int:
-            leaf.skeleton = 1
+            leaf.skeleton = NUMBER
             leaf.numbers = (value,)
         elif value in self._pids:
-            leaf.skeleton = 2
+            leaf.skeleton = NODE_NAME
             leaf.pids = (self._pids[value],)
         elif value in self._payloads:
-            leaf.skeleton = 3
+            leaf.skeleton = PAYLOAD
             leaf.payloads = (self._payloads[value],)
             leaf.items = (value,)
         elif value is None or isinstance(value, str | bool | Enum):
@@ -108,26 +118,28 @@ class Shapes:
         """Abstract a field, given its outline at each node, at the levels that apply to it."""
         found = self._abstractions.get(field)
         if found is None:
-            found = self._abstractions[field] = _abstract(field)
+            found = _abstract(field)
+            self._abstractions[field] = found
         return found
 
 
 def _abstract(field: tuple[Outline, ...]) -> dict[Level, Abstraction]:
-    numbers = _rank({0}.union(*[o.numbers for o in field]))
-    payloads = _rank(set[int]().union(*[o.payloads for o in field]))
-    shapes = {
-        o: hash(
-            (o.skeleton, numbers[0], *map(numbers.get, o.numbers), *map(payloads.get, o.payloads))
-        )
-        for o in set(field)
-    }
+    number_ranks = _rank({0}.union(*[o.numbers for o in field]))
+    payload_ranks = _rank(set[int]().union(*[o.payloads for o in field]))
+    shapes: dict[Outline, int] = {}
+    for outline in set(field):
+        numbers = map(number_ranks.get, outline.numbers)
+        payloads = map(payload_ranks.get, outline.payloads)
+        shapes[outline] = hash((outline.skeleton, number_ranks[0], *numbers, *payloads))
+    # Without names, a shape still says whether a node names itself, as in a vote for itself.
     levels: dict[Level, Abstraction] = {
-        "shape": tuple([hash((shapes[o], i in o.pids)) for i, o in enumerate(field)])
+        "shape": tuple([hash((shapes[o], node in o.pids)) for node, o in enumerate(field)])
     }
+    # The other levels would add nothing for a single number, and for a value without names.
     if any(o.size or len(o.numbers) > 1 for o in shapes):
         levels["size"] = tuple([hash((o.size, field.count(o))) for o in field])
     if any(o.pids for o in shapes):
-        levels["names"] = tuple([hash((shapes[o], i, o.pids)) for i, o in enumerate(field)])
+        levels["names"] = tuple([hash((shapes[o], node, o.pids)) for node, o in enumerate(field)])
     return levels
 
 

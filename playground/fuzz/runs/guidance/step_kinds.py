@@ -1,12 +1,13 @@
 """Abstracts a node's step into its kind: the event, and how each variable changed.
 
-Counting a vote from an older term, or shortening a log, is then a kind of its own.
+Counting a vote from an older term, or shortening a log, is then a kind of its own. Only the
+direction of each change is kept, never a value, so a protocol has a bounded number of kinds.
 """
 
 from __future__ import annotations
 
 from collections.abc import Hashable, Mapping
-from typing import Any
+from typing import Any, Literal
 
 from playground.core import Action, Deliver, Fire
 from playground.model_checker.packed.behaviour import Body
@@ -18,8 +19,12 @@ def classify_step(before: Body, action: Action, after: Body) -> Hashable:
     old = _read_variables(before.role)
     # In a crash, every combination of lost variables would count as a discovery.
     new = {} if after.down else _read_variables(after.role)
-    moved = [(n, _compare(old.get(n), v)) for n, v in new.items() if v != old.get(n)]
-    return _classify_event(action, old), before.crash_point, *moved
+    changes = [
+        (name, _compare(old.get(name), value))
+        for name, value in new.items()
+        if value != old.get(name)
+    ]
+    return _classify_event(action, old), before.crash_point, *changes
 
 
 def _read_variables(node: Role) -> dict[str, Any]:
@@ -32,7 +37,8 @@ def _read_variables(node: Role) -> dict[str, Any]:
 
 
 def _classify_event(action: Action, variables: Mapping[str, Any]) -> Hashable:
-    """A message's fields are compared with the receiver's variables of the same name."""
+    """Return the type of an event. For a message, add how its fields compare with the receiver's
+    variables of the same name, such as a lower term."""
     if isinstance(action, Deliver):
         message = action.envelope.message
         shared = [name for name in message.names() if name in variables]
@@ -40,16 +46,19 @@ def _classify_event(action: Action, variables: Mapping[str, Any]) -> Hashable:
     return type(action.timer.bare) if isinstance(action, Fire) else type(action)
 
 
-def _compare(old: Any, new: Any) -> str:
+def _compare(old: Any, new: Any) -> Literal["same", "more", "less", "cleared", "other"]:
+    """Return the direction of a change. Sets and maps are ordered by inclusion."""
     if old == new:
         return "same"
     if not old or not new:
         return "more" if new else "cleared"
+    if isinstance(old, str):  # the alphabetical order of names and payloads means nothing
+        return "other"
     if isinstance(old, dict) and isinstance(new, dict):
         old, new = old.items(), new.items()
     try:
-        if not isinstance(old, str):
-            return "more" if old < new else "less" if new < old else "other"
+        if old < new:
+            return "more"
+        return "less" if new < old else "other"
     except TypeError:
-        pass
-    return "other"
+        return "other"
