@@ -1,15 +1,17 @@
 """The fuzzer: finds safety and liveness bugs in random runs from the current state of a session.
 
-campaign  `fuzz()`, the entry point
-workload  derives inputs from the workload and the roles
-planning  derives the rest of the plan from the protocol
-batches   the fuzzer as a sampler for the loop in `model_checker.walks.campaign`
-workers   runs batches on other cores or on a cluster
-runs/     generates the runs: strategies, faults and traitors
-finding   shrinks a failure and confirms it in the session
-liveness  runs the live schedule after the faults, and proves dead ends
-coverage  what runs without a violation have reached
-result    what `fuzz()` returns, as text and as JSON
-report    the result for the screen
-programs/ the same job for a Maelstrom program
+campaign        `fuzz()`, the entry point
+workload        derives inputs from the workload and the roles
+planning        derives the rest of the plan from the protocol, and from the session's `past`
+batches         the fuzzer as a sampler for the loop in `model_checker.walks.campaign`
+workers         runs batches on other cores or on a cluster
+runs/           generates the runs: strategies, faults and traitors
+finding         shrinks a failure and confirms it in the session
+hang_reduction  does the same for a dead end that further requests would end
+goal_notes      reports goals that needed further requests, where that is no bug
+liveness        runs the live schedule after the faults
+coverage        what runs without a violation have reached
+result          what `fuzz()` returns, as text and as JSON
+report          the result for the screen
+programs/       the same job for a Maelstrom program
 """

@@ -94,6 +94,7 @@ def _fuzz_within_model(
 
 
 def _has_undeclared_crash(session: Session, first: int) -> bool:
+    """Return whether a node crashes after step `first`, in a model that declares no crashes."""
     breaches = (each.breach.assumption for each in session.state.outside if each.step > first)
     return not session.world.rules.model.declares_crashes and "crash bound" in breaches
 
@@ -105,6 +106,7 @@ def _fuzz_protocol(
     budget: Budget,
     progress: Callable[[Status], None],
 ) -> FuzzResult:
+    """Run one campaign from `start`, which is `session` after any partition has healed."""
     healing = (Heal(),) if session.world.cuts else ()
     with convert_errors(copy_session(session), healing), pause_gc():
         sampler, campaign, problems = _sample_protocol(start, scope, budget, progress)
@@ -156,7 +158,7 @@ def _sample_protocol(
                     problems = workers.cluster.conclude(is_late)
                     if workers.cluster.failure and campaign.stopped in ("seconds", "interrupt"):
                         campaign.stopped = "cluster"
-    except KeyboardInterrupt:
+    except KeyboardInterrupt:  # from the user, or from the alarm when the time is up
         if campaign is None and alarm.cause is None:
             raise
         if campaign is None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from itertools import groupby, starmap
+from itertools import groupby
 from operator import attrgetter
 from typing import Any
 
@@ -78,19 +78,23 @@ def summarize_reach(session: Session, fuzzer: Fuzzer, reach: Reach) -> Reached:
     unrun = reach.unrun & tracer.unrun
     plan = fuzzer.plan
     readers = [*(p.check for p in plan.properties), *(p.view for p in plan.projections)]
-    shared = tracer.find_methods_used(readers)
+    shared = tracer.find_methods_used(readers)  # properties run these without the tracer
     lines = [line for line in tracer.list_unrun_lines(unrun) if line.function not in shared]
     handlers = tracer.list_unrun_handlers(unrun)
     return Reached(ranges, handlers, tuple(lines), tracer.list_all_lines(unrun))
 
 
 def _sort_ranges(session: Session, reach: Reach) -> tuple[Range, ...]:
-    """Sort roles and variables in the order of their declaration, not of their discovery."""
+    """Sort roles and variables in the order of their declaration, not of their discovery. Those
+    that the session's nodes lack come last.
+    """
     roles = {type(part): None for node in session.world.nodes.values() for part in kinds(node)}
     places = {role.__name__: (at, role.names()) for at, role in enumerate(roles)}
 
-    def locate(name: str, each: Range) -> tuple[int, str, int, Range]:
-        at, names = places.get(each.role, (len(places), ()))
-        return at, each.role, names.index(name) if name in names else len(names), each
+    def locate(named: tuple[str, Range]) -> tuple[int, str, int, Range]:
+        variable, each = named
+        role_position, variables = places.get(each.role, (len(places), ()))
+        position = variables.index(variable) if variable in variables else len(variables)
+        return role_position, each.role, position, each
 
-    return tuple(each for *_, each in sorted(starmap(locate, reach.list_ranges())))
+    return tuple(each for _, each in sorted(reach.list_ranges(), key=locate))

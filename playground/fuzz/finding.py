@@ -1,4 +1,10 @@
-"""Shrinks a failure, and confirms it by replay in a session, which steps by `core.step` alone."""
+"""Shrinks a failure, and confirms it by replay in a session, which steps by `core.step` alone.
+
+The fuzzer's runs use a faster engine, so nothing is reported until a session has shown the same
+failure. A *stall* is a goal that a run misses although its faults have stopped and its clients have
+asked again. It is reported as a dead end if an exhaustive search finds no way to the goal, and
+otherwise as a lack of progress.
+"""
 
 from __future__ import annotations
 
@@ -33,9 +39,7 @@ from playground.search.counterexample import (
 from playground.search.folding import Counterexample, ScriptLine, fold_run
 from playground.session.session import Session
 from playground.session.verdicts import FAILURES, Blame, blame, is_guaranteed
-from playground.text.commands import RunCommand
 from playground.text.english import join_words
-from playground.text.grammar import parse
 from playground.text.property_names import full_titles, verdict_phrase
 
 SHRINK_STEPS = 300_000
@@ -125,9 +129,8 @@ class Finding:
     def hints(self) -> list[str]:
         """Return what an author can do if the protocol was never meant to handle this run."""
         hints = []
-        down = sorted(self.session.world.down)
         if self.doubt:
-            hints.append(f"A replay has not confirmed this. {self.doubt}")
+            hints.append(self.describe_doubt())
         elif not self.replayable:
             hints.append("The program runs in real time, so a replay may turn out differently.")
         if self.varied:
@@ -135,28 +138,37 @@ class Finding:
         if self.blame.bug and not is_program(self.session.protocol.name):
             steps = self.session.past(range(self.first + 1, self.session.state.step + 1))
             hints += hint_at_recovery(self.session.world, (each.done for each in steps))
-        titles = full_titles(self.session.properties)
-        broken = (titles[b.property] for b in self.session.state.broken if b.step > self.first)
-        if self.kind != "safety" and (names := [*dict.fromkeys(broken)]):
-            hints.append(f"The run also violates {join_words(names)}.")
-        if self.kind != "safety" and down:
-            name = self.property.name
-            hints.append(
-                f"If the goal is not promised without {join_words(down)}, declare "
-                f'{name} = {name}.unless("permanent crash").'
-            )
+        if self.kind != "safety":
+            hints += self._list_goal_hints()
         if self.advice:
             hints.append(self.advice)
         return hints
 
+    def describe_doubt(self) -> str:
+        return f"A replay has not confirmed this. {self.doubt}"
+
+    def _list_goal_hints(self) -> Iterator[str]:
+        """Name what may explain a missed goal: a safety violation, or nodes that stay down."""
+        titles = full_titles(self.session.properties)
+        broken = (titles[b.property] for b in self.session.state.broken if b.step > self.first)
+        if violated := list(dict.fromkeys(broken)):
+            yield f"The run also violates {join_words(violated)}."
+        if down := sorted(self.session.world.down):
+            name = self.property.name
+            yield (
+                f"If the goal is not promised without {join_words(down)}, declare "
+                f'{name} = {name}.unless("permanent crash").'
+            )
+
 
 def confirm_stall(session: Session, stall: Stall) -> StallKind | None:
     """Check whether the live schedule also misses the goal, and whether it ends in a dead end."""
-    session, first = copy_session(session), session.state.step
+    first = session.state.step
+    session = copy_session(session)
     replay_actions(session, stall.faulty)
     live = run_live(session, stall)  # it may lower a crash bound that depends on the state
-    left = {each.breach.assumption for each in session.state.outside if each.step > first}
-    if live is None or "crash bound" in left & stall.goal.needs:
+    breached = {each.breach.assumption for each in session.state.outside if each.step > first}
+    if live is None or "crash bound" in breached & stall.goal.needs:
         return None
     return "dead_end" if is_dead_end(session.world, stall.goal) else "no_progress"
 
@@ -174,8 +186,9 @@ class ProtocolReduction:
         failing = self._shrinker.find_failing_prefix(failure.actions)
         if failing is None:
             raise SearchError("a failing run cannot be repeated; a property is not deterministic")
-        self._best, self._raised = failing, self._shrinker.raised
-        self._stalls = [self._shrinker.stall]
+        self._best = failing
+        self._raised = self._shrinker.raised
+        self._stalls = [self._shrinker.stall]  # of ever simpler runs; None unless a goal is missed
 
     def shrink(self, poll: Callable[[], None]) -> Iterator[int]:
         """Yield the length of the run, at first and whenever it has become simpler. Raises Stopped
@@ -198,11 +211,16 @@ class ProtocolReduction:
             yield len(simpler)
         if self._failure.kind == "liveness":
             yield from self._shrink_to_dead_end()
-        if self._failure.kind != "safety":
-            return
+        elif self._failure.kind == "safety":
+            yield from self._shrink_without_traitors(poll)
+
+    def _shrink_without_traitors(self, poll: Callable[[], None]) -> Iterator[int]:
+        """Prefer a run without traitors, if there is one, once it has been shrunk as well."""
         found = find_honest_run(self._fuzzer.plan, self._failure.name, self._best, poll)
-        if honest := found and shrinker.find_failing_prefix(found):
-            *_, self._best = honest, *shrinker.shrink(honest)
+        honest = found and self._shrinker.find_failing_prefix(found)
+        if honest:
+            ever_simpler = [honest, *self._shrinker.shrink(honest)]
+            self._best = ever_simpler[-1]
             yield len(self._best)
 
     def _shrink_to_dead_end(self) -> Iterator[int]:
@@ -211,8 +229,10 @@ class ProtocolReduction:
         """
         stall = self._stalls[-1]
         runner = self._fuzzer.runner
-        found = stall and _build_stall_finding(self._session, stall, False)
-        if not (stall and found and found.kind == "dead_end" and found.ending):
+        if stall is None:
+            return
+        found = _build_stall_finding(self._session, stall, minimal=False)
+        if found is None or found.kind != "dead_end" or not found.ending:
             return
         live = found.session.history.skim(found.ending[0].steps.start, found.session.state.step)
         whole = (*stall.faulty, *(result.action for _, result in live if result.action))
@@ -223,8 +243,10 @@ class ProtocolReduction:
 
         shrinker = Shrinker(self._fuzzer, self._failure._replace(actions=whole), is_dead)
         searched = self._search_dead_end(stall)
-        failing = searched and shrinker.find_failing_prefix(searched)
-        if failing := failing or shrinker.find_failing_prefix(whole):
+        failing = shrinker.find_failing_prefix(searched) if searched else None
+        if not failing:
+            failing = shrinker.find_failing_prefix(whole)
+        if failing:
             for simpler in chain([failing], shrinker.shrink(failing)):
                 self._stalls.append(shrinker.stall)
                 yield len(simpler)
@@ -287,32 +309,37 @@ def _confirm_violation(
 
 
 def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Finding | None:
+    """Replay a stall, or return None if the live schedule reaches its goal."""
     session = copy_session(session)
     steps = replay_actions(session, stall.faulty)
-    stopped = copy_session(session)
+    after_faults = copy_session(session)
+    if run_live(copy_session(session), stall) is None:
+        return None
     # The retries have ruled out a lost request; a counterexample reads better without them.
-    retried = run_live(copy_session(session), stall)
-    live = retried and run_live(session, stall._replace(requests=stall.requests[:1]))
+    live = run_live(session, stall._replace(requests=stall.requests[:1]))
     if live is None:
         return None
     goal = stall.goal
-    world = session.world
-    left = [o.breach for o in session.state.outside if o.breach.assumption in goal.needs]
-    dead_end = is_dead_end(world, goal)
+    rules = session.world.rules
+    breaches = [o.breach for o in session.state.outside if o.breach.assumption in goal.needs]
+    is_dead = is_dead_end(session.world, goal)
     ending = live.lines
     sequel = list[LiveLine]()
-    if dead_end and is_dead_end(stopped.world, goal) and stopped.verdicts()[goal.name] in FAILURES:
-        session, ending, sequel = stopped, [], ending
-    why = f"no progress in {live.steps:,} steps after the faults stopped"
+    was_dead_before = is_dead and is_dead_end(after_faults.world, goal)
+    if was_dead_before and after_faults.verdicts()[goal.name] in FAILURES:
+        session = after_faults
+        ending = []
+        sequel = live.lines
+    no_progress = f"no progress in {live.steps:,} steps after the faults stopped"
     return Finding(
-        "dead_end" if dead_end else "no_progress",
-        goal,
-        add_complaint(goal, session.world, DEAD_END if dead_end else why),
-        Blame.of(is_guaranteed(world.rules.model, goal), left, world.rules.given),
-        steps.start - 1,
-        minimal,
-        session,
-        tuple(number_lines(ending, steps.stop)),
+        kind="dead_end" if is_dead else "no_progress",
+        property=goal,
+        why=add_complaint(goal, session.world, DEAD_END if is_dead else no_progress),
+        blame=Blame.of(is_guaranteed(rules.model, goal), breaches, rules.given),
+        first=steps.start - 1,
+        minimal=minimal,
+        session=session,
+        ending=tuple(number_lines(ending, steps.stop)),
         sequel=tuple(line.command for line in sequel),
     )
 
@@ -325,8 +352,6 @@ def add_complaint(goal: Property, world: World, why: str) -> str:
 
 def number_lines(lines: Iterable[LiveLine], first: int) -> Iterator[ScriptLine]:
     """Yield the lines of a live run that begins at this step, with the steps that each takes."""
-    for command, sentence in lines:
-        run = parse(command)
-        count, summary = (run.steps, sentence) if isinstance(run, RunCommand) else (1, "")
-        yield ScriptLine(command, range(first, first + count), summary)
-        first += count
+    for line in lines:
+        yield ScriptLine(line.command, range(first, first + line.steps), line.summary)
+        first += line.steps

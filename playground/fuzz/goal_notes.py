@@ -1,4 +1,10 @@
-"""Notes on goals that a run reached only after further requests, where that is no proven bug."""
+"""Notes on goals that a run reached only after further requests, where that is no proven bug.
+
+A *hang* is a goal that is missed once the faults have stopped and the run has settled. A campaign
+judges only some hangs, and keeps the simplest of the others as *suspects*. If it has found no
+failure, each suspect is shrunk, judged and replayed here. It becomes a failure after all, a note
+with the reason why it is none, or nothing if a session does not confirm it.
+"""
 
 from __future__ import annotations
 
@@ -127,7 +133,10 @@ def review_suspects(
 
 def _review(session: Session, fuzzer: Fuzzer, failure: Failure) -> Finding | GoalNote | None:
     hangs = _shrink_briefly(fuzzer, failure)
-    for hang in dict.fromkeys([*hangs[-1:], *hangs[:1]]):  # requests may not end the simplest
+    if not hangs:
+        return None
+    simplest, original = hangs[-1], hangs[0]
+    for hang in dict.fromkeys([simplest, original]):  # requests may not end the simplest
         reason = judge_hang(fuzzer.plan, hang)
         if reason is None:
             return _reduce_bug(session, fuzzer, failure._replace(actions=hang.faulty))

@@ -1,9 +1,13 @@
-"""Shrinks a run into a dead end that further requests would end, and confirms it by replay."""
+"""Shrinks a run into a dead end that further requests would end, and confirms it by replay.
+
+Such a run has a *hang*: it misses a goal once its faults have stopped and it has settled. The hang
+has the run up to both points, as `faulty` and `settled`. Whether it is a bug takes a search to
+decide, so verdicts are cached, and each counts against the budget for shrinking.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from dataclasses import replace
 from itertools import chain
 
 from playground.core import Action, Drop
@@ -76,8 +80,7 @@ class HangReduction:
     def confirm(self, minimal: bool) -> Finding:
         """Replay the simplest run so far. `minimal` says whether shrinking ran to its end."""
         self._fuzzer.runner.poll = lambda: None
-        found = _build_finding(self._session, self._goal, self._best)
-        return replace(found, minimal=minimal)
+        return _build_finding(self._session, self._goal, self._best, minimal)
 
 
 def shrink_hang(fuzzer: Fuzzer, failure: Failure, accept: Callable[[Hang], bool]) -> Iterator[Hang]:
@@ -91,18 +94,25 @@ def shrink_hang(fuzzer: Fuzzer, failure: Failure, accept: Callable[[Hang], bool]
         yield shrinker.hang
 
 
-def _build_finding(session: Session, goal: Property, trace: tuple[Action, ...]) -> Finding:
+def _build_finding(
+    session: Session, goal: Property, trace: tuple[Action, ...], minimal: bool
+) -> Finding:
     session = copy_session(session)
     first = session.state.step
     replay_actions(session, trace)
-    why = add_complaint(goal, session.world, DEAD_END)
-    left = [each.breach for each in session.state.outside if each.breach.assumption in goal.needs]
-    blamed = Blame.of(True, left, session.world.rules.given)
-    found = Finding("dead_end", goal, why, blamed, first, False, session)
-    found = replace(found, actions=trace)
-    if not any(isinstance(action, Drop) for action in trace):
-        return found
-    declaration = f'{goal.name} = {goal.name}.unless("loss")'
-    return replace(
-        found, advice=f"If clients have to ask again after a loss, declare {declaration}."
+    breaches = [o.breach for o in session.state.outside if o.breach.assumption in goal.needs]
+    advice = ""
+    if any(isinstance(action, Drop) for action in trace):
+        declaration = f'{goal.name} = {goal.name}.unless("loss")'
+        advice = f"If clients have to ask again after a loss, declare {declaration}."
+    return Finding(
+        kind="dead_end",
+        property=goal,
+        why=add_complaint(goal, session.world, DEAD_END),
+        blame=Blame.of(True, breaches, session.world.rules.given),
+        first=first,
+        minimal=minimal,
+        session=session,
+        actions=trace,
+        advice=advice,
     )

@@ -1,4 +1,8 @@
-"""Confirms a stall or a hang with the live schedule."""
+"""Confirms a missed goal with the live schedule, which is what a user's `run live` would do.
+
+The fuzzer's own check fires timers at random, and may starve a correct protocol. So the run is
+continued in a session, and the commands for that are recorded for the counterexample.
+"""
 
 from __future__ import annotations
 
@@ -22,8 +26,11 @@ OWED_PER_NODE = 3
 
 
 class LiveLine(NamedTuple):
+    """A command and the number of steps that it takes. A run of the schedule has a `summary`."""
+
     command: str
-    sentence: str
+    steps: int = 1
+    summary: str = ""
 
 
 class LiveRun(NamedTuple):
@@ -42,28 +49,28 @@ class LiveContinuation:
         self.lines: list[LiveLine] = []
         for flight in session.state.in_flight():
             if flight.held:
-                self._say(f"release {flight.name}", "A held message is released.")
+                self._execute(f"release {flight.name}")
 
     def advance(self, requests: Iterable[Ask] = ()) -> bool:
         """Submit requests, and let the run settle. Return whether it reaches the goal."""
-        self._submit(requests, "a new request")
+        self._submit(requests)
         reached = self._run_schedule()
         for _ in range(OWED_PER_NODE * len(self._session.nodes)):
             if reached or not (owed := required_inputs(self._session.world)):
                 break
-            self._submit(owed, "the input that its user owes")
+            self._submit(owed)
             reached = self._run_schedule()
         return reached
 
-    def _say(self, command: str, sentence: str) -> None:
+    def _execute(self, command: str) -> None:
         self._session.say(command)
-        self.lines.append(LiveLine(command, sentence))
+        self.lines.append(LiveLine(command))
 
-    def _submit(self, asks: Iterable[Ask], what: str) -> None:
+    def _submit(self, asks: Iterable[Ask]) -> None:
         for ask in asks:
             command = spell_action(self._session, ask)
             if self._session.refusal(command) is None:
-                self._say(command, f"{ask.pid} gets {what}.")
+                self._execute(command)
 
     def _run_schedule(self) -> bool:
         steps, reached = _settle(self._session, self._goal)
@@ -71,12 +78,14 @@ class LiveContinuation:
             outcome = "holds" if reached else "is not reached"
             goal = caption(self._goal.name, self._goal.label)
             sentence = f"The live schedule runs without faults, and {goal} {outcome}."
-            self.lines.append(LiveLine(f"run live {steps}", sentence))
+            self.lines.append(LiveLine(f"run live {steps}", steps, sentence))
         return reached
 
 
 def run_live(session: Session, stall: Stall) -> LiveRun | None:
-    """Continue a session whose faults have stopped.  Return None if it reaches the goal."""
+    """Continue a session whose faults have stopped, with the stall's rounds of requests. Return
+    None if it reaches the goal after any of them, or without them if there are none.
+    """
     live = LiveContinuation(session, stall.goal)
     since = session.state.step
     reached = live.advance()
@@ -97,6 +106,7 @@ def _settle(session: Session, goal: Property) -> tuple[int, bool]:
     while steps < MAX_LIVE_STEPS and (action := live.next(session.state)) is not None:
         session.history.do(action)
         steps += 1
-        # Where traffic never ends, the goal may hold only now and then.
-        reached |= steps > MAX_LIVE_STEPS // 2 and goal.name in session.state.goals
+        # Where traffic never ends, the goal may hold only now and then. The second half counts.
+        if steps > MAX_LIVE_STEPS // 2 and goal.name in session.state.goals:
+            reached = True
     return steps, reached or goal.name in session.state.goals

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import cache
+from functools import cache, partial
 from typing import Any
 
 from playground import values
@@ -18,7 +18,7 @@ from playground.fuzz.runs.plan import Acquittal, Plan
 from playground.fuzz.runs.workload_goals import with_workload_goals
 from playground.fuzz.workload import vary_workload
 from playground.model_checker.start import narrow_observations
-from playground.protocol import Pid, Property, System
+from playground.protocol import Pid, Property, Role, System
 from playground.protocol.observations import InFlight, Observation
 from playground.protocol.projections import Projection
 from playground.search.inputs import parse_inputs
@@ -26,6 +26,10 @@ from playground.search.traitors import select_forgeries, unlisted_forgeries
 from playground.session.live import needs_perfect_detector
 from playground.session.session import Session
 from playground.session.verdicts import is_guaranteed
+
+LISTED_FORGERY_WEIGHT = 3
+"""How much more often a run draws a forgery that the protocol lists than one that is derived. The
+listed ones are more targeted."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -48,40 +52,64 @@ class Scope:
 def make_plan(session: Session, scope: Scope) -> Plan:
     world = session.world
     properties = _select_properties(session, scope.properties)
-    properties += tuple(
-        _stability_property(p) for p in properties if p.kind == "eventually" and p.lasting
+    lasting_goals = [p for p in properties if p.kind == "eventually" and p.lasting]
+    properties += tuple(map(_stability_property, lasting_goals))
+    declared = vars(session.protocol.module).values()
+    projections = tuple(each for each in declared if isinstance(each, Projection))
+    inputs = _plan_inputs(session, scope)
+    traitors = _list_traitors(session)
+    is_synchronous = "synchrony" in world.rules.model.provides
+    plan = Plan(
+        start=_prepare_start(world, properties, projections),
+        properties=properties,
+        inputs=inputs,
+        perfect_detector=needs_perfect_detector(session.properties) or is_synchronous,
+        traitors=traitors,
+        forgeries=cache(partial(_list_forgeries, session)),
+        projections=projections,
+        reboots=scope.reboots,
+        past_requests=session.state.list_asks(),
     )
+    plan = replace(plan, exemptions=_find_exemptions(session, scope, plan))
+    return with_workload_goals(plan) if scope.vary and not scope.properties else plan
+
+
+def _plan_inputs(session: Session, scope: Scope) -> Inputs:
     workload = parse_inputs(session) if scope.asks is None else scope.asks
-    inputs = Inputs(workload)
-    if scope.vary:
-        inputs = vary_workload(session, workload, [*workload, *parse_inputs(session)])
+    if not scope.vary:
+        return Inputs(workload)
+    return vary_workload(session, workload, examples=[*workload, *parse_inputs(session)])
+
+
+def _list_traitors(session: Session) -> dict[Pid, list[type[Role]]]:
+    """Return the nodes that a run may corrupt, each with its strategies."""
+    world = session.world
+    if not tolerated_traitors(world):
+        return {}
     spared = world.corrupt | reliable_nodes(world)
-    honest = [pid for pid in counted_nodes(world) if pid not in spared]
-    traitors = {
+    return {
         pid: list(session.protocol.strategies(type(world.nodes[pid])).values())
-        for pid in (honest if tolerated_traitors(world) else ())
+        for pid in counted_nodes(world)
+        if pid not in spared
     }
 
-    @cache
-    def forgeries(corrupt: frozenset[Pid]) -> Sequence[Envelope]:
-        listed = select_forgeries(session, tuple(Corrupt(pid) for pid in sorted(corrupt)))
-        derived = unlisted_forgeries(session, corrupt, listed)
-        # The listed forgeries are more targeted, so they are repeated to get most of the draws.
-        return listed * (1 + 3 * len(derived) // max(len(listed), 1)) + derived
 
+def _list_forgeries(session: Session, corrupt: frozenset[Pid]) -> Sequence[Envelope]:
+    """Return the forgeries of these traitors, with the listed ones repeated for their weight."""
+    listed = select_forgeries(session, tuple(Corrupt(pid) for pid in sorted(corrupt)))
+    derived = unlisted_forgeries(session, corrupt, listed)
+    repeats = 1 + LISTED_FORGERY_WEIGHT * len(derived) // max(len(listed), 1)
+    return listed * repeats + derived
+
+
+def _prepare_start(
+    world: World, properties: Sequence[Property], projections: Sequence[Projection]
+) -> World:
+    """Return the world with only the observations that the properties and projections see."""
     # Unlike a search, a run can compare histories step by step, which `narrow_observations` would
     # refuse.
     start = narrow_observations(world, tuple(replace(p, kind="always") for p in properties))
-    perfect = (
-        needs_perfect_detector(session.properties) or "synchrony" in world.rules.model.provides
-    )
-    declared = vars(session.protocol.module).values()
-    projections = tuple(each for each in declared if isinstance(each, Projection))
-    start = _observe_also(start, world, [o for each in projections for o in each.sees])
-    made = Plan(start, properties, inputs, perfect, traitors, forgeries, projections, scope.reboots)
-    made = replace(made, exemptions=_find_exemptions(session, scope, made))
-    made = replace(made, past_requests=session.state.list_asks())
-    return with_workload_goals(made) if scope.vary and not scope.properties else made
+    return _observe_also(start, world, [o for each in projections for o in each.sees])
 
 
 def _find_exemptions(session: Session, scope: Scope, plan: Plan) -> dict[str, Acquittal]:
@@ -128,6 +156,7 @@ def _stability_property(goal: Property) -> Property:
 
 def list_fault_kinds(limits: Limits) -> list[str]:
     model = limits.model
+    # A reboot that the fuzzer merely tries is no fault of the model.
     declared = limits if model.declares_crashes else Limits(replace(limits.plan, reboots=False))
     crashes = bool(declared.crashable)
     kinds = {

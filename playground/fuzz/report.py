@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from math import inf
 
 from playground.core import Ask
 from playground.fuzz.campaign import Budget, FuzzProgress, fuzz
 from playground.fuzz.finding import Finding
-from playground.fuzz.goal_notes import GoalNote, describe_notes
+from playground.fuzz.goal_notes import describe_notes
 from playground.fuzz.planning import Scope
 from playground.fuzz.result import FuzzResult
 from playground.model_checker.result import FuzzingProgress, Progress
@@ -19,6 +19,7 @@ from playground.search.change_verdict import (
     select_unrun,
 )
 from playground.search.failing_run import FailingRun
+from playground.search.folding import Counterexample, ScriptLine
 from playground.search.lemmas import describe_lemma, is_only_lemma
 from playground.search.report import SearchReport, exception_report, list_warnings
 from playground.search.request import SearchRequest, default_limits
@@ -33,25 +34,26 @@ MAX_SHOWN_STEPS = 60
 def describe_verdict(result: FuzzResult, syntax: Syntax) -> list[Sentence]:
     """Describe a result for the command line and the screen, beginning with the verdict."""
     problems = [*describe_cluster(result.cluster_problems), *map(Sentence, result.notes)]
+    session = result.session
     if found := result.violation:
-        session = result.session
         scope = qualify_violation(session, found.property, syntax) if session.changes else ()
         return [*describe_finding(found, syntax), *scope, *problems]
     head = result.headline()
-    figures = result.timed.describe() if result.timed else []
     if result.stopped == "interrupt":
         head = f"Interrupted. {head}"
-    verdict = [Sentence(head, "bad" if result.complaints else "warn")]
-    if result.session.changes and result.verdict == "bounded":
-        verdict += _qualify_change(result, syntax)
-    return [
-        *verdict,
-        *problems,
-        *describe_notes(result.goal_notes),
-        *map(Sentence, result.coverage(syntax)),
-        *(result.reached.describe() if result.reached else ()),
-        *(Sentence(text, indent=2 if index else 0) for index, text in enumerate(figures)),
-    ]
+    sentences = [Sentence(head, "bad" if result.complaints else "warn")]
+    if session.changes and result.verdict == "bounded":
+        sentences += _qualify_change(result, syntax)
+    sentences += problems
+    sentences += describe_notes(result.goal_notes)
+    sentences += map(Sentence, result.coverage(syntax))
+    if result.reached:
+        sentences += result.reached.describe()
+    if result.timed:
+        heading, *figures = result.timed.describe()
+        sentences.append(Sentence(heading))
+        sentences += [Sentence(figure, indent=2) for figure in figures]
+    return sentences
 
 
 def _qualify_change(result: FuzzResult, syntax: Syntax) -> Iterator[Sentence]:
@@ -91,10 +93,10 @@ def fuzz_report(
 ) -> SearchReport:
     """Fuzz a session and describe the result. `asks` are the script's remaining inputs."""
     limits = default_limits(session, request) | request.given
-    unused = not asks and not session.state.asks
+    uses_workload = not asks and not session.state.asks
     names = tuple(request.what.split())
     seconds = limits["time"]
-    scope = Scope(asks=None if unused else asks, properties=names, seed=limits["seed"] or 0)
+    scope = Scope(asks=None if uses_workload else asks, properties=names, seed=limits["seed"] or 0)
     budget = Budget(inf if seconds is None else seconds)
     try:
         result = fuzz(session, scope, budget, relay_progress(progress))
@@ -104,33 +106,41 @@ def fuzz_report(
     head, *rest = describe_verdict(result, SCREEN)
     grounds = (*list_warnings(session, request), *rest, Sentence(result.summary()))
     found = result.violation
-    if found is None and (outside := result.outside):
-        grounds = (*map(Sentence, outside.describe()), *grounds)
-        return SearchReport("outside-the-model", head.text, grounds).with_run(outside.run)
-    if found is None and result.goal_notes:
-        return _report_note(result.goal_notes[0], head, grounds)
     if found is None:
-        return SearchReport("", head.text, grounds)
+        return _report_no_violation(result, head, grounds)
     if found.doubt:
-        grounds = (*grounds, Sentence(found.hints()[0], "warn"))
-    if not found.is_shown or found.session.setup != session.setup:  # it has moved to real time
+        grounds = (*grounds, Sentence(found.describe_doubt(), "warn"))
+    has_moved_to_real_time = found.session.setup != session.setup
+    if not found.is_shown or has_moved_to_real_time:  # the screen cannot walk through such a run
         timeline = (Sentence(line.strip(), indent=2) for line in found.timeline)
         return SearchReport("", head.text, (*grounds, *timeline), bug=found.blame.bug)
     return report_finding(found, grounds)
 
 
+def _report_no_violation(
+    result: FuzzResult, head: Sentence, grounds: tuple[Sentence, ...]
+) -> SearchReport:
+    """Return a clean result, with the run of a failure outside the model or of a note, if any."""
+    if outside := result.outside:
+        grounds = (*map(Sentence, outside.describe()), *grounds)
+        return SearchReport("outside-the-model", head.text, grounds).with_run(outside.run)
+    if result.goal_notes:
+        note = result.goal_notes[0]
+        report = SearchReport(f"waits-{note.property.name}", head.text, grounds)
+        return report.with_run(note.run, _count_shown_steps(note.run, note.ending))
+    return SearchReport("", head.text, grounds)
+
+
 def report_finding(found: Finding, grounds: tuple[Sentence, ...]) -> SearchReport:
     """Arrange a counterexample for the screen."""
     run = found.fold(may_pad=False)
-    settling = sum(len(line.steps) for line in found.ending if line.summary)
-    limit = len(run.steps) - settling + MAX_SHOWN_STEPS if found.kind == "no_progress" else None
+    limit = _count_shown_steps(run, found.ending) if found.kind == "no_progress" else None
     headline = found.headline(name_first=False)
     report = SearchReport(f"breaks-{found.property.name}", headline, grounds, bug=found.blame.bug)
     return report.with_run(run, limit)
 
 
-def _report_note(note: GoalNote, head: Sentence, grounds: tuple[Sentence, ...]) -> SearchReport:
-    """Return a clean result, with the run of a note as its path."""
-    report = SearchReport(f"waits-{note.property.name}", head.text, grounds)
-    settling = sum(len(line.steps) for line in note.ending if line.summary)
-    return report.with_run(note.run, len(note.run.steps) - settling + MAX_SHOWN_STEPS)
+def _count_shown_steps(run: Counterexample, ending: Sequence[ScriptLine]) -> int:
+    """Return the length of a run if its steps of the live schedule were MAX_SHOWN_STEPS."""
+    live_steps = sum(len(line.steps) for line in ending if line.summary)
+    return len(run.steps) - live_steps + MAX_SHOWN_STEPS

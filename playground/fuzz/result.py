@@ -109,8 +109,10 @@ class FuzzResult:
     @property
     def verdict(self) -> str:
         """One of "violation", "failed" for a complaint, "inconclusive", or "bounded"."""
-        if self.violation or self.complaints:
-            return "violation" if self.violation else "failed"
+        if self.violation:
+            return "violation"
+        if self.complaints:
+            return "failed"
         if self.stopped == "cluster":
             return "inconclusive"
         always_gave_up = any(
@@ -173,35 +175,34 @@ class FuzzResult:
     def coverage(self, syntax: Syntax = SHELL) -> list[str]:
         """Return sentences about what was and was not checked."""
         titles = full_titles(self.session.properties)
-
-        def list_counted(counts: Mapping[str, int]) -> str:
-            groups: dict[int, list[str]] = {}
-            for name in filter(counts.get, titles):
-                groups.setdefault(counts[name], []).append(titles[name])
-            by_count = sorted(groups.items(), reverse=True)
-            return "; ".join(f"{join_words(g)} in {format_count(n, 'run')}" for n, g in by_count)
-
-        done, left = ([titles[name] for name in names] for names in (self.checked, self.unchecked))
-        checked = list_counted(self.checks) or (done and join_words(done))
-        if not checked:
-            is_hosted = is_program(self.session.protocol.name)
-            checked = "nothing" if is_hosted else "only that no handler raises an exception"
-        skipped = [f"Not checked: {join_words(left)}."] if left else []
-        if any(self.gave_up.values()):
-            reason = "" if self.verdict == "inconclusive" else f", because {self.obstacle}"
-            skipped.append(f"Gave up on {list_counted(self.gave_up)}{reason}.")
+        sentences = [f"Checked: {self._list_checked(titles)}."]
         naming = "pass --property" if syntax.is_shell else "use :fuzz"
-        limited = [
+        sentences += [
             f"{name} was checked with the workload alone, because further requests violate it even "
             f"without faults. To see how, {naming} {name}."
             for name in self.workload_goals
         ]
-        return [f"Checked: {checked}.", *limited, *skipped]
+        if unchecked := [titles[name] for name in self.unchecked]:
+            sentences.append(f"Not checked: {join_words(unchecked)}.")
+        if any(self.gave_up.values()):
+            # The headline of an inconclusive result has given the reason.
+            reason = "" if self.verdict == "inconclusive" else f", because {self.obstacle}"
+            sentences.append(f"Gave up on {_list_by_runs(self.gave_up, titles)}{reason}.")
+        return sentences
+
+    def _list_checked(self, titles: Mapping[str, str]) -> str:
+        if counted := _list_by_runs(self.checks, titles):
+            return counted
+        if self.checked:
+            return join_words([titles[name] for name in self.checked])
+        if is_program(self.session.protocol.name):
+            return "nothing"
+        return "only that no handler raises an exception"
 
     def report(self) -> dict[str, Any]:
         """Return the output of `playground fuzz --json`."""
         found = self.violation
-        return {
+        report = {
             "verdict": self.verdict,
             "stopped": self.stopped,
             "seed": self.seed,
@@ -214,23 +215,16 @@ class FuzzResult:
             "workload_goals": list(self.workload_goals),
             **self.session.mask.report(),
             **report_given(self.session.given),
-            **({"cluster_problems": [*self.cluster_problems]} if self.cluster_problems else {}),
-            **({"complaints": list(self.complaints)} if self.complaints else {}),
-            **(self._report_checks() if is_program(self.session.protocol.name) else {}),
+        }
+        if self.cluster_problems:
+            report["cluster_problems"] = list(self.cluster_problems)
+        if self.complaints:
+            report["complaints"] = list(self.complaints)
+        if is_program(self.session.protocol.name):
+            report |= self._report_checks()
+        return report | {
             "reached": self.reached and self.reached.report(),
-            "violation": found
-            and {
-                "property": found.property.name,
-                "label": found.property.label,
-                "kind": found.kind,
-                "why": found.why,
-                "bug": found.blame.bug,
-                "only_lemma": is_only_lemma(found.session, found.property),
-                "confirmed": not found.doubt,
-                **({"timeline": list(found.timeline)} if found.timeline else {}),
-                "outside": found.session.outside(),
-                **found.counterexample.report("1-minimal" if found.minimal else "long"),
-            },
+            "violation": _report_violation(found) if found else None,
             "why": found.counterexample.report_why() if found else None,
             "outside_model": self.outside and self.outside.report(),
             "goal_notes": [note.report() for note in self.goal_notes],
@@ -256,7 +250,8 @@ class FuzzResult:
             trace = found.counterexample.unfold()
             claim = NO_BUG_ASSERTION if found.blame.bug else HOLDS_ASSERTION
             if found.kind != "safety":  # a fixed protocol may need more steps than this one took
-                trace, claim = (*trace, *found.sequel, "finish"), _REACHED_ASSERTION
+                trace = (*trace, *found.sequel, "finish")
+                claim = _REACHED_ASSERTION
             write_text(
                 regression_test(self.session, trace, name, found.why, claim, path, "fuzz"), path
             )
@@ -264,8 +259,34 @@ class FuzzResult:
         title = title_counterexample(found.property, self.session.protocol.name)
         lesson = f"Found by fuzzing: {found.headline(name_first=False)}"
         if found.doubt:
-            lesson = "\n".join([f"{lesson} {found.hints()[0]}", *found.timeline])
+            lesson = "\n".join([f"{lesson} {found.describe_doubt()}", *found.timeline])
         scenario = build_scenario(found.counterexample, title, lesson)
         if not found.is_shown:
             scenario.end = {name: "violated"}
         write(scenario, path)
+
+
+def _list_by_runs(runs: Mapping[str, int], titles: Mapping[str, str]) -> str:
+    """Group properties by their numbers of runs, as in "a and b in 9 runs; c in 1 run"."""
+    groups: dict[int, list[str]] = {}
+    for name, title in titles.items():
+        if count := runs.get(name):
+            groups.setdefault(count, []).append(title)
+    most_first = sorted(groups.items(), reverse=True)
+    return "; ".join(f"{join_words(group)} in {format_count(n, 'run')}" for n, group in most_first)
+
+
+def _report_violation(found: Finding) -> dict[str, Any]:
+    report: dict[str, Any] = {
+        "property": found.property.name,
+        "label": found.property.label,
+        "kind": found.kind,
+        "why": found.why,
+        "bug": found.blame.bug,
+        "only_lemma": is_only_lemma(found.session, found.property),
+        "confirmed": not found.doubt,
+    }
+    if found.timeline:
+        report["timeline"] = list(found.timeline)
+    report["outside"] = found.session.outside()
+    return report | found.counterexample.report("1-minimal" if found.minimal else "long")

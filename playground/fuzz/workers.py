@@ -48,12 +48,13 @@ class BatchWorkers:
         self.cluster = cluster
         self._stack = stack
         self.is_local = cluster is None
-        self._busy: dict[int, Task] = {}
-        self._steps: dict[int, int] = {}
+        self._busy: dict[int, Task] = {}  # by the number of the batch
+        self._steps: dict[int, int] = {}  # the most that each batch has reported
         self._looked = -inf
 
     def has_room(self) -> bool:
-        return len(self._busy) < self.size - self.is_local
+        others = self.size - 1 if self.is_local else self.size  # this process runs batches too
+        return len(self._busy) < others
 
     def submit(self, batch: Batch) -> None:
         if self.cluster is None:
@@ -65,13 +66,15 @@ class BatchWorkers:
         self._busy[batch.number] = self.cluster.submit(partial(serve_batch, self._job, batch))
 
     def collect(self, last: float, is_final: bool) -> list[Report]:
+        """Return the new reports, and cancel the batches after `last`. Raises Stopped."""
         if monotonic() - self._looked < LOOK_SECONDS and not is_final:
             return []
         self._looked = monotonic()
         reports = []
         for number, task in list(self._busy.items()):
             if number > last:
-                self._busy.pop(number).limit = 0
+                task.limit = 0  # it stops at its next report
+                del self._busy[number]
             elif news := task.answer or task.report:
                 report = unpickle_report(news)
                 task.report = None

@@ -1,8 +1,15 @@
-"""Derives the fuzzer's inputs from a protocol's workload and from the inputs its roles accept."""
+"""Derives the fuzzer's inputs from a protocol's workload and from the inputs its roles accept.
+
+A workload is a few requests, and many bugs need more. So each request becomes a *template*, which
+lists the values that each field may take. `p1 Put key=x value=A` gives a Put of the key x at any
+node of p1's role, with a value that no other request has. Such *repeats* stay close to what the
+author meant, so runs with them must still reach their goals. The *others* go further: more keys,
+operations that the workload lacks, and kinds of input that it never uses.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from enum import Enum
 from itertools import combinations, islice
 from string import ascii_uppercase
@@ -22,33 +29,64 @@ from playground.values import fixed
 VALUE_NAMES = [f"{letter}{suffix}" for suffix in ("", 2, 3) for letter in ascii_uppercase]
 
 MAX_SETS = 40
-"""The number of sets of nodes that a field may take."""
+"""The number of sets of nodes that a field may take. A large cluster has too many to list."""
+
+FRESH_NUMBERS = 99
+"""The least number of unused integers for payloads. A run has far fewer requests."""
 
 
 def vary_workload(session: Session, workload: Sequence[Ask], examples: Sequence[Ask]) -> Inputs:
     """Return the workload, with further requests modelled on the examples."""
     examples = [ask for ask in examples if _is_request(type(ask.input))]
     domains = _Domains(session, [each for ask in examples for each in (ask.input, *ask.then)])
-    nodes = {node.pid: node for node in session.nodes}
+    repeats = _repeat_examples(examples, domains)
+    others = [*_vary_keys(repeats), *_vary_operations(examples, domains)]
+    for node in session.nodes:
+        own = (request for request in repeats if request.pid == node.pid)
+        used = {template.kind for request in own for template in request.templates}
+        others += _invent_unused_inputs(node, used, domains)
+        if Call in used:
+            repeats += [AskTemplate(node.pid, (query,)) for query in _query_operations(node)]
+    return Inputs(tuple(workload), tuple(repeats), tuple(others))
+
+
+def _repeat_examples(examples: Sequence[Ask], domains: _Domains) -> list[AskTemplate]:
+    """Return the distinct templates of the examples, at every node of the same role."""
     repeats: list[AskTemplate] = []
     for ask in examples:
         for pid in domains.peers(ask.pid):
-            request = AskTemplate(pid, tuple(domains.vary(i, pid) for i in (ask.input, *ask.then)))
+            templates = tuple(domains.vary(each, pid) for each in (ask.input, *ask.then))
+            request = AskTemplate(pid, templates)
             if request not in repeats:
                 repeats.append(request)
-    others = [other for request in repeats if (other := _spread_over_keys(request)) != request]
-    others += [other for request in repeats for other in _repeat_one_access(request)]
+    return repeats
+
+
+def _vary_keys(repeats: Sequence[AskTemplate]) -> Iterator[AskTemplate]:
+    """Yield the requests with more keys, and then the transactions with one kind of access."""
+    for request in repeats:
+        spread = _spread_over_keys(request)
+        if spread != request:
+            yield spread
+    for request in repeats:
+        yield from _repeat_one_access(request)
+
+
+def _vary_operations(examples: Sequence[Ask], domains: _Domains) -> Iterator[AskTemplate]:
+    first_inputs = [ask.input for ask in examples]
     for ask in examples:
-        for template in _vary_operation(ask.input, [each.input for each in examples], domains):
-            others += [AskTemplate(pid, (template,)) for pid in domains.peers(ask.pid)]
-    for pid, node in nodes.items():
-        used = {t.kind for request in repeats if request.pid == pid for t in request.templates}
-        for kind in node.handlers:
-            if issubclass(kind, Input) and _is_request(kind) and kind not in used:
-                others += [AskTemplate(pid, (template,)) for template in domains.invent(kind, pid)]
-        if Call in used:
-            repeats += [AskTemplate(pid, (template,)) for template in _query_operations(node)]
-    return Inputs(tuple(workload), tuple(repeats), tuple(others))
+        for template in _vary_operation(ask.input, first_inputs, domains):
+            yield from (AskTemplate(pid, (template,)) for pid in domains.peers(ask.pid))
+
+
+def _invent_unused_inputs(
+    node: Role, used: Collection[type[Input]], domains: _Domains
+) -> Iterator[AskTemplate]:
+    """Yield requests of the kinds that a node handles and the workload does not give it."""
+    for kind in node.handlers:
+        if issubclass(kind, Input) and _is_request(kind) and kind not in used:
+            for template in domains.invent(kind, node.pid):
+                yield AskTemplate(node.pid, (template,))
 
 
 def _spread_over_keys(request: AskTemplate) -> AskTemplate:
@@ -94,6 +132,7 @@ def _vary_operation(example: Input, others: list[Input], domains: _Domains) -> I
 
 
 def _is_request(kind: type[Input]) -> bool:
+    """Return whether clients may give this input: it is no oracle's, and inside the model."""
     return not issubclass(kind, Oracle | NewView) and kind.leaves is None
 
 
@@ -106,24 +145,20 @@ def _query_operations(node: Role) -> Iterator[Template]:
 
 
 class _Domains:
+    """The values that the fields of inputs may take, as far as examples and types suggest any."""
+
     def __init__(self, session: Session, examples: Sequence[Input]) -> None:
         self._roles = {node.pid: type(node) for node in session.nodes}
         self._examples = examples
-        self._keys: dict[str, list[Any]] = {}  # the other fields, such as the key of a Put
-        for each in examples:
-            for name in each.names():
-                value = getattr(each, name)
-                is_key = name == "key" or name != _payload_name(each)
-                if is_key and value not in self._keys.setdefault(name, []):
-                    self._keys[name].append(value)
+        self._keys = _collect_keys(examples)
         kinds = types_in(*session.protocol.classes.values())
         self._literals = [get_args(kind) for kind in kinds if get_origin(kind) is Literal]
         earlier = [request.input for request in session.state.requests]
         used = {getattr(each, name) for each in (*examples, *earlier) for name in each.names()}
-        self._names = FreshValue(
-            [n for n in VALUE_NAMES if n not in used and n not in self._roles] or VALUE_NAMES
-        )
-        self._numbers = FreshValue([n for n in range(1, 100 + len(used)) if n not in used])
+        unused_names = [n for n in VALUE_NAMES if n not in used and n not in self._roles]
+        self._names = FreshValue(unused_names or VALUE_NAMES)
+        numbers = range(1, FRESH_NUMBERS + len(used) + 1)
+        self._numbers = FreshValue([n for n in numbers if n not in used])
 
     def peers(self, pid: Pid) -> list[Pid]:
         """Return a node and the others of its role."""
@@ -155,12 +190,16 @@ class _Domains:
         return Template(type(example), fields)
 
     def _payloads(self, example: Input, name: str) -> Sequence[Any]:
+        """Return the values for a payload: new ones, unless the examples suggest a fixed set."""
         value = getattr(example, name)
         alike = (getattr(each, name) for each in self._examples if type(each) is type(example))
         seen = list(dict.fromkeys(each for each in alike if type(each) is type(value)))
         if isinstance(value, str) and not value.isdecimal():
+            # A word from one of the protocol's Literal types may only become another of them.
             return next((words for words in self._literals if value in words), [self._names])
-        return [*seen, self._numbers] if type(value) is int and 0 not in seen else seen
+        if type(value) is int and 0 not in seen:  # with a 0, the values are probably bits
+            return [*seen, self._numbers]
+        return seen
 
     def invent(self, kind: type[Input], pid: Pid) -> Iterator[Template]:
         """Yield a template for a kind of input, if the types of its fields suggest values."""
@@ -185,6 +224,18 @@ class _Domains:
         return _enumerate_values(kind)
 
 
+def _collect_keys(examples: Sequence[Input]) -> dict[str, list[Any]]:
+    """Return the values of the fields other than payloads, such as the key of a Put, by name."""
+    keys: dict[str, list[Any]] = {}
+    for example in examples:
+        for name in example.names():
+            if name == "key" or name != _payload_name(example):
+                known = keys.setdefault(name, [])
+                if (value := getattr(example, name)) not in known:
+                    known.append(value)
+    return keys
+
+
 def _enumerate_values(kind: Any) -> Sequence[Any]:
     if get_origin(kind) is Literal:
         return get_args(kind)
@@ -194,5 +245,6 @@ def _enumerate_values(kind: Any) -> Sequence[Any]:
 
 
 def _payload_name(example: Input) -> str:
+    """Return the field that carries an input's data: the declared one, `value`, or the last."""
     names = example.names()
     return payload_field(example) or ("value" if "value" in names else names[-1])

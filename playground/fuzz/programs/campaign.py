@@ -1,4 +1,9 @@
-"""Fuzzes a program: short runs within the budget, and then Maelstrom's test if it is asked for."""
+"""Fuzzes a program: short runs within the budget, and then Maelstrom's test if it is asked for.
+
+Programs run in virtual time where possible. If one has waited in a way that virtual time does not
+cover, its missing answers may not be its own fault. Such a result is *doubtful*, and the whole
+campaign is repeated in real time.
+"""
 
 from __future__ import annotations
 
@@ -57,12 +62,12 @@ def fuzz_program(
 
 
 class _DoubtfulFailure(Exception):
-    pass
+    """A run has failed in a way that virtual time may have caused."""
 
 
 def _is_doubtful(subject: Subject) -> bool:
     """Return whether virtual time may have kept the program from working."""
-    return bool(subject.program.unseen) and not subject.real_time
+    return bool(subject.program.uncovered_wait) and not subject.real_time
 
 
 def _move_to_real_time(subject: Subject) -> Subject:
@@ -70,9 +75,10 @@ def _move_to_real_time(subject: Subject) -> Subject:
     session = subject.session
     world = subject.start.world
     if world.told(history) or not _is_unused(world):
+        wait = subject.program.uncovered_wait
         raise BadInput(
             f"{subject.program} failed, perhaps because virtual time does not cover "
-            f"{subject.program.unseen}; fuzz it from the start, or with --set real_time=true"
+            f"{wait}; fuzz it from the start, or with --set real_time=true"
         )
     subject.program.stop()
     session = Session(session.protocol, {**session.setup, "real_time": True}, world.rules.model)
@@ -80,17 +86,20 @@ def _move_to_real_time(subject: Subject) -> Subject:
 
 
 def _list_notes(subject: Subject) -> Iterator[str]:
-    program = subject.program
-    if program.unseen and subject.real_time:
-        yield f"It ran in real time, because virtual time does not cover {program.unseen}."
-    elif program.unseen:
-        yield f"Virtual time does not cover {program.unseen}; also try --set real_time=true."
-    if not program.sends_ids:
+    """Say how the program had to be run, if not in the usual way."""
+    wait = subject.program.uncovered_wait
+    if wait and subject.real_time:
+        yield f"It ran in real time, because virtual time does not cover {wait}."
+    elif wait:
+        yield f"Virtual time does not cover {wait}; also try --set real_time=true."
+    if not subject.program.sends_ids:
         yield 'It only starts if envelopes lack the key "id", which Maelstrom always sends.'
 
 
 def _is_unused(world: World) -> bool:
-    """The screen fuzzes a copy whose steps count from 0, so the step does not tell."""
+    """Return whether all nodes are up and have had nothing but their set-up. The number of the step
+    cannot tell, since the screen fuzzes a copy whose steps count from 0.
+    """
     return not world.down and all(node.past and node.past.is_only_setup for node in world.all(Node))
 
 
@@ -174,6 +183,7 @@ class _ProgramCampaign:
         return complain_of_availability(outcome)
 
     def _sample_timed(self, schedules: Iterable[Schedule], budget: Budget) -> TimedSampler:
+        """Do timed runs. The sampler keeps to the budget itself, so the campaign has no limits."""
         sampler = TimedSampler(self._subject, schedules, budget)
         earlier = self._result.stopped
         campaign = Campaign(sampler, replace(budget, seconds=inf, steps=inf), self._progress)
@@ -184,6 +194,7 @@ class _ProgramCampaign:
         return sampler
 
     def _conclude(self, campaign: Campaign[Finding]) -> None:
+        """Run a campaign, shrink its failure, and add both to the result."""
         campaign.sample()
         failure = campaign.tally.failure
         # A late timer does not excuse a wrong answer, but it does excuse a missing one.

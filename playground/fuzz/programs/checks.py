@@ -37,9 +37,13 @@ class CheckCounts:
     def count_history(self, ops: History, gave_up: str = "") -> None:
         """Count a run for the properties that are checked all along."""
         for op in ops:
-            self._requested[op.request.__type__] += 1
-            self._answered[op.request.__type__] += self._workload.is_answered(op)
-            self._succeeded[op.request.__type__] += op.outcome == "ok"
+            kind = op.request.__type__
+            self._requested[kind] += 1
+            if self._workload.is_answered(op):
+                self._answered[kind] += 1
+            if op.outcome == "ok":
+                self._succeeded[kind] += 1
+        # Without a single result, a property about results has had nothing to check.
         has_results = any(op.outcome == "ok" for op in ops)
         names = (name for name in self._names if name not in FINAL_PROPERTIES)
         self._count([name for name in names if has_results or name == "well_behaved"], gave_up)
@@ -52,13 +56,18 @@ class CheckCounts:
         self._count([name for name in self._names if applies.get(name)], gave_up)
 
     def _count(self, names: Sequence[str], gave_up: str) -> None:
-        (self.abandoned if gave_up else self.decided).update(names)
-        self.reason = gave_up or self.reason
+        if gave_up:
+            self.abandoned.update(names)
+            self.reason = gave_up
+        else:
+            self.decided.update(names)
 
     def list_complaints(self) -> list[str]:
-        return [
-            f"None of the {count:,} {kind} requests succeeded."
-            for kind, count in self._requested.items()
-            if (count >= MIN_REQUESTS and not self._answered[kind])
-            or (self._answered[kind] >= MIN_REFUSALS and not self._succeeded[kind])
-        ]
+        """Name the types of request that never succeed, which would pass every safety check."""
+        complaints = []
+        for kind, count in self._requested.items():
+            is_ignored = count >= MIN_REQUESTS and not self._answered[kind]
+            is_refused = self._answered[kind] >= MIN_REFUSALS and not self._succeeded[kind]
+            if is_ignored or is_refused:
+                complaints.append(f"None of the {count:,} {kind} requests succeeded.")
+        return complaints

@@ -1,4 +1,9 @@
-"""Tries random runs of a program in virtual time, step by step."""
+"""Tries random runs of a program in virtual time, step by step.
+
+A run has a few phases of requests and faults. Then it may *settle*: the faults stop, and every node
+is asked, as in `finish`. That takes many steps, so every run settles only if the workload promises
+convergence. Each run has a seed of its own, and starts with new processes.
+"""
 
 from __future__ import annotations
 
@@ -19,6 +24,14 @@ from playground.values import Record
 SETTLING_SHARE = 0.15
 """The share of all steps that may go into settling, where only availability depends on it."""
 
+BRIEF_SETTLING_DIVISOR = 20
+"""By how much such settling is cut short. A program that has settled before needs little."""
+
+MAX_PHASES = 4
+SHORT_RUNS = 4
+"""The most phases of a run, and how many runs may have only one. The first runs are short, because
+a short failure shrinks fast."""
+
 
 class ProgramFailure(Record):
     """A run that violates a property: during its actions, or in the `finish` after them.
@@ -36,7 +49,7 @@ class ProgramFailure(Record):
 
 
 def describe_failure(run: SteppedRun, violated: Violated, length: int | None) -> ProgramFailure:
-    """`length` is the number of steps before `finish`, if that has begun."""
+    """Record a run's failure. `length` is the number of steps before `finish`, if it has begun."""
     broken = violated.property
     actions = tuple(run.actions)
     why = broken.why(broken(run.world))
@@ -45,14 +58,22 @@ def describe_failure(run: SteppedRun, violated: Violated, length: int | None) ->
 
 
 class ProgramFuzzer:
-    """Makes one run after another. `poll` is called often, and may raise to end the work."""
+    """Makes one run after another. `poll` is called often, and may raise to end the work.
+
+    settled            the number of runs that have settled
+    is_in_first_check  whether the first run to settle is doing so now
+    """
 
     def __init__(self, subject: Subject) -> None:
         self._subject = subject
         self._start = subject.start.world
         self.poll: Callable[[], None] = lambda: None
-        self.runs = self.settled = self._steps = self._settling_steps = 0
-        self.is_in_first_check = self._settles_quickly = False
+        self.runs = 0
+        self.settled = 0
+        self.is_in_first_check = False
+        self._steps = 0
+        self._settling_steps = 0
+        self._settles_quickly = False
         self._run: SteppedRun | None = None
 
     @property
@@ -65,17 +86,18 @@ class ProgramFuzzer:
         random = Random(f"{subject.seed} {self.runs}")
         self.runs += 1
         pasts = [node.past for node in self._start.all(Node) if node.past]
-        known = [dict(past.children) for past in pasts]
-        run = self._run = SteppedRun(self._start, subject.properties, self.poll)
-        length = None
+        earlier_children = [dict(past.children) for past in pasts]
+        run = SteppedRun(self._start, subject.properties, self.poll)
+        self._run = run
+        length = None  # of the run before it settles
         try:
-            # The first runs are short, because a short failure shrinks fast.
-            phases = random.randint(1 + (self.runs > 4), min(1 + self.runs // 2, 4))
+            least_phases = 1 if self.runs <= SHORT_RUNS else 2
+            phases = random.randint(least_phases, min(1 + self.runs // 2, MAX_PHASES))
             ProgramStrategy(run, subject.workload, random, subject.asks).play(phases)
-            eventual = any(each.name == "converged" for each in subject.properties)
-            if eventual or self._settling_steps <= SETTLING_SHARE * self.steps:
+            must_converge = any(each.name == "converged" for each in subject.properties)
+            if must_converge or self._settling_steps <= SETTLING_SHARE * self.steps:
                 length = len(run.actions)
-                self._settle(run, is_essential=eventual)
+                self._settle(run, is_essential=must_converge)
                 self._settling_steps += len(run.actions) - length
         except Violated as violated:
             if length is not None:
@@ -87,21 +109,23 @@ class ProgramFuzzer:
             if run.actions:
                 subject.checks.count_history(run.operations)
         subject.program.stop()
-        for past, children in zip(pasts, known, strict=True):
-            past.children = children  # frees the run's memory
+        for past, children in zip(pasts, earlier_children, strict=True):
+            past.children = children  # forgets the run's reactions, to free their memory
         return None
 
     def _settle(self, run: SteppedRun, is_essential: bool) -> None:
-        """A check that is not essential gets few steps, unless the one before gave up."""
+        """Settle a run. If that is not essential it gets few steps, unless the last one gave up."""
         subject = self._subject
         gave_up = ""
         is_brief = self._settles_quickly and not is_essential
         self.is_in_first_check = not self._settling_steps and not self.settled
+        max_steps = MAX_STEPS // BRIEF_SETTLING_DIVISOR if is_brief else MAX_STEPS
         try:
-            finish(run, subject.workload, MAX_STEPS // 20 if is_brief else MAX_STEPS)
+            finish(run, subject.workload, max_steps)
         except Abandoned as error:
             gave_up = str(error)
         self.is_in_first_check = False
-        self.settled += not gave_up
+        if not gave_up:
+            self.settled += 1
         self._settles_quickly = not gave_up
         subject.checks.count_ending(run.operations, gave_up)

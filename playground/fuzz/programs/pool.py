@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import resource
-from collections.abc import Callable, Generator, Iterable, Sequence
+from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from threading import Event
 
@@ -16,6 +16,11 @@ from playground.protocol import Property
 
 RUNS_PER_JOB = 4
 PROCESSES_PER_JOB = 30
+"""What one core is given. More would delay the nodes so much that they might seem faulty."""
+
+FILES_PER_PROCESS = 6
+MAX_PROCESSES = 1_000
+"""The open files that a process takes as it starts, and the limit if files have none."""
 
 POLL_SECONDS = 0.02
 
@@ -34,8 +39,9 @@ class TrialPool:
         self._workload = workload
         self._properties = properties
         nodes = start.all(Node)
-        open_files = resource.getrlimit(resource.RLIMIT_NOFILE)[0]
-        processes = min(jobs * PROCESSES_PER_JOB, open_files // 6 if open_files > 0 else 1_000)
+        open_files, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
+        allowed = open_files // FILES_PER_PROCESS if open_files > 0 else MAX_PROCESSES
+        processes = min(jobs * PROCESSES_PER_JOB, allowed)
         fitting = max(min(jobs * RUNS_PER_JOB, processes // len(nodes)), 1)
         self.width = fitting if nodes[0].real_time else 1
         self.busiest = 1
@@ -61,8 +67,7 @@ class TrialPool:
         with ThreadPoolExecutor(self.width) as threads:
             try:
                 while True:
-                    # Starting a runtime is the busiest part of a run, so runs start one by one.
-                    if len(running) < self.width and all(t.has_booted for t in running.values()):
+                    if self._has_room():
                         if schedule := next(pending, None):
                             trial = self._prepare(schedule, closed, is_wanted)
                             running[threads.submit(trial.run)] = trial
@@ -70,16 +75,27 @@ class TrialPool:
                         elif not running:
                             return
                     poll()
-                    for done in wait(running, POLL_SECONDS, FIRST_COMPLETED).done:
-                        self._earlier_steps += running.pop(done).steps
-                        if not isinstance(done.exception(), _Cancelled):
-                            if done.result().abandoned:  # the machine may be overloaded
-                                self.width = max(self.width // 2, 1)
-                            yield done.result()
+                    yield from self._collect()
             finally:
                 closed.set()
                 self._earlier_steps = self.steps
                 self._running = {}
+
+    def _has_room(self) -> bool:
+        # Starting a runtime is the busiest part of a run, so runs start one by one.
+        trials = self._running.values()
+        return len(trials) < self.width and all(trial.has_booted for trial in trials)
+
+    def _collect(self) -> Iterator[TrialResult]:
+        """Wait briefly, and yield the outcomes of the runs that end without being cancelled."""
+        for done in wait(self._running, POLL_SECONDS, FIRST_COMPLETED).done:
+            self._earlier_steps += self._running.pop(done).steps
+            if isinstance(done.exception(), _Cancelled):
+                continue
+            outcome = done.result()
+            if outcome.abandoned:  # the machine may be overloaded
+                self.width = max(self.width // 2, 1)
+            yield outcome
 
     def _prepare(
         self, schedule: Schedule, closed: Event, is_wanted: Callable[[Trial], bool]

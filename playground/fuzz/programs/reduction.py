@@ -54,6 +54,11 @@ def limit_time(poll: Poll, clock: Callable[[], float], seconds: float) -> Poll:
 
 
 class ProgramReduction:
+    """Turns a failure into a finding. If no replay shows it, the finding says why, as its doubt.
+
+    The failure of a timed run has no steps and no world at first. `repeat` tries to supply them.
+    """
+
     def __init__(
         self, subject: Subject, failure: ProgramFailure, clock: Callable[[], float]
     ) -> None:
@@ -73,7 +78,9 @@ class ProgramReduction:
                 self._repeat(actions, poll, lag)
 
     def _repeat(self, actions: Actions, poll: Poll, lag: int) -> None:
-        """Replay the actions. A node's timers fire when its next message is due."""
+        """Replay the actions, with `lag` stale answers at the end. A timed run records no timers,
+        so a node is woken when a message of its own is due and not yet in flight.
+        """
         subject = self._subject
         length = None
         run = SteppedRun(subject.start.world, [self._failure.property], poll)
@@ -98,7 +105,7 @@ class ProgramReduction:
         except (Stopped, KeyboardInterrupt):
             self._doubt = "The replay was stopped before its end."
         finally:
-            if self._failure.world is None and not lag:
+            if self._failure.world is None and not lag:  # keep the plainest attempt, to show it
                 self._failure = replace(self._failure, actions=tuple(run.actions[:length]))
 
     def shrink(self, poll: Poll) -> Iterator[int]:
@@ -129,14 +136,14 @@ class ProgramReduction:
             cause = "which answers are stale, or on timing" if self._has_stale_answers else "timing"
             self._doubt = f"The replay did not violate the property; the bug may depend on {cause}."
         return Finding(
-            "safety",
-            failure.property,
-            broken.why if broken else failure.why,
-            blame(session.state, failure.property, broken) if broken else Blame(bug=True),
-            subject.session.state.step,
-            minimal,
-            session,
-            (ending,) if failure.finish else (),
+            kind="safety",
+            property=failure.property,
+            why=broken.why if broken else failure.why,
+            blame=blame(session.state, failure.property, broken) if broken else Blame(bug=True),
+            first=subject.session.state.step,
+            minimal=minimal,
+            session=session,
+            ending=(ending,) if failure.finish else (),
             replayable=not subject.real_time,
             doubt=self._doubt,
         )
@@ -152,7 +159,9 @@ class ProgramReduction:
             self._doubt = f"{error}."
 
     def _finish(self, session: Session) -> range:
-        """In real time a second `finish` would take other steps, so those of the first are used."""
+        """Settle the session, and return its steps. In real time a second `finish` would take other
+        steps, so those of the first are replayed.
+        """
         failure = self._failure
         if failure.finish and failure.world and not self._subject.real_time:
             with suppress(BadInput):

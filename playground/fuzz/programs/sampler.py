@@ -35,7 +35,7 @@ class ProgramSampler:
             try:
                 poll()
             except Stopped:
-                # The first final check outlasts the time limit, or a slow failure would be a pass.
+                # The first run may settle beyond the limit, or a slow failure would be a pass.
                 if not fuzzer.is_in_first_check:
                     raise
 

@@ -1,11 +1,17 @@
-"""Shrinks a failing run of a program in virtual time by leaving out steps."""
+"""Shrinks a failing run of a program in virtual time by leaving out steps.
+
+Each pass tries three kinds of cut: whole groups of related steps, such as all deliveries to one
+node; ever smaller chunks, by delta debugging; and single requests with their delivery. It repeats
+until a pass removes nothing. A replay skips the steps that have become impossible, and delivers the
+most similar message where the original is gone. Only a shorter run that violates the same property
+is kept, so the result is a real failure whatever those guesses were.
+"""
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from functools import partial
 
 from playground.core import Action, Ask, Deliver, Drop, Duplicate, Envelope, Fire, NotEnabled, World
 from playground.fuzz.programs.fuzzer import ProgramFailure, describe_failure
@@ -20,6 +26,9 @@ from playground.model_checker.traces.minimise import delta_debug
 from playground.model_checker.traces.replay import Actions
 from playground.model_checker.walks.campaign import Poll
 
+ID_WEIGHT = 0.1
+"""What an equal id adds to the similarity of messages. It only breaks ties, as ids shift easily."""
+
 
 def shrink_steps(
     start: World, workload: Workload, failure: ProgramFailure, poll: Poll
@@ -29,6 +38,7 @@ def shrink_steps(
     tried: set[Actions] = set()
 
     def failing(actions: Sequence[Action]) -> Actions | None:
+        """Replay a candidate. If it fails and is shorter, keep it and return its steps."""
         nonlocal best
         if tuple(actions) in tried:
             return None
@@ -43,8 +53,8 @@ def shrink_steps(
 
     while True:
         length = len(best.actions)
-        for group in _action_groups(best.actions):
-            rest = [action for action in best.actions if not group(action)]
+        for group in _rank_groups(best.actions):
+            rest = [action for action in best.actions if group not in _list_groups(action)]
             if len(rest) < len(best.actions) and failing(rest) is not None:
                 yield best
         for _ in delta_debug(best.actions, failing):
@@ -64,7 +74,7 @@ def _replay(
         for action in actions:
             if not (isinstance(action, Fire) and _overtakes_service(run, action)):
                 apply_if_possible(run, action)
-        if finishes and run.world.down <= down:
+        if finishes and run.world.down <= down:  # a node that lost its recovery would fail anyway
             length = len(run.actions)
             with suppress(Abandoned):
                 finish(run, workload)
@@ -74,28 +84,28 @@ def _replay(
 
 
 def _overtakes_service(run: SteppedRun, action: Fire) -> bool:
-    """A call that times out may violate the same property sooner, but for another reason."""
+    """Return whether a timer would fire during a call of a service. A call that times out may
+    violate the same property sooner, but for another reason."""
     return action.timer == Wake() and run.is_calling_service(action.pid)
 
 
-def _action_groups(actions: Actions) -> Iterator[Callable[[Action], bool]]:
-    """Yield tests for related actions that are spread over a run, the largest groups first.  Every
-    attempt starts processes, so it pays to remove much at once."""
+def _list_groups(action: Action) -> list[object]:
+    """Return the keys of the groups of related actions to which an action belongs."""
+    if isinstance(action, Deliver | Drop | Duplicate):
+        src = action.envelope.src
+        dst = action.envelope.dst
+        kind = type(action.envelope.message)
+        return [type(action), dst, (src, dst), (src, dst, kind), (dst, kind)]
+    if isinstance(action, Ask):
+        return [(action.pid, type(action.input))]
+    return [action]
 
-    def labels(action: Action) -> list[object]:
-        if isinstance(action, Deliver | Drop | Duplicate):
-            src = action.envelope.src
-            dst = action.envelope.dst
-            kind = type(action.envelope.message)
-            return [type(action), dst, (src, dst), (src, dst, kind), (dst, kind)]
-        if isinstance(action, Ask):
-            return [(action.pid, type(action.input))]
-        return [action]
 
-    sizes = Counter(label for action in actions for label in labels(action))
-    for label, size in sizes.most_common():
-        if size > 1:
-            yield partial(lambda label, action: label in labels(action), label)
+def _rank_groups(actions: Actions) -> list[object]:
+    """Return the groups with several actions, the largest first.  Every attempt starts processes,
+    so it pays to remove much at once."""
+    sizes = Counter(group for action in actions for group in _list_groups(action))
+    return [group for group, size in sizes.most_common() if size > 1]
 
 
 def _without_one_request(actions: Actions) -> Iterator[Actions]:
@@ -110,6 +120,7 @@ def _without_one_request(actions: Actions) -> Iterator[Actions]:
 
 
 def apply_if_possible(run: SteppedRun, action: Action) -> None:
+    """Take an action, with the most similar message in flight, or skip it. Raises CannotRun."""
     if isinstance(action, Deliver | Drop | Duplicate):
         envelope = find_most_similar(run, action.envelope)
         if envelope is None:
@@ -124,12 +135,13 @@ def apply_if_possible(run: SteppedRun, action: Action) -> None:
 
 
 def find_most_similar(run: SteppedRun, wanted: Envelope) -> Envelope | None:
-    """Removing a step changes the ids and terms in later messages, so an exact match is rare."""
+    """Return the message of the same kind and link with the most equal fields, the newest among
+    equals. Removing a step changes the ids and terms in later messages, so few match exactly."""
     like = wanted.src, wanted.dst, type(wanted.message)
     candidates = [e for e in run.in_flight if (e.src, e.dst, type(e.message)) == like]
 
     def similarity(envelope: Envelope) -> float:
         fields = zip(wanted.message.names(), wanted.message, envelope.message, strict=True)
-        return sum(0.1 if name in ID_KEYS else 1 for name, old, new in fields if old == new)
+        return sum(ID_WEIGHT if name in ID_KEYS else 1 for name, old, new in fields if old == new)
 
     return max(reversed(candidates), key=similarity, default=None)

@@ -1,7 +1,15 @@
 """Generates random runs of a program.
 
+A run has phases.  Each has a partition and a *focus*: a node that gets most requests and timeouts,
+and so becomes the leader if the program has leaders.  The next phase has another focus, and tends
+to cut off the last one, which is how a system comes to have two leaders or to lose a write.
+
 A run only goes forward, so no process ever replays a history.  As in Maelstrom, faults only affect
 the links between nodes.  A partition appears as the loss of single messages, which shrinks better.
+The *fate* of a message is drawn once: it is lost, or else perhaps duplicated and perhaps delayed.
+
+The rates below are heuristics.  Those that a run draws for itself are often zero, because a run
+with every kind of fault seldom gets far.
 """
 
 from __future__ import annotations
@@ -28,11 +36,38 @@ from playground.maelstrom.workloads.base import Workload
 from playground.protocol import Pid
 
 BURST_STEPS = 60
-"""Deliveries in a row, at most."""
+"""Deliveries in a row, at most, since some programs never stop sending."""
+
+ISOLATE_PREVIOUS_RATE = 0.6
+ISOLATE_FOCUS_RATE = 0.15
+"""How often a partition cuts off the previous focus, a former leader; and how often the present
+focus alone instead, which is rarer because it can then do little."""
+
+RESTART_RATE = 0.4
+"""How often a phase begins with a restart, if the model has crashes."""
+
+ELECTION_RATE = 0.8
+"""How often a phase first makes its focus the leader. Otherwise it tests a node that is not one."""
+
+MAX_TIMEOUTS = 3
+"""The timeouts that a node gets to win an election, or to answer a request."""
+
+FOCUS_REQUEST_RATE = 0.8
+FOCUS_TIMEOUT_RATE = 0.9
+"""How often a request or a timeout goes to the focus. Those of other nodes tend to depose it."""
+
+OVERLAP_FACTOR = 0.7
+"""Scales a run's concurrency to the chance of one more overlapping request, so that they end."""
+
+IDLE_TIMEOUT_RATE = 0.2
+"""How often a timer fires although no client waits, which lets gossip and retries happen."""
+
+STILL_DELAYED_RATE = 0.2
+"""How often a delayed message also outlasts the end of a phase, and meets a later leader."""
 
 
 class ProgramStrategy:
-    """A run has phases.  Each has a partition, and a node that gets most requests and timeouts."""
+    """Plays one run."""
 
     def __init__(
         self, run: SteppedRun, workload: Workload, random: Random, asks: Sequence[Ask] | None
@@ -49,14 +84,15 @@ class ProgramStrategy:
         loss = random.choice([0, 0, 0, 0.1, 0.3])
         duplication = random.choice([0.1, 0.3])
         links = self._model.links
-        self._partitions = partitions if "lossy" in links else 0
-        self._loss = loss if "lossy" in links else 0
-        self._duplication = duplication if "duplicating" in links else 0
-        self._delay = random.choice([0, 0.3, 0.3, 0.5])
+        self._partition_rate = partitions if "lossy" in links else 0
+        self._loss_rate = loss if "lossy" in links else 0
+        self._duplication_rate = duplication if "duplicating" in links else 0
+        self._delay_rate = random.choice([0, 0.3, 0.3, 0.5])
+        # How often messages are reordered, and requests overlap.
         self._concurrency = random.choice([0, 0, 0.5, 0.9])
         self._isolated: set[Pid] = set()
         self._delayed: set[Envelope] = set()
-        self._sorted: set[Envelope] = set()  # messages whose fate has been drawn
+        self._with_fate: set[Envelope] = set()  # messages in flight whose fate has been drawn
 
     def play(self, phases: int) -> None:
         """Take the steps of this many phases. Raises Violated or CannotStep."""
@@ -71,7 +107,8 @@ class ProgramStrategy:
             self._deliver_burst()
 
     def _complete_setup(self) -> None:
-        """A node may call others before it answers `init`.  Maelstrom's faults begin after that."""
+        """Deliver until all nodes have answered `init`, before which they may call others.
+        Maelstrom's faults begin only then."""
         run = self._run
         for _ in range(BURST_STEPS * len(self._nodes)):
             if not any(node.awaited for node in run.nodes):
@@ -84,39 +121,56 @@ class ProgramStrategy:
 
     def _play_phase(self, focus: Pid, previous: Pid) -> None:
         random = self._random
-        others = [pid for pid in self._nodes if pid != focus]
-        self._isolated = set()
-        if others and random.random() < self._partitions:
-            random.shuffle(others)
-            if random.random() < 0.6:  # a former leader
-                others.sort(key=lambda pid: pid != previous)
-            minority = others[: max(len(others) // 2, 1)]
-            self._isolated = {focus} if random.random() < 0.15 else set(minority)
-        if self._model.crashes and random.random() < 0.4:
+        self._isolated = self._draw_isolated(focus, previous)
+        if self._model.crashes and random.random() < RESTART_RATE:
             self._restart(random.choice(self._nodes))
-        if self._asks is None and self._run.world.timers and random.random() < 0.8:
+        if self._asks is None and self._run.world.timers and random.random() < ELECTION_RATE:
             self._make_leader(focus)
-        for _ in range(random.randint(0, 2)):
+        timeouts = random.randint(0, 2)
+        for _ in range(timeouts):
             self._wake(focus)
             self._deliver_burst()
-        for _ in range(random.randint(1, 3)):
-            self._send_request(focus if random.random() < 0.8 else random.choice(self._nodes))
-            while random.random() < self._concurrency * 0.7:
-                self._deliver_burst(random.randint(0, 3))
-                self._send_request(random.choice(self._nodes))
-            self._deliver_burst()
-            for _ in range(3):
-                if self._is_waiting(focus) or random.random() < 0.2:
-                    self._wake(focus if random.random() < 0.9 else random.choice(self._nodes))
-                    self._deliver_burst()
+        requests = random.randint(1, 3)
+        for _ in range(requests):
+            self._serve_request(focus)
         self._delayed = {e for e in self._run.in_flight if self._is_still_delayed(e)}
         self._deliver_burst()
+
+    def _draw_isolated(self, focus: Pid, previous: Pid) -> set[Pid]:
+        """Return the nodes that a phase cuts off: none, a minority, or its focus."""
+        random = self._random
+        others = [pid for pid in self._nodes if pid != focus]
+        if not others or random.random() >= self._partition_rate:
+            return set()
+        random.shuffle(others)
+        if random.random() < ISOLATE_PREVIOUS_RATE:
+            others.sort(key=lambda pid: pid != previous)  # it comes first
+        minority = others[: max(len(others) // 2, 1)]
+        return {focus} if random.random() < ISOLATE_FOCUS_RATE else set(minority)
+
+    def _serve_request(self, focus: Pid) -> None:
+        """Send a request, perhaps with others that overlap it, and fire timers while it waits."""
+        random = self._random
+        self._send_request(self._pick_node(focus, FOCUS_REQUEST_RATE))
+        while random.random() < self._concurrency * OVERLAP_FACTOR:
+            self._deliver_burst(steps=random.randint(0, 3))
+            self._send_request(random.choice(self._nodes))
+        self._deliver_burst()
+        for _ in range(MAX_TIMEOUTS):
+            if self._is_waiting(focus) or random.random() < IDLE_TIMEOUT_RATE:
+                self._wake(self._pick_node(focus, FOCUS_TIMEOUT_RATE))
+                self._deliver_burst()
+
+    def _pick_node(self, focus: Pid, focus_rate: float) -> Pid:
+        return focus if self._random.random() < focus_rate else self._random.choice(self._nodes)
 
     def _make_leader(self, node: Pid) -> None:
         """Time a node out until it answers a probe, without delays.  That makes it the leader, if
         there are leaders, and shows what it has lost."""
-        run, delay, self._delay = self._run, self._delay, 0
-        for _ in range(3):
+        run = self._run
+        usual_delay_rate = self._delay_rate
+        self._delay_rate = 0
+        for _ in range(MAX_TIMEOUTS):
             self._wake(node)
             self._deliver_burst()
             if self._clients[node] in run.world.down:
@@ -129,10 +183,10 @@ class ProgramStrategy:
                 self._deliver_burst()
             if self._workload.is_answered(run.operations[-1]):
                 break
-        self._delay = delay
+        self._delay_rate = usual_delay_rate
 
     def _is_still_delayed(self, envelope: Envelope) -> bool:
-        return envelope in self._delayed and self._random.random() < 0.2
+        return envelope in self._delayed and self._random.random() < STILL_DELAYED_RATE
 
     def _is_waiting(self, node: Pid) -> bool:
         return self._run.client(self._clients[node]).waiting
@@ -170,7 +224,7 @@ class ProgramStrategy:
         random = self._random
         for _ in range(steps):
             self._resolve_choices()
-            for envelope in [e for e in run.in_flight if e not in self._sorted]:
+            for envelope in [e for e in run.in_flight if e not in self._with_fate]:
                 self._draw_fate(envelope)
             ready = [
                 envelope
@@ -181,20 +235,21 @@ class ProgramStrategy:
                 return
             envelope = random.choice(ready) if random.random() < self._concurrency else ready[0]
             if run.world.network.count(envelope) == 1:  # an equal message may be sent again
-                self._sorted.discard(envelope)
+                self._with_fate.discard(envelope)
             run.apply(Deliver(envelope))
         self._resolve_choices()
 
     def _draw_fate(self, envelope: Envelope) -> None:
         run = self._run
-        lot = self._random.random
+        random = self._random
         ends = {envelope.src, envelope.dst}
         if ends.issubset(self._nodes):
-            if len(ends & self._isolated) == 1 or lot() < self._loss:
+            crosses_partition = len(ends & self._isolated) == 1
+            if crosses_partition or random.random() < self._loss_rate:
                 run.apply(Drop(envelope))
                 return
-            if lot() < self._duplication:
+            if random.random() < self._duplication_rate:
                 run.apply(Duplicate(envelope))
-            if lot() < self._delay:
+            if random.random() < self._delay_rate:
                 self._delayed.add(envelope)
-        self._sorted.add(envelope)
+        self._with_fate.add(envelope)

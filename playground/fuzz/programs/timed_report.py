@@ -62,15 +62,16 @@ def complain_of_availability(outcome: TrialResult) -> list[str]:
     failed = outcome.unsuccessful
     wanted = outcome.schedule.load.availability
     first = failed[0]
-    at = outcome.times[failed[0].invoked]
+    at = outcome.times[first.invoked]
     earlier = (event.what for event in reversed(outcome.schedule.events) if event.at <= at)
     partition = next((what for what in earlier if isinstance(what, Partition)), Partition())
     demanded = "total availability" if wanted == 1 else f"an availability of {wanted:g}"
+    during = f", during {partition}" if partition.groups else ""
+    answer = first.error or f"no answer within {TIMEOUT // SECOND} s"
     return [
         f"The program lacks {demanded}: {len(failed):,} of {outcome.requested:,} requests did not "
         f"succeed. The first was {first.client}'s {excerpt(describe(first.request))} at "
-        f"{format_seconds(at)}{f', during {partition}' if partition.groups else ''}; "
-        f"it got {first.error or f'no answer within {TIMEOUT // SECOND} s'}."
+        f"{format_seconds(at)}{during}; it got {answer}."
     ]
 
 
@@ -91,7 +92,9 @@ def list_timeline(outcome: TrialResult) -> tuple[str, ...]:
         f"{format_seconds(at):>9}  {what}" for at, what in entries if last is None or at <= last
     ]
     hidden = len(lines) - MAX_TIMELINE_LINES
-    return (f"({hidden:,} earlier events)", *lines[hidden:]) if hidden > 1 else tuple(lines)
+    if hidden <= 1:  # the note would take that line
+        return tuple(lines)
+    return f"({hidden:,} earlier events)", *lines[hidden:]
 
 
 def _describe_operation(op: Operation) -> str:

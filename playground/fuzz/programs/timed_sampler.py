@@ -19,11 +19,12 @@ from playground.maelstrom.timed.schedule import Schedule
 from playground.maelstrom.timed.trial import Trial, TrialResult
 from playground.model_checker.errors import Stopped
 from playground.model_checker.walks.campaign import Budget, Poll, Reason
-from playground.model_checker.walks.tally import Effort, Failure, Tally
+from playground.model_checker.walks.tally import Failure, Tally
 
 SHRINK_SECONDS = 60
 REPLAY_SECONDS = 45
 HURRIED_REPLAY_SECONDS = 3
+"""The time for shrinking a schedule, and for its replay in steps: usually, and after Ctrl-C."""
 
 
 class TimedSampler:
@@ -48,7 +49,6 @@ class TimedSampler:
     def run_batch(self, number: int, tally: Tally, poll: Poll) -> None:
         budget = self._budget
         pool = self.pool
-        checks = self._subject.checks
         deadline = budget.clock() + budget.seconds
         effort = tally.effort
 
@@ -68,18 +68,23 @@ class TimedSampler:
         with closing(pool.run(schedules, count_and_poll, is_wanted)) as outcomes:
             for outcome in outcomes:
                 self.last = outcome
-                ops = outcome.operations
-                abandoned = outcome.abandoned
-                tally.effort = effort = effort + Effort(1, 0, outcome.has_settled)
+                effort.runs += 1
                 effort.steps = pool.steps
-                if outcome.is_delayed:  # the others must not count as requests that never succeed
-                    ops = [op for op in ops if op.outcome == "ok"]
-                checks.count_history(ops, outcome.undecided)
-                if outcome.has_settled or abandoned:
-                    checks.count_ending(ops, abandoned, sees_storms=False)
+                if outcome.has_settled:
+                    effort.liveness_checks += 1
+                self._count_checks(outcome)
                 if violation := outcome.violation:
                     tally.note(Failure("safety", violation.property.name, outcome.actions))
                     return
+
+    def _count_checks(self, outcome: TrialResult) -> None:
+        checks = self._subject.checks
+        ops = outcome.operations
+        if outcome.is_delayed:  # the others must not count as requests that never succeed
+            ops = [op for op in ops if op.outcome == "ok"]
+        checks.count_history(ops, outcome.undecided)
+        if outcome.has_settled or outcome.abandoned:
+            checks.count_ending(ops, outcome.abandoned, sees_storms=False)
 
     def reduce(self, failure: Failure) -> _TimedReduction:
         assert self.last is not None
@@ -101,7 +106,9 @@ class _TimedReduction:
     def _prepare_steps(self) -> ProgramReduction:
         violation = self._outcome.violation
         assert violation is not None
-        found = ProgramFailure(violation.property, violation.why, (), violation.at is None)
+        found = ProgramFailure(
+            violation.property, violation.why, actions=(), finish=violation.at is None
+        )
         return ProgramReduction(self._subject, found, self._clock)
 
     def shrink(self, poll: Poll) -> Iterator[int]:

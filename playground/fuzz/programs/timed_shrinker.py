@@ -1,4 +1,9 @@
-"""Shrinks the schedule of a failed timed run. Each attempt is a new run, and may pass by chance."""
+"""Shrinks the schedule of a failed timed run. Each attempt is a new run, and may pass by chance.
+
+A schedule is simpler if it has fewer events, or as many and an earlier end. The search is greedy:
+it tries candidates from the boldest cut to the most modest, and starts again from the first that
+violates the same property. Only simpler candidates are tried, and none twice, so it ends.
+"""
 
 from __future__ import annotations
 
@@ -19,6 +24,9 @@ SHORT_TAIL = SECOND // 10
 """The time between two events of a hurried schedule, and after its last one."""
 
 MAX_LONE_REQUESTS = 8
+"""The requests that are tried alone. A long run has too many to give each a run of its own."""
+
+HEALING = Partition()
 
 
 def shrink_schedule(
@@ -54,12 +62,8 @@ def _measure(schedule: Schedule) -> tuple[int, int]:
 
 
 def _list_candidates(failed: TrialResult) -> Iterator[Schedule]:
-    assert failed.violation is not None
-    schedule = replace(failed.schedule, is_full=False)
-    at = failed.violation.at
-    if at is not None:
-        events = tuple(event for event in schedule.events if event.at <= at)
-        schedule = replace(schedule, events=events, end=min(schedule.end, at + SHORT_TAIL))
+    """Yield parts of a failed run's schedule, the boldest cuts first."""
+    schedule = _cut_after_violation(failed)
     events = schedule.events
     requests = [index for index, event in enumerate(events) if isinstance(event.what, Ask)]
     faults = [index for index, event in enumerate(events) if not isinstance(event.what, Ask)]
@@ -67,17 +71,36 @@ def _list_candidates(failed: TrialResult) -> Iterator[Schedule]:
     def keep(*indices: Sequence[int]) -> Schedule:
         return replace(schedule, events=tuple(events[i] for i in sorted(chain(*indices))))
 
+    def find_last_fault(request: int) -> list[int]:
+        earlier = faults[: bisect(faults, request)]
+        return earlier[-1:]
+
+    def is_undisturbed(request: int) -> bool:
+        return all(events[fault].what == HEALING for fault in find_last_fault(request))
+
     # A single request often fails by itself, under the fault that came last before it.
-    lone = [(faults[: bisect(faults, i)][-1:], [i]) for i in requests]
-    lone.sort(key=lambda each: not any(events[i].what != Partition() for i in each[0]))
-    yield from (_hurry(keep(*each)) for each in lone[:MAX_LONE_REQUESTS])
-    yield from (_hurry(schedule), schedule, keep(requests))
-    size = len(requests)
-    while size > 1:
-        size = (size + 1) // 2
-        for first in range(0, len(requests), size):
-            yield keep(faults, requests[:first], requests[first + size :])
-    yield from (keep(requests, faults[:i], faults[i + 1 :]) for i in range(len(faults)))
+    for request in sorted(requests, key=is_undisturbed)[:MAX_LONE_REQUESTS]:
+        yield _hurry(keep(find_last_fault(request), [request]))
+    yield _hurry(schedule)
+    yield schedule
+    yield keep(requests)
+    chunk = len(requests)
+    while chunk > 1:  # leave out a half of the requests, then a quarter, and so on
+        chunk = (chunk + 1) // 2
+        for first in range(0, len(requests), chunk):
+            yield keep(faults, requests[:first], requests[first + chunk :])
+    for left_out in range(len(faults)):
+        yield keep(requests, faults[:left_out], faults[left_out + 1 :])
+
+
+def _cut_after_violation(failed: TrialResult) -> Schedule:
+    assert failed.violation is not None
+    schedule = replace(failed.schedule, is_full=False)
+    at = failed.violation.at
+    if at is None:  # it came after the end
+        return schedule
+    events = tuple(event for event in schedule.events if event.at <= at)
+    return replace(schedule, events=events, end=min(schedule.end, at + SHORT_TAIL))
 
 
 def _hurry(schedule: Schedule) -> Schedule:
@@ -86,6 +109,7 @@ def _hurry(schedule: Schedule) -> Schedule:
     at = 0
     previous = 0
     for event in schedule.events:
-        at, previous = at + min(event.at - previous, SHORT_GAP), event.at
+        at += min(event.at - previous, SHORT_GAP)
+        previous = event.at
         events.append(TimedInput(at, event.what))
     return replace(schedule, events=tuple(events), end=min(at + SHORT_TAIL, schedule.end))
