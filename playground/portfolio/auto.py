@@ -65,6 +65,13 @@ def run_auto(
 
 
 class _Portfolio:
+    """The methods of one `--auto`, with what they have found.
+
+    _main   rising bounds, for the selected properties or else for those of safety
+    _known  the bounds of known bugs
+    _goals  rising bounds for dead ends, if the goals need a series of their own
+    """
+
     def __init__(
         self,
         session: Session,
@@ -110,8 +117,13 @@ class _Portfolio:
             self._give_turn(each, Turn(now + length, now + OVERRUN * length, FIRST_TURN_STATES))
 
     def fuzz(self) -> None:
-        share = FUZZ_UNTIL_PLAIN if self._owes_plain else FUZZ_UNTIL
-        end = self._watch.share(FUZZ_UNTIL_CHANGE if self._session.changes else share)
+        if self._session.changes:
+            share = FUZZ_UNTIL_CHANGE
+        elif self._owes_plain:
+            share = FUZZ_UNTIL_PLAIN
+        else:
+            share = FUZZ_UNTIL
+        end = self._watch.share(share)
         is_small = all(each.is_finished for each in self._searches)
         self._random = fuzz_everything(
             self._session, self._options, self._progress, self._watch, end, is_small
@@ -122,7 +134,8 @@ class _Portfolio:
             self._main.run_plain()
         unfinished = [each for each in reversed(self._searches) if not each.is_finished]
         for number, each in enumerate(unfinished):
-            end = self._watch.elapsed + self._watch.remaining / (len(unfinished) - number)
+            turns_left = len(unfinished) - number  # they share what the earlier ones have not used
+            end = self._watch.elapsed + self._watch.remaining / turns_left
             self._give_turn(each, Turn(end, end))
 
     def _give_turn(self, searches: Searches, turn: Turn) -> None:
@@ -130,6 +143,8 @@ class _Portfolio:
             searches.run(turn)
 
     def conclude(self) -> PortfolioOutcome:
+        """Return the search that has found a violation, or else the main one, with what the other
+        methods have covered."""
         if self._is_interrupted:
             self._main.stopped = "interrupt"
         if self._goals and self._goals.violation:
@@ -138,8 +153,8 @@ class _Portfolio:
         assert found.auto is not None
         series = found.auto._replace(known=self._known.report())
         if hinted := self._known.violation:
-            series = series._replace(reported=self._known.summarize(hinted))
-            series = series._replace(searches=series.searches + self._known.searches)
+            searches = series.searches + self._known.searches
+            series = series._replace(reported=self._known.summarize(hinted), searches=searches)
             return PortfolioOutcome(replace(hinted, auto=series), self._random)
         excused = self._known.lemmas | {each.property.name: each for each in found.given_up}
         result = replace(found.result, not_promised=tuple(excused.values()))

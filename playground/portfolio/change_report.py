@@ -1,4 +1,8 @@
-"""Says what an outcome means for the question whether a change is safe."""
+"""Says what an outcome means for the question whether a change is safe.
+
+A *change* is a user's modification of a protocol's rules. A *promise* is a safety property that the
+protocol guarantees, and a *lemma* one that only its proof needs.
+"""
 
 from __future__ import annotations
 
@@ -16,6 +20,9 @@ from playground.search.change_verdict import (
 )
 from playground.search.sentences import Sentence, describe_series
 from playground.search.syntax import Syntax
+
+SUGGESTED_SECONDS = 120
+"""The time limit to recommend for a closer look: several times the default for a change."""
 
 
 def frame_verdict(
@@ -65,7 +72,7 @@ def _qualify(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
     session = found.search.session
     if any(each.property.lemma for each in found.search.given_up):
         doubt = "either a longer run breaks a promise, or the change needs another proof"
-        longer = syntax.spell_option("time", 120)
+        longer = syntax.spell_option("time", SUGGESTED_SECONDS)
         yield Sentence(f"But a lemma fails: {doubt}. Try {longer}.", "warn")
     for protocol, bug in list_related_bugs(session):
         setup = {name: value for name, value in session.setup.items() if name != "bug"}

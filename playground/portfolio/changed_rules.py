@@ -40,12 +40,14 @@ def check_change(
     """Run `auto`. A missed goal does not say whether the change is safe, so after one, spend the
     remaining time on the promises.
     """
-    if not options.properties and (rehearsed := search_lessons(session, options, progress, watch)):
-        return PortfolioOutcome(rehearsed[0], lesson=rehearsed[1])
+    if not options.properties and (hit := search_lessons(session, options, progress, watch)):
+        search, lesson = hit
+        return PortfolioOutcome(search, lesson=lesson)
     found = run_auto(session, options, progress, watch)
     broken = found.result.violation
     promises = list_promises(session)
-    if not (broken and broken.property.kind == "eventually" and promises) or options.properties:
+    misses_goal = broken is not None and broken.property.kind == "eventually"
+    if not misses_goal or not promises or options.properties:
         return found
     if watch.remaining < MIN_SAFETY_SECONDS:
         return found

@@ -4,6 +4,10 @@ The author of a known bug has worked out a small search in which the protocol is
 as two proposals and no timeouts. The same search often finds a different mistake, also in a user's
 variant of the protocol. Only bounds and inputs are borrowed: the set-up stays the user's, and the
 bug under test is not asked for its own search.
+
+Each borrowed search is a *hint*. The hints wait in a queue, and one that reaches its limit on
+states goes to the back with a higher limit. So every hint gets a small search before any gets a
+large one.
 """
 
 from __future__ import annotations
@@ -70,7 +74,7 @@ class KnownBounds:
         self._hints = len(self._queue)
         self._completed: list[AutoAttempt] = []
         self._explored = 0
-        self._last: Hint | None = None
+        self._violating_hint: Hint | None = None
         self.searches = 0
         self.violation: SearchOutcome | None = None
         self.stopped: Bound | None = None
@@ -97,13 +101,14 @@ class KnownBounds:
         except BadInput:
             return  # the inputs were made for another set-up, and need not make sense in this one
         self._explored += found.result.states
-        lemmas = (each for each in found.given_up if each.property.lemma)
-        self.lemmas |= {each.property.name: each for each in lemmas if self._session.changes}
+        if self._session.changes:
+            lemmas = (each for each in found.given_up if each.property.lemma)
+            self.lemmas |= {each.property.name: each for each in lemmas}
         stopped = found.result.stopped
         if found.result.violation:
             if self._is_inside_model(found):
                 self.violation = replace(found, options=hint.options)
-                self._last = hint
+                self._violating_hint = hint
         elif stopped is None:
             self._completed.append(self._summarize(hint, found))
         elif stopped == "interrupt":
@@ -120,15 +125,17 @@ class KnownBounds:
 
     def summarize(self, found: SearchOutcome) -> AutoAttempt:
         """Describe the search that has found the violation."""
-        assert self._last is not None
-        return self._summarize(self._last, found)
+        assert self._violating_hint is not None
+        return self._summarize(self._violating_hint, found)
 
     def _summarize(self, hint: Hint, found: SearchOutcome) -> AutoAttempt:
         asks = found.options.asks
         lines = [spell_action(self._session, ask).removeprefix("ask ") for ask in asks]
         own_inputs = tuple(lines) if asks != self._options.asks else ()
-        size = found.result.states, found.result.depth
-        return AutoAttempt(hint.bounds, len(asks), *size, own_inputs, hint.bug)
+        result = found.result
+        return AutoAttempt(
+            hint.bounds, len(asks), result.states, result.depth, own_inputs, hint.bug
+        )
 
     def report(self) -> KnownReport:
         return KnownReport(self._hints, tuple(self._completed))
@@ -167,7 +174,10 @@ def _adapt_to_change(session: Session, hints: list[Hint]) -> list[Hint]:
     )
 
     def rank(hint: Hint) -> tuple[bool, bool]:
-        return bool(hint.options.crashes) != is_about_restart, hint.bug not in related
+        # A change to recovery or to a field needs crashes, which only slow down any other search.
+        has_wrong_faults = bool(hint.options.crashes) != is_about_restart
+        is_unrelated = hint.bug not in related
+        return has_wrong_faults, is_unrelated
 
     return sorted([*idle, *hints], key=rank)
 
@@ -183,10 +193,12 @@ def list_related_bugs(session: Session) -> Iterator[tuple[ProtocolFile, Bug]]:
 
 
 def _list_rules(role: type[Role], classes: Iterable[type]) -> set[str]:
+    """Return the methods and fields that these classes define, under the role's current names."""
     return {find_current_name(role, name) for each in classes for name in list_members(each)}
 
 
 def _list_other_bugs(session: Session) -> Iterator[Bug]:
+    """Yield the known bugs of this protocol and its originals that no node of the session has."""
     parts = (part for node in session.nodes for part in kinds(node))
     # Classes are compared by name, since a user's copy of a protocol has classes of its own.
     roles = (find_unchanged(type(part)) for part in parts)

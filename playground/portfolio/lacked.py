@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
 from playground.core import (
     Action,
@@ -28,6 +29,15 @@ from playground.protocol.detector import Oracle
 from playground.search.options import SearchOptions
 
 
+class _Bound(NamedTuple):
+    """The most actions of a kind that a search had. None stands for any number."""
+
+    kind: type[Action]
+    most: int | None
+    singular: str
+    plural: str = ""
+
+
 def list_lacked(start: World, options: SearchOptions, run: Sequence[Action]) -> list[str]:
     """Return a noun phrase for each bound of the search that this run exceeds."""
     asks = [action for action in run if isinstance(action, Ask)]
@@ -50,25 +60,9 @@ def _compare_inputs(options: SearchOptions, asks: Sequence[Ask]) -> Iterator[str
 
 def _compare_faults(start: World, options: SearchOptions, run: Sequence[Action]) -> Iterator[str]:
     used = Counter(type(action) for action in run)
-    crashes = total_crashes(options.crashes)
-    # None means that the search had any number, or that it has no need of a bound.
-    bounds: list[tuple[type[Action], int | None, str, str]] = [
-        (Corrupt, 0, "traitor", ""),
-        (Forge, None if used[Corrupt] else options.forgeries, "forged message", ""),
-        (Crash, crashes, "crash", "crashes"),
-        (
-            Recover,
-            None if used[Crash] > crashes else options.recoveries or 0,
-            "recovery",
-            "recoveries",
-        ),
-        (Fire, options.timers if start.time is None else None, "timeout", ""),
-        (Drop, options.drops if do_losses_matter(start, False) else None, "lost message", ""),
-        (Duplicate, options.duplicates, "duplicate", ""),
-    ]
-    for kind, most, one, many in bounds:
-        if most is not None and used[kind] > most:
-            yield _name_excess(used[kind], most, one, many)
+    for bound in _list_bounds(start, options, used):
+        if bound.most is not None and used[bound.kind] > bound.most:
+            yield _name_excess(used[bound.kind], bound.most, bound.singular, bound.plural)
     if used[SetClock] > options.drifts:
         yield "clock drift"
     if used[Heal]:
@@ -76,6 +70,26 @@ def _compare_faults(start: World, options: SearchOptions, run: Sequence[Action])
     duration = sum(action.by for action in run if isinstance(action, Elapse))
     if options.horizon is not None and duration > options.horizon:
         yield f"more than {options.horizon} time units"
+
+
+def _list_bounds(
+    start: World, options: SearchOptions, used: Counter[type[Action]]
+) -> Iterator[_Bound]:
+    """Yield the bounds to compare. Forgeries go without saying once a traitor has been named, and
+    so do recoveries after too many crashes.
+    """
+    yield _Bound(Corrupt, 0, "traitor")
+    if not used[Corrupt]:
+        yield _Bound(Forge, options.forgeries, "forged message")
+    crashes = total_crashes(options.crashes)
+    yield _Bound(Crash, crashes, "crash", "crashes")
+    if used[Crash] <= crashes:
+        yield _Bound(Recover, options.recoveries or 0, "recovery", "recoveries")
+    if start.time is None:  # with clocks, the horizon bounds the timeouts
+        yield _Bound(Fire, options.timers, "timeout")
+    if do_losses_matter(start, False):
+        yield _Bound(Drop, options.drops, "lost message")
+    yield _Bound(Duplicate, options.duplicates, "duplicate")
 
 
 def _name_excess(used: int, most: int, one: str, many: str = "") -> str:

@@ -1,11 +1,16 @@
-"""The bounds that `search --auto` may raise in a world, and the values that each goes through."""
+"""The bounds that `search --auto` may raise in a world, and the values that each goes through.
+
+The values of one bound are a *ladder*, such as 0, 1, 2, 3, 4, 6 and 8 crashes. A search with a
+higher value includes one with a lower value. None stands for any number. A bound that can make no
+difference in the model has no ladder, since each multiplies the searches to try.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
-from playground.core import World
+from playground.core import Ask, World
 from playground.core.assumptions import tolerated_traitors
 from playground.core.crash_bounds import (
     Crashes,
@@ -21,9 +26,10 @@ from playground.protocol import Instant, Map
 from playground.search.options import SearchOptions
 
 COUNTS = (0, 1, 2, 3, 4, 6, 8)
-"""The values of a bound on faults that the model allows any number of."""
+"""The values of a bound on faults that the model allows any number of. Most bugs need few."""
 
 TIMEOUTS = (*COUNTS, 12, 16, 24, 32)
+"""The values of a bound on timeouts, or on inputs. A correct run may need many of either."""
 
 HORIZONS = (Instant(1), Instant(10), TIME_HORIZON, Instant(100))
 
@@ -49,32 +55,60 @@ def list_ladders(world: World, options: SearchOptions, goals: bool) -> list[Ladd
 
 
 def _list_all_ladders(world: World, options: SearchOptions, goals: bool) -> Iterator[Ladder]:
-    model = world.rules.model
-    asks = tuple(options.asks)
     if not goals:
-        sizes = [n for n in TIMEOUTS if 0 < n < len(asks)]
-        yield Ladder("asks", [*(asks[:n] for n in sizes), asks], len(sizes))
-    if model.timing == "timed":
-        yield Ladder("horizon", HORIZONS, HORIZONS.index(TIME_HORIZON))
-        yield Ladder("drifts", COUNTS if model.drift else ())
-    else:
-        yield Ladder("timers", TIMEOUTS, 1)
+        yield _make_input_ladder(tuple(options.asks))
+    yield from _list_time_ladders(world)
     yield Ladder("crashes", _list_crashes(world))
-    if has_detector(world) and not (goals or model.capacity):  # goals get reports in any case
+    # A search for goals gets the detector's reports in any case.
+    if has_detector(world) and not (goals or world.rules.model.capacity):
         yield Ladder("reports", (0, None))
-    if "lossy" in model.links and do_losses_matter(world, goals):
+    yield from _list_link_ladders(world, goals)
+    yield from _list_byzantine_ladders(world, options, goals)
+
+
+def _make_input_ladder(asks: tuple[Ask, ...]) -> Ladder:
+    """Return ever longer prefixes of the inputs. A plain search has them all."""
+    prefixes = [asks[:size] for size in TIMEOUTS if 0 < size < len(asks)]
+    return Ladder("asks", [*prefixes, asks], start=len(prefixes))
+
+
+def _list_time_ladders(world: World) -> Iterator[Ladder]:
+    model = world.rules.model
+    if model.timing != "timed":
+        yield Ladder("timers", TIMEOUTS, start=1)
+        return
+    yield Ladder("horizon", HORIZONS, start=HORIZONS.index(TIME_HORIZON))
+    if model.drift:
+        yield Ladder("drifts", COUNTS)
+
+
+def _list_link_ladders(world: World, goals: bool) -> Iterator[Ladder]:
+    links = world.rules.model.links
+    if "lossy" in links and do_losses_matter(world, goals):
         yield Ladder("drops", COUNTS)
-    countable = model.fifo or model.capacity or in_flight_indices(world.rules.observed)
-    if "duplicating" in model.links:  # any number of duplicates takes fewer states than one
-        yield Ladder("duplicates", COUNTS if countable else (0, None))
-    if (spare := tolerated_traitors(world) - len(world.corrupt)) > 0:
+    if "duplicating" in links:  # any number of duplicates takes fewer states than one
+        yield Ladder("duplicates", COUNTS if _must_count_messages(world) else (0, None))
+
+
+def _list_byzantine_ladders(world: World, options: SearchOptions, goals: bool) -> Iterator[Ladder]:
+    model = world.rules.model
+    more_traitors = tolerated_traitors(world) - len(world.corrupt)
+    if more_traitors > 0:
+        counts = range(1, more_traitors + 1)
         role = model.among.__name__.lower() if model.among else ""
-        by_role = role and role_members(world, role)
-        yield Ladder(
-            "corrupt", [0, *(Map({role: n}) if by_role else n for n in range(1, spare + 1))]
-        )
+        if role and role_members(world, role):  # the model's bound is on this role
+            yield Ladder("corrupt", [0, *(Map({role: count}) for count in counts)])
+        else:
+            yield Ladder("corrupt", [0, *counts])
     if model.byzantine or world.corrupt or options.corrupt:
-        yield Ladder("forgeries", COUNTS if countable or goals else (*COUNTS, None))
+        needs_bound = _must_count_messages(world) or goals
+        yield Ladder("forgeries", COUNTS if needs_bound else (*COUNTS, None))
+
+
+def _must_count_messages(world: World) -> bool:
+    """Return whether the number of copies in flight matters, so that "any number" is no option."""
+    model = world.rules.model
+    return bool(model.fifo or model.capacity or in_flight_indices(world.rules.observed))
 
 
 def _list_crashes(world: World) -> list[Crashes]:
@@ -87,6 +121,9 @@ def _list_crashes(world: World) -> list[Crashes]:
     counts = COUNTS if world.rules.model.recovery else range(max(most, 0) + 1)
     if tolerated:
         return [*counts]
+    # Only nodes outside the model's bound may crash. A search names them by their roles.
     roles = {type(world.nodes[pid]).__name__.lower() for pid in free}
     roles = {role for role in roles if free.issuperset(role_members(world, role))}
-    return [n and Map(dict.fromkeys(roles, n)) for n in counts] if roles else []
+    if not roles:
+        return []
+    return [Map(dict.fromkeys(roles, count)) if count else 0 for count in counts]

@@ -32,6 +32,7 @@ TIME_SHARE = 0.2
 """The share of the time limit that all these searches get."""
 
 MAX_STATES = 100_000
+"""The limit of each search. A lesson stops close to its violation, so a small search should do."""
 
 
 class LessonStart(NamedTuple):
@@ -66,20 +67,32 @@ def _search(
     progress: Callable[[Progress], None],
     watch: Stopwatch,
 ) -> tuple[SearchOutcome, LessonStart] | None:
-    lesson, flag, until, *bounds = [*shlex.split(bug.search), "", ""]
-    file = scenario.load(scenarios.find(lesson))
+    """Play a bug's lesson with the user's change in place of the bug, and search from there."""
+    match shlex.split(bug.search):  # as the protocol's author has declared it
+        case [lesson, "--until", until, *flags]:
+            file = scenario.load(scenarios.find(lesson))
+        case _:
+            return None
     settings = {name: value for name, value in file.scenario.setup.items() if name != "bug"}
-    defaults = {name: each.default for name, each in session.protocol.parameters.items()}
     setup = {**settings, "bug": session.setup["bug"]}
-    if flag != "--until" or any((defaults | setup).get(k) != v for k, v in session.setup.items()):
+    if not _includes_settings(setup, session):
         return None
     script = msgspec.structs.replace(file.scenario, protocol=session.protocol.name, setup=setup)
     playback = Playback(replace(file, scenario=script), again=False)
     for _ in playback.play(until):
         pass
-    inputs = dataclasses.replace(options, asks=remaining_inputs(playback))
-    hint = read_hint(playback.session, inputs, bug.name, shlex.join(filter(None, bounds)))
-    found = hint and find_violation(playback.session, hint.options, progress, watch.elapsed)
-    if not (found and found.result.violation and found.bug):
+    with_inputs = dataclasses.replace(options, asks=remaining_inputs(playback))
+    hint = read_hint(playback.session, with_inputs, bug.name, shlex.join(filter(None, flags)))
+    if hint is None:
         return None
-    return found, LessonStart(lesson, until, settings, bug.name)
+    found = find_violation(playback.session, hint.options, progress, watch.elapsed)
+    if found.result.violation and found.bug:
+        return found, LessonStart(lesson, until, settings, bug.name)
+    return None
+
+
+def _includes_settings(setup: Mapping[str, Any], session: Session) -> bool:
+    """Return whether a set-up agrees with every setting that the user has given."""
+    defaults = {name: each.default for name, each in session.protocol.parameters.items()}
+    complete = {**defaults, **setup}
+    return all(complete.get(name) == value for name, value in session.setup.items())

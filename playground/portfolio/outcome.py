@@ -49,10 +49,14 @@ class PortfolioOutcome:
         if found is None:
             return self.search.result
         violation = Violation(
-            found.property, Clash(found.why), found.actions, found.session.world,
-            "1-minimal" if found.minimal else "long", tuple(found.session.outside()),
+            property=found.property,
+            verdict=Clash(found.why),
+            trace=found.actions,
+            world=found.session.world,
+            minimal="1-minimal" if found.minimal else "long",
+            outside=tuple(found.session.outside()),
             is_dead_end=found.kind == "dead_end",
-        )  # fmt: skip
+        )
         return replace(
             self.search.result, outcome="violation", stopped=None, violation=violation, untried=()
         )
@@ -88,7 +92,8 @@ class PortfolioOutcome:
             return report
         fuzzed = self.random.result.report() if self.random.result else {}
         report["fuzz"] = {
-            **{key: fuzzed.get(key, 0) for key in ("runs", "steps")},
+            "runs": fuzzed.get("runs", 0),
+            "steps": fuzzed.get("steps", 0),
             "checked": fuzzed.get("checked", []),
             "stopped": fuzzed.get("stopped"),
             "goal_notes": fuzzed.get("goal_notes", []),

@@ -59,9 +59,11 @@ def fuzz_safety(
     if not names:
         return None
     scope = Scope(
-        asks=_select_inputs(session, options), properties=tuple(names), seed=options.seed,
+        asks=_select_inputs(session, options),
+        properties=tuple(names),
+        seed=options.seed,
         reboots=False,
-    )  # fmt: skip
+    )
     try:
         runs = _run_fuzzer(session, scope, Budget(watch.remaining, LOOK_STEPS), progress)
     except BadInput as error:
@@ -83,13 +85,17 @@ def fuzz_everything(
 ) -> RandomRuns | None:
     """Make the runs of `playground fuzz` until the stopwatch reads `end`. Return None if the user
     has given a bound that they would ignore. Raises BadInput and FailingRun.
+
+    is_small  the searches have left nothing to explore, so a fixed number of steps will do
     """
     if not options.allows_random_runs:
         return None
     scope = Scope(
-        asks=_select_inputs(session, options), vary=GIVEN_INPUTS not in options.given,
-        properties=tuple(options.properties), seed=options.seed,
-    )  # fmt: skip
+        asks=_select_inputs(session, options),
+        vary=GIVEN_INPUTS not in options.given,
+        properties=tuple(options.properties),
+        seed=options.seed,
+    )
     steps = AUTO_STEPS if is_small or watch.limit is None else inf
     return _run_fuzzer(session, scope, Budget(end - watch.elapsed, steps), progress)
 
@@ -99,6 +105,7 @@ def _is_due(session: Session, p: Property, is_named: bool) -> bool:
     state = session.state
     if p.kind == "eventually" or any(each.property == p.name for each in state.broken):
         return False
+    # A property that the user names is checked even if the model does not promise it.
     if_violated = blame(state, p, BrokenProperty(state.step, p.name, ""))
     return if_violated.bug or (is_named and not if_violated.left)
 

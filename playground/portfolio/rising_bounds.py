@@ -11,6 +11,9 @@ The next search is the one with the lowest limit, weighted by its steps above th
 most bugs need few faults, and by its steps above the completed searches, because it then has less
 chance to get deep. The order depends on numbers of states alone, so only the point at which time
 runs out differs between machines.
+
+A point *includes* another if it is at least as high on every ladder. A search is skipped if a
+completed one includes it, or if it includes one whose violation needed too many crashes.
 """
 
 from __future__ import annotations
@@ -19,6 +22,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 from math import inf
 from operator import le
+from typing import NamedTuple
 
 from playground.core import Corrupt
 from playground.core.crash_bounds import total_crashes
@@ -45,11 +49,26 @@ Point = tuple[int, ...]
 """A position on each ladder."""
 
 
+class _Rank(NamedTuple):
+    """Orders searches by how much they say: a complete one more the higher its bounds are, and an
+    incomplete one more the closer it is to the plain search."""
+
+    is_complete: bool
+    height: float
+    states: int
+
+
 class RisingBounds:
     """The series, which runs in turns.
 
-    best     the largest completed search that includes the plain one, or else the plain one
-    stopped  the user's limit that has stopped a search
+    origin      the point of a plain search
+    queue       the points to search, each with its limit on states
+    known       the points that have left the queue, which no other point may queue again
+    completed   the searches that have ended without a violation
+    excluded    those whose violation is outside the model
+    unfinished  the last one that the user's limit has stopped, and `stopped` that limit
+    best        the largest completed search that includes the plain one, or else the plain one
+    excused     violations of properties that the model does not promise, by name
     """
 
     def __init__(
@@ -70,13 +89,13 @@ class RisingBounds:
         # A search for dead ends fires timers without limit.
         self.ladders = [x for x in ladders if x.name != "timers" or kinds != {"eventually"}]
         self.origin = tuple(ladder.start for ladder in self.ladders)
-        self.queue = {self.origin: FIRST_STATES}  # with the limit on states
+        self.queue = {self.origin: FIRST_STATES}
         self.known: set[Point] = set()
         self.completed: dict[Point, AutoAttempt] = {}
-        self.excluded: dict[Point, AutoAttempt] = {}  # their violation is outside the model
+        self.excluded: dict[Point, AutoAttempt] = {}
         self.unfinished: AutoAttempt | None = None
         self.best: SearchOutcome | None = None
-        self.rank = False, -inf, 0
+        self.best_rank = _Rank(is_complete=False, height=-inf, states=0)
         self.searches = 0
         self.explored = 0
         self.can_forge: bool | None = None
@@ -108,11 +127,13 @@ class RisingBounds:
             point = min(self.queue, key=self._estimate_cost)
             limit = self.queue.pop(point)
             self.known.add(point)
-            covered = any(_is_within(point, done) for done in self.completed)
-            if not (covered or any(_is_within(each, point) for each in self.excluded)):
+            is_covered = any(_is_within(point, done) for done in self.completed)
+            leaves_model = any(_is_within(each, point) for each in self.excluded)
+            if not (is_covered or leaves_model):
                 self._attempt(point, limit, turn)
 
     def run_plain(self) -> None:
+        """Run the plain search without a limit on its states."""
         if not self.is_final and self.stopped != "seconds":
             self.queue.pop(self.origin, None)
             self._attempt(self.origin, None, Turn())
@@ -140,12 +161,13 @@ class RisingBounds:
 
     def _estimate_cost(self, point: Point) -> float:
         """Return a queued search's limit on states, weighted by how unpromising the search is."""
-        raised = _count_steps(self.origin, point)
-        gap = min((_count_steps(done, point) for done in self.completed), default=0)
-        weight = float(STEP_WEIGHT ** (raised + gap))
-        for ladder, n in zip(self.ladders, point, strict=True):
+        above_origin = _count_steps(self.origin, point)
+        above_completed = min((_count_steps(done, point) for done in self.completed), default=0)
+        weight = float(STEP_WEIGHT ** (above_origin + above_completed))
+        for ladder, position in zip(self.ladders, point, strict=True):
+            steps_down = max(0, ladder.start - position)
             factor = INPUT_WEIGHT if ladder.name == "asks" else TIME_WEIGHT
-            weight *= factor ** max(0, ladder.start - n)
+            weight *= factor**steps_down
         return self.queue[point] * weight
 
     def _search(self, point: Point, limit: int | None, turn: Turn) -> SearchOutcome:
@@ -177,14 +199,14 @@ class RisingBounds:
         stopped it, if any.
         """
         result = found.result
-        complete = result.stopped in (None, "depth")
-        rank = complete, sum(point) if complete else -sum(point), result.states
-        if rank >= self.rank and not self._is_reduced(point):
+        is_complete = result.stopped in (None, "depth")
+        rank = _Rank(is_complete, sum(point) if is_complete else -sum(point), result.states)
+        if rank >= self.best_rank and not self._is_reduced(point):
             self.best = found
-            self.rank = rank
-        if complete:
+            self.best_rank = rank
+        if is_complete:
             self.completed[point] = self._summarize(found)
-            limit = max(FIRST_STATES, GROWTH * result.states)
+            limit = max(FIRST_STATES, GROWTH * result.states)  # for its successors
         elif result.stopped == "states" and limit and limit < (self.options.bounds.states or inf):
             self.queue[point] = GROWTH * limit
         else:
@@ -199,26 +221,36 @@ class RisingBounds:
         return None
 
     def _is_reduced(self, point: Point) -> bool:
+        """Return whether a point is below the plain search on some ladder."""
         return not _is_within(self.origin, point)
 
     def _list_successors(self, point: Point, found: SearchOutcome) -> Iterator[Point]:
         """Yield the points to try after this one, except those that can make no difference."""
-        for i, ladder in enumerate(self.ladders):
+        is_complete = point in self.completed
+        # A point below the plain search is there to go deep, until it is complete.
+        may_rise = is_complete or not self._is_reduced(point)
+        for axis, ladder in enumerate(self.ladders):
             if ladder.name == "timers" and not sets_timers(found.result):
                 continue
-            lower, higher = ((*point[:i], point[i] + by, *point[i + 1 :]) for by in (-1, 1))
-            if 0 < point[i] <= ladder.start and point not in self.completed:
-                yield lower
-            states = [self.completed[p].states for p in (lower, point) if p in self.completed]
-            unused = ladder.name == "drops" and len(states) == 2 and states[0] == states[1]
-            if higher[i] == len(ladder.values) or unused:
-                continue
-            if self._is_reduced(point) and point not in self.completed:
-                continue
-            if ladder.name == "reports" and not (found.options.crashes or self.session.world.down):
-                continue
-            if ladder.name != "forgeries" or self._has_forger(found.options):
-                yield higher
+            position = point[axis]
+            if not is_complete and 0 < position <= ladder.start:
+                yield _move(point, axis, -1)
+            is_top = position + 1 == len(ladder.values)
+            if may_rise and not is_top and self._is_worth_raising(point, axis, found.options):
+                yield _move(point, axis, 1)
+
+    def _is_worth_raising(self, point: Point, axis: int, options: SearchOptions) -> bool:
+        """Return whether a higher value on this ladder may allow runs that the point does not."""
+        match self.ladders[axis].name:
+            case "drops":  # not if the last drop has added no state
+                here = self.completed.get(point)
+                below = self.completed.get(_move(point, axis, -1))
+                return here is None or below is None or here.states != below.states
+            case "reports":  # the detector only reports crashes
+                return bool(options.crashes or self.session.world.down)
+            case "forgeries":
+                return self._has_forger(options)
+        return True
 
     def _has_forger(self, options: SearchOptions) -> bool:
         if not (options.corrupt or self.session.world.corrupt):
@@ -230,35 +262,59 @@ class RisingBounds:
 
     def _summarize(self, found: SearchOutcome) -> AutoAttempt:
         names = [x.name for x in self.ladders if x.name != "asks"]
-        names += ["recoveries"] if found.options.recoveries != self.options.recoveries else []
+        if found.options.recoveries != self.options.recoveries:
+            names.append("recoveries")
         bounds = {name: getattr(found.options, name) for name in names}
         if not sets_timers(found.result):
             bounds.pop("timers", None)
-        if found.result.violation and bounds.get("corrupt"):  # other traitors may take far longer
-            bounds["corrupt"] = tuple(a.pid for a in found.actions if isinstance(a, Corrupt)) or 0
-            if not bounds["corrupt"] and "forgeries" in bounds:
+        if found.result.violation and bounds.get("corrupt"):
+            # Name the run's own traitors, since a search with others may take far longer.
+            traitors = tuple(a.pid for a in found.actions if isinstance(a, Corrupt))
+            bounds["corrupt"] = traitors or 0
+            if not traitors and "forgeries" in bounds:
                 bounds["forgeries"] = 0
         return AutoAttempt(bounds, len(found.options.asks), found.result.states, found.result.depth)
 
     def conclude(self) -> SearchOutcome:
-        found, stopped = (self.violation, None) if self.violation else (self.best, self.stopped)
-        assert found is not None
-        if self.queue and not (self.violation or stopped):  # its last turn has never come
-            stopped = "seconds"
-        done = self.completed
-        largest = [done[p] for p in done if not any(p != q and _is_within(p, q) for q in done)]
-        largest.sort(key=lambda attempt: (-attempt.inputs, -attempt.states))
+        """Return the violation or else the best search, with a report of the whole series."""
+        if self.violation:
+            found = self.violation
+            stopped = None
+        else:
+            assert self.best is not None
+            found = self.best
+            stopped = self.stopped
+            if self.queue and not stopped:  # its last turn has never come
+                stopped = "seconds"
         report = AutoReport(
-            self._summarize(found), tuple(largest), self.unfinished if stopped else None,
-            tuple(self.excluded.values()), stopped, len(self.options.asks), self.searches,
-            self.watch.elapsed,
-        )  # fmt: skip
+            reported=self._summarize(found),
+            completed=self._list_largest_completed(),
+            unfinished=self.unfinished if stopped else None,
+            excluded=tuple(self.excluded.values()),
+            stopped=stopped,
+            inputs=len(self.options.asks),
+            searches=self.searches,
+            seconds=self.watch.elapsed,
+        )
         result = found.result
         if not self.violation:
             result = replace(result, not_promised=(*self.excused.values(),))
         if stopped and result.stopped == "states":  # the series' own limit, not the user's
             result = replace(result, stopped=stopped)
         return replace(found, result=result, auto=report)
+
+    def _list_largest_completed(self) -> tuple[AutoAttempt, ...]:
+        """Return the completed searches that no other includes, those with most inputs first."""
+        largest = [
+            attempt
+            for point, attempt in self.completed.items()
+            if not any(other != point and _is_within(point, other) for other in self.completed)
+        ]
+        return tuple(sorted(largest, key=lambda attempt: (-attempt.inputs, -attempt.states)))
+
+
+def _move(point: Point, axis: int, steps: int) -> Point:
+    return *point[:axis], point[axis] + steps, *point[axis + 1 :]
 
 
 def _is_within(point: Point, other: Point) -> bool:
