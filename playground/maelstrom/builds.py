@@ -56,7 +56,8 @@ def run_tool(
 
 
 def announce_first_build(path: Path, output: Path) -> None:
-    if sys.stderr is sys.__stderr__ and sys.stderr and sys.stderr.isatty() and not output.exists():
+    is_terminal = sys.stderr is sys.__stderr__ and sys.stderr and sys.stderr.isatty()
+    if is_terminal and not output.exists():
         sys.stderr.write(f"Building {path.name}; the first build can take a minute.\n")
 
 
@@ -80,7 +81,8 @@ def choose_binary(folder: Path, names: Mapping[Path, str], workload: str) -> Pat
     candidates = fitting or list(shown)
     if len(candidates) == 1:
         return candidates[0]
-    count = f"{len(candidates)} programs" + (" for" if fitting else ", and none is named after")
+    relation = " for" if fitting else ", and none is named after"
+    count = f"{len(candidates)} programs{relation}"
     listed = ", ".join(str(shown[each]) for each in candidates)
     raise CannotRun(f"{folder.name} has {count} {workload}; name one of them: {listed}")
 
@@ -91,7 +93,9 @@ def cache_path(key: bytes, suffix: str = "", cache: str = "programs") -> Path:
     entry = folder / f"{blake2b(key, digest_size=12).hexdigest()}{suffix}"
     try:
         folder.mkdir(parents=True, exist_ok=True)
-        for old in {*sorted(folder.iterdir(), key=_changed)[: -CACHE_SIZES[cache]]} - {entry}:
+        oldest_first = sorted(folder.iterdir(), key=_read_change_time)
+        surplus = oldest_first[: -CACHE_SIZES[cache]]
+        for old in {*surplus} - {entry}:
             if old.is_dir() and not old.is_symlink():
                 shutil.rmtree(old, ignore_errors=True)
             else:
@@ -101,7 +105,7 @@ def cache_path(key: bytes, suffix: str = "", cache: str = "programs") -> Path:
     return entry
 
 
-def _changed(entry: Path) -> float:
+def _read_change_time(entry: Path) -> float:
     try:
         return entry.lstat().st_mtime
     except FileNotFoundError:  # another process has just removed it

@@ -1,8 +1,13 @@
-"""Finds the steps that may have caused a program's failure, which its clients cannot see."""
+"""Finds the steps that may have caused a program's failure, which its clients cannot see.
+
+A program is a black box, but its messages are not. Three patterns in them explain many failures: a
+loop of messages, a write to a service over a value that its sender has not read, and a stale answer
+of a service. These are hints for a reader, and no verdict depends on them.
+"""
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from playground.core import Action, Deliver, Fire, World, perform
@@ -19,13 +24,18 @@ Step = tuple[int, World, Action | None]
 """An action with its number, and the world before it."""
 
 MAX_LOOPING_TYPES = 3
+"""The types of message that are named for a storm. A loop is mostly a request and its reply."""
+
+_Key = tuple[Pid, str]
+"""A key of a service: the service, and the key's JSON text."""
 
 
 def find_suspects(steps: Sequence[Step], violated: str) -> dict[int, str]:
     """Return a sentence for each step that may explain why this property is violated."""
     if violated in ("well_behaved", "available"):
         return {}
-    return dict(sorted((_find_loop if violated == "quiescent" else _find_overwrites)(steps)))
+    suspects = _find_loop(steps) if violated == "quiescent" else _find_overwrites(steps)
+    return dict(sorted(suspects))
 
 
 def _find_loop(steps: Sequence[Step]) -> Iterator[tuple[int, str]]:
@@ -36,40 +46,46 @@ def _find_loop(steps: Sequence[Step]) -> Iterator[tuple[int, str]]:
     for kind, count in late.most_common(MAX_LOOPING_TYPES):
         if count > 1:
             n, envelope = last[kind]
-            total = sum(type(each.message) is kind for _, each in sent)
+            total = sum(1 for _, each in sent if type(each.message) is kind)
             route = f"last from {envelope.src} to {envelope.dst}"
             yield n, f"{kind.__name__} keeps being sent: it arrives {total:,} times, {route}"
 
 
 def _find_overwrites(steps: Sequence[Step]) -> Iterator[tuple[int, str]]:
     """Yield the writes that replace a value which their sender has not seen, as in a lost update.
-    A write is paired with its sender's latest read that no other write has followed.
+
+    A write is paired with its sender's latest read that is not paired yet, and the key must still
+    hold what that read found. Without such a read, the sender must be the last to have written.
     """
-    reads = defaultdict[tuple[Pid, str], defaultdict[Pid, list[Cell]]](lambda: defaultdict(list))
-    writers: dict[tuple[Pid, str], Pid] = {}
-    found = []
-    for n, world, action in steps:
+    unpaired_reads: dict[_Key, dict[Pid, list[Cell]]] = {}
+    last_writers: dict[_Key, Pid] = {}
+    overwrites = []
+    for number, world, action in steps:
         if not (isinstance(action, Deliver) and isinstance(action.envelope.message, JsonMessage)):
             continue
         src = action.envelope.src
         dst = action.envelope.dst
-        body = body_of(action.envelope.message)
-        if not isinstance(store := world.nodes.get(dst), LinKv):
+        store = world.nodes.get(dst)
+        if not isinstance(store, LinKv):
             continue
-        key = dst, encode(body.get("key"))
-        held = store.load(key[1])
+        body = body_of(action.envelope.message)
+        key_text = encode(body.get("key"))
+        key = dst, key_text
+        current = store.load(key_text)
         if body.get("type") == "read":
-            reads[key][src].append(held)
+            unpaired_reads.setdefault(key, {}).setdefault(src, []).append(current)
         elif body.get("type") == "write":
-            own = reads[key][src] if key in reads else []
-            is_unseen = own.pop() != held if own else writers.get(key, src) != src
-            writers[key] = src
-            if held and is_unseen:
-                what = f"{_summarize(action.envelope.message)} at {dst}"
-                old = excerpt(describe(held[0]))
-                found.append((key, n, f"{src}'s {what} overwrites {old}, which it had not read"))
+            if own_reads := unpaired_reads.get(key, {}).get(src):
+                has_seen = own_reads.pop() == current
+            else:
+                has_seen = last_writers.get(key, src) == src
+            last_writers[key] = src
+            if current and not has_seen:
+                what = f"{src}'s {_summarize(action.envelope.message)} at {dst}"
+                old = excerpt(describe(current[0]))
+                overwrites.append((key, number, f"{what} overwrites {old}, which it had not read"))
     # A key that nobody reads only serves to bring a node's view of seq-kv up to date.
-    return ((n, text) for key, n, text in found if key in reads)
+    return ((number, sentence) for key, number, sentence in overwrites if key in unpaired_reads)
 
 
 def describe_stale_answer(world: World, action: Action | None) -> str:
@@ -80,10 +96,8 @@ def describe_stale_answer(world: World, action: Action | None) -> str:
     assert isinstance(service, StaleKv) and service.pending is not None
     client, request = service.pending
     world = replace(world, crash_points=Map())  # a crash in this step would withhold the answers
-    stale, current = (
-        _summarize(perform(world, each).sent[0].message)
-        for each in (action, Fire(action.pid, Answer(0)))
-    )
+    stale = _summarize(perform(world, action).sent[0].message)
+    current = _summarize(perform(world, Fire(action.pid, Answer(0))).sent[0].message)
     return (
         f"{action.pid} gives {client} a stale answer to {_summarize(request)}, "
         f"{format_count(action.timer.stale, 'update')} behind: {stale} instead of {current}"

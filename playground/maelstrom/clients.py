@@ -32,6 +32,9 @@ ERROR_NAMES = {
 DEFINITE_ERRORS = frozenset(ERROR_NAMES) - {0, 13}
 """After these errors an operation never takes effect.  After any other, it may."""
 
+MESSAGE_IDS_PER_LIFE = 10**6
+"""More requests than a client makes between two of its crashes."""
+
 
 @one_at_a_time
 class Request(Input):
@@ -118,7 +121,7 @@ class Client(Role):
     def recover(self) -> None:
         """Skip the message ids of the previous life, whose replies may still arrive."""
         self.life += 1
-        self.count = self.life * 10**6
+        self.count = self.life * MESSAGE_IDS_PER_LIFE
 
     def submit(self, request: Request) -> None:
         self.count += 1
@@ -136,7 +139,8 @@ class Client(Role):
         if not is_integer(number):
             self._complain(src, message, 'has no integer "in_reply_to"')
         elif number in self.pending:
-            request, self.pending = self.pending[number], self.pending.without(number)
+            request = self.pending[number]
+            self.pending = self.pending.without(number)
             try:
                 self._complete(number, request, reply)
             except ValueError as error:
@@ -220,6 +224,8 @@ _DEFINITE_NAMES = frozenset(map(error_name, DEFINITE_ERRORS))
 
 
 class _Pairing(NamedTuple):
+    """A history, and the operations that its events make up."""
+
     told: Told
     operations: tuple[Operation, ...]
     indices: dict[Pid, list[int]]  # of each client's operations
@@ -248,9 +254,11 @@ def pair_operations(told: Told) -> tuple[Operation, ...]:
             if own and not event.storm:
                 found[own[-1]] = replace(found[own[-1]], final=True)
         elif own:
-            index = own[-1 - event.later_requests if isinstance(event, LateReply) else -1]
+            later_requests = event.later_requests if isinstance(event, LateReply) else 0
+            index = own[-1 - later_requests]
             found[index] = _record_outcome(found[index], event, position)
-    _latest[0] = paired = _Pairing(told, tuple(found), indices)
+    paired = _Pairing(told, tuple(found), indices)
+    _latest[0] = paired
     return paired.operations
 
 

@@ -48,9 +48,12 @@ from playground.protocol import (
 from playground.protocol.display import describe
 from playground.protocol.model import Link
 
-MAX_NODES, MAX_CLIENTS = 25, 99  # c99 sends init
+MAX_NODES = 25
+MAX_CLIENTS = 99  # c0 to c98, because c99 sends init
 
 Topology = Literal["grid", "line", "total", "tree", "tree2", "tree3", "tree4"]
+
+_TREE_FAN_OUTS = {"tree": 2, "tree2": 2, "tree3": 3, "tree4": 4}
 
 misbehaviour = outputs(Misbehaved)
 
@@ -85,6 +88,7 @@ def availability_property(workload: Workload) -> Property:
 
 
 def neighbours(nodes: tuple[Pid, ...], shape: Topology) -> Map[Pid, tuple[Pid, ...]]:
+    """Return each node's neighbours. A grid is filled row by row, and a tree level by level."""
     side = ceil(sqrt(len(nodes)))
 
     def linked(low: int, high: int) -> bool:
@@ -94,14 +98,14 @@ def neighbours(nodes: tuple[Pid, ...], shape: Topology) -> Map[Pid, tuple[Pid, .
             case "line":
                 return high - low == 1
             case "tree" | "tree2" | "tree3" | "tree4":
-                return low == (high - 1) // int(shape.removeprefix("tree") or 2)
+                return low == (high - 1) // _TREE_FAN_OUTS[shape]
             case "total":
                 return True
 
-    return Map(
-        (pid, tuple(other for j, other in enumerate(nodes) if i != j and linked(*sorted((i, j)))))
-        for i, pid in enumerate(nodes)
-    )
+    def list_neighbours(i: int) -> tuple[Pid, ...]:
+        return tuple(pid for j, pid in enumerate(nodes) if i != j and linked(min(i, j), max(i, j)))
+
+    return Map((pid, list_neighbours(i)) for i, pid in enumerate(nodes))
 
 
 @cache
@@ -112,6 +116,15 @@ def _client_role(workload: str) -> type[Client]:
     role.__qualname__ = "Client_" + re.sub(r"\W", "_", workload)
     globals()[role.__qualname__] = role
     return role
+
+
+def _make_model(loss: bool, duplicates: bool, crashes: bool) -> Model:
+    allowed: dict[Link, bool] = {"lossy": loss, "duplicating": duplicates, "reordering": True}
+    return Model(
+        links=tuple(link for link, is_allowed in allowed.items() if is_allowed),
+        crashes=1 if crashes else 0,
+        partitions="drop" if loss else "hold",
+    )
 
 
 class ProgramProtocol(ModuleType):
@@ -130,16 +143,14 @@ class ProgramProtocol(ModuleType):
         self.program = program
         self.requests = requests
         self._client = _client_role(requests.name)
-        for kind in requests.requests:
+        for kind in requests.requests:  # the notation knows their messages before any is sent
             fields = dict.fromkeys(name.rstrip("_") for name in (*kind.names(), "msg_id"))
             program.kinds[type(from_body({"type": kind.__type__, **fields}))] = None
-        members: list[Any] = [
-            *(Node, self._client, *SERVICES.values()),
-            *(*requests.requests, GiveUp, Ok, Failed, LateReply, Misbehaved, Alarm, Wake, Answer),
-            Lag,
-            *(*requests.properties, availability_property(requests), well_behaved, quiescent),
-            *requests.pictures,
-        ]
+        roles = Node, self._client, *SERVICES.values()
+        events = *requests.requests, GiveUp, Ok, Failed, LateReply, Misbehaved, Alarm, Wake, Answer
+        properties = *requests.properties, availability_property(requests), well_behaved, quiescent
+        members: list[Any] = [*roles, *events, Lag, *properties, *requests.pictures]
+        # The catalog finds these among a module's attributes, whatever their names.
         vars(self).update((f"member_{index}", member) for index, member in enumerate(members))
 
     def setup(
@@ -168,27 +179,22 @@ class ProgramProtocol(ModuleType):
             raise ValueError(f"there can be at most {MAX_CLIENTS} clients")
         # Maelstrom counts from 0, whatever its documents say, and programs rely on that.
         names = tuple(f"n{i}" for i in range(nodes))
-        users = tuple(f"c{i}" for i in range(max(nodes, clients)))
+        client_names = tuple(f"c{i}" for i in range(max(nodes, clients)))
         wanted = self._select_services(services)
-        allowed: dict[Link, bool] = {"lossy": loss, "duplicating": duplicates, "reordering": True}
-        model = Model(
-            links=tuple(link for link, on in allowed.items() if on),
-            crashes=int(crashes),
-            partitions="drop" if loss else "hold",
-        )
+        model = _make_model(loss, duplicates, crashes)
         layout = neighbours(names, topology) if self.requests.topology else None
         real_time = real_time or self.program.language == "native"
         available: dict[Pid, Role] = {
-            name: SERVICES[name](name, frozenset((*names, *users)))
+            name: SERVICES[name](name, frozenset((*names, *client_names)))
             for name in (SERVICES if services == "auto" else wanted)
         }
-        others = frozenset((*users, *available))
+        others = frozenset((*client_names, *available))
         running = [available.pop(name) for name in wanted]
-        standby = Map(available)
+        standby = Map(available)  # the other services start when a node first sends to them
         common = self.program, names, others, layout, seed, shims, real_time, model, standby
         return [
             *(Node(pid, *common) for pid in names),
-            *map(self._client, users, cycle(names)),
+            *map(self._client, client_names, cycle(names)),
             *running,
         ]
 

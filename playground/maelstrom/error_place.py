@@ -19,13 +19,18 @@ _PYTHON_FRAME = re.compile(r'^[ |]+File "(.+?)", line (\d+)', re.MULTILINE)
 
 _FRAME = re.compile(
     r"^(?P<header>(?:file://)?/.+?):(\d+)$"  # Node, above the line of source
+    # Node: "    at handle (/app/main.js:3:9)"
     r"|^ +at (?:.*? \(|async )?(?P<node>(?:file://)?/.+?):(\d+):\d+\)?(?: \{)?$"
+    # Ruby: "\tfrom main.rb:3:in 'handle'"
     r"|^(?:\tfrom )?(?P<ruby>[^\s:][^:\n]*):(\d+):(?:in [`']| syntax error)"
+    # Go: "\t/app/main.go:3 +0x1d"
     r"|^\t(?P<go>.+\.go):(\d+)(?: \+0x\w+)?$"
+    # Java: "\tat Main.handle(Main.java:3)"
     r"|^\tat (?!java\.|jdk\.).*\((?P<java>\w+\.\w+):(\d+)\)$",
     re.MULTILINE,
 )
-"""The frames of the runtimes that print the innermost one first."""
+"""The frames of the runtimes that print the innermost one first. Each has two groups, the file and
+the line."""
 
 _MISSING_IMPORT = re.compile(r"Cannot find \w+ '(?:.*/)?(.+?)' imported from (/.+)")
 """Node names the importing file, but no line."""
@@ -34,6 +39,7 @@ _LIBRARY = re.compile(
     r"^<|/maelstrom/shims/|/lib(?:64)?/(?:python3|ruby/)|/node_modules/|/gems/|/pkg/mod/"
     r"|/src/(?:runtime|internal|sync|log|os|time|reflect|encoding)/"
 )
+"""The files of runtimes, installed packages and shims, in which a user cannot fix anything."""
 
 
 def find_error_place(report: str) -> str:
@@ -52,7 +58,7 @@ def find_error_place(report: str) -> str:
 def _list_frames(report: str) -> Iterator[Frame]:
     """Yield the frames, innermost first."""
     if missing := _MISSING_IMPORT.search(report):
-        yield from _find_import(missing[2], missing[1])
+        yield from _find_import(file=missing[2], name=missing[1])
     yield from map(Frame._make, reversed(_PYTHON_FRAME.findall(report)))
     for found in _FRAME.finditer(report):
         yield Frame._make(filter(None, found.groups()))

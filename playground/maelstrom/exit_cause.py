@@ -1,4 +1,9 @@
-"""Finds the message that explains why a program exited, among the stack traces in its log."""
+"""Finds the message that explains why a program exited, among the stack traces in its log.
+
+Each runtime prints an uncaught error in a format of its own. The last such report in the log is
+taken for the cause, since a program may have logged and survived earlier ones. Without any, the
+guess is the last line that mentions an error, or else the last line.
+"""
 
 from __future__ import annotations
 
@@ -42,6 +47,7 @@ _ERROR_WORD = re.compile(r"Error|ERROR|Exception|[Ff]atal|FATAL|^error\b")
 _TRAILER = re.compile(
     r"note: .*run with|Node\.js v|Bun v|exit status \d|[Ss]tack backtrace:|[}\]]$"
 )
+"""Lines that runtimes print after the message of an error."""
 
 MAX_MESSAGE_LENGTH = 160
 
@@ -71,7 +77,8 @@ def _read_panic(panic: re.Match[str]) -> tuple[str, str]:
 
 
 def _find_last_report(log: str) -> re.Match[str] | None:
-    """Of several patterns that fit one error, the one that begins first has all its frames."""
+    """Return the report whose message ends last. Of several patterns that fit one error, the one
+    that begins first has all its frames."""
     reports = [found for pattern in _REPORTS for found in pattern.finditer(log)]
     return max(reports, key=lambda found: (_find_message_end(found), -found.start()), default=None)
 
@@ -85,6 +92,8 @@ def _read_message(report: re.Match[str]) -> str:
 
 
 def _find_telling_line(log: str) -> str:
+    """Return the last unindented line, preferring one that mentions an error."""
     log = _COLOUR.sub("", log)
     lines = [line for line in log.splitlines() if line[:1].strip() and not _TRAILER.match(line)]
-    return ([*filter(_ERROR_WORD.search, lines)] or lines or [""])[-1]
+    candidates = [line for line in lines if _ERROR_WORD.search(line)] or lines
+    return candidates[-1] if candidates else ""

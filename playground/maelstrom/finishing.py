@@ -1,4 +1,8 @@
-"""What `finish` does for a program: it settles a run in steps, which can be shown and undone."""
+"""What `finish` does for a program: it settles a run in steps, which can be shown and undone.
+
+`settling.settle` says what happens at the end of a test, to any `Cluster`. This module has two
+clusters that turn its calls into steps of a world, one for virtual time and one for real time.
+"""
 
 from __future__ import annotations
 
@@ -28,6 +32,12 @@ MAX_HOPS = 150
 MAX_PER_LINK = 50
 """Traffic that outgrows either limit without any timeout or request is a storm."""
 
+BACKLOG_GROWTH = 3
+"""The factor by which the messages that were in flight at the start may multiply besides."""
+
+DRAIN_ATTEMPTS = 3
+"""How often traffic is delivered, with timeouts in between, before it counts as a storm."""
+
 MAX_STEPS = 20_000
 """Steps after which a very chatty cluster is left unchecked."""
 
@@ -36,16 +46,16 @@ IDLE_SECONDS = 0.002
 
 
 class _Storm(Exception):
-    pass
+    """The nodes keep sending without any timeout or request."""
 
 
 def finish(run: SteppedRun, workload: Workload, max_steps: int = MAX_STEPS) -> None:
     """Continue a run without partitions to its end. Raises Violated, Abandoned and CannotStep."""
     # The steps must follow from the world alone, or a replay would take others.
     run.in_flight = list(run.world.network)
-    real_time = next((node.program for node in run.nodes if node.real_time), None)
-    if real_time:
-        with real_time.react_at_once():
+    real_time_program = next((node.program for node in run.nodes if node.real_time), None)
+    if real_time_program:
+        with real_time_program.react_at_once():
             running = _RealTimeCluster(run, max_steps)
             running.await_answers()
             settle(running, workload)
@@ -60,12 +70,16 @@ def finish(run: SteppedRun, workload: Workload, max_steps: int = MAX_STEPS) -> N
 
 
 class _SteppedCluster:
+    """What both clusters share: clients, deliveries, and the choice of the services' answers."""
+
     def __init__(self, run: SteppedRun, max_steps: int) -> None:
         self._run = run
         self._max_steps = max_steps
         self._last_step = len(run.actions) + max_steps
-        self._stale = False  # otherwise the services answer from their current state
-        self._choices = 0.0  # since the start, or since that of the last final read
+        self._wants_stale = False  # whether seq-kv's next answer is as old as it may be
+        # The services' answers since the start, or since that of the last final read. A service
+        # that was told to lag gives stale ones up to some number, and infinity rules that out.
+        self._answers_given = 0.0
         self.stale_answers = 0
 
     @property
@@ -85,8 +99,11 @@ class _SteppedCluster:
         return self._run.client(client).waiting
 
     def ask(self, client: Pid, request: Request | GiveUp, staleness: Staleness = "any") -> None:
-        self._stale = staleness == "most"
-        self._choices = {"most": 0, "none": inf}.get(staleness, self._choices)
+        self._wants_stale = staleness == "most"
+        if staleness == "most":
+            self._answers_given = 0
+        elif staleness == "none":
+            self._answers_given = inf
         self._run.apply(Ask(client, request))
 
     def _list_deliverable(self) -> list[Envelope]:
@@ -103,17 +120,20 @@ class _SteppedCluster:
         self._resolve_choices()
 
     def _resolve_choices(self) -> None:
+        """Let each service that has a choice answer from its current state, or from its oldest."""
         while (world := self._run.world).choosing:
             service = min(world.choosing)
-            answers = sorted(
-                (tuple(each), each) for pid, each in pending_options(world) if pid == service
-            )
+            options = [option for pid, option in pending_options(world) if pid == service]
+            newest_first = sorted(options, key=tuple)  # by their only field, the staleness
             store = world.nodes[service]
             assert isinstance(store, StaleKv)
-            stale = (self._stale and isinstance(store, SeqKv)) or store.is_lagging(self._choices)
-            self._stale, self._choices = False, self._choices + 1
-            self.stale_answers += stale
-            self._run.apply(Fire(service, answers[-1 if stale else 0][1]))
+            is_lagging = store.is_lagging(self._answers_given)
+            is_stale = is_lagging or (self._wants_stale and isinstance(store, SeqKv))
+            self._wants_stale = False
+            self._answers_given += 1
+            if is_stale:
+                self.stale_answers += 1
+            self._run.apply(Fire(service, newest_first[-1] if is_stale else newest_first[0]))
 
 
 class _VirtualCluster(_SteppedCluster):
@@ -121,14 +141,16 @@ class _VirtualCluster(_SteppedCluster):
 
     def __init__(self, run: SteppedRun, max_steps: int) -> None:
         super().__init__(run, max_steps)
-        self._max_in_flight = 3 * len(run.in_flight) + MAX_PER_LINK * (len(run.nodes) + 1) ** 2
+        links = (len(run.nodes) + 1) ** 2  # one more end stands for the clients and services
+        self._max_in_flight = BACKLOG_GROWTH * len(run.in_flight) + MAX_PER_LINK * links
 
     def ask(self, client: Pid, request: Request | GiveUp, staleness: Staleness = "any") -> None:
         super().ask(client, request, staleness)
         self.drain()
-        self._stale = False
+        self._wants_stale = False
 
     def pass_time(self, span: int, until: Callable[[], bool] = lambda: False) -> None:
+        """Fire the alarms within this span in order. Each node measures it on its own clock."""
         run = self._run
         began = {node.pid: node.clock for node in run.nodes}
         while span and not until():
@@ -137,9 +159,12 @@ class _VirtualCluster(_SteppedCluster):
                 for node in run.nodes
                 if node.deadline is not None and (node.pid, Alarm()) in run.world.timers
             ]
-            if not due or min(due)[0] > span:
+            if not due:
                 return
-            run.apply(Fire(min(due)[1], Alarm()))
+            after, pid = min(due)
+            if after > span:
+                return
+            run.apply(Fire(pid, Alarm()))
             self.drain()
 
     def provoke_retransmissions(self) -> None:
@@ -148,7 +173,7 @@ class _VirtualCluster(_SteppedCluster):
 
     def drain(self) -> None:
         """Deliver everything. A timeout may end a loop, such as forwarding to a stale leader."""
-        for _ in range(3):
+        for _ in range(DRAIN_ATTEMPTS):
             if self._deliver_all():
                 return
             if not self.has_timers or len(self._run.in_flight) > self._max_in_flight:
@@ -177,7 +202,7 @@ class _VirtualCluster(_SteppedCluster):
 class _RealTimeCluster(_SteppedCluster):
     """Timers fire by themselves. Their messages look like answers, so no traffic is a storm."""
 
-    _is_delayed = False
+    _is_delayed = False  # whether the machine may be to blame for a missing answer
 
     def ask(self, client: Pid, request: Request | GiveUp, staleness: Staleness = "any") -> None:
         if isinstance(request, GiveUp) and self._is_delayed:
@@ -202,7 +227,8 @@ class _RealTimeCluster(_SteppedCluster):
                 sleep(IDLE_SECONDS)
             holdup = max((node.past.measure_holdup() for node in run.nodes if node.past), default=0)
             lag = monotonic() - began
-            self._is_delayed |= holdup * SECOND > MAX_HOLDUP or lag * SECOND > MAX_LAG
+            if holdup * SECOND > MAX_HOLDUP or lag * SECOND > MAX_LAG:
+                self._is_delayed = True
 
     def await_answers(self) -> None:
         """Give open requests a moment, because a client abandons its request for the next one."""

@@ -44,6 +44,7 @@ def find_main(path: Path, workload: str) -> Path:
     folders = [file.parent for file in mains]
     if not mains or folders.count(path) == 1:
         return path
+    # A folder with one main function is a package. In one with several, each file is a program.
     programs = (file if folders.count(file.parent) > 1 else file.parent for file in mains)
     return builds.choose_binary(path, dict.fromkeys(programs, ""), workload)
 
@@ -76,8 +77,8 @@ def build(path: Path, go: str, wasi: bool = True) -> Path:
 
 
 def _build_for_wasi(path: Path, go: str, output: Path) -> str | None:
-    """Build with two changes to Go's library: under WASI, the real package os/signal polls for
-    ever, and every process has the same id.
+    """Build, and return what the compiler printed if that fails. Go's library gets two changes:
+    under WASI, the real package os/signal polls for ever, and every process has the same id.
     """
     folder = path if path.is_dir() else path.parent
     found = builds.run_tool([go, "env", "GOROOT", "GOMODCACHE"], folder)
@@ -93,11 +94,13 @@ def _build_for_wasi(path: Path, go: str, output: Path) -> str | None:
         go = str(link / "bin" / "go")
         variables |= {"GOROOT": str(root), "GOTOOLCHAIN": "local"}
     package = root / "src" / "os" / "signal"
+    # An overlay replaces files for one build, and "" removes one.
     files = {package / "signal.go": SIGNAL_PACKAGE, package / "signal_unix.go": ""}
     with TemporaryDirectory() as scratch:
         calls = root / "src" / "syscall" / "syscall_wasip1.go"
         if calls.is_file():  # since Go 1.21
-            files[calls] = changed = Path(scratch) / calls.name
+            changed = Path(scratch) / calls.name
+            files[calls] = changed
             changed.write_bytes(_GETPID.sub(_IMPORTED_GETPID, calls.read_bytes()))
         overlay = Path(scratch) / "overlay.json"
         overlay.write_text(json.dumps({"Replace": {str(k): str(v) for k, v in files.items()}}))
@@ -107,12 +110,15 @@ def _build_for_wasi(path: Path, go: str, output: Path) -> str | None:
 def _try_build(
     path: Path, command: Sequence[str], output: Path, variables: Mapping[str, str] = Map()
 ) -> str | None:
-    """Return what the compiler has printed, if it fails."""
+    """Build the package, or else a file alone. Return what the compiler printed, if both fail."""
     folder = path if path.is_dir() else path.parent
     files = [file.name for file in sources.source_files(path) if file.parent == folder]
     package = ["."] if sources.find_project(path, "go.mod") else files
+    attempts = [package]
+    if path.is_file():
+        attempts.append([path.name])
     errors = []
-    for wanted in [package, *([[path.name]] if path.is_file() else [])]:
+    for wanted in attempts:
         arguments = ["-buildvcs=false", "-o", str(output), *wanted]
         done = builds.run_tool([*command, *arguments], folder, variables)
         if not done.succeeded and "logrus" in done.errors:  # old versions need this tag for WASI

@@ -21,7 +21,13 @@ STAGGER_MICROS = 7
 """Until `init`, each node's clock is this far ahead of the previous node's, because programs seed
 generators with the time. The largest lead stays below the time that a message takes."""
 
+LOWEST_PID = 1000
+PID_RANGE = 20_000
+"""The ids of a run begin somewhere in this range, so that they look like real ones."""
+
+VERSION_1_PID_RANGE = 30_000
 GO_PID_IN_WASI = 3
+"""In version 1, each process has a random id, and every Go program has the one that WASI gives."""
 
 
 class Origin(Record):
@@ -35,6 +41,7 @@ class Origin(Record):
 
     @property
     def index(self) -> int:
+        """The number in the node's name, which Maelstrom defines as n0, n1 and so on."""
         return int(self.pid[1:])
 
 
@@ -48,10 +55,10 @@ def make_shim_variables(origin: Origin, is_wasi: bool) -> dict[str, str]:
     elapsed = origin.life * LIFETIME_SECONDS
     values = {"SHIMS": origin.shims, "SEED": seed, "EPOCH": EPOCH + elapsed}
     if origin.shims == 1:
-        pid = GO_PID_IN_WASI if is_wasi else 1000 + seed % 30_000
+        pid = GO_PID_IN_WASI if is_wasi else LOWEST_PID + seed % VERSION_1_PID_RANGE
         values |= {"PID": pid, "UPTIME": 0, "STAGGER": 0}
     else:
-        first_pid = 1000 + crc32(str(origin.seed).encode()) % 20_000
+        first_pid = LOWEST_PID + crc32(str(origin.seed).encode()) % PID_RANGE
         pid = first_pid + origin.life * PIDS_PER_LIFE + origin.index
         values |= {"PID": pid, "UPTIME": elapsed, "STAGGER": origin.index * STAGGER_MICROS}
     return {f"PLAYGROUND_{name}": str(value) for name, value in values.items()}

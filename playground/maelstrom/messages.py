@@ -1,4 +1,10 @@
-"""JSON messages as ordinary messages: one class for each type and set of keys."""
+"""JSON messages as ordinary messages: one class for each type and set of keys.
+
+The body {"type": "add", "delta": 1} becomes an instance of a class `add` with the field `delta`, so
+the notation, the views and the checkers treat it like any protocol's message. Classes are made on
+demand. A key need not be an identifier, so a class keeps the original keys beside its fields, and
+converting back gives the same body, apart from the order of its keys.
+"""
 
 from __future__ import annotations
 
@@ -20,6 +26,13 @@ CLAIMED_SRC = "claimed_src"
 ID_KEYS = ("msg_id", "in_reply_to")
 
 _CLAIMED_KEY = "\0src"
+"""Stands for that field among the keys of a body, where no real key should look like it."""
+
+_RESERVED_NAMES = ("label", "leaves", "names", "signed", CLAIMED_SRC)
+"""Attributes that messages already have, and that a field must not hide."""
+
+MAX_VALUE_DEPTH = MAX_DEPTH - 2
+"""The deepest nesting of a field, which leaves the notation room for what surrounds it."""
 
 
 class JsonMessage(Message):
@@ -80,7 +93,7 @@ def _field_name(key: str) -> str:
     name = re.sub(r"\W", "_", key, flags=re.ASCII)
     if not name[:1].isalpha():
         name = f"field_{name}"
-    return f"{name}_" if name in ("label", "leaves", "names", "signed", CLAIMED_SRC) else name
+    return f"{name}_" if name in _RESERVED_NAMES else name
 
 
 def _label(message: JsonMessage) -> str:
@@ -108,7 +121,7 @@ def classes_with_fields(
 
 
 def _sort_keys(keys: Iterable[str]) -> tuple[str, ...]:
-    """Maelstrom does not preserve the order of keys either."""
+    """Order keys alphabetically, with the ids last. Maelstrom does not keep their order either."""
     return tuple(sorted(keys, key=lambda key: (key in ID_KEYS, key == _CLAIMED_KEY, key)))
 
 
@@ -156,7 +169,8 @@ def parse_line(line: str, src: Pid) -> tuple[Pid, JsonMessage]:
         raise ValueError(f'has {encode(min(extra))} outside "body", which Maelstrom does not allow')
     if type(found.get("id", 0)) is not int:
         raise ValueError('has an "id" that is not an integer')
-    return found["dest"], from_body(found["body"], None if found["src"] == src else found["src"])
+    claimed_src = None if found["src"] == src else found["src"]
+    return found["dest"], from_body(found["body"], claimed_src)
 
 
 def check_reply_keys(reply: Body, allowed: Iterable[str] = ()) -> None:
@@ -171,8 +185,8 @@ def freeze(value: Any, depth: int = 0) -> Any:
     """Convert decoded JSON to an immutable value."""
     if not isinstance(value, list | dict):
         return value
-    if depth >= MAX_DEPTH - 2:
-        raise ValueError(f"is nested more than {MAX_DEPTH - 2} levels deep")
+    if depth >= MAX_VALUE_DEPTH:
+        raise ValueError(f"is nested more than {MAX_VALUE_DEPTH} levels deep")
     if isinstance(value, list):
         return tuple([freeze(item, depth + 1) for item in value])
     return Map({key: freeze(item, depth + 1) for key, item in value.items()})

@@ -1,4 +1,9 @@
-"""The role of a node that runs a program."""
+"""The role of a node that runs a program.
+
+Its state is `past`, the inputs that the program has had. A handler adds one input, and sends the
+messages that the program prints in response. A node begins with its *set-up*: Maelstrom's `init`,
+and for some workloads `topology`. Requests of clients wait until both have been answered.
+"""
 
 from __future__ import annotations
 
@@ -29,6 +34,10 @@ NO_TIMEOUT = 10**9
 """The nominal duration of Wake, which keeps the live schedule from firing it."""
 
 MAX_LOG_ENTRIES = 500
+
+INIT_ID = 1
+TOPOLOGY_ID = 2
+"""The `msg_id` of each set-up message."""
 
 
 class Alarm(Timer):
@@ -109,7 +118,7 @@ class Node(Role):
         if not isinstance(message, JsonMessage) or self.stopped:
             return
         line = line_of(src, self.pid, message)
-        if self.awaited and src in self.others and src not in SERVICES:
+        if self.awaited and self._is_client(src):
             self.backlog += (line,)
         else:
             self._run(line)
@@ -133,9 +142,9 @@ class Node(Role):
 
     def make_setup_line(self, kind: str) -> str:
         """Return the message `init` or `topology`."""
-        fields: Body = {"msg_id": 2, "topology": self.topology}
+        fields: Body = {"msg_id": TOPOLOGY_ID, "topology": self.topology}
         if kind == "init":
-            fields = {"msg_id": 1, "node_id": self.pid, "node_ids": self.node_ids}
+            fields = {"msg_id": INIT_ID, "node_id": self.pid, "node_ids": self.node_ids}
         return line_of(SETUP_CLIENT, self.pid, from_body({"type": kind, **fields}))
 
     def check_setup_reply(self, kind: str, message: JsonMessage) -> str:
@@ -143,7 +152,7 @@ class Node(Role):
         body = body_of(message)
         if body.get("type") != f"{kind}_ok":
             raise ValueError(f"answered {kind} with {excerpt(describe(message), 120)}")
-        if body.get("in_reply_to") != (1 if kind == "init" else 2):
+        if body.get("in_reply_to") != (INIT_ID if kind == "init" else TOPOLOGY_ID):
             raise ValueError(f"sent {kind}_ok without the request's msg_id as in_reply_to")
         if kind == "topology":  # Maelstrom has no schema for init_ok
             try:
@@ -154,28 +163,35 @@ class Node(Role):
 
     def _set_up(self, kind: str) -> None:
         """Send a set-up message, and wait for the answer unless the program asks another node."""
-        self.awaited, began = kind, self.clock
+        self.awaited = kind
+        began = self.clock
         asked_others = self._run(self.make_setup_line(kind))
         end = self.clock + REAL_SETUP_LIMIT if self.real_time else began + WAKE_LIMIT
         while self.awaited == kind and not (asked_others or self.failure):
             if self.deadline is None or self.clock > end:
-                # Unflushed output is only detected in a program that has no deadline.
-                undetected = self.real_time or self.deadline is not None
-                hint = "; is stdout flushed after each message?" if undetected else ""
-                log = self._read_log()
-                cause = quote_error(log) or hint + quote_last_entry(log)
-                how = f"did not answer {kind} with {kind}_ok{cause}"
-                if self.real_time:
-                    raise SlowStart(f"{self.pid} {how}")
-                self._fail(how)
+                self._report_missing_answer(kind)
             else:
                 asked_others = self._run(Wait.OUTPUT)
+
+    def _report_missing_answer(self, kind: str) -> None:
+        # Unflushed output is only detected in a program that has no deadline.
+        may_be_unflushed = self.real_time or self.deadline is not None
+        hint = "; is stdout flushed after each message?" if may_be_unflushed else ""
+        log = self._read_log()
+        cause = quote_error(log) or hint + quote_last_entry(log)
+        how = f"did not answer {kind} with {kind}_ok{cause}"
+        if self.real_time:
+            raise SlowStart(f"{self.pid} {how}")
+        self._fail(how)
+
+    def _is_client(self, pid: Pid) -> bool:
+        return pid in self.others and pid not in SERVICES
 
     def _read_log(self) -> str:
         return join_log(self.past) if self.past else ""
 
     def _run(self, stimulus: Stimulus) -> bool:
-        """Return whether the program sent a message to another node."""
+        """Give the program an input, send its output, and return whether any went to others."""
         assert self.past is not None
         had_timers = self.deadline is not None
         self.past = self.past.after(stimulus)
@@ -191,12 +207,13 @@ class Node(Role):
         return any(sent)
 
     def _route(self, dst: Pid, message: JsonMessage) -> bool:
+        """Send a message that the program has printed, and return whether its receiver exists."""
         src = sender_of(message, self.pid)
         if not (src in self.node_ids or src in self.others or src in (*SERVICES, SETUP_CLIENT)):
             self._fail(describe_bad_source(src, message))
         if dst in self.node_ids or dst in self.others:
             self.send(message, to=dst)
-            if dst in self.others and dst not in SERVICES:
+            if self._is_client(dst):
                 self.answer = message
             return True
         self._fail(describe_bad_destination(dst, message))
@@ -211,7 +228,9 @@ class Node(Role):
         if following:
             self._set_up(following)
         else:
-            backlog, self.backlog, self.awaited = self.backlog, (), ""
+            self.awaited = ""
+            backlog = self.backlog
+            self.backlog = ()
             for line in backlog:
                 if not self.stopped:
                     self._run(line)
@@ -226,6 +245,7 @@ class Node(Role):
             self.set_timer(Wake(), after=NO_TIMEOUT)
 
     def _fail(self, how: str) -> None:
+        """Report the node's first misbehaviour, and any that stops it."""
         if not self.failure or self.stopped:
             self.failure = f"{self.pid} {how}"
             self.output(Misbehaved(how))
@@ -246,17 +266,20 @@ class Node(Role):
             return f"its clock runs to {format_seconds(self.clock)}"
         # A step has several reactions if the node sends to itself, or ends its set-up.
         reactions = takewhile(lambda past: past is not before.past, self.past.walk_back())
-        return "" if any(any(past.output) for past in reactions) else "it sends nothing"
+        has_output = any(past.output.messages or past.output.failure for past in reactions)
+        return "" if has_output else "it sends nothing"
+
+    def _describe_status(self) -> str:
+        if self.past is not None and self.stopped:
+            return "STOPPED"
+        if self.awaited:
+            return f"in {self.awaited}"
+        return "real time, forward only" if self.real_time else str(self.program)
 
     def __pane__(self) -> Pane:
-        status = "real time, forward only" if self.real_time else str(self.program)
-        if self.past is not None and self.stopped:
-            status = "STOPPED"
-        elif self.awaited:
-            status = f"in {self.awaited}"
         deadline = "" if self.deadline is None else format_seconds(self.deadline)
         return Pane(
-            status,
+            self._describe_status(),
             log=next(log_entries(self.past), ""),
             clock=format_seconds(self.clock) if self.past else "",
             deadline="unknown" if self.real_time else deadline,

@@ -45,17 +45,23 @@ POLLING_SLICE = 100_000
 """A node whose next deadline is within POLLING_MICROS gets up to a slice of time in one step."""
 
 WAKE_LIMIT = 10 * SECOND
+"""The virtual time for which a node's clock runs in the hope of a message."""
 
 REAL_SETUP_LIMIT = 30 * SECOND
 """The real time for answering `init` or `topology`: thrice Maelstrom's, for a busy machine."""
 
 UNSEEN = re.compile(rb"playground: virtual time does not cover ([ -~]{1,60})\n")
+"""The line in which a shim names a way of waiting that it cannot see."""
 
 CHUNK_BYTES = 4096
 """Bytes of input that are written at once.  Any pipe holds that much."""
 
 MAX_LOG_BYTES = 16_384
 """Bytes of stderr that are kept of one reaction."""
+
+QUICK_REACTION_MS = 2
+USAGE_CHECK_MS = 100
+"""How long a reaction may take before it is watched, and the time between two looks at it."""
 
 
 @dataclass
@@ -102,7 +108,7 @@ class Reaction(Record):
 class Process:
     """The pipes of a child process.  Subclasses decide when a reaction has ended.
 
-    ids  of the envelopes that it reads; they have none without this
+    ids  yields the "id" of each envelope that it reads; None if they have no such key
     """
 
     ids: Iterator[int] | None = None
@@ -116,7 +122,7 @@ class Process:
         self._stdin, self._stdout, self._stderr = (stream.fileno() for stream in self._streams)
         for stream in self._streams:
             os.set_blocking(stream.fileno(), False)
-        self._unsent = bytearray()
+        self._unsent = bytearray()  # input that has not fitted into the pipe yet
         self._output = bytearray()
         self._log = bytearray()
         self._pipes = select.poll()
@@ -135,7 +141,9 @@ class Process:
             if isinstance(stimulus, Wait):
                 self._wait(stimulus)
             else:
-                line = f'{{"id":{next(self.ids)},{stimulus[1:]}' if self.ids else stimulus
+                line = stimulus
+                if self.ids:  # insert the key after the opening brace
+                    line = f'{{"id":{next(self.ids)},{stimulus[1:]}'
                 self._unsent += line.encode() + b"\n"
                 self._deliver()
         except ProcessFailed as error:
@@ -143,13 +151,16 @@ class Process:
             fatal = True
             self._deadline = None
             self.close()
-        *lines, self._output = self._output.split(b"\n")
-        log, self._log = self._log.decode(errors="replace"), bytearray()
+        *lines, unfinished_line = self._output.split(b"\n")
+        self._output = unfinished_line
+        log = self._log.decode(errors="replace")
+        self._log = bytearray()
         texts = tuple(line.decode(errors="replace") for line in lines)
         failure = failure or self._describe_stuck_output()
         return Reaction(texts, log, self._clock, self._deadline, failure, fatal)
 
     def _deliver(self) -> None:
+        """Pass the unsent input to the program, and let it react."""
         raise NotImplementedError
 
     def _wait(self, how: Wait) -> None:
@@ -204,7 +215,8 @@ class Process:
             self._log[:-MAX_LOG_BYTES] = "…".encode()
 
     def _check_output(self) -> None:
-        if len(self._output) < LIMITS.messages:
+        """Raise ProcessFailed if the program has printed too much in one reaction."""
+        if len(self._output) < LIMITS.messages:  # too short for either limit
             return
         if self._output.count(b"\n") > LIMITS.messages:
             failure = f"sent over {LIMITS.messages:,} messages in one step (a message storm)"
@@ -212,7 +224,9 @@ class Process:
             failure = f"wrote over {LIMITS.output_bytes / 1e6:g} MB to stdout in one step"
         else:
             return
-        last = self._output.rsplit(b"\n", 2)[-2:][0][:200].decode(errors="replace")
+        *complete, unfinished = self._output.rsplit(b"\n", 2)
+        last_line = complete[-1] if complete else unfinished
+        last = last_line[:200].decode(errors="replace")
         self._output.clear()
         raise ProcessFailed(f"{failure} and was stopped, after `{excerpt(last, 100)}`")
 
@@ -265,7 +279,7 @@ class VirtualProcess(Process):
                 self._control.close()
                 raise
         self._started = False
-        self._now: int | None = None
+        self._now: int | None = None  # the common clock's time, in a timed run
         self._reports = select.poll()
         for poll in (self._reports, self._pipes):
             poll.register(self._control, select.POLLIN)
@@ -283,13 +297,14 @@ class VirtualProcess(Process):
     def _deliver(self) -> None:
         if not self._started:
             self._started = True
-            self._await_rest(LIMITS.start_cpu_seconds)
+            self._await_rest(LIMITS.start_cpu_seconds)  # the runtime has yet to start
         self._write()
         self._run_until(self._now or self._clock + DELIVERY_MICROS)
         while self._unsent and self._write():
             self._run_until(self._clock)
 
     def _wait(self, how: Wait) -> None:
+        """Run the clock from one deadline to the next, until there is output or a limit."""
         if self._now is not None:
             if self._unsent:
                 self._write()
@@ -320,11 +335,14 @@ class VirtualProcess(Process):
         self._await_rest(LIMITS.cpu_seconds)
 
     def _await_rest(self, cpu_seconds: float) -> None:
-        if not self._reports.poll(2):  # most reactions are short, and fit into the pipes
+        """Wait for the shim's report that every thread waits. Raises ProcessFailed."""
+        if not self._reports.poll(
+            QUICK_REACTION_MS
+        ):  # most reactions are short, and fit into the pipes
             usage = Usage(self._child.pid)
             while not self._reports.poll(0):
                 self._check_usage(usage.update(), cpu_seconds)
-                self._collect(100)
+                self._collect(USAGE_CHECK_MS)
         try:
             deadline, unflushed = map(int, self._control.recv(64).split())
         except (OSError, ValueError):

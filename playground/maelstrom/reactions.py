@@ -1,12 +1,17 @@
 """A program as a function from its history of inputs to its next reaction.
 
 Every reaction is remembered, so undo and redo need no process.  A new input goes to the process
-that has had exactly the same history.  If there is none, a new process replays that history.
+that has had exactly the same history.  If there is none, a new process replays that history, and
+its reactions must equal the remembered ones, or the program is reported as not deterministic.
+
+The histories of a node form a tree of `Past` objects, with one child for each next input.  A live
+process belongs to exactly one of them, and moves on to the child with each input.
 """
 
 from __future__ import annotations
 
 import atexit
+import json
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -15,7 +20,7 @@ from hashlib import blake2b
 from itertools import count, zip_longest
 from math import inf
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from playground import consent
 from playground.maelstrom import runtimes, sources
@@ -46,18 +51,23 @@ ID_STRIDE = 32
 OWN_THREADS = {"Python": 1, "JavaScript": inf}
 """With at most this many threads, nothing could end a busy loop.  Other runtimes hide that."""
 
-_processes: dict[Past, Process] = {}
+CONTEXT_LENGTH = 20
+"""The characters that an error shows before the first difference between two lines."""
+
+_processes: dict[Past, Process] = {}  # by the history that each has had, least recently used first
 _latest_programs: dict[tuple[Path, tuple[str, ...], str], Program] = {}
 
 
 class Program:
     """A program on disk, as it was when it was loaded.  Raises BadInput without consent.
 
-    workload  selects among the binaries of a project
-    kinds     the classes of the messages seen so far
-    counts    of process starts, replayed inputs and new inputs
-    unseen    a way in which it has waited that virtual time does not cover, but real time does
-    opened    whether a cluster has started, after which `sends_ids` must not change
+    workload        selects among the binaries of a project
+    kinds           the classes of the messages seen so far
+    counts          of process starts, replayed inputs and new inputs
+    is_patient      whether a step in real time waits for output
+    sends_ids       whether the envelopes that its nodes read have the key "id"
+    uncovered_wait  a way in which it has waited that virtual time does not cover, or ""
+    has_started     whether a cluster has started, after which `sends_ids` must not change
     """
 
     def __init__(self, path: Path, arguments: tuple[str, ...] = (), workload: str = "") -> None:
@@ -70,21 +80,27 @@ class Program:
         self.kinds: dict[type[JsonMessage], None] = {}
         self.counts = Counter[str]()
         self._roots: dict[tuple[Origin, bool], Past] = {}
-        self._commands: dict[bool, list[str]] = {}
-        self._spares: dict[Origin, Process] | None = None
-        self.is_patient = self.sends_ids = True
-        self.unseen = ""
-        self.opened = False
+        self._commands: dict[bool, list[str]] = {}  # by whether it runs with a shim
+        self._spares: dict[Origin, Process] | None = None  # while processes are prefetched
+        self.is_patient = True
+        self.sends_ids = True
+        self.uncovered_wait = ""
+        self.has_started = False
         _latest_programs[path, arguments, workload] = self
 
     def __repr__(self) -> str:
         return self.path.name
 
     def __reduce__(self) -> tuple[Any, ...]:
-        state = {"sends_ids": self.sends_ids, "unseen": self.unseen, "opened": self.opened}
+        state = {
+            "sends_ids": self.sends_ids,
+            "uncovered_wait": self.uncovered_wait,
+            "has_started": self.has_started,
+        }
         return _unpickle_program, (self.path, self.arguments, self.workload), state
 
     def root(self, origin: Origin) -> Past:
+        """Return the empty history of one life of a node."""
         key = origin, self.sends_ids
         if key not in self._roots:
             self._roots[key] = Past(self, origin, None, "", Reaction())
@@ -93,7 +109,8 @@ class Program:
     @contextmanager
     def prefetch_processes(self) -> Iterator[None]:
         """Keep the next process of each node starting up on another core, for repeated runs."""
-        spares = self._spares = {}
+        spares: dict[Origin, Process] = {}
+        self._spares = spares
         try:
             yield
         finally:
@@ -138,7 +155,7 @@ class Program:
 
     def _notice(self, wait: str) -> None:
         if self.language != "WebAssembly":  # it cannot run in real time
-            self.unseen = self.unseen or wait
+            self.uncovered_wait = self.uncovered_wait or wait
 
     def stop(self) -> None:
         """Stop the program's processes.  Its histories stay valid."""
@@ -148,6 +165,13 @@ class Program:
 
 def _unpickle_program(path: Path, arguments: tuple[str, ...], workload: str) -> Program:
     return _latest_programs.get((path, arguments, workload)) or Program(path, arguments, workload)
+
+
+class ParsedOutput(NamedTuple):
+    """The messages of a reaction with their receivers, and what was wrong with it, or ""."""
+
+    messages: tuple[tuple[Pid, JsonMessage], ...]
+    failure: str
 
 
 class Past:
@@ -194,13 +218,13 @@ class Past:
             past = past.parent
 
     @cached_property
-    def output(self) -> tuple[tuple[tuple[Pid, JsonMessage], ...], str]:
-        """The messages of the last reaction with their receivers, and what was wrong with it."""
+    def output(self) -> ParsedOutput:
+        """The output of the last reaction. The program learns the kinds of its messages."""
         messages, failure = parse_output(self.reaction, self.origin.pid)
         self.program.kinds.update(
             (type(message), None) for dst, message in messages if dst != SETUP_CLIENT
         )
-        return tuple(messages), failure
+        return ParsedOutput(tuple(messages), failure)
 
     def after(self, stimulus: Stimulus) -> Past:
         """Return the history with one more input.  Raises CannotRun."""
@@ -230,8 +254,11 @@ class Past:
 
     def verify(self) -> None:
         """Raise CannotRun unless a new process reacts in the same way."""
-        if not self.origin.real_time:
-            (self.parent if self.parent and self.reaction.fatal else self)._replay().close()
+        if self.origin.real_time:
+            return
+        # A fatal reaction may have run into a time limit, which would be slow to repeat.
+        survived = self.parent if self.parent and self.reaction.fatal else self
+        survived._replay().close()
 
     def _add_child(self, stimulus: Stimulus, reaction: Reaction) -> Past:
         if stimulus not in self.children:
@@ -239,6 +266,7 @@ class Past:
         return self.children[stimulus]
 
     def _replay(self) -> Process:
+        """Return a new process that has had this history. Raises CannotRun."""
         path = self.path()
         if self.origin.real_time and not self.is_only_setup:
             raise CannotRun(
@@ -256,6 +284,7 @@ class Past:
         return process
 
     def _compare(self, again: Reaction) -> None:
+        """Raise CannotRun if a replay has reacted differently to the last input."""
         first = self.reaction
         if (again.lines, again.deadline, again.fatal) == (first.lines, first.deadline, first.fatal):
             return
@@ -293,18 +322,21 @@ def _describe_difference(first: Reaction, again: Reaction) -> str:
         return again.failure
     for old, new in zip_longest(first.lines, again.lines, fillvalue=""):
         if old != new:
-            same = next(i for i, pair in enumerate(zip_longest(old, new)) if pair[0] != pair[1])
-            start = max(same - 20, 0)
-            was, now = (
-                f"`{'…' if start else ''}{excerpt(line[start:])}`" if line else "nothing"
-                for line in (old, new)
-            )
-            return f"sent {now} instead of {was}"
+            common = next(i for i, (a, b) in enumerate(zip_longest(old, new)) if a != b)
+            start = max(common - CONTEXT_LENGTH, 0)
+            return f"sent {_quote_from(new, start)} instead of {_quote_from(old, start)}"
     return "set a different timer"
 
 
+def _quote_from(line: str, start: int) -> str:
+    if not line:
+        return "nothing"
+    ellipsis = "…" if start else ""
+    return f"`{ellipsis}{excerpt(line[start:])}`"
+
+
 def _is_setup(stimulus: Stimulus) -> bool:
-    return isinstance(stimulus, Wait) or stimulus.startswith(f'{{"src":"{SETUP_CLIENT}"')
+    return isinstance(stimulus, Wait) or json.loads(stimulus)["src"] == SETUP_CLIENT
 
 
 def _repeat_setup(process: Process, path: list[Past]) -> None:

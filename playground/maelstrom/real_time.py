@@ -18,6 +18,18 @@ from playground.maelstrom.process import (
 )
 from playground.maelstrom.usage import Usage
 
+REPLY_SECONDS = 0.1
+"""How long a reaction waits for output after an input, and the most that it lasts from then on."""
+
+QUIET_SECONDS = 0.02
+"""The pause in the output that ends a reaction. Output after it belongs to the next one."""
+
+WAIT_SECONDS = {Wait.DEADLINE: 0.1, Wait.OUTPUT: 2.0}
+"""How long each timer waits for output, since the program's real deadlines are unknown."""
+
+LOG_MEMORY_SECONDS = 10
+"""Seconds of silence after which the log no longer explains an exit."""
+
 
 class RealTimeProcess(Process):
     """A program without a shim. It keeps running, and a pause in its output ends a reaction.
@@ -25,17 +37,11 @@ class RealTimeProcess(Process):
     is_patient  if False, a reaction is whatever the program has printed so far
     """
 
-    QUIET = 0.02
-    REPLY = 0.1
-    LOG_MEMORY = 10
-    """Seconds of silence after which the log no longer explains an exit."""
-
-    WAITS = ((Wait.DEADLINE, 0.1), (Wait.OUTPUT, 2.0))
-
     def __init__(self, command: Sequence[str], environment: Mapping[str, str]) -> None:
         super().__init__(command, environment)
         self._began = monotonic()
-        self.is_patient, self.usage = True, Usage(self._child.pid)
+        self.is_patient = True
+        self.usage = Usage(self._child.pid)
         self._earlier_log = ""
         self._logged = -inf
 
@@ -48,7 +54,7 @@ class RealTimeProcess(Process):
 
     def _get_earlier_log(self) -> str:
         """A reaction may end between an error's message and the exit."""
-        return self._earlier_log if monotonic() - self._logged < self.LOG_MEMORY else ""
+        return self._earlier_log if monotonic() - self._logged < LOG_MEMORY_SECONDS else ""
 
     @property
     def outputs(self) -> tuple[int, ...]:
@@ -83,14 +89,14 @@ class RealTimeProcess(Process):
 
     def _deliver(self) -> None:
         if self.is_patient:
-            self._listen(self.REPLY)
+            self._listen(REPLY_SECONDS)
         else:
             self._flush()
         self._read_clock()
 
     def _wait(self, how: Wait) -> None:
         if self.is_patient:
-            self._listen(dict(self.WAITS)[how])
+            self._listen(WAIT_SECONDS[how])
         else:
             self._flush()
             self._collect()
@@ -103,14 +109,16 @@ class RealTimeProcess(Process):
     def _listen(self, seconds: float) -> None:
         """Wait this long for output, and then for a pause in it. A fast timer leaves no pause."""
         end = monotonic() + seconds
-        latest = inf
+        latest = inf  # set by the first output
         while (left := min(end, latest) - monotonic()) > 0:
             while self._unsent and self._write():
-                end = max(end, monotonic() + self.REPLY)
+                end = max(end, monotonic() + REPLY_SECONDS)
             length = len(self._output)
-            self._collect(1 if self._unsent else left * 1000)
+            milliseconds = 1 if self._unsent else left * 1000  # more input may fit soon
+            self._collect(milliseconds)
             if len(self._output) > length:
-                end, latest = monotonic() + self.QUIET, min(latest, monotonic() + self.REPLY)
+                end = monotonic() + QUIET_SECONDS
+                latest = min(latest, monotonic() + REPLY_SECONDS)
             if self._output.count(b"\n") > LIMITS.messages:
                 return
 
@@ -121,4 +129,5 @@ class RealTimeProcess(Process):
 
     def _read_clock(self) -> None:
         self._clock = int((monotonic() - self._began) * SECOND)
-        self._deadline = self._clock + int(self.REPLY * SECOND)
+        # It may have timers at any time, so it always gets a deadline.
+        self._deadline = self._clock + int(REPLY_SECONDS * SECOND)

@@ -51,7 +51,8 @@ _HIDDEN_VARIABLES = ("PYTHONUNBUFFERED", "PYTHONINSPECT", "PYTHONSTARTUP", "FORC
 
 
 def language_of(path: Path) -> Language:
-    """Raises CannotRun."""
+    """Tell a program's language by its suffix, or by its #! line if it is executable or the suffix
+    is unknown. Raises CannotRun."""
     if path.is_dir():
         return "native" if sources.is_rust(path) else "Go"
     shebang = scripts.read_shebang(path)
@@ -60,8 +61,11 @@ def language_of(path: Path) -> Language:
         return _SUFFIXES[suffix]
     if suffix in sources.TYPESCRIPT_SUFFIXES and not shebang.interpreter:
         return "native" if scripts.find_typescript_runner(path) else "JavaScript"
-    language = _INTERPRETERS.get(Path(shebang.interpreter).name.rstrip("0123456789."), "native")
-    return "native" if language == "Python" and _find_python(path, shebang) is None else language
+    without_version = Path(shebang.interpreter).name.rstrip("0123456789.")
+    language = _INTERPRETERS.get(without_version, "native")
+    if language == "Python" and _find_python(path, shebang) is None:
+        return "native"
+    return language
 
 
 def _find_python(path: Path, shebang: Shebang) -> str | None:
@@ -76,7 +80,7 @@ def _find_python(path: Path, shebang: Shebang) -> str | None:
         return sys.executable
     packages = sources.list_python_packages(path)
     probe = builds.run_tool([named, "-c", _PYTHON_PROBE, *packages], Path.cwd())
-    match probe.output.splitlines()[-3:]:
+    match probe.output.splitlines()[-3:]:  # its path; if it runs the shim; if it has the packages
         case [real, "True", "True"]:
             return real or named
         case _ if all(map(find_spec, packages)):
@@ -107,31 +111,15 @@ def find_program(path: Path, workload: str) -> Path:
 def command_for(path: Path, language: Language, shimmed: bool, workload: str) -> list[str]:
     """Return the command line, after building the program if necessary.  Raises CannotRun."""
     shebang = scripts.read_shebang(path)
-    named = _find_named(path, shebang)
-    options = shebang.options if named else ()
     match language:
         case "Python":
-            python = _find_python(path, shebang) or sys.executable
-            # Maelstrom runs the #! line, so a program with -u there need not flush.
-            flags = ["-u"] if any(re.match(r"-[A-Za-z]*u$", o) for o in shebang.options) else []
-            shim = [str(SHIMS / "python_shim.py")] if shimmed else []
-            return shebang.start(python, *flags, *shim, str(path))
+            return _python_command(path, shebang, shimmed)
         case "JavaScript":
-            if path.suffix.lower() in sources.TYPESCRIPT_SUFFIXES:
-                options = *options, *scripts.find_typescript_options(named or "node", path)
-            node = named or builds.find_toolchain("node", "Node.js", path)
-            shim = ["--require", str(SHIMS / "node_shim.cjs")] if shimmed else []
-            return shebang.start(node, *options, *shim, str(path))
+            return _node_command(path, shebang, shimmed)
         case "Ruby":
-            ruby = named or builds.find_toolchain("ruby", "Ruby", path)
-            shim = ["-r", str(SHIMS / "ruby_shim.rb")] if shimmed else []
-            return shebang.start(ruby, *options, *shim, str(path))
+            return _ruby_command(path, shebang, shimmed)
         case "Go":
-            compiler = builds.find_toolchain("go", "Go", path)
-            if not shimmed:
-                return [str(go.build(go.find_main(path, workload), compiler, wasi=False))]
-            go.require_wasmtime(path)
-            return _wasi_command(go.build(go.find_main(path, workload), compiler))
+            return _go_command(path, workload, shimmed)
         case "WebAssembly":
             if not shimmed:
                 raise CannotRun(f"{path.name} only runs in virtual time; leave out real_time")
@@ -139,6 +127,41 @@ def command_for(path: Path, language: Language, shimmed: bool, workload: str) ->
             return _wasi_command(path)
         case "native":
             return _native_command(path, shebang, workload)
+
+
+def _python_command(path: Path, shebang: Shebang, shimmed: bool) -> list[str]:
+    python = _find_python(path, shebang) or sys.executable
+    # Maelstrom runs the #! line, so a program with -u there need not flush.
+    is_unbuffered = any(re.match(r"-[A-Za-z]*u$", option) for option in shebang.options)
+    flags = ["-u"] if is_unbuffered else []
+    shim = [str(SHIMS / "python_shim.py")] if shimmed else []
+    return shebang.start(python, *flags, *shim, str(path))
+
+
+def _node_command(path: Path, shebang: Shebang, shimmed: bool) -> list[str]:
+    named = _find_named(path, shebang)
+    options = list(shebang.options) if named else []
+    if path.suffix.lower() in sources.TYPESCRIPT_SUFFIXES:
+        options += scripts.find_typescript_options(named or "node", path)
+    node = named or builds.find_toolchain("node", "Node.js", path)
+    shim = ["--require", str(SHIMS / "node_shim.cjs")] if shimmed else []
+    return shebang.start(node, *options, *shim, str(path))
+
+
+def _ruby_command(path: Path, shebang: Shebang, shimmed: bool) -> list[str]:
+    named = _find_named(path, shebang)
+    options = shebang.options if named else ()
+    ruby = named or builds.find_toolchain("ruby", "Ruby", path)
+    shim = ["-r", str(SHIMS / "ruby_shim.rb")] if shimmed else []
+    return shebang.start(ruby, *options, *shim, str(path))
+
+
+def _go_command(path: Path, workload: str, shimmed: bool) -> list[str]:
+    compiler = builds.find_toolchain("go", "Go", path)
+    if not shimmed:
+        return [str(go.build(go.find_main(path, workload), compiler, wasi=False))]
+    go.require_wasmtime(path)
+    return _wasi_command(go.build(go.find_main(path, workload), compiler))
 
 
 def _wasi_command(module: Path) -> list[str]:
@@ -159,7 +182,8 @@ def _native_command(path: Path, shebang: Shebang, workload: str) -> list[str]:
             "or use a .py, .js, .ts, .rb, .go or .rs file"
         )
     # Like a shell, Maelstrom takes a text file without a #! line for a shell script.
-    return [str(path)] if b"\0" in scripts.read_start(path) else ["/bin/sh", str(path)]
+    is_binary = b"\0" in scripts.read_start(path)
+    return [str(path)] if is_binary else ["/bin/sh", str(path)]
 
 
 def make_environment(shim_variables: dict[str, str]) -> dict[str, str]:

@@ -32,9 +32,13 @@ def build(path: Path, workload: str) -> Path:
     target = builds.cache_path(bytes(binary.root), cache="cargo")
     builds.announce_first_build(path, target / "debug" / binary.name)
     command = [
-        *(builds.find_toolchain("cargo", "Rust", path), "build", "--color=never"),
-        *(f"--bin={binary.name}", f"--features={','.join(binary.features)}"),
-        *(f"--manifest-path={binary.manifest}", f"--target-dir={target}"),
+        builds.find_toolchain("cargo", "Rust", path),
+        "build",
+        "--color=never",
+        f"--bin={binary.name}",
+        f"--features={','.join(binary.features)}",
+        f"--manifest-path={binary.manifest}",
+        f"--target-dir={target}",
         "--message-format=json-diagnostic-short,json-render-diagnostics",
     ]
     with _keep_lock_file_out(binary.root, target):
@@ -42,7 +46,8 @@ def build(path: Path, workload: str) -> Path:
     if not done.succeeded:
         raise CannotRun(f"cargo build failed for {binary.name}: {_describe_errors(done.errors)}")
     reports = (json.loads(line) for line in done.output.splitlines() if line.startswith("{"))
-    return Path([report["executable"] for report in reports if report.get("executable")][-1])
+    executables = [report["executable"] for report in reports if report.get("executable")]
+    return Path(executables[-1])
 
 
 def find_binary(path: Path, workload: str) -> Binary | None:
@@ -85,20 +90,20 @@ def _keep_lock_file_out(root: Path, target: Path) -> Iterator[None]:
     """Lend a Cargo.lock from the cache to a project that has none, since Cargo would leave one."""
     import fcntl  # this module is also imported on Windows, to refuse programs there
 
-    ours = target / "Cargo.lock"
-    theirs = root / "Cargo.lock"
+    cached_lock = target / "Cargo.lock"
+    project_lock = root / "Cargo.lock"
     target.mkdir(exist_ok=True)
     target.touch()
     with (target / "building").open("w") as turn:
         fcntl.flock(turn, fcntl.LOCK_EX)  # other processes may build the same project
-        lent = not theirs.exists()
-        if lent and ours.exists():
-            shutil.copy2(ours, theirs)
+        is_lent = not project_lock.exists()
+        if is_lent and cached_lock.exists():
+            shutil.copy2(cached_lock, project_lock)
         try:
             yield
         finally:
-            if lent and theirs.exists():
-                shutil.move(theirs, ours)
+            if is_lent and project_lock.exists():
+                shutil.move(project_lock, cached_lock)
 
 
 def _build_file(path: Path) -> Path:

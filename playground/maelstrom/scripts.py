@@ -38,7 +38,8 @@ class Shebang(NamedTuple):
     options: tuple[str, ...] = ()
 
     def start(self, *command: str) -> list[str]:
-        return [*(("/usr/bin/env", *self.variables) if self.variables else ()), *command]
+        """Return a command that runs with this line's variables."""
+        return ["/usr/bin/env", *self.variables, *command] if self.variables else list(command)
 
 
 def read_start(path: Path) -> bytes:
@@ -58,24 +59,36 @@ def read_shebang(path: Path) -> Shebang:
         words = shlex.split(line[2:])
     except ValueError:
         words = line[2:].split()
-    variables = []
+    variables: list[str] = []
     if Path(words[0]).name == "env":
-        words.pop(0)
-        while words and (words[0].startswith("-") or "=" in words[0]):
-            word = re.sub(r"^(-S|--split-string=?)", "", words.pop(0))
-            if word in ("-u", "-C"):
-                del words[:1]
-            elif "=" in word and not word.startswith("-"):
-                variables.append(word)
-            elif word and not word.startswith("-"):
-                words.insert(0, word)
+        variables, words = _split_env_arguments(words[1:])
     return Shebang(tuple(variables), words[0], tuple(words[1:])) if words else Shebang()
+
+
+def _split_env_arguments(arguments: list[str]) -> tuple[list[str], list[str]]:
+    """Return the assignments and the command in arguments such as `-S A=1 node --flag`."""
+    variables = []
+    words = list(arguments)
+    while words and (words[0].startswith("-") or "=" in words[0]):
+        word = re.sub(r"^(-S|--split-string=?)", "", words.pop(0))
+        if word in ("-u", "-C"):  # these take a value
+            del words[:1]
+        elif not word or word.startswith("-"):
+            continue
+        elif "=" in word:
+            variables.append(word)
+        else:  # the command was joined to the option, as in -Snode
+            words.insert(0, word)
+    return variables, words
 
 
 def find_interpreter(name: str, script: Path) -> str | None:
     """Look on the PATH, and then among the npm packages of the script's project."""
     local = (folder / "node_modules" / ".bin" / name for folder in script.parents)
-    return next(filter(None, map(shutil.which, (name, *map(str, local)))), None)
+    for candidate in (name, *map(str, local)):
+        if found := shutil.which(candidate):
+            return found
+    return None
 
 
 def follow_shebang(path: Path, shebang: Shebang) -> list[str]:
@@ -96,14 +109,16 @@ def find_typescript_runner(path: Path) -> list[str] | None:
     """Return the command of an installed runner, or None if Node.js has to do.  Raises CannotRun
     if the source uses the API of a runtime that is missing."""
     text = b"\n".join(map(sources.read_bytes, sources.source_files(path)))
-    required = re.search(rb"^[^/*\n]*\b(Deno|Bun)\.[a-zA-Z]", text, re.MULTILINE)
-    for name in [required[1].decode().lower()] if required else TYPESCRIPT_RUNNERS:
+    # A call such as Deno.stdin, unless it seems to be in a comment.
+    api_call = re.search(rb"^[^/*\n]*\b(Deno|Bun)\.[a-zA-Z]", text, re.MULTILINE)
+    required = api_call[1].decode() if api_call else ""
+    for name in [required.lower()] if required else TYPESCRIPT_RUNNERS:
         if found := find_interpreter(name, path):
             unconfigured = name == "ts-node" and not sources.find_project(path, "tsconfig.json")
             defaults = _TS_NODE_DEFAULTS if unconfigured else ()
             return [found, *TYPESCRIPT_RUNNERS[name], *defaults, str(path)]
     if required:
-        raise CannotRun(f"{path.name} needs {required[1].decode()}, which is not installed")
+        raise CannotRun(f"{path.name} needs {required}, which is not installed")
     return None
 
 

@@ -1,4 +1,9 @@
-"""Maelstrom's services: lin-kv, seq-kv, lww-kv and lin-tso."""
+"""Maelstrom's services: lin-kv, seq-kv, lww-kv and lin-tso.
+
+The weak stores may answer from an earlier version. They keep the current data and a log of what
+each update replaced, from which they rebuild the earlier values of a key. Where these would give
+different answers, the store offers a choice, so a stale answer is a step like any other.
+"""
 
 from __future__ import annotations
 
@@ -43,6 +48,12 @@ class Lag(Input):
 label_as(Lag, lambda lag: f"for {lag.answers} answers in finish")
 
 
+NOT_SUPPORTED = 10
+KEY_DOES_NOT_EXIST = 20
+PRECONDITION_FAILED = 22
+"""Maelstrom's codes for the errors of a service."""
+
+
 def _error_body(code: int, text: str) -> Body:
     return {"type": "error", "code": code, "text": text}
 
@@ -52,16 +63,16 @@ def execute(cell: Cell, request: Body) -> tuple[Cell | None, Body]:
     missing field counts as null."""
     kind = request.get("type")
     if kind not in ("read", "write", "cas"):
-        return None, _error_body(10, "only read, write and cas are supported")
+        return None, _error_body(NOT_SUPPORTED, "only read, write and cas are supported")
     if kind == "write":
         return (request.get("value"),), {"type": "write_ok"}
     if not cell and not (kind == "cas" and request.get("create_if_not_exists")):
-        return None, _error_body(20, "key does not exist")
+        return None, _error_body(KEY_DOES_NOT_EXIST, "key does not exist")
     if kind == "read":
         return None, {"type": "read_ok", "value": cell[0]}
     expected = encode(request.get("from"))
     if cell and (current := encode(cell[0])) != expected:
-        return None, _error_body(22, f"current value {current} is not {expected}")
+        return None, _error_body(PRECONDITION_FAILED, f"current value {current} is not {expected}")
     return (request.get("to"),), {"type": "cas_ok"}
 
 
@@ -70,6 +81,7 @@ def _key_of(request: Body) -> str:
 
 
 def _path_to(key: str) -> tuple[int, int]:
+    """Return the branch and the leaf that hold a key in the tree of further keys."""
     return divmod(crc32(key.encode()) % FAN_OUT**2, FAN_OUT)
 
 
@@ -94,7 +106,7 @@ class LinTso(Service):
 
     def serve(self, client: Pid, request: JsonMessage) -> None:
         if body_of(request).get("type") != "ts":
-            self.reply(client, request, _error_body(10, "only ts is supported"))
+            self.reply(client, request, _error_body(NOT_SUPPORTED, "only ts is supported"))
             return
         self.reply(client, request, {"type": "ts_ok", "ts": self.next_ts})
         self.next_ts += 1
@@ -129,7 +141,8 @@ class LinKv(Service):
         else:
             branch, leaf = _path_to(key)
             leaves = self.overflow.get(branch, Map())
-            self.overflow |= {branch: leaves | {leaf: leaves.get(leaf, Map()) | {key: value}}}
+            data = leaves.get(leaf, Map()) | {key: value}
+            self.overflow |= {branch: leaves | {leaf: data}}
 
     def __pane__(self) -> Pane:
         shown = Map((key.strip('"'), value) for key, value in self.data.items())
@@ -161,13 +174,17 @@ class StaleKv(LinKv):
         self.pending = client, request
         versions = self.versions()[: self.max_staleness(client) + 1]
         # Of the versions that give the same answer, the oldest leaves most choices for later.
-        distinct = {id(cell): stale for stale, cell in enumerate(versions)}.values()
-        oldest = {encode(self.outcome(versions[stale])[1]): stale for stale in distinct}
-        fresh, *stale = oldest.values()
-        if stale:
-            self.choose(Answer(0), *map(Answer, sorted(stale)))
+        # Versions in which the key did not change share one cell, so each cell is tried once.
+        oldest_by_cell = {id(cell): stale for stale, cell in enumerate(versions)}
+        oldest_by_answer: dict[str, int] = {}
+        for stale in oldest_by_cell.values():
+            _, answer = self.outcome(versions[stale])
+            oldest_by_answer[encode(answer)] = stale
+        like_current, *different = oldest_by_answer.values()
+        if different:
+            self.choose(Answer(0), *map(Answer, sorted(different)))
         else:
-            self.answer(fresh)
+            self.answer(like_current)
 
     @upon(Answer)
     def answer(self, stale: int) -> None:
@@ -179,7 +196,8 @@ class StaleKv(LinKv):
         stored, answer = self.outcome(versions[stale])
         if stored is not None:
             self.earlier = ((key, versions[0]), *self.earlier)[: MAX_OLD_VERSIONS - 1]
-            self.version, stale = self.version + 1, 0
+            self.version += 1
+            stale = 0  # an update brings its client up to date
         if stored:
             self.store(key, *stored)
         self.observed(client, self.version - stale)
@@ -218,9 +236,10 @@ class SeqKv(StaleKv):
     def outcome(self, version: Cell) -> tuple[Cell | None, Body]:
         request = self.request_body
         stored, answer = execute(version, request)
+        # The texts tell 1, 1.0 and true apart, which are equal in Python.
         if stored is None or (stored == version and encode(stored) == encode(version)):
             return None, answer  # it changes nothing, so it can be ordered in the past
-        current = self.load(_key_of(request))
+        current = self.load(_key_of(request))  # an update must apply to the latest version
         stored, answer = execute(current, request)
         return stored or current, answer
 

@@ -99,6 +99,7 @@ def settle(cluster: Cluster, workload: Workload, pauses: Sequence[int] = PAUSES)
 
 
 def _probe(cluster: Cluster, workload: Workload, client: Pid) -> bool:
+    """Read at a client's node, and return whether the answer shows all that it should."""
     stale_answers = cluster.stale_answers
     last = _read(cluster, workload, client)
     if last.error and not workload.is_answered(last) and cluster.stale_answers > stale_answers:
@@ -116,10 +117,12 @@ def _probe(cluster: Cluster, workload: Workload, client: Pid) -> bool:
 def _read(
     cluster: Cluster, workload: Workload, client: Pid, staleness: Staleness = "most"
 ) -> Operation:
+    """Send the probe, or the requests of a scan until one fails. Return the last operation."""
     scan = workload.scan(lambda: cluster.operations) if workload.scan else [workload.probe]
     for request in scan:
         cluster.ask(client, request, staleness)
-        staleness = "any" if staleness == "most" else staleness
+        if staleness == "most":  # only the first request starts as far back as it may
+            staleness = "any"
         cluster.pass_time(TIMEOUT, until=lambda: not cluster.is_waiting(client))
         if cluster.operations[-1].outcome != "ok":
             break

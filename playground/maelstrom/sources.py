@@ -14,6 +14,10 @@ SCRIPT_SUFFIXES = (".py", ".js", ".cjs", ".mjs", ".rb", *TYPESCRIPT_SUFFIXES)
 
 MAX_FILES = 200
 MAX_FOLDERS = 2_000
+"""Where a search for sources ends, in case it has strayed into a large folder."""
+
+MAX_NAME_LENGTH = 200
+"""A longer word is no import, and the file system might refuse it as a name."""
 
 _FOREIGN_FOLDERS = ("target", "vendor", "node_modules", "testdata", "store")
 """Folders with dependencies and output.  Maelstrom writes its results to store."""
@@ -48,12 +52,24 @@ def source_files(path: Path) -> list[Path]:
     if is_rust(path):
         package = find_project(path, "Cargo.toml")
         return list_files(package, (".rs", "Cargo.toml"))[:MAX_FILES] if package else [path]
-    if path.is_dir() or path.suffix == ".go":
-        folder = path if path.is_dir() else path.parent
-        files = (sorted(folder.glob("*.go")) or list_files(folder, (".go",)))[:MAX_FILES]
-        return [file for file in files if not file.name.endswith("_test.go")]
-    found = [path]
-    for file in found if path.suffix in SCRIPT_SUFFIXES else ():  # the list grows
+    if path.is_dir():
+        return _list_go_files(path)
+    if path.suffix == ".go":
+        return _list_go_files(path.parent)
+    return _follow_imports(path) if path.suffix in SCRIPT_SUFFIXES else [path]
+
+
+def _list_go_files(folder: Path) -> list[Path]:
+    files = sorted(folder.glob("*.go")) or list_files(folder, (".go",))
+    return [file for file in files[:MAX_FILES] if not file.name.endswith("_test.go")]
+
+
+def _follow_imports(script: Path) -> list[Path]:
+    """Return a script and the local files that it may import, however indirectly. Instead of
+    parsing each language, this tries every word of a line that imports as the name of a file.
+    """
+    found = [script]
+    for file in found:  # the list grows
         imports = _TYPESCRIPT_IMPORT if file.suffix in TYPESCRIPT_SUFFIXES else _IMPORT
         for line in imports.findall(_read_text(file)):
             for word in re.findall(r"[\w./-]+", line):
@@ -66,7 +82,7 @@ def source_files(path: Path) -> list[Path]:
 def _resolve_import(importer: Path, word: str) -> list[Path]:
     stem = word.strip(".").replace(".", "/") if importer.suffix == ".py" else word
     names = (word, f"{stem}{importer.suffix}", f"{stem}/__init__.py")
-    candidates = (importer.parent / name for name in names if len(name) < 200)
+    candidates = (importer.parent / name for name in names if len(name) < MAX_NAME_LENGTH)
     return [
         file.resolve() for file in candidates if file.suffix in SCRIPT_SUFFIXES and file.is_file()
     ]
@@ -76,6 +92,7 @@ def list_python_packages(path: Path) -> list[str]:
     """Return the installed packages that a script and its local modules import unconditionally."""
     text = "\n".join(map(_read_text, source_files(path)))
     imports = ",".join(source or names for source, names in _PYTHON_IMPORT.findall(text))
+    # The first name after each comma, as in "numpy.linalg as la,yaml".
     names = set(re.findall(r"(?:^|,) *([A-Za-z]\w*)", imports)) - sys.stdlib_module_names
     places = {name: (path.parent / name, path.parent / f"{name}.py") for name in sorted(names)}
     return [name for name, local in places.items() if not any(map(Path.exists, local))]

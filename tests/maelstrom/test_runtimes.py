@@ -132,7 +132,7 @@ def test_time_is_virtual_and_randomness_depends_on_the_seed(name: str) -> None:
     def generated(seed: int) -> Any:
         lines = "ask c0 generate", "deliver *", "run fifo 5"
         session = opened(Path(name).resolve(), "unique-ids", *lines, nodes=1, seed=seed)
-        assert session.protocol.module.program.unseen == ""
+        assert session.protocol.module.program.uncovered_wait == ""
         return result(session)
 
     first = generated(0)

@@ -116,7 +116,7 @@ def test_a_timer_runs_in_virtual_time(suffix: str, wait: str) -> None:
     session = opened(write_program(suffix, wait), "echo", *lines, nodes=1)
     assert session.state.requests[-1].reply.result == 1 and violations(session) == {}
     assert 2 <= session.world.nodes["n0"].clock / 1e6 < 2.2
-    assert session.protocol.module.program.unseen == ""
+    assert session.protocol.module.program.uncovered_wait == ""
 
 
 @pytest.mark.parametrize(("suffix", "wait"), mark(REAL, slow=True))
@@ -135,7 +135,7 @@ def test_a_real_clock_is_noticed_without_blocking(suffix: str, wait: str) -> Non
     lines = "ask c0 echo echo=1", "deliver *", "deliver *"
     session = opened(write_program(suffix, wait), "echo", *lines, nodes=1)
     assert session.state.requests[-1].reply.result == 1
-    unseen = session.protocol.module.program.unseen
+    unseen = session.protocol.module.program.uncovered_wait
     assert unseen and unseen in wait.replace("('a').", ".")
 
 
@@ -159,7 +159,7 @@ def test_an_endless_loop_without_other_threads_is_no_wait(impatient: None) -> No
     session = opened(echo_program("while True: pass"), "echo", "ask c0 echo echo=1", nodes=1)
     session.say("deliver *")
     assert "endless loop" in violations(session)["well_behaved"]
-    assert session.protocol.module.program.unseen == ""
+    assert session.protocol.module.program.uncovered_wait == ""
 
 
 @pytest.mark.parametrize("status", [psutil.STATUS_SLEEPING, psutil.STATUS_RUNNING])

@@ -2,6 +2,12 @@
 
 Usage: python python_shim.py PROGRAM.  It imports only the standard library, and its protocol is
 described in playground/maelstrom/process.py.
+
+Whatever would block (a sleep, a lock, a read of stdin) is replaced by a wait in the `Scheduler`.
+Exactly one thread runs at any time, and when it waits, the oldest thread that can go on gets the
+turn.  When none can, the shim reports the earliest deadline to the playground and blocks until that
+sends a new time or more input.  So the same inputs always give the same run.  Times are in
+microseconds.  Each `patch_` function replaces one part of the standard library.
 """
 
 import _thread
@@ -23,6 +29,15 @@ STAGGER = int(os.environ.pop("PLAYGROUND_STAGGER"))
 POLLS_AFTER_INPUT = 20
 POLLS_AFTER_TIME = 4
 """A busy loop that has polled this often is put to sleep."""
+
+LEAST_IDLE_MICROS = 40_000
+"""A busy loop sleeps for a quarter of its idle time, or of this.  A long wait takes few polls."""
+
+FIRST_MILLISECOND = 1000
+"""Until `init` arrives, the clock is ahead by STAGGER."""
+
+FOREVER_SECONDS = 10**9
+"""A timeout of this length stands for none, and sets no deadline."""
 
 UNSEEN_EVENTS = {"os.fork", "os.posix_spawn", "subprocess.Popen", "socket.bind", "socket.connect"}
 UNSEEN_FUNCTIONS = {"alarm", "setitimer", "timerfd_create", "times", "start_new_thread"}
@@ -49,6 +64,7 @@ class Builtin:
 
 
 def replace(module, name, function):
+    """Put a function in the place of a module's builtin one, under the same name."""
     builtin = Builtin(getattr(module, name), function)
     builtin.__module__ = module.__name__  # where pickle looks for it
     setattr(module, name, builtin)
@@ -66,17 +82,21 @@ class Scheduler:
     """Only the thread that holds the turn runs.  It passes the turn on when it has to wait."""
 
     def __init__(self):
-        self.now = self.last_reading = self.last_activity = self.input_length = 0
+        self.now = 0
+        self.last_reading = 0  # of the clock, by the program
+        self.last_activity = 0  # the time of the last input or output
+        self.input_length = 0
         self.polls_left = POLLS_AFTER_INPUT
         self.waiting = []  # (is_ready, deadline, gate), oldest first
 
     def read_clock(self):
         """Return microseconds, never the same value twice."""
-        lead = STAGGER if self.now <= 1000 else 0
+        lead = STAGGER if self.now <= FIRST_MILLISECOND else 0
         self.last_reading = max(self.last_reading + 1, self.now + lead)
         return self.last_reading
 
     def enqueue(self, is_ready, deadline=None):
+        """Queue a thread, and return its gate: a real lock that opens when it gets the turn."""
         gate = _thread.allocate_lock()
         gate.acquire()
         self.waiting.append((is_ready, deadline, gate))
@@ -87,7 +107,7 @@ class Scheduler:
         if is_ready():
             return True
         deadline = None
-        if seconds is not None and seconds < 10**9:
+        if seconds is not None and seconds < FOREVER_SECONDS:
             deadline = max(self.now, self.last_reading) + int(seconds * 1e6) + 1
         gate = self.enqueue(is_ready, deadline)
         self.pass_turn()
@@ -95,6 +115,7 @@ class Scheduler:
         return is_ready()
 
     def pass_turn(self):
+        """Open the gate of the oldest thread that can go on, and rest until there is one."""
         while True:
             for index, (is_ready, deadline, gate) in enumerate(self.waiting):
                 if (deadline is not None and deadline <= self.now) or is_ready():
@@ -104,21 +125,27 @@ class Scheduler:
             self.rest()
 
     def rest(self):
+        """Report that every thread waits, and block until the playground lets time go on."""
         deadline = min((each for _, each, _ in self.waiting if each is not None), default=-1)
-        os.write(CONTROL, b"%d %d\n" % (deadline, deadline < 0 and has_unflushed_output()))
+        is_stuck = deadline < 0 and has_unflushed_output()  # no timer will flush it later
+        os.write(CONTROL, b"%d %d\n" % (deadline, is_stuck))
         reply = real_read(CONTROL, 64)
         if not reply:
             os._exit(0)
         self.now, length = map(int, reply.split())
         self.polls_left = POLLS_AFTER_TIME
         if length > self.input_length:
-            self.input_length, self.last_activity = length, self.now
+            self.input_length = length
+            self.last_activity = self.now
             self.polls_left = POLLS_AFTER_INPUT
 
     def poll_timeout(self):
-        """Count a poll.  A busy loop sleeps for 10 ms, or for a quarter of its idle time."""
+        """Count a poll, and return the seconds for which it sleeps: none, unless in a busy loop."""
         self.polls_left -= 1
-        return max(self.now - self.last_activity, 40_000) / 4e6 if self.polls_left < 0 else 0
+        if self.polls_left >= 0:
+            return 0
+        idle_micros = max(self.now - self.last_activity, LEAST_IDLE_MICROS)
+        return idle_micros / 4 / 1e6
 
 
 scheduler = Scheduler()
@@ -160,6 +187,7 @@ else:
 
 
 def has_unflushed_output():
+    """Flush stdout, and return whether that wrote anything."""
     before = raw_stdout.written
     try:
         stdout.flush()
@@ -187,6 +215,7 @@ def virtual_read(fd, count, /):
 
 
 def virtual_select(readers, writers, errors, timeout=None, busy=True):
+    """Select in virtual time.  With `busy`, a call that finds nothing at once counts as a poll."""
     readers, writers, errors = list(readers), list(writers), list(errors)
     if timeout is not None:
         check_seconds(timeout)
@@ -244,6 +273,7 @@ def patch_clocks():
 
 
 def patch_calendar():
+    """Replace the functions that read the clock in C, without a call of `time.time`."""
     import datetime
     import gc
 
@@ -268,7 +298,8 @@ def patch_calendar():
     # The type is changed in place: a subclass would fail `isinstance`, pickle, and libraries in C.
     [members] = gc.get_referents(vars(datetime.datetime))
     members.update(now=classmethod(now), utcnow=classmethod(utcnow))
-    (getattr(sys, "_clear_internal_caches", None) or sys._clear_type_cache)()
+    clear_caches = getattr(sys, "_clear_internal_caches", None) or sys._clear_type_cache
+    clear_caches()  # they may still hold the old methods
 
 
 def patch_process_id():
@@ -301,6 +332,8 @@ def patch_randomness():
 
 
 class Lock:
+    # A threading.Lock that waits in the scheduler.  Conditions, events and queues build on it.
+
     def __init__(self):
         self._held = False
 
@@ -331,7 +364,7 @@ class Lock:
     _at_fork_reinit = __init__
 
 
-running = []
+running = []  # the threads that are alive, the main one first
 
 
 def patch_threads():
@@ -344,6 +377,7 @@ def patch_threads():
             raise RuntimeError("threads can only be started once")
         thread._started.set()
         running.append(thread)
+        # The new thread registers its id at once, but then waits for its turn.
         registered = _thread.allocate_lock()
         registered.acquire()
         real_start(run, (thread, registered, scheduler.enqueue(lambda: True)))
@@ -382,6 +416,7 @@ def patch_threads():
 
 
 def report_unseen_waits():
+    """Log each kind of call after which the program may wait in real time, once."""
     import signal
 
     @functools.cache
@@ -389,9 +424,17 @@ def report_unseen_waits():
         os.write(2, f"playground: virtual time does not cover {name}\n".encode())
 
     def wrap(name, function):
-        return lambda *args, **options: report(name) or function(*args, **options)
+        def report_and_call(*args, **options):
+            report(name)
+            return function(*args, **options)
 
-    sys.addaudithook(lambda event, _: event in UNSEEN_EVENTS and report(event))
+        return report_and_call
+
+    def audit(event, _):
+        if event in UNSEEN_EVENTS:
+            report(event)
+
+    sys.addaudithook(audit)
     for module in (signal, os, select, _thread):
         for name in vars(module).keys() & UNSEEN_FUNCTIONS:
             replace(module, name, wrap(f"{module.__name__}.{name}", getattr(module, name)))
@@ -401,7 +444,8 @@ def run_program(path):
     """Run a file as `python FILE` would, and return its exit status."""
     module = sys.modules["__main__"] = type(sys)("__main__")
     module.__file__ = path
-    sys.argv, sys.path[0] = sys.argv[1:], os.path.dirname(path)
+    sys.argv = sys.argv[1:]
+    sys.path[0] = os.path.dirname(path)
     try:
         with open(path, "rb") as file:
             code = compile(file.read(), path, "exec")
@@ -444,6 +488,6 @@ if __name__ == "__main__":
     patch_threads()
     report_unseen_waits()
     status = run_program(sys.argv[1])
-    has_unflushed_output()
+    has_unflushed_output()  # for its flush, which `os._exit` would skip
     sys.stderr.flush()
     os._exit(status)

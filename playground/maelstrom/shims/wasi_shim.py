@@ -2,6 +2,11 @@
 
 Usage: python wasi_shim.py MODULE [ARGUMENT...].  The methods of `Wasi` are the system calls of WASI
 preview 1.  The protocol is described in playground/maelstrom/process.py.
+
+A module has one thread, and can only wait in `poll_oneoff`.  There the shim reports its deadline to
+the playground, and blocks until that sends a new time or more input.  A call gets offsets into the
+module's memory, writes its results there in WASI's layouts, and returns an error number, with None
+for success.  Calls that are not defined here fail with ENOSYS.
 """
 
 import ctypes
@@ -29,11 +34,28 @@ EAGAIN = 6
 EBADF = 8
 ENOENT = 44
 ENOSYS = 52
+"""WASI's error numbers."""
+
 CHARACTER_DEVICE = 2
 NONBLOCK = 4
 CREATE = 1
 CLOCK_EVENT = 0
 REALTIME = 0
+"""WASI's codes for a file type, a file flag, an open flag, a kind of event, and a clock."""
+
+SUBSCRIPTION = "<QB7xI4xQ"
+SUBSCRIPTION_SIZE = 48
+"""What a program waits for: its tag, the kind of event, a clock, and a timeout in nanoseconds."""
+
+EVENT = "<QHB21x"
+"""What has happened: the subscription's tag, an error number, and the kind of event."""
+
+NO_TIMER_NANOS = 1e15
+"""Go's longest sleep, about 11 days, means that it has no timer."""
+
+FIRST_MILLISECOND = 1000
+"""Until `init` arrives, the clock is ahead by STAGGER."""
+
 ROOT = 3
 LOG_FILE = 4
 """File descriptors.  There is no disk: whatever a program writes to a new file goes to its log."""
@@ -44,11 +66,19 @@ UNSUPPORTED = re.compile(
 """Go's errors for what a program cannot do here."""
 
 
+def find_deadline(start, nanos):
+    """Return when a timeout ends, rounded up to a microsecond.  One of 0 is due at any time."""
+    return start + (nanos + 999) // 1000 if nanos else 0
+
+
 class Wasi:
     def __init__(self, store):
         self.store = store
         self.memory = None
-        self.now = self.last_reading = self.input_length = self.taken = 0
+        self.now = 0  # in microseconds
+        self.last_reading = 0  # of the clock, which never shows the same time twice
+        self.input_length = 0  # the bytes that the playground has written to stdin
+        self.taken = 0  # those that the program has read
         self.log = b""  # the end of what it wrote to stderr in this step
         self.random = random.Random(SEED)
 
@@ -70,7 +100,7 @@ class Wasi:
         self.write(offset, struct.pack(layout, *values))
 
     def clock_time_get(self, clock, _precision, result):
-        lead = STAGGER if self.now <= 1000 else 0
+        lead = STAGGER if self.now <= FIRST_MILLISECOND else 0
         self.last_reading = max(self.last_reading + 1, self.now + lead)
         base = EPOCH if clock == REALTIME else 10**6  # Go rejects a monotonic time of 0
         self.pack("<Q", result, (base + self.last_reading) * 1000)
@@ -125,6 +155,7 @@ class Wasi:
     path_create_directory = path_unlink_file = succeed
 
     def proc_exit(self, status):
+        """Exit.  If the cause is something that WASI lacks, add the advice to use real time."""
         lines = self.log.splitlines()
         cause = next((line for line in lines if line.startswith(b"panic: ")), b"".join(lines[-1:]))
         if status and (found := UNSUPPORTED.search(cause)):
@@ -150,19 +181,18 @@ class Wasi:
         return self.pack("<I", result, len(data))
 
     def poll_oneoff(self, subscriptions, events, count, result):
-        wanted = [self.unpack("<QB7xI4xQ", subscriptions + 48 * i) for i in range(count)]
+        """Wait until a timeout is due or there is input, and report the subscriptions for that."""
+        offsets = [subscriptions + SUBSCRIPTION_SIZE * i for i in range(count)]
+        wanted = [self.unpack(SUBSCRIPTION, offset) for offset in offsets]
         start = max(self.now, self.last_reading)
         timeouts = [nanos for _, kind, _, nanos in wanted if kind == CLOCK_EVENT]
-        # Go's longest sleep, about 11 days, means that it has no timer.
-        deadlines = [
-            start + -(-nanos // 1000) if nanos else 0 for nanos in timeouts if nanos < 1e15
-        ]
+        deadlines = [find_deadline(start, nanos) for nanos in timeouts if nanos < NO_TIMER_NANOS]
         deadline = min(deadlines, default=-1)
         while True:
             is_due = 0 <= deadline <= self.now
             has_input = self.taken < self.input_length
             ready = [
-                struct.pack("<QHB21x", userdata, 0, kind)
+                struct.pack(EVENT, userdata, 0, kind)
                 for userdata, kind, _, _ in wanted
                 if (is_due if kind == CLOCK_EVENT else has_input)
             ]
@@ -180,6 +210,7 @@ class Wasi:
         self.now, self.input_length = map(int, reply.split())
 
     def function(self, imported):
+        """Return the host function for one of the module's imports."""
         call = getattr(self, imported.name, lambda *_: ENOSYS)
         return wasmtime.Func(self.store, imported.type, lambda *args: call(*args) or 0)
 

@@ -1,4 +1,10 @@
-"""The network of a timed run, with its clients and services."""
+"""The network of a timed run, with its clients and services.
+
+It is a discrete-event simulation. Messages wait in a heap by their time of arrival, and time passes
+up to the earliest of them, unless a node reacts by itself before. As in Maelstrom, only messages
+between nodes and services have a latency, and only those between nodes meet faults. Clients and
+services are the same roles as in a session, but their handlers are called without a world.
+"""
 
 from __future__ import annotations
 
@@ -46,6 +52,7 @@ MIN_VIRTUAL_LATENCY = 200
 
 MAX_IN_FLIGHT = 200_000
 MAX_MESSAGES = 5_000_000
+"""Beyond either limit a run is abandoned, before it uses up the machine's memory or time."""
 
 MAX_RECORDED_ACTIONS = 5_000
 """A longer run is of no use as a script."""
@@ -57,7 +64,7 @@ class NodeMisbehaved(Exception):
 
 
 class SlowMachine(Abandoned):
-    pass
+    """A node in real time has not started, and the machine may be to blame."""
 
 
 class TimedCluster:
@@ -82,7 +89,8 @@ class TimedCluster:
         self._random = Random(schedule.seed)
         least = 0 if first.real_time else MIN_VIRTUAL_LATENCY
         self._latency = max(int(schedule.load.latency * 1_000), least)
-        self._in_flight: list[tuple[int, int, Envelope]] = []  # a heap by the time of arrival
+        # A heap of (time of arrival, serial number, message).
+        self._in_flight: list[tuple[int, int, Envelope]] = []
         self._awaited: dict[Pid, str] = {}  # the set-up message that a node has yet to answer
         self._backlog: list[Envelope] = []  # requests for such nodes
         self._logs: dict[Pid, str] = {}
@@ -94,9 +102,11 @@ class TimedCluster:
         self.told: list[tuple[Pid, Any]] = []
         self.times: list[int] = []
         self.actions: list[Action] = []
-        self.messages = self.steps = self.stale_answers = 0
+        self.messages = 0
+        self.steps = 0
+        self.stale_answers = 0
 
-    has_timers = True
+    has_timers = True  # unlike a world, it cannot tell that no node has any
 
     @property
     def now(self) -> int:
@@ -111,21 +121,24 @@ class TimedCluster:
         nodes = list(self._nodes.values())
         for node in nodes:
             self.hosts.start(node, 0)
-        real_time = nodes[0].real_time
+        limit = REAL_SETUP_LIMIT if nodes[0].real_time else WAKE_LIMIT
         for kind in ("init",) if nodes[0].topology is None else ("init", "topology"):
             for node in nodes:
                 self._set_up(node.pid, kind)
-            limit = REAL_SETUP_LIMIT if real_time else WAKE_LIMIT
             self.pass_time(limit, until=lambda: not self._awaited)
-            for pid in self._awaited:
-                log = self._logs.get(pid, "")
-                cause = quote_error(log) or quote_last_entry(log)
-                how = f"did not answer {kind} with {kind}_ok{cause}"
-                has_started_before = not any(node.awaited for node in nodes)
-                if real_time and (has_started_before or self.hosts.holdup > MAX_HOLDUP):
-                    raise SlowMachine(f"{pid} {how}, perhaps because this machine is busy")
-                raise NodeMisbehaved(pid, how)
+            if self._awaited:
+                raise self._explain_missing_answer(next(iter(self._awaited)), kind)
         self.hosts.holdup = 0  # a slow start does not excuse what follows
+
+    def _explain_missing_answer(self, pid: Pid, kind: str) -> SlowMachine | NodeMisbehaved:
+        """Blame the machine if it held a node up, or if the session's own nodes did start."""
+        log = self._logs.get(pid, "")
+        cause = quote_error(log) or quote_last_entry(log)
+        how = f"did not answer {kind} with {kind}_ok{cause}"
+        has_started_before = not any(node.awaited for node in self._nodes.values())
+        if self._nodes[pid].real_time and (has_started_before or self.hosts.holdup > MAX_HOLDUP):
+            return SlowMachine(f"{pid} {how}, perhaps because this machine is busy")
+        return NodeMisbehaved(pid, how)
 
     def restart(self, pid: Pid) -> None:
         self._record(Crash(pid), Recover(pid, False))
@@ -155,20 +168,22 @@ class TimedCluster:
         in_flight = self._in_flight
         while not until():
             self._poll()
-            limit = min(in_flight[0][0], end) if in_flight else end
-            for pid, reaction in self.hosts.advance(limit):
-                self._take(pid, reaction)
+            next_arrival = in_flight[0][0] if in_flight else end
+            for pid, reaction in self.hosts.advance(min(next_arrival, end)):
+                self._route_output(pid, reaction)
             # A run that has fallen behind the clock must not deliver for ever.
             for _ in range(len(in_flight)):
-                if in_flight[0][0] > self.now:
+                arrival, _, envelope = in_flight[0]
+                if arrival > self.now:
                     break
-                self._deliver(heappop(in_flight)[2])
+                heappop(in_flight)
+                self._deliver(envelope)
             if self.now >= end:
                 return
 
     def _set_up(self, pid: Pid, kind: str) -> None:
         self._awaited[pid] = kind
-        self._take(pid, self.hosts.react(pid, self._nodes[pid].make_setup_line(kind)))
+        self._route_output(pid, self.hosts.react(pid, self._nodes[pid].make_setup_line(kind)))
 
     def _deliver(self, envelope: Envelope) -> None:
         src = envelope.src
@@ -182,7 +197,7 @@ class TimedCluster:
         elif dst in self._nodes:
             self._record(Deliver(envelope))
             self._received[dst] += 1
-            self._take(dst, self.hosts.react(dst, line_of(src, dst, message)))
+            self._route_output(dst, self.hosts.react(dst, line_of(src, dst, message)))
         else:
             self._record(Deliver(envelope))
             self._run_role(dst, message, src)
@@ -191,7 +206,7 @@ class TimedCluster:
         src, dst = envelope.src, envelope.dst
         return src in self._nodes and dst in self._nodes and self.partition.separates(src, dst)
 
-    def _take(self, pid: Pid, reaction: Reaction) -> None:
+    def _route_output(self, pid: Pid, reaction: Reaction) -> None:
         """Route what a node has printed."""
         if reaction.log and pid in self._awaited:
             self._logs[pid] = reaction.log
@@ -216,10 +231,11 @@ class TimedCluster:
         except ValueError as error:
             how = f"{error}{quote_error(self._logs.get(pid, ''))}"
             raise NodeMisbehaved(pid, how) from None
-        if following and self._lives[pid]:
+        if following and self._lives[pid]:  # after a restart; at first, `boot` sends it to all
             self._set_up(pid, following)
         else:
-            backlog, self._backlog = self._backlog, []
+            backlog = self._backlog
+            self._backlog = []
             for envelope in backlog:
                 self._deliver(envelope)
 
@@ -244,13 +260,14 @@ class TimedCluster:
                         self._run_role(pid, answer)
 
     def _choose_answer(self, service: Role, options: Sequence[Timer]) -> Timer:
-        """The options go from the current state to the oldest."""
+        """Pick a service's answer. The options go from the current state to the oldest."""
         if self._staleness == "none":
             return options[0]
         oldest = self._staleness == "most" and isinstance(service, SeqKv)
         answer = options[-1] if oldest else self._random.choice(options)
         self._staleness = "any"
-        self.stale_answers += answer != Answer(0)
+        if answer != Answer(0):
+            self.stale_answers += 1
         return answer
 
     def _send(self, envelope: Envelope) -> None:
@@ -258,7 +275,9 @@ class TimedCluster:
         schedule = self._schedule
         if envelope.src not in self.clients and envelope.dst not in self.clients:
             self.messages += 1
-            delay = self._latency + (schedule.jitter and self._random.randrange(schedule.jitter))
+            delay = self._latency
+            if schedule.jitter:
+                delay += self._random.randrange(schedule.jitter)
         if self._is_cut(envelope):
             self._record(Drop(envelope))
             return
@@ -267,7 +286,7 @@ class TimedCluster:
         if between_nodes and schedule.duplication and self._random.random() < schedule.duplication:
             self._record(Duplicate(envelope))
             copies = 2
-        for copy in range(1, copies + 1):
+        for copy in range(1, copies + 1):  # a duplicate takes twice as long
             self._sent += 1
             heappush(self._in_flight, (self.now + copy * delay, self._sent, envelope))
         if len(self._in_flight) > MAX_IN_FLIGHT:

@@ -23,14 +23,21 @@ from playground.protocol import Pid
 MAX_SLEEP = 20_000
 """The longest wait for output, in microseconds, so that a run notices when it is cancelled."""
 
+CONGESTED_SLEEP = 1_000
+"""The same while a node's input pipe is full, since only output ends a wait early."""
+
 
 class Hosts:
-    """`lag` is the longest time for which the machine kept a message from being routed, and
-    `holdup` the longest for which it kept a node from running.
+    """The processes of the nodes. Times are in microseconds.
+
+    lag     the longest time for which the machine kept a message from being routed
+    holdup  the longest time for which it kept a node from running
     """
 
     def __init__(self) -> None:
-        self.now = self.lag = self.holdup = 0
+        self.now = 0
+        self.lag = 0
+        self.holdup = 0
         self._processes: dict[Pid, Process] = {}
 
     def start(self, node: Node, life: int) -> None:
@@ -56,7 +63,7 @@ class VirtualHosts(Hosts):
 
     def __init__(self) -> None:
         super().__init__()
-        self._started: dict[Pid, int] = {}
+        self._started: dict[Pid, int] = {}  # each process counts its time from here
         self._deadlines: dict[Pid, int | None] = {}
         self._alarms: list[tuple[int, Pid]] = []  # a heap, which also holds outdated deadlines
 
@@ -69,7 +76,8 @@ class VirtualHosts(Hosts):
         while self._alarms and self._alarms[0][0] <= limit:
             at, pid = heappop(self._alarms)
             if self._deadlines[pid] == at:
-                self.now, self._deadlines[pid] = max(self.now, at), None
+                self.now = max(self.now, at)
+                self._deadlines[pid] = None
                 yield pid, self.react(pid, Wait.DEADLINE)
                 return
         self.now = max(self.now, limit)
@@ -89,6 +97,8 @@ class VirtualHosts(Hosts):
 
 
 class RealTimeHosts(Hosts):
+    """The programs run by themselves, and time passes while this waits for their output."""
+
     def __init__(self) -> None:
         super().__init__()
         self._began = monotonic()
@@ -104,20 +114,24 @@ class RealTimeHosts(Hosts):
 
     def advance(self, limit: int) -> Iterator[tuple[Pid, Reaction]]:
         before = self.now
-        wait = min(max(limit - self._read_clock(), 0), 1_000 if self._congested else MAX_SLEEP)
+        until_limit = max(limit - self._read_clock(), 0)
+        wait = min(until_limit, CONGESTED_SLEEP if self._congested else MAX_SLEEP)
         ready = self._pipes.poll(wait / 1_000)
         self.lag = max(self.lag, self._read_clock() - before - wait)
         for pid in self._processes:
             self.holdup = max(self.holdup, int(self._get(pid).usage.update().holdup * SECOND))
         for pid in sorted({self._owners[fd] for fd, _ in ready} | self._congested):
             yield pid, self.react(pid, Wait.DEADLINE)
-        if any(events & select.POLLHUP for _, events in ready):
+        if any(events & select.POLLHUP for _, events in ready):  # a closed pipe is always ready
             self._watch_pipes()
 
     def react(self, pid: Pid, stimulus: Stimulus) -> Reaction:
         process = self._get(pid)
         reaction = process.react(stimulus)
-        (self._congested.add if process.is_congested else self._congested.discard)(pid)
+        if process.is_congested:
+            self._congested.add(pid)
+        else:
+            self._congested.discard(pid)
         return reaction
 
     def _get(self, pid: Pid) -> RealTimeProcess:

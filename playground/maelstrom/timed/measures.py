@@ -22,7 +22,9 @@ class Latencies(NamedTuple):
 
 @dataclass(frozen=True)
 class Measures:
-    """succeeded  operations that were answered in time, and without an error
+    """The figures of one run.
+
+    succeeded  operations that were answered in time, and without an error
     messages   between nodes and services, lost ones included
     response   the time from a request to its answer
     stable     the time from when a value is known until no read lacks it
@@ -64,19 +66,22 @@ def measure(
     requests that count as part of the operation before them.
     """
     responses = [times[op.responded] - times[op.invoked] for op in ops if op.responded is not None]
+    successes = sum(1 for op in ops if has_succeeded(op, times))
     return Measures(
-        len(ops) - continuations,
-        max(sum(has_succeeded(op, times) for op in ops) - continuations, 0),
-        messages,
-        _summarize(responses),
-        _summarize(list_stable_latencies(ops, times)),
-        lag // 1_000,
+        operations=len(ops) - continuations,
+        succeeded=max(successes - continuations, 0),
+        messages=messages,
+        response=_summarize(responses),
+        stable=_summarize(list_stable_latencies(ops, times)),
+        lag_ms=lag // 1_000,
     )
 
 
 def _summarize(micros: list[int]) -> Latencies | None:
+    if not micros:
+        return None
     ordered = sorted(micros)
-    return Latencies(ordered[len(ordered) // 2] // 1_000, ordered[-1] // 1_000) if micros else None
+    return Latencies(median=ordered[len(ordered) // 2] // 1_000, max=ordered[-1] // 1_000)
 
 
 def list_stable_latencies(ops: History, times: Sequence[int]) -> list[int]:
@@ -85,17 +90,19 @@ def list_stable_latencies(ops: History, times: Sequence[int]) -> list[int]:
     A value is known once it is acknowledged or read. Its latency lasts from then until the start of
     the last read that lacks it.
     """
-    known: dict[str, int] = {}
+    known_at: dict[str, int] = {}  # by the value's JSON text
     for op in successful_ops(ops, Insert):
-        known[encode(*op.request)] = times[op.responded or 0]
+        known_at[encode(*op.request)] = times[op.responded or 0]
+    # Going back from the last read, a value leaves `stable` at the last read that lacks it.
     last_absent: dict[str, int] = {}
-    always_seen: set[str] | None = None
+    stable: set[str] | None = None
     for read in reversed(successful_ops(ops, Read)):
-        seen = {str(v) if type(v) is int else encode(v) for v in read.result}
+        seen = {str(v) if type(v) is int else encode(v) for v in read.result}  # `str` is faster
         responded = times[read.responded or 0]
-        known.update((v, responded) for v in seen if known.get(v, responded) >= responded)
-        always_seen = seen if always_seen is None else always_seen
-        last_absent |= dict.fromkeys(always_seen - seen, times[read.invoked])
-        always_seen &= seen
-    last_absent |= dict.fromkeys(always_seen or (), 0)
-    return [max(absent - known[value], 0) for value, absent in last_absent.items()]
+        known_at.update((v, responded) for v in seen if known_at.get(v, responded) >= responded)
+        if stable is None:
+            stable = seen
+        last_absent |= dict.fromkeys(stable - seen, times[read.invoked])
+        stable &= seen
+    last_absent |= dict.fromkeys(stable or (), 0)  # no read has lacked these
+    return [max(absent - known_at[value], 0) for value, absent in last_absent.items()]

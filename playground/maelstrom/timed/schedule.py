@@ -1,4 +1,8 @@
-"""When a timed run has requests and faults. Times are in microseconds."""
+"""When a timed run has requests and faults. Times are in microseconds.
+
+A *full* schedule imitates Maelstrom's test. A *short* one is the fuzzer's own, and draws its
+settings from the menus below, in which a repeated value is drawn more often.
+"""
 
 from __future__ import annotations
 
@@ -15,6 +19,27 @@ from playground.protocol import Model, Pid
 
 NEMESIS_INTERVAL = 10 * SECOND
 """The mean time between the start and the end of a partition, as in Maelstrom."""
+
+FULL_DUPLICATION = 0.1
+SHORT_DUPLICATIONS = (0.1, 0.3)
+"""The share of messages that arrive twice, if the model has duplicates."""
+
+RESTART_RATE = 0.7
+"""How often a run has a restart, if the model has crashes. One is enough to lose a node's state."""
+
+SHORT_SECONDS = (0.3, 0.3, 1, 1, 3, 6)
+SHORT_REQUESTS = (2, 4, 10, 30)
+"""The size of a short run. Most are brief, since they may take real time."""
+
+BURST_OFFSETS = (0, 0, 2_000, 50_000)
+"""When a request comes after the start of its burst: at once, which makes races, or a bit later."""
+
+FURTHER_CHANGES = (0, 0, 1, 2)
+PARTITION_RATE = 0.8
+"""How often a short run's network changes after its first partition, and how often it has any."""
+
+JITTERS = (0, 2_000, 20_000)
+"""The most that a message takes beyond the latency. Differences reorder messages."""
 
 
 @dataclass(frozen=True)
@@ -88,8 +113,8 @@ def draw_full_schedule(load: Load, nodes: Sequence[Pid], model: Model, seed: str
     later = _stagger(random, 1 / NEMESIS_INTERVAL, end, first_heal)
     faults = _draw_faults(random, nodes, model, [0, *later], end)
     events = tuple(merge(faults, requests, key=lambda event: event.at))
-    duplication = 0.1 if "duplicating" in model.links else 0.0
-    return Schedule(events, end, seed, load, 0, duplication, is_full=True)
+    duplication = FULL_DUPLICATION if "duplicating" in model.links else 0.0
+    return Schedule(events, end, seed, load, duplication=duplication, is_full=True)
 
 
 def draw_short_schedule(
@@ -100,21 +125,33 @@ def draw_short_schedule(
     Runs vary in length, because some bugs need a burst of requests and others an election.
     """
     random = Random(seed)
-    end = int(random.choice([0.3, 0.3, 1, 1, 3, 6]) * SECOND)
-    inputs: Sequence[Ask | None] = [None] * random.choice([2, 4, 10, 30]) if asks is None else asks
-    bursts = [random.randrange(end * 2 // 3) for _ in range(random.randint(1, len(inputs) + 1))]
-    times = sorted(random.choice(bursts) + random.choice([0, 0, 2_000, 50_000]) for _ in inputs)
-    changes = [random.choice([0, 0, random.randrange(end // 2)])]
-    changes += sorted(random.randrange(changes[0], end) for _ in range(random.choice([0, 0, 1, 2])))
-    faults = _draw_faults(random, nodes, model, changes if random.random() < 0.8 else [], end)
-    events = tuple(merge(faults, map(TimedInput, times, inputs), key=lambda event: event.at))
-    jitter = random.choice([0, 2_000, 20_000])
-    share = random.choice([0.1, 0.3])
+    end = int(random.choice(SHORT_SECONDS) * SECOND)
+    inputs: Sequence[Ask | None] = [None] * random.choice(SHORT_REQUESTS) if asks is None else asks
+    requests = map(TimedInput, _draw_request_times(random, len(inputs), end), inputs)
+    changes = _draw_network_changes(random, end)
+    faults = _draw_faults(random, nodes, model, changes, end)
+    events = tuple(merge(faults, requests, key=lambda event: event.at))
+    jitter = random.choice(JITTERS)
+    share = random.choice(SHORT_DUPLICATIONS)
     return Schedule(events, end, seed, load, jitter, share if "duplicating" in model.links else 0.0)
 
 
+def _draw_request_times(random: Random, count: int, end: int) -> list[int]:
+    """Return times in bursts. The last third of the run has none, and leaves time for answers."""
+    burst_count = random.randint(1, count + 1)
+    bursts = [random.randrange(end * 2 // 3) for _ in range(burst_count)]
+    return sorted(random.choice(bursts) + random.choice(BURST_OFFSETS) for _ in range(count))
+
+
+def _draw_network_changes(random: Random, end: int) -> list[int]:
+    """Return when partitions start and end. The first mostly starts at once, to meet requests."""
+    first = random.choice([0, 0, random.randrange(end // 2)])
+    later = sorted(random.randrange(first, end) for _ in range(random.choice(FURTHER_CHANGES)))
+    return [first, *later] if random.random() < PARTITION_RATE else []
+
+
 def _stagger(random: Random, rate: float, end: int, first: int = 0) -> Iterator[int]:
-    """Yield times whose distances are uniform around their mean, as Jepsen's `stagger` does."""
+    """Yield times whose distances are uniform around 1 / `rate`, as Jepsen's `stagger` does."""
     at = float(first)
     while rate and at < end:
         yield int(at)
@@ -131,7 +168,7 @@ def _draw_faults(
             faults.append(
                 TimedInput(at, Partition() if index % 2 else _draw_partition(random, nodes))
             )
-    if model.crashes and random.random() < 0.7:
+    if model.crashes and random.random() < RESTART_RATE:
         faults.append(TimedInput(random.randrange(end + 1), Restart(random.choice(nodes))))
     return sorted(faults, key=lambda event: event.at)
 
@@ -142,9 +179,14 @@ def _draw_partition(random: Random, nodes: Sequence[Pid]) -> Partition:
     """
     order = random.sample(nodes, len(nodes))
     count = len(nodes)
-    apart = random.choice([1, max((count - 1) // 3, 1), count // 2, *([0] if count > 3 else [])])
-    if apart:
-        groups = [order[:apart], order[apart:]]
+    sizes: list[int | None] = [1, max((count - 1) // 3, 1), count // 2]
+    if count > 3:  # in a smaller ring, all nodes would reach each other
+        sizes.append(None)
+    apart = random.choice(sizes)
+    if apart is None:
+        reach = (count + 1) // 4  # this many neighbours on each side make a majority
+        ring = order * 2
+        groups = [ring[i : i + reach + 1] for i in range(count)]
     else:
-        groups = [(order * 2)[i : i + (count + 1) // 4 + 1] for i in range(count)]
+        groups = [order[:apart], order[apart:]]
     return Partition(tuple(tuple(sorted(group, key=nodes.index)) for group in groups))

@@ -1,4 +1,9 @@
-"""One timed run: its requests and faults, its end, and the check of its history."""
+"""One timed run: its requests and faults, its end, and the check of its history.
+
+The run follows its schedule, and then settles: the faults stop, and every node is asked. The
+properties are checked once, on the whole history, since checking along the way could not keep up
+with real time. Missing answers do not count if the machine has delayed the run.
+"""
 
 from __future__ import annotations
 
@@ -29,6 +34,16 @@ from playground.maelstrom.timed.measures import Measures, has_succeeded, measure
 from playground.maelstrom.timed.schedule import Partition, Restart, Schedule, TimedInput
 from playground.maelstrom.workloads.base import History, Undecided, Workload
 from playground.protocol import Pid, Property
+
+IMPATIENCE = 0.3
+"""In a short run, how often a waiting client may be given a new request, so that more overlap."""
+
+
+class _Position(NamedTuple):
+    """A point in a run, as the numbers of actions and of history entries before it."""
+
+    actions: int
+    entries: int
 
 
 class TimedViolation(NamedTuple):
@@ -77,6 +92,18 @@ class TrialResult:
         return self.requested - len(self.unsuccessful) >= wanted
 
 
+def _excuse_delay(outcome: TrialResult) -> TrialResult:
+    """Count a run as abandoned if it only lacks answers, and the machine has delayed it."""
+    if outcome.violation:
+        lacks_answers = outcome.violation.property.name in FINAL_PROPERTIES
+    else:
+        lacks_answers = not outcome.is_available
+    if lacks_answers and outcome.is_delayed:
+        reason = "this machine could not keep up with the messages"
+        return replace(outcome, violation=None, has_settled=False, abandoned=reason)
+    return outcome
+
+
 class Trial:
     """`poll` is called often, and may raise to end the run."""
 
@@ -99,7 +126,7 @@ class Trial:
         self._events: list[TimedInput] = []
         self._continuations = 0  # requests that belong to an earlier operation
         self._began = 0
-        self._ended: tuple[int, int] | None = None  # the numbers of actions and history entries
+        self._ended: _Position | None = None  # where the faults stopped
         self.has_booted = False
 
     @property
@@ -111,13 +138,13 @@ class Trial:
         return self._ended is not None
 
     def run(self) -> TrialResult:
-        """Raises CannotRun."""
+        """Do the run and check it. Raises CannotRun."""
         cluster = self._cluster
+        hosts = cluster.hosts
         misbehaved = None
         abandoned = ""
         measures = None
-        hosts = cluster.hosts
-        is_slow = False
+        has_slow_start = False
         try:
             with closing(hosts):
                 cluster.boot()
@@ -129,52 +156,52 @@ class Trial:
             misbehaved = error.fact
         except Abandoned as error:
             abandoned = str(error)
-            is_slow = isinstance(error, SlowMachine)
+            has_slow_start = isinstance(error, SlowMachine)
         violation = None
         undecided = ""
         try:
             violation = self._find_violation(misbehaved)
         except Undecided as error:
-            abandoned = undecided = str(error)
-        if misbehaved and not violation:
-            abandoned = f"{misbehaved[0]} {misbehaved[1].how}"
-        actions, entries = self._ended or (len(cluster.actions), len(cluster.told))
+            undecided = str(error)
+            abandoned = undecided
+        if misbehaved and not violation:  # the property for that is not among those checked
+            pid, output = misbehaved
+            abandoned = f"{pid} {output.how}"
+        end = self._ended or self._read_position()
         operations = cluster.operations
         outcome = TrialResult(
-            replace(self._schedule, events=tuple(self._events)),
-            operations,
-            [at - self._began for at in cluster.times],
-            sum(op.invoked < entries for op in operations),
-            tuple(cluster.actions[:actions]),
-            violation,
-            not (misbehaved or abandoned),
-            abandoned,
-            undecided,
-            measures,
-            cluster.stale_answers,
-            is_slow or hosts.lag > MAX_LAG or hosts.holdup > MAX_HOLDUP,
+            schedule=replace(self._schedule, events=tuple(self._events)),
+            operations=operations,
+            times=[at - self._began for at in cluster.times],
+            requested=sum(1 for op in operations if op.invoked < end.entries),
+            actions=tuple(cluster.actions[: end.actions]),
+            violation=violation,
+            has_settled=not (misbehaved or abandoned),
+            abandoned=abandoned,
+            undecided=undecided,
+            measures=measures,
+            stale_answers=cluster.stale_answers,
+            is_delayed=has_slow_start or hosts.lag > MAX_LAG or hosts.holdup > MAX_HOLDUP,
         )
-        lacks_answers = (
-            violation.property.name in FINAL_PROPERTIES if violation else not outcome.is_available
-        )
-        if lacks_answers and outcome.is_delayed:
-            reason = "this machine could not keep up with the messages"
-            return replace(outcome, violation=None, has_settled=False, abandoned=reason)
-        return outcome
+        return _excuse_delay(outcome)
+
+    def _read_position(self) -> _Position:
+        return _Position(len(self._cluster.actions), len(self._cluster.told))
 
     def _play(self) -> None:
         cluster = self._cluster
         schedule = self._schedule
-        for at, what in schedule.events:
+        for at, planned in schedule.events:
             self._run_until(at)
-            match what := self._draw_request() if what is None else what:
+            what = self._draw_request() if planned is None else planned
+            match what:
                 case Ask():
                     self._send(what)
                 case Partition():
                     cluster.partition = what
                 case Restart():
                     cluster.restart(what.node)
-                case None:
+                case None:  # every client is busy
                     continue
                 case _:
                     assert_never(what)
@@ -184,7 +211,7 @@ class Trial:
             cluster.pass_time(TIMEOUT, until=lambda: not any(map(self._is_busy, self._asked)))
 
     def _run_until(self, at: int) -> None:
-        """Meanwhile, a client whose operation has a second request sends that at once."""
+        """Let time pass. Meanwhile, a client whose operation has a second request sends that."""
         cluster = self._cluster
         continues = self._workload.continues
         end = self._began + at
@@ -195,8 +222,10 @@ class Trial:
             seen = len(cluster.told)
             cluster.pass_time(end - cluster.now, until=partial(self._has_news, seen))
             for client, _ in cluster.told[seen:]:
-                if (last := self._find_last_operation(client)) and continues(last):
-                    self._send(ask := Ask(client, self._generator(client, last)))
+                last = self._find_last_operation(client)
+                if last and continues(last):
+                    ask = Ask(client, self._generator(client, last))
+                    self._send(ask)
                     self._events.append(TimedInput(min(cluster.now - self._began, at), ask))
                     self._continuations += 1
             if cluster.now >= end:
@@ -216,34 +245,43 @@ class Trial:
         return waits and cluster.now - cluster.times[self._asked[client]] < TIMEOUT
 
     def _draw_request(self) -> Ask | None:
-        cluster = self._cluster
+        """Return the next request. In a full run there is none while all clients are busy."""
+        random = self._random
         clients = list(self._cluster.clients)
-        if not self._schedule.is_full:  # its clients are impatient, so that requests overlap more
-            free = [pid for pid in clients if not self._is_busy(pid) or self._random.random() < 0.3]
-            ops = cluster.operations
-            request = self._workload.generate(self._random, len(ops) + 1, ops)
-            return Ask(self._random.choice(free or clients), request)
-        clients = clients[: self._schedule.load.concurrency or None]
-        if not (free := [pid for pid in clients if not self._is_busy(pid)]):
+        if not self._schedule.is_full:
+            free = [
+                pid for pid in clients if not self._is_busy(pid) or random.random() < IMPATIENCE
+            ]
+            ops = self._cluster.operations
+            request = self._workload.generate(random, len(ops) + 1, ops)
+            return Ask(random.choice(free or clients), request)
+        active = clients[: self._schedule.load.concurrency or None]
+        free = [pid for pid in active if not self._is_busy(pid)]
+        if not free:
             return None
-        client = self._random.choice(free)
+        client = random.choice(free)
         return Ask(client, self._generator(client, self._find_last_operation(client)))
 
     def _find_last_operation(self, client: Pid) -> Operation | None:
+        """Pair a client's last request with its answer, without pairing the whole history."""
         if client not in self._asked:
             return None
         told = self._cluster.told
         asked = self._asked[client]
-        later = map(told.__getitem__, range(asked + 1, len(told)))
-        answers = (each for each in later if each[0] == client and isinstance(each[1], Ok | Failed))
-        answer = None if self._cluster.is_waiting(client) else next(answers, None)
-        return pair_operations((told[asked], answer) if answer else (told[asked],))[0]
+        entries = [told[asked]]
+        if not self._cluster.is_waiting(client):
+            for position in range(asked + 1, len(told)):
+                pid, event = told[position]
+                if pid == client and isinstance(event, Ok | Failed):
+                    entries.append(told[position])
+                    break
+        return pair_operations(tuple(entries))[0]
 
     def _settle(self) -> Measures | None:
         """Stop the faults and ask every node. Measure what Maelstrom's test would include."""
         cluster = self._cluster
         workload = self._workload
-        self._ended = len(cluster.actions), len(cluster.told)
+        self._ended = self._read_position()
         cluster.partition = Partition()
         if not self._schedule.is_full:
             settle(cluster, workload)
@@ -270,10 +308,11 @@ class Trial:
             return None
         at = cluster.now
         if history in broken.sees and broken.name not in FINAL_PROPERTIES:
+            # The shortest start of the history that violates it.
             length = bisect_left(range(length), True, key=lambda n: not broken(self._observe(n)))
             world = self._observe(length)
             at = cluster.times[length - 1]
-        is_late = self._ended is not None and (length > self._ended[1] or at == cluster.now)
+        is_late = self._ended is not None and (length > self._ended.entries or at == cluster.now)
         why = broken.why(broken(world))
         return TimedViolation(broken, why, None if is_late else max(at - self._began, 0))
 

@@ -23,6 +23,12 @@ DEFAULT_ASSUMPTIONS = frozenset[Assumption]({*TRUST, "crash bound"})
 """Programs have no disk, so no property is expected to survive a crash that the model excludes."""
 
 
+UPDATE_SHARE = 0.8
+"""The share of updates in a short run of a workload that converges. Its final reads check most."""
+
+MAX_VALUE_LENGTH = 60
+
+
 class Undecided(Exception):
     """A checker gave up, so the history is neither legal nor illegal.  The message says why."""
 
@@ -45,6 +51,7 @@ class Workload:
     current    whether the answer to a probe shows all that it should
     answers    errors that are regular answers, such as a failed cas
     fragile    a retransmission can spoil a state that is current, so timers fire before the probes
+    topology   the nodes get the message `topology` after `init`
     """
 
     name: str
@@ -105,4 +112,4 @@ def first_clash(sentences: Iterable[str]) -> Verdict:
 def format_briefly(value: Any) -> str:
     """Return a value for a sentence, shortened if it is long."""
     words = "null" if value is None else text(value)
-    return words if len(words) <= 60 else f"{words[:59]}…"
+    return words if len(words) <= MAX_VALUE_LENGTH else f"{words[: MAX_VALUE_LENGTH - 1]}…"

@@ -9,6 +9,7 @@ from typing import Any
 from playground.maelstrom.clients import Operation, Request, is_integer, read_field
 from playground.maelstrom.messages import Body
 from playground.maelstrom.workloads.base import (
+    UPDATE_SHARE,
     History,
     RequestGenerator,
     Workload,
@@ -36,21 +37,33 @@ class Read(Request):
 
 
 def _subset_sums(deltas: Sequence[int]) -> list[tuple[int, int]]:
-    """Return the sums of all subsets as closed intervals.  Small deltas go first to leave few."""
+    """Return the sums of all subsets as closed intervals: 0..3 and 10..13 for 1, 2 and 10.
+
+    Each delta adds a shifted copy of the intervals so far.  Small deltas go first, because their
+    copies touch and merge, which keeps the list short.
+    """
     intervals = [(0, 0)]
     for delta in sorted(deltas, key=abs):
-        first, *rest = sorted([*intervals, *((a + delta, b + delta) for a, b in intervals)])
-        intervals = [first]
-        for low, high in rest:
-            if low <= intervals[-1][1] + 1:
-                intervals[-1] = intervals[-1][0], max(intervals[-1][1], high)
-            else:
-                intervals.append((low, high))
+        shifted = [(low + delta, high + delta) for low, high in intervals]
+        intervals = _merge(intervals + shifted)
     return intervals
 
 
+def _merge(intervals: list[tuple[int, int]]) -> list[tuple[int, int]]:
+    """Join the intervals of integers that overlap or touch."""
+    first, *rest = sorted(intervals)
+    merged = [first]
+    for low, high in rest:
+        last_low, last_high = merged[-1]
+        if low <= last_high + 1:
+            merged[-1] = last_low, max(last_high, high)
+        else:
+            merged.append((low, high))
+    return merged
+
+
 def is_sum(read: Operation, ops: History) -> Verdict:
-    """An add of unknown outcome may count or not."""
+    """Check that a read is the sum of the adds before it, and of some that may have counted."""
     if not isinstance(read.request, Read):
         return True
     adds = possible_ops(ops, Add)
@@ -71,6 +84,9 @@ converged = convergence_property(
 
 
 def _make_workload(name: str, deltas: Sequence[int]) -> Workload:
+    def generate(random: Random, number: int, ops: History) -> Request:
+        return Add(random.choice(deltas)) if random.random() < UPDATE_SHARE else Read()
+
     def make_generator(random: Random) -> RequestGenerator:
         # Maelstrom draws one of 10 deltas or, as often, a read, and g-counter skips negative ones.
         requests = [*map(Add, deltas), *[Read()] * 10]
@@ -80,7 +96,7 @@ def _make_workload(name: str, deltas: Sequence[int]) -> Workload:
         name,
         (Add, Read),
         example=Add(1),
-        generate=lambda random, *_: Add(random.choice(deltas)) if random.random() < 0.8 else Read(),
+        generate=generate,
         generator=make_generator,
         probe=Read(),
         properties=(converged,),

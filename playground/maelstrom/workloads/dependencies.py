@@ -14,7 +14,7 @@ from collections.abc import Hashable, Iterator
 from graphlib import CycleError, TopologicalSorter
 from itertools import accumulate, pairwise
 from math import inf
-from typing import Any
+from typing import Any, NamedTuple
 
 from playground.maelstrom.clients import Operation
 from playground.maelstrom.workloads.base import History
@@ -39,8 +39,20 @@ def external_reads(op: Operation) -> Iterator[Version]:
         touched.add(key)
 
 
+class _Write(NamedTuple):
+    """A committed version, with when its transaction began and when a client first knew of it."""
+
+    began: int
+    known: float
+    writer: int
+    version: Version
+
+
 class Dependencies:
-    """Versions that several transactions wrote are left out, because they prove nothing."""
+    """The edges between the transactions of a history, each from the earlier to the later.
+
+    Versions that several transactions wrote are left out, because they prove nothing.
+    """
 
     def __init__(self, ops: History) -> None:
         self._ops = ops
@@ -54,26 +66,34 @@ class Dependencies:
                 writers[version].append(index)
         self._writer: dict[Version, int] = {}  # of the versions that were certainly committed
         for version, (writer, *others) in writers.items():
-            if others or version[1] is None:
+            _, value = version
+            if others or value is None:  # a written null looks like the initial one
                 self._readers.pop(version, None)
             elif ops[writer].outcome == "ok" or version in self._readers:
                 self._writer[version] = writer
 
     def _overwriters(self, version: Version) -> list[int]:
-        return [reader for reader in self._readers[version] if version[0] in self._writes[reader]]
+        """Return the transactions that read a version and then wrote its key."""
+        key, _ = version
+        return [reader for reader in self._readers[version] if key in self._writes[reader]]
 
     def write_edges(self) -> Iterator[Edge]:
+        """Yield the ww edges."""
         for version, writer in self._writer.items():
             yield from ((writer, later) for later in self._overwriters(version))
 
     def read_edges(self) -> Iterator[Edge]:
-        """These include the write edges."""
+        """Yield the wr edges, which include the ww edges."""
         for version, writer in self._writer.items():
             yield from ((writer, reader) for reader in self._readers[version])
 
     def anti_edges(self) -> Iterator[Edge]:
-        """If two transactions overwrite the version that both read (a lost update), each precedes
-        the other, so further overwriters need no edges."""
+        """Yield the rw edges.
+
+        If two transactions overwrite the version that both read (a lost update), each precedes the
+        other, so further overwriters need no edges.  A reader of null precedes every writer of that
+        key, through one vertex ("null", key).
+        """
         first_overwriter: dict[Any, list[int]] = {}  # of null, by key
         for (key, value), readers in self._readers.items():
             overwriters = self._overwriters((key, value))[:2]
@@ -86,7 +106,7 @@ class Dependencies:
             yield from ((first, writer) for first in first_overwriter.get(key, ()))
 
     def real_time_edges(self) -> Iterator[Edge]:
-        """A chain of moments leads from each reply to every later request."""
+        """Yield a chain of moments, which leads from each reply to every later request."""
         moments = []
         for index, op in enumerate(self._ops):
             moments.append(op.invoked)
@@ -97,20 +117,27 @@ class Dependencies:
         yield from pairwise(("time", moment) for moment in sorted(moments))
 
     def stale_read_edges(self) -> Iterator[Edge]:
-        """In real time, a version precedes every write that began after a client knew of it.  Of
-        those writes, the one that was known first constrains the version's readers most."""
-        by_key = defaultdict(list)
+        """Yield the rw edges that real time adds.
+
+        A version precedes every write of its key that began after a client knew of it, and so do
+        its readers.  Of those writes, the one that was known first constrains them most.
+        """
+        by_key: dict[Any, list[_Write]] = defaultdict(list)
         for version, writer in self._writer.items():
+            key, _ = version
             replies = (self._ops[each].responded for each in (writer, *self._readers[version]))
             known = min((moment for moment in replies if moment is not None), default=inf)
-            by_key[version[0]].append((self._ops[writer].invoked, known, writer, version))
+            by_key[key].append(_Write(self._ops[writer].invoked, known, writer, version))
         for writes in by_key.values():
-            writes.sort(key=lambda write: write[0])
-            began = [invoked for invoked, *_ in writes]
-            first_known = [*accumulate((write[1:3] for write in reversed(writes)), min)][::-1]
-            for _, known, _, version in writes:
-                if (later := bisect_right(began, known)) < len(writes):
-                    yield from ((r, first_known[later][1]) for r in self._readers[version])
+            writes.sort(key=lambda write: write.began)
+            beginnings = [write.began for write in writes]
+            # For each position, the write from there on that was known first.
+            from_last = accumulate(((write.known, write.writer) for write in reversed(writes)), min)
+            first_known = [writer for _, writer in from_last][::-1]
+            for write in writes:
+                later = bisect_right(beginnings, write.known)
+                if later < len(writes):
+                    yield from ((r, first_known[later]) for r in self._readers[write.version])
 
     def find_cycle(self, *edges: Iterator[Edge]) -> list[Operation]:
         """Return a short cycle of transactions, each of which precedes the next, or nothing."""
@@ -122,7 +149,8 @@ class Dependencies:
         try:
             TopologicalSorter(successors).prepare()
         except CycleError as error:
-            start = max(vertex for vertex in error.args[1] if isinstance(vertex, int))
+            _, some_cycle = error.args
+            start = max(vertex for vertex in some_cycle if isinstance(vertex, int))
             return [self._ops[index] for index in _shortest_cycle(successors, start)]
         return []
 
@@ -136,7 +164,10 @@ def _shortest_cycle(successors: dict[Hashable, list[Hashable]], start: int) -> l
         for later in successors.get(vertex, ()):
             if later not in parents:
                 parents[later] = vertex
-                (queue.append if isinstance(later, int) else queue.appendleft)(later)
+                if isinstance(later, int):
+                    queue.append(later)
+                else:  # it costs no step, so it comes before the rest of the queue
+                    queue.appendleft(later)
     path = [parents[start]]
     while path[-1] != start:
         path.append(parents[path[-1]])

@@ -1,4 +1,9 @@
-"""The workload kafka: append-only logs with sparse offsets."""
+"""The workload kafka: append-only logs with sparse offsets.
+
+Offsets may have gaps, so a gap in a poll proves nothing by itself. The checkers first collect every
+entry that any client was told of, by a send or a poll, and then compare each answer with those.
+After the requests and the checkers come the final polls, and the generators of requests.
+"""
 
 from __future__ import annotations
 
@@ -36,6 +41,18 @@ LOGS_PER_FINAL_POLL = 4
 """A program may call a service for each message, which must not look like a message storm."""
 
 ASSIGN_PROBABILITY = 1 / 64
+CATCH_UP_PROBABILITY = 1 / 3
+"""In a long run, how often a client is assigned a new log, and then also those that polls lag
+behind. Its other requests are polls and sends in equal parts."""
+
+SECOND_KEY_SHARE = 0.2
+"""Short runs mostly use one log, where their few requests conflict."""
+
+SEND_LIMIT = 0.55
+POLL_LIMIT = 0.8
+COMMIT_LIMIT = 0.9
+"""A number from 0 to 1 selects the request of a short run, by the first limit that it is below.
+Sends come most often, since the other requests need messages to work on."""
 
 Log = tuple[tuple[int, Any], ...]
 
@@ -119,6 +136,7 @@ def _index_logs(ops: History) -> defaultdict[str, list[tuple[int, Any]]]:
 
 
 def _entries_between(log: list[tuple[int, Any]], start: int, end: int) -> list[tuple[int, Any]]:
+    """Return the entries from offset `start` up to, but not including, `end`."""
     return log[bisect_left(log, (start,)) : bisect_left(log, (end,))]
 
 
@@ -173,6 +191,10 @@ def no_lost_write(ops: History) -> Verdict:
 @safety_property
 def monotonic_offsets(ops: History) -> Verdict:
     """Offsets increase within a poll, and from one send of a client to its next."""
+    return _check_poll_order(ops) and _check_send_order(ops)
+
+
+def _check_poll_order(ops: History) -> Verdict:
     for op, key, log in _polled_logs(ops):
         start = op.request.offsets.get(key, 0)
         for earlier, later in pairwise([start - 1, *(offset for offset, _ in log)]):
@@ -181,10 +203,14 @@ def monotonic_offsets(ops: History) -> Verdict:
                 return Clash(
                     f"a poll of log {format_briefly(key)} gave {op.client} offset {later} {how}"
                 )
+    return True
+
+
+def _check_send_order(ops: History) -> Verdict:
     # Sends of one client overlap if a reply is late, so requests and replies are replayed in order.
     sends = successful_ops(ops, Send)
     events = {position: op for op in sends for position in (op.invoked, op.responded or 0)}
-    highest: dict[tuple[Pid, str], float] = defaultdict(lambda: -inf)
+    highest: dict[tuple[Pid, str], float] = defaultdict(lambda: -inf)  # of those acknowledged
     for position, op in sorted(events.items()):
         producer = op.client, op.request.key
         if position == op.responded:
@@ -215,7 +241,8 @@ def safe_commits(ops: History) -> Verdict:
 
 
 def is_all_polled(last: Operation, ops: History) -> Verdict:
-    """Jepsen calls a message unseen if it was acknowledged, but no client ever polled it."""
+    """Check that some client has polled every message that was acknowledged before the last poll.
+    Jepsen calls any other message unseen."""
     if not isinstance(last.request, Poll):
         return True
     polled = {(key, offset) for _, key, log in _polled_logs(ops) for offset, _ in log}
@@ -236,7 +263,7 @@ def scan(operations: Callable[[], History]) -> Iterator[Request]:
     """Poll every log from its beginning, and again if a send is acknowledged in the meantime."""
     scanned: dict[str, int] = {}
     while True:
-        ends = {KEYS[0]: -1}
+        ends = {KEYS[0]: -1}  # the highest offset of each log; one is polled even if it is empty
         for op in successful_ops(operations(), Send):
             ends[op.request.key] = max(op.result, ends.get(op.request.key, -1))
         logs = [(key, end) for key, end in ends.items() if scanned.get(key) != end]
@@ -248,6 +275,7 @@ def scan(operations: Callable[[], History]) -> Iterator[Request]:
 
 
 def _poll_to_ends(ends: dict[str, int], operations: Callable[[], History]) -> Iterator[Request]:
+    """Poll each log until its end has been returned, or until the polls make no progress."""
     offsets = dict.fromkeys(ends, 0)
     idle = 0
     for _ in range(MAX_FINAL_POLLS):
@@ -280,11 +308,12 @@ class _Generator:
     def __call__(self, client: Pid, previous: Operation | None) -> Request:
         if previous and (polled := self._record(previous)):
             return CommitOffsets(Map(polled))
-        lot = self._random.random
-        if lot() < ASSIGN_PROBABILITY:
-            lagging = self._unpolled if lot() < 1 / 3 else {}
-            return ListCommittedOffsets(tuple({**lagging, str(self._keys.draw_key()): 0}))
-        if lot() < 0.5:
+        draw = self._random.random
+        if draw() < ASSIGN_PROBABILITY:
+            lagging = self._unpolled if draw() < CATCH_UP_PROBABILITY else {}
+            keys = dict.fromkeys([*lagging, str(self._keys.draw_key())])
+            return ListCommittedOffsets(tuple(keys))
+        if draw() < 0.5:
             return Poll(Map(self._positions[client]))
         key, msg = self._keys.draw_write()
         return Send(str(key), msg)
@@ -315,14 +344,14 @@ def is_followed_by_commit(op: Operation) -> bool:
 
 
 def generate(random: Random, number: int, ops: History) -> Request:
-    key = KEYS[random.random() < 0.2]
-    lot = random.random()
+    key = KEYS[1] if random.random() < SECOND_KEY_SHARE else KEYS[0]
+    draw = random.random()
     polled = [offset for _, other, log in _polled_logs(ops) if other == key for offset, _ in log]
-    if lot < 0.55:
+    if draw < SEND_LIMIT:
         return Send(key, number)
-    if lot < 0.8 or not polled:
+    if draw < POLL_LIMIT or not polled:
         return Poll(Map({key: random.choice([0, *(offset + 1 for offset in polled)])}))
-    if lot < 0.9:
+    if draw < COMMIT_LIMIT:
         return CommitOffsets(Map({key: max(polled)}))
     return ListCommittedOffsets((key,))
 

@@ -33,6 +33,14 @@ CLIENTS_PER_KEY = 10
 MAX_PROCESSES_PER_KEY = 20
 """As in Jepsen, a client counts as a new process after an update of unknown outcome."""
 
+VALUES = 5
+"""The values of a long run. With few, a random cas sometimes succeeds."""
+
+SECOND_KEY_SHARE = 0.1
+READ_SHARE = 0.55
+CAS_SHARE = 0.3
+"""The mix of a short run; a cas takes its share of what is no read. Reads show most anomalies."""
+
 
 class Read(Request):
     """Read a key."""
@@ -106,11 +114,11 @@ def operations_over_time(system: System) -> Timeline:
 
 def generate(random: Random, number: int, ops: History) -> Request:
     """Mostly use one key and read what was just written, because conflicts reveal bugs."""
-    key = int(random.random() < 0.1)
+    key = 1 if random.random() < SECOND_KEY_SHARE else 0
     written = [op.request.value for op in possible_ops(ops, Write) if op.request.key == key]
-    if written and random.random() < 0.55:
+    if written and random.random() < READ_SHARE:
         return Read(key)
-    if written and random.random() < 0.3:
+    if written and random.random() < CAS_SHARE:
         return Cas(key, random.choice(written[-2:]), number)
     return Write(key, number)
 
@@ -134,9 +142,11 @@ class _Generator:
             self._processes.append(CLIENTS_PER_KEY)
         key = self._keys[group]
         draw = self._random.randrange
-        if draw(2):
+        if draw(2) != 0:  # half of the requests
             return Read(key)
-        return Cas(key, draw(5), draw(5)) if draw(3) else Write(key, draw(5))
+        if draw(3) != 0:  # two thirds of the rest
+            return Cas(key, draw(VALUES), draw(VALUES))
+        return Write(key, draw(VALUES))
 
 
 LIN_KV = Workload(

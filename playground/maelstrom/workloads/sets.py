@@ -11,6 +11,7 @@ from typing import Any
 from playground.maelstrom.clients import Operation, Request, is_array, read_field
 from playground.maelstrom.messages import Body, encode
 from playground.maelstrom.workloads.base import (
+    UPDATE_SHARE,
     History,
     RequestGenerator,
     Workload,
@@ -61,7 +62,7 @@ class ReadMessages(Read, label="Read"):
         return _read_array(reply, "messages")
 
 
-ReadMessages.__name__ = "Read"
+ReadMessages.__name__ = "Read"  # scripts name it so in both workloads
 
 
 def _read_array(reply: Body, key: str) -> Any:
@@ -92,6 +93,7 @@ def is_complete(read: Operation, ops: History) -> Verdict:
     missing = [op for op in possible_ops(ops, Insert) if _identify(_element(op)) not in seen]
 
     def losses() -> Iterator[tuple[Any, str]]:
+        """Yield the missing values that a client knew of before the read, and how it did."""
         for op in missing:
             if op.precedes(read):
                 yield _element(op), f"was acknowledged to {op.client}"
@@ -122,6 +124,12 @@ def no_creation(ops: History) -> Verdict:
     )
 
 
+def _generate(
+    insert: Callable[[int], Insert], read: Read, random: Random, number: int, ops: History
+) -> Request:
+    return insert(number) if random.random() < UPDATE_SHARE else read
+
+
 def _make_generator(
     insert: Callable[[int], Insert], read: Read, random: Random
 ) -> RequestGenerator:
@@ -137,7 +145,7 @@ BROADCAST = Workload(
     "broadcast",
     (Broadcast, ReadMessages),
     example=Broadcast(1),
-    generate=lambda random, n, _: Broadcast(n) if random.random() < 0.8 else ReadMessages(),
+    generate=partial(_generate, Broadcast, ReadMessages()),
     generator=partial(_make_generator, Broadcast, ReadMessages()),
     probe=ReadMessages(),
     properties=(converged, no_creation),
@@ -149,7 +157,7 @@ G_SET = Workload(
     "g-set",
     (Add, Read),
     example=Add(1),
-    generate=lambda random, n, _: Add(n) if random.random() < 0.8 else Read(),
+    generate=partial(_generate, Add, Read()),
     generator=partial(_make_generator, Add, Read()),
     probe=Read(),
     properties=(converged, no_creation),

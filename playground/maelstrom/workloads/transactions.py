@@ -1,6 +1,9 @@
 """The workload txn-rw-register: transactions of reads and writes.
 
-The anomalies are named as in Adya, "Weak Consistency" (1999).
+The anomalies are named as in Adya, "Weak Consistency" (1999). A transaction is a list of steps
+(f, key, value), where f is "r" or "w". The weak levels are checked by looking for their anomalies.
+Serializability is checked exactly, by a search for a serial order, while the history is short. A
+long one fails only if its dependency graph proves an anomaly, so there a pass is no proof.
 """
 
 from __future__ import annotations
@@ -40,6 +43,10 @@ MAX_SEARCH_SECONDS = 10
 
 MAX_SHOWN_TXNS = 4
 
+MAX_TXN_STEPS = 4
+SHORT_RUN_KEYS = 2
+"""The size of random transactions. Short runs have few keys, so that most transactions conflict."""
+
 
 class Txn(Request):
     """Run reads (r, key, -) and writes (w, key, value).  Each write needs a new value."""
@@ -53,12 +60,16 @@ class Txn(Request):
         return read_field(reply, "txn", what, self._matches)
 
     def _matches(self, done: Any) -> bool:
+        """Return whether a reply repeats the request's steps, with any value for each read."""
         if not is_array(done) or len(done) != len(self.txn):
             return False
-        return all(
-            is_array(got) and len(got) == 3 and got == (f, key, got[2] if f == "r" else value)
-            for (f, key, value), got in zip(self.txn, done, strict=True)
-        )
+        for (f, key, value), step in zip(self.txn, done, strict=True):
+            if not is_array(step) or len(step) != 3:
+                return False
+            expected = step[2] if f == "r" else value
+            if step != (f, key, expected):
+                return False
+        return True
 
 
 def _index_writers(ops: History) -> dict[Version, list[Operation]]:
@@ -77,7 +88,8 @@ def _reads(ops: History) -> Iterator[tuple[Operation, Version]]:
 
 
 def _describe_read(op: Operation, version: Version) -> str:
-    return f"{op.client} read {format_briefly(version[1])} of {format_briefly(version[0])}"
+    key, value = version
+    return f"{op.client} read {format_briefly(value)} of {format_briefly(key)}"
 
 
 def _describe_cycle(cycle: list[Operation], joint: str = " and ") -> str:
@@ -100,6 +112,7 @@ def read_uncommitted(ops: History) -> Verdict:
 
 
 def _impossible_reads(ops: History) -> Iterator[str]:
+    """Describe the reads that ignore their own transaction's write, or that no write explains."""
     writers = _index_writers(ops)
     for op in successful_ops(ops, Txn):
         own = {}
@@ -175,7 +188,7 @@ def _search_for_order(ops: History, real_time: bool) -> Verdict | None:
         )
     except TooLarge:
         return None
-    return Clash(found.clash) if found.holds is False else found.holds
+    return Clash(found.clash) if found.holds is False else found.holds  # None if it gave up
 
 
 def check_dependencies(ops: History, real_time: bool) -> Verdict:
@@ -184,8 +197,8 @@ def check_dependencies(ops: History, real_time: bool) -> Verdict:
         latest: dict[Any, Any] = {}
         for f, key, value in op.result:
             if f == "r" and latest.get(key, value) != value:
-                had = f"it held {format_briefly(latest[key])} earlier in that transaction"
-                return Clash(f"{_describe_read(op, (key, value))}, but {had}")
+                before = f"it held {format_briefly(latest[key])} earlier in that transaction"
+                return Clash(f"{_describe_read(op, (key, value))}, but {before}")
             latest[key] = value
     graph = Dependencies(ops)
     timed = (graph.real_time_edges(), graph.stale_read_edges()) if real_time else ()
@@ -229,9 +242,10 @@ LEVELS: dict[Consistency, tuple[Property, ...]] = {
 
 def generate(random: Random, number: int, _: History) -> Request:
     steps: list[tuple[Literal["r", "w"], Any, Any]] = []
-    for index in range(random.randint(1, 4)):
-        key = random.randrange(2)
-        steps.append(("r", key, None) if random.random() < 0.5 else ("w", key, number * 10 + index))
+    for index in range(random.randint(1, MAX_TXN_STEPS)):
+        key = random.randrange(SHORT_RUN_KEYS)
+        unique_value = number * 10 + index  # its digits name the transaction and the step
+        steps.append(("r", key, None) if random.random() < 0.5 else ("w", key, unique_value))
     return Txn(tuple(steps))
 
 
@@ -241,7 +255,7 @@ def make_generator(random: Random) -> RequestGenerator:
     def draw_step() -> tuple[Literal["r", "w"], Any, Any]:
         return ("r", keys.draw_key(), None) if random.random() < 0.5 else ("w", *keys.draw_write())
 
-    return lambda *_: Txn(tuple(draw_step() for _ in range(random.randint(1, 4))))
+    return lambda *_: Txn(tuple(draw_step() for _ in range(random.randint(1, MAX_TXN_STEPS))))
 
 
 def make_workload(name: str, consistency: Consistency) -> Workload:

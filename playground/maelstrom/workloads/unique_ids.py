@@ -33,9 +33,10 @@ def unique(ops: History) -> Verdict:
     for op in successful_ops(ops, Generate):
         other = first.setdefault(encode(op.result), op)
         if other is not op:
-            who = f"{other.client} and {op.client} both got the id {format_briefly(op.result)}"
-            twice = f"{op.client} got the id {format_briefly(op.result)} twice"
-            return Clash(twice if other.client == op.client else who)
+            shown = format_briefly(op.result)
+            if other.client == op.client:
+                return Clash(f"{op.client} got the id {shown} twice")
+            return Clash(f"{other.client} and {op.client} both got the id {shown}")
     return True
 
 
