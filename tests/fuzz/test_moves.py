@@ -6,7 +6,7 @@ from playground.core import Ask, Crash
 from playground.fuzz import finding
 from playground.fuzz.batches import fuzzer_for
 from playground.fuzz.planning import Scope, make_plan
-from playground.fuzz.runs import fuzzer
+from playground.fuzz.runs import run_kinds
 from playground.fuzz.runs.convergence import Stall
 from playground.model_checker.walks.tally import Tally
 from playground.session.session import Session
@@ -210,7 +210,7 @@ def test_a_traitor_may_prevent_progress_by_not_falling_silent(tmp_path):
 
 
 def test_an_operator_finds_the_flaw_in_membership_changes(monkeypatch):
-    monkeypatch.setattr(fuzzer, "OPERATED_SHARE", 1e4)  # the other runs would only take time
+    monkeypatch.setattr(run_kinds, "OPERATED_SHARE", 1e4)  # the other runs would only take time
     start = Session(load("raft"), {"n": 4, "noop": False, "bug": "change_before_commit"})
     tally = Tally()
 

@@ -10,7 +10,7 @@ from playground.core.assumptions import find_breaches
 from playground.fuzz.batches import fuzzer_for
 from playground.fuzz.planning import Scope
 from playground.fuzz.runs.adversary import Adversary
-from playground.fuzz.runs.fuzzer import PORTFOLIO
+from playground.fuzz.runs.phases import PORTFOLIO
 from playground.fuzz.runs.strategies import Strategy
 from playground.fuzz.runs.traitors import pick_corruptions
 from playground.model_checker.walks.runner import Run
