@@ -30,7 +30,7 @@ from playground.protocol import Role
 from playground.protocol.aliases import find_current_name
 from playground.protocol.roles import kinds
 from playground.search.auto_report import AutoAttempt, KnownReport
-from playground.search.counterexample import spell_action
+from playground.search.counterexample import spell_input
 from playground.search.find import find_violation
 from playground.search.inputs import parse_inputs
 from playground.search.option_table import BUDGETS
@@ -130,7 +130,7 @@ class KnownBounds:
 
     def _summarize(self, hint: Hint, found: SearchOutcome) -> AutoAttempt:
         asks = found.options.asks
-        lines = [spell_action(self._session, ask).removeprefix("ask ") for ask in asks]
+        lines = [spell_input(self._session, ask) for ask in asks]
         own_inputs = tuple(lines) if asks != self._options.asks else ()
         result = found.result
         return AutoAttempt(

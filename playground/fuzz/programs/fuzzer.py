@@ -25,7 +25,7 @@ SETTLING_SHARE = 0.15
 """The share of all steps that may go into settling, where only availability depends on it."""
 
 BRIEF_SETTLING_DIVISOR = 20
-"""By how much such settling is cut short. A program that has settled before needs little."""
+"""By how much such settling is cut short, so that one chatty run does not use up that share."""
 
 MAX_PHASES = 4
 SHORT_RUNS = 4

@@ -20,7 +20,7 @@ PROCESSES_PER_JOB = 30
 
 FILES_PER_PROCESS = 6
 MAX_PROCESSES = 1_000
-"""The open files that a process takes as it starts, and the limit if files have none."""
+"""The open files to allow for each process, and the most processes if files have no limit."""
 
 POLL_SECONDS = 0.02
 

@@ -46,7 +46,6 @@ MAX_PROBES = 4
 MAX_REPETITIONS = 300
 """The limit on consecutive choices, and on batches of messages in one round."""
 
-
 DELAYED_DUPLICATE_RATE = 0.7
 """How often a duplicate is delayed, so that its receiver has moved on when it arrives."""
 

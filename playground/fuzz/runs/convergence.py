@@ -238,8 +238,9 @@ def _new_requests(adversary: Adversary, stuck: bool, last: bool) -> list[AskTemp
     inputs = adversary.limits.plan.inputs
     requests = [r for r in inputs.repeats if r.pid not in run.down]
     clients = {ask.pid for ask in inputs.workload}
-    asks_peers = not clients or not clients.isdisjoint(run.down) or (last and _excuses(run))
-    if not asks_peers:
+    are_clients_up = bool(clients) and clients.isdisjoint(run.down)
+    asks_peers_too = last and bool(_excuses(run))
+    if are_clients_up and not asks_peers_too:
         requests = [r for r in requests if r.pid in clients]
     if not stuck:
         return requests[:1]

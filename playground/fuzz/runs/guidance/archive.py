@@ -6,7 +6,7 @@ reach of independent runs, but not of runs that restart after each of them.
 A *cell* is one value of a projection of the state, and a *grid* holds the cells of one projection.
 Every cell that a run has entered has exactly one saved run and one place in a priority queue. The
 cheapest is continued next. Its cost rises whenever a run enters the cell and whenever its own run
-is picked, so rare cells come first, and none keeps the turn.
+is picked, so rare cells come first, and none keeps the turn. A full archive forgets whole grids.
 """
 
 from __future__ import annotations
