@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from playground.text.shell import quote
+from playground.tui.action_ids import ActionId
 
 if TYPE_CHECKING:
     from playground.tui.worker import SearchWorker
@@ -15,7 +16,7 @@ if TYPE_CHECKING:
 class Host:
     """The default host: a local terminal, whose user may access any file."""
 
-    hidden: frozenset[str] = frozenset()
+    hidden: frozenset[ActionId] = frozenset()
     """The ids of the actions that can't work here."""
 
     def files(self) -> dict[str, str] | None:

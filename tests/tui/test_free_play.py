@@ -18,8 +18,9 @@ from playground.session.verdicts import run_to_end
 from playground.text.errors import BadInput
 from playground.text.styled_text import plain_text
 from playground.tui.forms import fault_forms, message_forms
+from playground.tui.keys.enter import explain_refusal, name_enter
 from playground.tui.keys.footer import select_footer_actions
-from playground.tui.keys.offers import Situation, explain_refusal, name_enter, offer_actions
+from playground.tui.keys.offers import Situation, offer_actions
 from playground.views.hues import Hues
 from playground.views.message_labels import Labels, Payload, split_label
 from playground.views.pictures import drawing_of

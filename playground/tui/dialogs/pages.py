@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from textual.binding import Binding
 from textual.widget import Widget
@@ -20,6 +20,7 @@ from playground.text.property_names import literature_ids
 from playground.text.signatures import drop_lone_commas
 from playground.text.styled_text import line, make_visible, style_prose, width
 from playground.text.terms import TERMS, explain_term
+from playground.tui.action_ids import ActionId
 from playground.tui.dialogs.pick_screen import Item
 from playground.tui.forms.objections import OBJECTION_MARK, FindObjection
 from playground.tui.keys.actions import GROUPS, UserAction, available_actions
@@ -129,18 +130,17 @@ class _Row(NamedTuple):
     keys: str
     label: str
     help: str
-    id: str
+    id: ActionId | Literal[""]
 
 
 def _action_rows(actions: Iterable[UserAction]) -> Iterator[_Row]:
     """Yield a row per action. Actions that differ only by a number, such as votes, share a row."""
-    for _, alike in groupby(actions, key=lambda a: (a.id.partition("(")[0], a.help)):
+    for _, alike in groupby(actions, key=lambda action: action.series or action.id):
         first, *others = alike
-        keys = " ".join(format_key(key) for key in first.pressed.split(","))
         if others:
-            label = first.label.rstrip(" 0123456789")
-            yield _Row(first.group, f"{first.key} … {others[-1].key}", label, first.help, "")
+            yield _Row(first.group, f"{first.key} … {others[-1].key}", first.series, first.help, "")
         else:
+            keys = " ".join(format_key(key) for key in first.pressed.split(","))
             yield _Row(first.group, keys, first.label, first.help, first.id)
 
 

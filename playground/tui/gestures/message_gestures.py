@@ -9,7 +9,7 @@ from playground.session.state import InFlightMessage
 from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.dialogs import Dialogs
 from playground.tui.gestures.part import GesturePart, PlayView
-from playground.tui.keys.offers import explain_obstacle, explain_refusal
+from playground.tui.keys.enter import explain_obstacle, explain_refusal
 from playground.tui.lazy import lazy_import
 from playground.views.selection import is_blocked
 from playground.views.step_log import StepLog

@@ -6,10 +6,12 @@ An action is executed by the method `action_<id>` of its screen.
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import get_args
 
 from textual.binding import Binding
 
 from playground.tui import host
+from playground.tui.action_ids import ActionId, LaneId, VoteId
 from playground.tui.keys.keynames import format_key
 from playground.values import Record
 
@@ -31,19 +33,22 @@ class UserAction(Record):
     """An action and its default keys.
 
     name: `group.action`, as config files write it.  It never changes; the label may.
+    id: what Textual runs, and how the code refers to the action.
     keys: separated by commas.
     footer: its priority in the footer (0: never shown).
     yields: a config file may give its keys to another action.  Set this whenever an action is
         added to a screen, since existing files may already use those keys.
+    series: the common label of numbered actions, such as "vote", which share a row of the help.
     """
 
     name: str
-    id: str
+    id: ActionId
     keys: str
     label: str
     help: str
     footer: int = 0
     yields: bool = False
+    series: str = ""
 
     @property
     def group(self) -> str:
@@ -266,9 +271,9 @@ LECTURE_ACTIONS: tuple[UserAction, ...] = (
     UserAction("run.faster", "pace(1)", "plus", "faster", "Advance faster."),
     UserAction("run.slower", "pace(-1)", "minus", "slower", "Advance more slowly."),
     *(
-        UserAction(f"script.vote_{n}", f"vote({n})", str(n), f"vote {n}",
-                   "Add a vote for this choice.")
-        for n in range(1, 7)
+        UserAction(f"script.vote_{n}", id, str(n), f"vote {n}",
+                   "Add a vote for this choice.", series="vote")
+        for n, id in enumerate(get_args(VoteId), 1)
     ),
     UserAction("script.votes", "votes", "number_sign", "votes",
                "Enter the number of votes for each choice."),
@@ -301,8 +306,8 @@ COMPARE_ACTIONS: tuple[UserAction, ...] = (
     UserAction("view.lane_before", "lane(-1)", "left,shift+tab", "previous lane",
                "Select the previous lane."),
     *(
-        UserAction(f"view.lane_{n}", f"choose({n})", str(n), f"lane {n}", "Select this lane.")
-        for n in range(1, 7)
+        UserAction(f"view.lane_{n}", id, str(n), f"lane {n}", "Select this lane.", series="lane")
+        for n, id in enumerate(get_args(LaneId), 1)
     ),
     UserAction("view.up", "scroll(-1)", "up", "up", "Select the lane above, or scroll up."),
     UserAction("view.down", "scroll(1)", "down", "down", "Select the lane below, or scroll down."),
@@ -357,7 +362,7 @@ def make_bindings(actions: Iterable[UserAction], priority: bool = False) -> list
     ]
 
 
-def key_of(id: str, among: Iterable[UserAction] = PLAY_ACTIONS) -> str:
+def key_of(id: ActionId, among: Iterable[UserAction] = PLAY_ACTIONS) -> str:
     """Return the printed key of an action, after any remapping by the user."""
     return next(a.key for a in among if a.id == id)
 

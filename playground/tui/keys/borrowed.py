@@ -8,9 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from playground.tui.action_ids import ActionId
 from playground.tui.keys.actions import PLAY_ACTIONS, UserAction
 
-LANE_COMMAND_PREFIXES = {
+LANE_COMMAND_PREFIXES: dict[ActionId, str] = {
     "drop": "drop ", "duplicate": "duplicate ", "hold": "hold ", "edit": "edit ",
     "forge": "forge ", "replay": "replay ", "ask": "ask ", "fire": "fire ", "crash": "crash ",
     "recover": "recover ", "corrupt": "corrupt ", "cut": "cut ", "heal": "heal",
@@ -21,15 +22,15 @@ LANE_COMMAND_PREFIXES = {
 A form would not work there, because each protocol has different nodes and messages.
 """
 
-MESSAGE_ACTIONS = frozenset(
+MESSAGE_ACTIONS: frozenset[ActionId] = frozenset(
     {"deliver", "drop", "duplicate", "hold", "edit", "mark", "mark_all", "fold"}
 )
 """Actions on the highlighted or marked messages."""
 
-SCRIPT_ACTIONS = {"return", "wave", "again"}
-_STEP_IDS = {"command", "undo", "undo_all", "step", "tick", "finish"}
-_HISTORY_IDS = {"redo", "goto", "history", "save", "code"}
-_SINGLE_RUN_IDS = {"until", "random", "clock", "search", "show", "why"}
+SCRIPT_ACTIONS: set[ActionId] = {"return", "wave", "again"}
+_STEP_IDS: set[ActionId] = {"command", "undo", "undo_all", "step", "tick", "finish"}
+_HISTORY_IDS: set[ActionId] = {"redo", "goto", "history", "save", "code"}
+_SINGLE_RUN_IDS: set[ActionId] = {"until", "random", "clock", "search", "show", "why"}
 
 _COMPARISON_IDS = {*LANE_COMMAND_PREFIXES, *SCRIPT_ACTIONS, *_STEP_IDS}
 _LECTURE_IDS = {*_COMPARISON_IDS, *_HISTORY_IDS, *_SINGLE_RUN_IDS, *MESSAGE_ACTIONS}
@@ -38,6 +39,6 @@ COMPARISON_EXTRAS = tuple(action for action in PLAY_ACTIONS if action.id in _COM
 LECTURE_EXTRAS = tuple(action for action in PLAY_ACTIONS if action.id in _LECTURE_IDS)
 
 
-def action_for(key: str, actions: Iterable[UserAction]) -> str:
-    """Return the id of the action that has this key, or ""."""
-    return next((action.id for action in actions if key in action.pressed.split(",")), "")
+def action_for(key: str, actions: Iterable[UserAction]) -> ActionId | None:
+    """Return the id of the action that has this key, if any."""
+    return next((action.id for action in actions if key in action.pressed.split(",")), None)

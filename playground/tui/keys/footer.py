@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from playground.text.styled_text import width
+from playground.tui.action_ids import ActionId
 from playground.tui.keys.actions import UserAction
 from playground.values import replace
 
 ESSENTIAL_PRIORITY = 95
 """The priority from which the footer shortens labels rather than leave a key out."""
 
-SHORT_LABELS = {"duplicate": "dup"}
+SHORT_LABELS: dict[ActionId, str] = {"duplicate": "dup"}
 
 
 def select_footer_actions(actions: Sequence[UserAction], columns: int) -> list[UserAction]:

@@ -1,8 +1,14 @@
-"""Validates the key remappings in the user's config file."""
+"""Validates the key remappings in the user's config file.
+
+A file that was once accepted must stay valid when actions are added. So if a file takes the default
+key of a newer action, that action gives way: it gets its fallback key, or none. A conflict that
+remains after that is an error.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from itertools import chain
 from typing import Any
 
 from playground.config import Config, config_error
@@ -19,6 +25,15 @@ from playground.tui.keys.keynames import CHARACTERS, KEY_NAMES, format_key, pars
 
 NAVIGATION_KEYS = frozenset({"up", "down", "k", "j", "pageup", "pagedown", "home", "end"})
 """The navigation keys, which the focused pane handles before the screen sees them."""
+
+SCREENS = (PLAY_ACTIONS, MENU_ACTIONS, LECTURE_ACTIONS, COMPARE_ACTIONS, COURSE_ACTIONS)
+
+ACTION_NAMES = frozenset(action.name for screen in SCREENS for action in screen)
+
+ESTABLISHED_NAMES = frozenset(
+    action.name for screen in SCREENS for action in screen if not action.yields
+)
+"""The actions that do not yield their keys on at least one screen."""
 
 FALLBACKS = {
     "script.next_one": "",
@@ -53,41 +68,59 @@ def keymap(config: Config) -> dict[str, str]:
 
     Raises BadInput for an unknown action, an invalid key, or a key that two actions share.
     """
-    screens = (PLAY_ACTIONS, MENU_ACTIONS, LECTURE_ACTIONS, COMPARE_ACTIONS, COURSE_ACTIONS)
-    known = {action.name for screen in screens for action in screen}
-    established = {action.name for screen in screens for action in screen if not action.yields}
-    fallbacks = dict.fromkeys(known - established, "") | FALLBACKS
-    found: dict[str, str] = {}
-    for name, keys in config.bindings.items():
-        if name not in known:
-            raise config_error(
-                describe_unknown("action", name, sorted(known)), *config.place_of(name)
-            )
-        found[name] = ",".join(
-            _parse_key(config, name, key) for key in _split_keys(config, name, keys)
-        )
+    remapped = {name: _read_binding(config, name, keys) for name, keys in config.bindings.items()}
+    _reject_navigation_keys(config, remapped)
+    _add_fallbacks(remapped)
+    for name in config.bindings:
+        _reject_conflicts(config, remapped, name)
+    return remapped
+
+
+def _read_binding(config: Config, name: str, keys: Any) -> str:
+    """Return Textual's names for the keys of the action `name`, separated by commas."""
+    if name not in ACTION_NAMES:
+        why = describe_unknown("action", name, sorted(ACTION_NAMES))
+        raise config_error(why, *config.place_of(name))
+    return ",".join(_parse_key(config, name, key) for key in _split_keys(config, name, keys))
+
+
+def _reject_navigation_keys(config: Config, remapped: dict[str, str]) -> None:
     for action in PLAY_ACTIONS:
-        for key in found.get(action.name, "").split(","):
+        for key in remapped.get(action.name, "").split(","):
             if key in NAVIGATION_KEYS:
                 why = f"{format_key(key)} is reserved for moving through lists; choose another key"
                 raise config_error(why, *config.place_of(action.name))
-    for name, keys in [*found.items()]:
+
+
+def _add_fallbacks(remapped: dict[str, str]) -> None:
+    """Remap each newer action whose default key the user has given to another action."""
+    fallbacks = dict.fromkeys(ACTION_NAMES - ESTABLISHED_NAMES, "") | FALLBACKS
+    for name, keys in list(remapped.items()):
         for key in keys.split(","):
-            others = _conflicting_actions(screens, found, name, key)
-            found |= {o: fallbacks[o] for o in others if o in fallbacks and o not in found}
-    for name in config.bindings:
-        checked: Sequence[Sequence[UserAction]] = screens
-        if name in established:
-            strict = any(a.name == name for screen in STRICT_SCREENS for a in screen)
-            checked = [
-                [a for a in s if not a.yields] for s in (STRICT_SCREENS if strict else screens)
-            ]
-        for key in found[name].split(","):
-            if others := _conflicting_actions(checked, found, name, key):
-                them = "it" if len(others) == 1 else "them"
-                why = f"{format_key(key)} is already bound to {' and '.join(others)}"
-                raise config_error(f"{why}; give {them} another key", *config.place_of(name))
-    return found
+            for other in _conflicting_actions(SCREENS, remapped, name, key):
+                if other in fallbacks:
+                    remapped.setdefault(other, fallbacks[other])
+
+
+def _reject_conflicts(config: Config, remapped: dict[str, str], name: str) -> None:
+    screens = _list_checked_screens(name)
+    for key in remapped[name].split(","):
+        if others := _conflicting_actions(screens, remapped, name, key):
+            them = "it" if len(others) == 1 else "them"
+            why = f"{format_key(key)} is already bound to {' and '.join(others)}"
+            raise config_error(f"{why}; give {them} another key", *config.place_of(name))
+
+
+def _list_checked_screens(name: str) -> Sequence[Sequence[UserAction]]:
+    """Return the groups of actions within which the keys of the action `name` must be unique.
+
+    An older file may remap an established action, so that is compared only with its like.
+    """
+    if name not in ESTABLISHED_NAMES:
+        return SCREENS
+    is_strict = any(action.name == name for screen in STRICT_SCREENS for action in screen)
+    screens = STRICT_SCREENS if is_strict else SCREENS
+    return [[action for action in screen if not action.yields] for screen in screens]
 
 
 def _split_keys(config: Config, name: str, keys: Any) -> list[str]:
@@ -110,9 +143,13 @@ def _parse_key(config: Config, name: str, written: str) -> str:
 
 
 def _conflicting_actions(
-    screens: Iterable[Sequence[UserAction]], found: dict[str, str], name: str, key: str
+    screens: Iterable[Sequence[UserAction]], remapped: dict[str, str], name: str, key: str
 ) -> list[str]:
     """Return the other actions that have this key on any screen with the action `name`."""
-    beside = [a for screen in screens if name in {a.name for a in screen} for a in screen]
-    others = (a.name for a in beside if key in found.get(a.name, a.keys).split(","))
-    return [other for other in dict.fromkeys(others) if other != name]
+    shared = (screen for screen in screens if any(action.name == name for action in screen))
+    holders = (
+        action.name
+        for action in chain.from_iterable(shared)
+        if key in remapped.get(action.name, action.keys).split(",")
+    )
+    return [holder for holder in dict.fromkeys(holders) if holder != name]

@@ -49,7 +49,7 @@ def parse_key(written: str) -> str | None:
     """Return Textual's name for a key given by name, character or label; None if unknown."""
     if written.startswith("^") and len(written) > 1:
         written = f"ctrl+{written[1:]}"
-    *modifiers, base = re.split(r"\+(?=.)", written)
+    *modifiers, base = re.split(r"\+(?=.)", written)  # a final + is the key itself
     if len(base) == 1:
         base = _KEY_OF_LABEL.get(base) or key_name(base)
     else:

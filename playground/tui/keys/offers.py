@@ -1,41 +1,56 @@
 """Decides which keys the footer offers, from the state of the run and the selection.
 
 A key is offered only if it would do something. Its priority says which keys a narrow footer keeps:
-first the way forward, then the way back from a fault, then the selected message's faults.
+first the way forward, then the way back from a fault, then the selected message's faults. The
+numbers are ranks on the same scale as the `footer` values in `actions.py`, which they override.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
-from playground.core import Ask, Elapse, Fire, Tick, why_undeliverable
-from playground.core.enabled import next_inputs, why_link_full
+from playground.core import Ask
+from playground.core.enabled import next_inputs
 from playground.protocol import Input
-from playground.session.events import spell
 from playground.session.schedule import enabled_timers, why_not_deliverable
 from playground.session.session import Session
-from playground.session.state import InFlightMessage, State
-from playground.session.transitions import is_choice
-from playground.text.styled_text import format_short, make_visible
-from playground.tui.keys.actions import COMPARE_ACTIONS, PLAY_ACTIONS, UserAction, key_of
+from playground.session.state import State
+from playground.tui.action_ids import ActionId
+from playground.tui.keys.actions import COMPARE_ACTIONS, PLAY_ACTIONS, UserAction
+from playground.tui.keys.enter import name_enter
 from playground.values import replace
 from playground.views.selection import Selection
 
-FREE_PLAY_PRIORITIES = {
+Priorities = dict[ActionId, int]
+Possibilities = dict[ActionId, bool]
+
+Upcoming = Literal["", "hint", "conclusion"]
+"""What a script shows next, which is also the label of its key; "" for a step or an answer."""
+
+FREE_PLAY_PRIORITIES: Priorities = {
     "run": 92, "ask": 89, "crash": 88, "cut": 87, "undo": 84, "forge": 83, "details": 81,
 }  # fmt: skip
 """The priorities that differ without a script, which otherwise brings the requests and faults."""
 
-SITUATION_PRIORITIES = {
+SITUATION_PRIORITIES: Priorities = {
     "return": 108, "why": 107, "heal": 106, "recover": 105, "reload": 99, "again": 85,
     "faster": 47, "slower": 46,
 }  # fmt: skip
 """The priorities of the keys that only an edit, a failure, a fault or a run brings up."""
 
-SELECTED_MESSAGE_PRIORITIES = {"drop": 104, "forge": 103, "duplicate": 102}
+SELECTED_MESSAGE_PRIORITIES: Priorities = {"drop": 104, "forge": 103, "duplicate": 102}
 
-MESSAGE_KEYS = ("drop", "duplicate", "hold", "edit")
+ENTER_PRIORITY = 110
+SCRIPT_PRIORITY = 109
+
+SIDE_PATH_PRIORITY = 97
+"""For a way on that is not the main one. It follows the message's keys and the help."""
+
+TAUGHT_PRIORITY = 100
+"""For a tutorial's most relevant key. Each further key has one less."""
+
+WAVE_LABELS: dict[ActionId, str] = {"next": "finish step", "wave": "one wave", "help": "help"}
 
 
 class Situation(NamedTuple):
@@ -49,10 +64,9 @@ class Situation(NamedTuple):
     solvers   whether searches are allowed
     taught    the only actions to offer, in a tutorial, most relevant first
     edited    whether the protocol or the scenario has changed on disk
-    forbidden the actions that a challenge's rules exclude
+    forbidden the verbs that a challenge's rules exclude; each is also the id of its action
     is_foul   whether those rules exclude what `enter` would do
     midway    whether the script has opened after its first steps
-    upcoming  what the script shows next, such as "hint"; "" for a step or an answer
     skippable whether this is an exercise, from which only a key of its own leads on
     diverged  whether the run has left the script, so that its narration no longer applies
     has_rules whether there are rules to show
@@ -67,12 +81,12 @@ class Situation(NamedTuple):
     demo: bool = False
     failed: bool = False
     solvers: bool = True
-    taught: tuple[str, ...] | None = None
+    taught: tuple[ActionId, ...] | None = None
     edited: bool = False
     forbidden: frozenset[str] = frozenset()
     is_foul: bool = False
     midway: bool = False
-    upcoming: str = ""
+    upcoming: Upcoming = ""
     skippable: bool = False
     diverged: bool = False
     has_rules: bool = False
@@ -85,181 +99,190 @@ class Situation(NamedTuple):
         return selection.flight is not None and not is_elsewhere
 
 
-def offer_lane_actions(midway: bool, upcoming: str, has_rules: bool) -> list[UserAction]:
+def offer_lane_actions(midway: bool, upcoming: Upcoming, has_rules: bool) -> list[UserAction]:
     """Return the keys of a comparison. The arguments are those of `Situation`."""
     labels = _label_script_keys(midway, upcoming)
-    return [
-        replace(each, label=labels[each.id], footer=SITUATION_PRIORITIES.get(each.id, each.footer))
-        if each.id in labels
-        else each
-        for each in COMPARE_ACTIONS
-        if has_rules or each.id != "rules"
-    ]
+    offers = []
+    for action in COMPARE_ACTIONS:
+        if action.id in labels:
+            priority = SITUATION_PRIORITIES.get(action.id, action.footer)
+            offers.append(replace(action, label=labels[action.id], footer=priority))
+        elif has_rules or action.id != "rules":
+            offers.append(action)
+    return offers
 
 
-def _label_script_keys(midway: bool, upcoming: str) -> dict[str, str]:
-    labels = {"again": "from start"} if midway else {}
-    return labels | ({"next": upcoming} if upcoming else {})
+def _label_script_keys(midway: bool, upcoming: Upcoming) -> dict[ActionId, str]:
+    labels: dict[ActionId, str] = {}
+    if midway:
+        labels["again"] = "from start"
+    if upcoming:
+        labels["next"] = upcoming
+    return labels
 
 
 def offer_during_waves(actions: Iterable[UserAction]) -> list[UserAction]:
     """Return the keys for a step that is being shown wave by wave."""
-    labels = {"next": "finish step", "wave": "one wave", "help": "help"}
-    return [replace(each, label=labels[each.id]) for each in actions if each.id in labels]
+    return [replace(each, label=WAVE_LABELS[each.id]) for each in actions if each.id in WAVE_LABELS]
 
 
 def offer_actions(situation: Situation) -> list[UserAction]:
     """Return the actions that make sense, with their labels and priorities for this situation."""
     priorities = _prioritize(situation)
-    taught = situation.taught
-    labels = {"corrupt": "traitor", "run": "pause" if situation.running else "run"}
-    labels |= _label_script_keys(situation.midway, situation.upcoming)
-    possible = _find_possible(situation)
+    labels = _label_script_keys(situation.midway, situation.upcoming)
+    labels["corrupt"] = "traitor"
+    labels["run"] = "pause" if situation.running else "run"
     offers = []
-    for action in PLAY_ACTIONS:
-        if not possible.get(action.id, True) or (taught is not None and action.id not in taught):
-            continue
-        label = labels.get(action.id, action.label)
-        id = action.id
-        if id == "deliver":
-            label, id = name_enter(situation.selection, situation.focus)
-            if label and id == "deliver" and situation.is_foul:
-                label = f"{label} (✗ would not count)"
-        footer = priorities.get(action.id, action.footer)
-        offers += [replace(action, id=id, label=label, footer=footer)] if label and footer else []
+    for action in _list_possible(situation):
+        if action.id == "deliver":
+            label, id = _describe_enter(situation)
+        else:
+            label = labels.get(action.id, action.label)
+            id = action.id
+        priority = priorities.get(action.id, action.footer)
+        if label and priority:
+            offers.append(replace(action, id=id, label=label, footer=priority))
     return offers
 
 
-def _prioritize(situation: Situation) -> dict[str, int]:
+def _describe_enter(situation: Situation) -> tuple[str, ActionId]:
+    """Return the label and the action of `enter`, with a warning if a challenge forbids it."""
+    label, id = name_enter(situation.selection, situation.focus)
+    if label and id == "deliver" and situation.is_foul:
+        label = f"{label} (✗ would not count)"
+    return label, id
+
+
+def _prioritize(situation: Situation) -> Priorities:
     """Return the priorities that differ from the actions' own."""
-    free = situation.running or not (situation.script or situation.challenge)
-    priorities = SITUATION_PRIORITIES | (FREE_PLAY_PRIORITIES if free else {})
-    priorities["deliver"] = 110
-    priorities["next"] = 97 if situation.diverged else 109
+    is_free_play = situation.running or not (situation.script or situation.challenge)
+    priorities = dict(SITUATION_PRIORITIES)
+    if is_free_play:
+        priorities |= FREE_PLAY_PRIORITIES
+    priorities["deliver"] = ENTER_PRIORITY
+    priorities["next"] = SIDE_PATH_PRIORITY if situation.diverged else SCRIPT_PRIORITY
     if situation.midway:
-        priorities["again"] = 97
+        priorities["again"] = SIDE_PATH_PRIORITY
+    if situation.skippable and not situation.script:
+        priorities["app.following"] = SIDE_PATH_PRIORITY
     if situation.has_message:
         priorities |= SELECTED_MESSAGE_PRIORITIES
-    if situation.challenge:
-        priorities |= dict.fromkeys(("ask", "fire"), 86)
-    if situation.skippable and not situation.script:
-        priorities["app.following"] = 97
-    if situation.selection.state.world.rules.model.byzantine:
-        priorities["corrupt"] = 90 if free else 86
-    # In free play, `enter` ends the round or advances time once nothing else can happen.
-    priorities |= dict.fromkeys(("tick", "advance"), 60 if free else 87)
+    priorities |= _prioritize_moves(situation, is_free_play)
     for rank, id in enumerate(situation.taught or ()):
-        priorities[id] = 100 - rank
+        priorities[id] = TAUGHT_PRIORITY - rank
     return priorities
 
 
-def _find_possible(situation: Situation) -> dict[str, bool]:
-    """Return whether each action would do something. Those that are not listed always do."""
-    session = situation.session
-    selection = situation.selection
-    running = situation.running
+def _prioritize_moves(situation: Situation, is_free_play: bool) -> Priorities:
+    """Rank the moves that a challenge or the model calls for among the common faults."""
+    # In free play, `enter` ends the round or advances time once nothing else can happen.
+    time_priority = 60 if is_free_play else 87
+    priorities: Priorities = {"tick": time_priority, "advance": time_priority}
+    if situation.challenge:
+        priorities["ask"] = priorities["fire"] = 86
+    if situation.selection.state.world.rules.model.byzantine:
+        priorities["corrupt"] = 90 if is_free_play else 86
+    return priorities
+
+
+def _list_possible(situation: Situation) -> list[UserAction]:
+    """Return the actions that would do something, and that a challenge or a tutorial permits."""
+    can_move = _can_move(situation.selection)
+    possible = {  # an action that none of these mentions is always possible
+        **_check_message_actions(situation),
+        **_check_node_actions(situation.selection.state),
+        **_check_run_actions(situation, can_move),
+        **_check_script_actions(situation),
+        **_check_session_actions(situation, can_move),
+    }
+    taught = situation.taught
+    return [
+        action
+        for action in PLAY_ACTIONS
+        if possible.get(action.id, True)
+        and action.id not in situation.forbidden
+        and (taught is None or action.id in taught)
+    ]
+
+
+def _can_move(selection: Selection) -> bool:
+    """Check whether a step is due, or a message can be delivered."""
     state = selection.state
-    world = state.world
-    timing = state.world.rules.model.timing
-    up = [world.nodes[pid] for pid in world.rules.pids if pid not in world.down]
-    moves = selection.due is not None or any(
+    return selection.due is not None or any(
         why_not_deliverable(state, state.flights[key]) is None for key in selection.passable
     )
-    takes_inputs = any(issubclass(event, Input) for node in up for event in node.handlers)
-    faulty = world.cuts or world.down
-    is_report = isinstance(selection.due, Ask) and not next_inputs(world)
+
+
+def _check_message_actions(situation: Situation) -> Possibilities:
+    selection = situation.selection
+    has_message = situation.has_message
     return {
-        **dict.fromkeys(MESSAGE_KEYS, situation.has_message),
-        # The fair schedule, unlike the live one, leaves the failure detector to the user.
-        **dict.fromkeys(("step", "until"), moves and not (running or is_report)),
-        **dict.fromkeys(("faster", "slower"), running),
-        "next": situation.script and not running,
-        "wave": situation.script and not running and situation.upcoming != "hint",
-        "deliver": not running or selection.node is not None,
-        "filter": bool(state.flights),
-        "replay": state.numbers > 0,
+        "deliver": not situation.running or selection.node is not None,
+        "drop": has_message,
+        "duplicate": has_message,
+        "hold": has_message,
+        "edit": has_message,
+        "filter": bool(selection.state.flights),
+        "replay": selection.state.numbers > 0,
+    }
+
+
+def _check_node_actions(state: State) -> Possibilities:
+    world = state.world
+    up = [world.nodes[pid] for pid in world.rules.pids if pid not in world.down]
+    takes_inputs = any(issubclass(event, Input) for node in up for event in node.handlers)
+    return {
         "ask": takes_inputs and not world.choosing,
         "fire": bool(world.choosing or enabled_timers(state)),
         "crash": bool(up),
         "recover": bool(world.down),
         "cut": len(world.nodes) > 1 and not world.cuts,
         "heal": bool(world.cuts),
-        "run": moves or running or situation.demo,
-        "finish": moves or bool(world.cuts),
-        "tick": timing == "rounds" and not (running or world.choosing),
-        "advance": timing == "timed" and not (running or world.choosing),
-        "search": situation.solvers,
-        "show": situation.solvers and bool(session.protocol.showpieces),
-        "why": situation.failed,
-        "return": situation.diverged,
-        "reload": situation.edited,
-        "rules": situation.has_rules,
-        "undo": state.step > 0,
-        "redo": session.history.branch.tip > state.step,
-        "again": state.step > 0 and (situation.midway or not (moves or situation.script or faulty)),
-        "picture": bool(session.protocol.pictures),
-        "app.following": situation.taught is not None or situation.skippable,
-        **dict.fromkeys(situation.forbidden, False),
     }
 
 
-def name_enter(selection: Selection, focus: str = "") -> tuple[str, str]:
-    """Return the label and the action of `enter`. The label is "" if the key would do nothing."""
-    action = selection.action
-    if focus == "diagram":
-        return "go there", "focused.travel"
-    if selection.node and action is None:
-        return "inspect", "focused.use"
-    if explain_refusal(selection):
-        return "", "deliver"
-    match action:
-        case None:
-            label = "deliver" if selection.flight else ""
-        case Fire():
-            label = "choose" if is_choice(action) else "fire"
-        case Ask():
-            label = "submit"
-        case Elapse():
-            label = "advance"
-        case Tick():
-            label = "next round"
-        case _:  # true of any kind of action that may become due
-            label = "step"
-    return label, "deliver"
+def _check_run_actions(situation: Situation, can_move: bool) -> Possibilities:
+    running = situation.running
+    world = situation.selection.state.world
+    timing = world.rules.model.timing
+    # The fair schedule, unlike the live one, leaves the failure detector to the user.
+    is_detector_due = isinstance(situation.selection.due, Ask) and not next_inputs(world)
+    can_step = can_move and not running and not is_detector_due
+    can_pass_time = not running and not world.choosing
+    return {
+        "step": can_step,
+        "until": can_step,
+        "run": can_move or running or situation.demo,
+        "faster": running,
+        "slower": running,
+        "finish": can_move or bool(world.cuts),
+        "tick": timing == "rounds" and can_pass_time,
+        "advance": timing == "timed" and can_pass_time,
+    }
 
 
-def spell_enter(selection: Selection) -> str:
-    """Return the command that `enter` would execute, or ""."""
-    if selection.action is not None:
-        return spell(selection.state, selection.action)
-    return f"deliver {selection.flight.name}" if selection.flight else ""
+def _check_script_actions(situation: Situation) -> Possibilities:
+    can_continue = situation.script and not situation.running
+    return {
+        "next": can_continue,
+        "wave": can_continue and situation.upcoming != "hint",
+        "return": situation.diverged,
+        "rules": situation.has_rules,
+        "app.following": situation.taught is not None or situation.skippable,
+    }
 
 
-def explain_refusal(selection: Selection) -> str:
-    """Say why `enter` cannot deliver or fire what is selected, and which key helps; or ""."""
-    world = selection.state.world
-    action = selection.action
-    if isinstance(action, Fire) and not is_choice(action):
-        name = f"{type(action.timer.bare).__name__} at {action.pid}"
-        if world.time is not None and not world.time.is_due(action.pid, action.timer):
-            due = format_short(world.time.due[action.pid, action.timer])
-            return f"{name} is not due until {due}. {key_of('advance')} advances time."
-        full = world.rules.model.capacity and why_link_full(world, action)
-        return make_visible(f"{name} cannot fire: {full}.") if full else ""
-    refusals = [explain_obstacle(selection.state, flight) for flight in selection.marked()]
-    return refusals[0] if action is None and refusals and all(refusals) else ""
-
-
-def explain_obstacle(state: State, flight: InFlightMessage) -> str:
-    """Say why a message cannot be delivered, and which key helps; or ""."""
-    world = state.world
-    src, dst = flight.envelope.src, flight.envelope.dst
-    subject = f"{type(flight.envelope.message).__name__} from {src} cannot reach {dst}"
-    if flight.held:
-        return f"{subject}: it is held. {key_of('hold')} releases it."
-    if dst in world.down:
-        return f"{subject}, which is down. {key_of('recover')} recovers it."
-    if (src, dst) in world.cuts:
-        return f"{subject} across the partition. {key_of('heal')} heals it."
-    why = why_undeliverable(world, flight.envelope)
-    return make_visible(f"{subject}: {why}.") if why else ""
+def _check_session_actions(situation: Situation, can_move: bool) -> Possibilities:
+    session = situation.session
+    state = situation.selection.state
+    is_over = not (can_move or situation.script or state.world.cuts or state.world.down)
+    return {
+        "search": situation.solvers,
+        "show": situation.solvers and bool(session.protocol.showpieces),
+        "why": situation.failed,
+        "reload": situation.edited,
+        "undo": state.step > 0,
+        "redo": session.history.branch.tip > state.step,
+        "again": state.step > 0 and (situation.midway or is_over),
+        "picture": bool(session.protocol.pictures),
+    }

@@ -41,7 +41,7 @@ from playground.tui.session.narration_text import (
 )
 from playground.tui.session.narrator import END_LINE, StoryPage
 from playground.tui.session.scores import find_following
-from playground.tui.session.waves import WavePlayer
+from playground.tui.session.waves import WAVE_ACTIONS, WavePlayer
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import KeyBar, Title, fit_terminal
 from playground.tui.widgets.board import CARD_LANE_ROWS, Board
@@ -173,7 +173,7 @@ class Compare(QuizScreen, CommandScreen):
         midway = bool(before) and lanes.done > 1
         keys = offer_lane_actions(midway, self.narrator.upcoming, self.narrator.has_rules)
         if self.place is None and lanes.over and not self.narrator.has_more:
-            keys = [key for key in keys if key.id not in ("next", "wave")]
+            keys = [key for key in keys if key.id not in WAVE_ACTIONS]
         self.query_one(KeyBar).set_content(offer_during_waves(keys) if self.narrator.wave else keys)
         if self.app.screen is self and (self.place is not None or self.narrator.lectured):
             look = leading.DEFAULT_SETTINGS._replace(selected=self.board.chosen)

@@ -9,6 +9,7 @@ from textual.app import ComposeResult
 
 from playground.catalog.course import CoursePlace
 from playground.teaching.compare.lanes import SideBySide
+from playground.tui.action_ids import ActionId
 from playground.tui.gestures.command_line import CommandLine
 from playground.tui.keys.actions import LECTURE_ACTIONS, key_of
 from playground.tui.keys.borrowed import COMPARISON_EXTRAS, LANE_COMMAND_PREFIXES, SCRIPT_ACTIONS
@@ -112,7 +113,7 @@ class CompareLecture(ComparisonView):
         self.redraw()
         return wrong
 
-    async def borrow(self, action: str) -> None:
+    async def borrow(self, action: ActionId) -> None:
         if action in LANE_COMMAND_PREFIXES:
             await self.action_command()
             self.query_one(CommandLine).fill(LANE_COMMAND_PREFIXES[action])

@@ -10,6 +10,7 @@ from textual.app import ComposeResult
 
 from playground.text import commands as c
 from playground.text.grammar import COMMAND_WORDS
+from playground.tui.action_ids import ActionId
 from playground.tui.keys.actions import LECTURE_ACTIONS, UserAction, find_action, key_of
 from playground.tui.keys.borrowed import LECTURE_EXTRAS, MESSAGE_ACTIONS, action_for
 from playground.tui.screens.lecture_view import LectureView
@@ -177,7 +178,7 @@ class Lecture(LectureView):
         self.handle_pick(action.id)
         return None
 
-    async def borrow(self, action: str) -> None:
+    async def borrow(self, action: ActionId) -> None:
         if action in MESSAGE_ACTIONS and not (self.shows_selection and "stage" in self.plan):
             self.move_selection(0)  # no key acts on a message that the audience cannot see
             if self.play.selection.flight is not None:
@@ -189,7 +190,7 @@ class Lecture(LectureView):
         await self.play.run_action(action)
         self.redraw()
 
-    def borrowed_action(self, key: str) -> str:
+    def borrowed_action(self, key: str) -> ActionId | None:
         """Return the play screen's action that a key triggers in a lecture.
 
         `enter` delivers a message only while one is highlighted.
@@ -197,7 +198,7 @@ class Lecture(LectureView):
         if action_for(key, self.BORROWED) == "deliver" and key == "enter":
             visible = self.shows_selection and "stage" in self.plan and not self.has_class("-blank")
             selection = self.play.selection
-            return "deliver" if visible and (selection.flight or selection.action) else ""
+            return "deliver" if visible and (selection.flight or selection.action) else None
         return super().borrowed_action(key)
 
     def move_selection(self, by: int) -> None:

@@ -15,7 +15,8 @@ from playground.session.oracle import DetectorChecker
 from playground.text.styled_text import Cell, Line, line, line_width, make_visible
 from playground.tui.gestures.gestures import Gestures
 from playground.tui.keys.actions import PLAY_ACTIONS, UserAction, make_bindings
-from playground.tui.keys.offers import Situation, offer_actions, offer_during_waves, spell_enter
+from playground.tui.keys.enter import spell_enter
+from playground.tui.keys.offers import Situation, offer_actions, offer_during_waves
 from playground.tui.lazy import lazy_import
 from playground.tui.screens.command_log import CommandLog
 from playground.tui.screens.command_screen import CommandScreen

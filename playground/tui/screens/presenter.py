@@ -16,6 +16,7 @@ from playground.catalog.scenario import Question
 from playground.teaching.lecture.place import DisplaySettings
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible, style_prose, wrap
+from playground.tui.action_ids import ActionId
 from playground.tui.keys.actions import LECTURE_ACTIONS, UserAction, key_of, make_bindings
 from playground.tui.keys.borrowed import action_for
 from playground.tui.lazy import lazy_import
@@ -114,12 +115,14 @@ class Presenter(CommandScreen):
         """Return the keys for the heading. A follower's screen borrows none, and has none."""
         if not self.BORROWED:
             return []
-        labels = {"forward": "hint"} if self.narrator.upcoming == "hint" else {}
+        labels: dict[ActionId, str] = {}
+        if self.narrator.upcoming == "hint":
+            labels["forward"] = "hint"
         if self.narrator.has_rules:
             labels["rules"] = "rules"
         labels["leave"] = "leave"
         keys = [(key_of(id, LECTURE_ACTIONS), label, id) for id, label in labels.items()]
-        return [hint for hint in keys if hint[0]]
+        return [(key, label, id) for key, label, id in keys if key]  # a config may unbind one
 
     def title_page(self, title: str) -> NarrationText:
         """Return the page before a script's first step."""
@@ -149,11 +152,11 @@ class Presenter(CommandScreen):
 
     # ---- presenter actions
 
-    def borrowed_action(self, key: str) -> str:
+    def borrowed_action(self, key: str) -> ActionId | None:
         """Return the play screen's action for a key that the lecture does not use itself."""
-        return "" if action_for(key, LECTURE_ACTIONS) else action_for(key, self.BORROWED)
+        return None if action_for(key, LECTURE_ACTIONS) else action_for(key, self.BORROWED)
 
-    async def borrow(self, action: str) -> None:
+    async def borrow(self, action: ActionId) -> None:
         """Run a play screen action that is available in the lecture (see BORROWED)."""
         raise NotImplementedError
 
@@ -169,17 +172,18 @@ class Presenter(CommandScreen):
 
     async def perform(self, action: str) -> None:
         """Run an action of the lecture, or one of the play screen that is listed in BORROWED."""
-        if all(each.id != action for each in self.BORROWED):
+        borrowed = next((each.id for each in self.BORROWED if each.id == action), None)
+        if borrowed is None:
             await self.run_action(action)
             return
         self._stop_timer()
-        if action == "command":
+        if borrowed == "command":
             self.remove_class("-blank")
             await self.action_command()
         elif self.has_class("-blank"):
             self.action_blank()
         else:
-            await self.borrow(action)
+            await self.borrow(borrowed)
 
     def recover(self) -> None:
         self._stop_timer()

@@ -13,6 +13,7 @@ from textual.message import Message
 
 from playground.catalog.scenarios import read_title
 from playground.text.styled_text import Line, line, make_visible
+from playground.tui.action_ids import ActionId
 from playground.tui.keys.actions import COURSE_ACTIONS, PLAY_ACTIONS, make_bindings
 from playground.tui.screens.action_screen import ActionScreen
 from playground.tui.session.review import Review
@@ -20,7 +21,9 @@ from playground.tui.widgets.bars import KeyBar, SplitBar
 from playground.tui.widgets.prose import Prose
 from playground.values import replace
 
-RELABELLED = {
+OMITTED: tuple[ActionId, ...] = ("back", "app.lecture")
+
+RELABELLED: dict[ActionId, dict[str, str]] = {
     "forward": {"label": "to the question", "help": "Open the lesson at the question."},
     "app.following": {"label": "skip", "help": "Go to the next missed question."},
     "menu": {"label": "end review", "help": "Return to where the review began."},
@@ -35,7 +38,7 @@ class Recap(ActionScreen):
     ACTIONS = tuple(
         replace(action, **RELABELLED.get(action.id, {}))
         for action in (*COURSE_ACTIONS, *(a for a in PLAY_ACTIONS if a.id == "app.following"))
-        if action.id not in ("back", "app.lecture")
+        if action.id not in OMITTED
     )
     BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(ACTIONS)]
 

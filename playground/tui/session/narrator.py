@@ -15,7 +15,9 @@ from playground.text.english import format_count
 from playground.text.markdown import parse_paragraphs
 from playground.text.notation import fields_of
 from playground.text.styled_text import Line, line, make_visible, plain_text
+from playground.tui.action_ids import ActionId
 from playground.tui.keys.actions import key_of
+from playground.tui.keys.offers import Upcoming
 from playground.tui.lazy import lazy_import
 from playground.tui.session.challenge_text import (
     claim_line,
@@ -166,7 +168,7 @@ class ScriptNarrator(RulesNarrator):
         return self.hints.left > 0 and not self.solved
 
     @property
-    def upcoming(self) -> str:
+    def upcoming(self) -> Upcoming:
         return "hint" if self.has_hint and not self.has_more else super().upcoming
 
     def record(self, played: PlayedStep) -> list[Expectation]:
@@ -354,7 +356,7 @@ class ScriptNarrator(RulesNarrator):
         return []
 
     @property
-    def taught_actions(self) -> tuple[str, ...] | None:
+    def taught_actions(self) -> tuple[ActionId, ...] | None:
         """The actions that a tutorial has introduced, most relevant first; None outside one."""
         return None
 

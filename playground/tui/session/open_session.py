@@ -44,9 +44,6 @@ MAX_EARLY_STEPS = 100
 SOLVERS_OFF = "searches, why and ready-made attacks are off until you have solved this challenge"
 """The reason to give where `solvers_allowed` is False."""
 
-_REMEDY_ACTIONS: dict[Remedy, str] = {"run live 100": "run", "release": "hold"}
-"""The id of the action for each suggested command, where the two names differ."""
-
 
 class OpenSession:
     """A session on the screen. Its methods raise BadInput on errors and then change nothing."""
@@ -268,7 +265,7 @@ class OpenSession:
             return f"the nodes are waiting for the script: `{key_of('next')}` continues it"
         state = self.session.state
         properties = self.session.properties
-        return why_idle(state, properties, lambda r: key_of(_REMEDY_ACTIONS.get(r, r)))
+        return why_idle(state, properties, _find_remedy_key)
 
     @cached_property
     def is_about_detectors(self) -> bool:
@@ -421,3 +418,12 @@ class OpenSession:
 
     def close(self) -> None:
         self.journal.close()
+
+
+def _find_remedy_key(remedy: Remedy) -> str:
+    """Return the key for a suggested command. Most actions have their command's name as id."""
+    if remedy == "run live 100":
+        return key_of("run")
+    if remedy == "release":
+        return key_of("hold")
+    return key_of(remedy)

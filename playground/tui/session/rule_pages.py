@@ -16,6 +16,7 @@ from playground.text.english import join_words
 from playground.text.shell import quote
 from playground.text.styled_text import Line, line, make_visible
 from playground.tui.keys.actions import key_of
+from playground.tui.keys.offers import Upcoming
 from playground.tui.session.narration_text import docstring_lines
 from playground.tui.session.questions import Questions
 from playground.views.lesson_rules import LessonRules
@@ -80,7 +81,7 @@ class RulesNarrator(Questions):
         return self._turned < turns
 
     @property
-    def upcoming(self) -> str:
+    def upcoming(self) -> Upcoming:
         """The footer's name for what comes next, unless that is a step or an answer."""
         return "conclusion" if self.concludes_next else ""
 

@@ -11,9 +11,11 @@ from playground.catalog.course import CoursePlace
 from playground.catalog.scenario import Exercise
 from playground.session.playback.playback import Playback
 from playground.session.schedule import why_not_deliverable
-from playground.text.commands import RunCommand
+from playground.session.state import State
+from playground.text import commands as c
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible, style_prose, wrap
+from playground.tui.action_ids import ActionId
 from playground.tui.keys.actions import key_of
 from playground.tui.session.first_lessons import (
     FIRST_LESSONS,
@@ -26,7 +28,9 @@ from playground.tui.session.narrator import ScriptNarrator, StoryPage
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.review_narrator import ReviewNarrator
 
-INSTRUCTIONS = {
+MESSAGE_EXERCISES: tuple[ActionId, ...] = ("deliver", "drop", "duplicate")
+
+INSTRUCTIONS: dict[ActionId, str] = {
     "deliver": "deliver the selected message",
     "drop": "drop the selected message",
     "duplicate": "duplicate the selected message",
@@ -66,29 +70,37 @@ class TutorialNarrator(ScriptNarrator):
     def __init__(self, opened: OpenSession) -> None:
         super().__init__(opened)
         self._exercises = self._playback.scenario.exercise
-        self._read = sum(len(step.do) for step in self._playback.scenario.step)  # of the transcript
+        # The entries of the transcript that have been read. The script's own count for nothing.
+        self._read = sum(len(step.do) for step in self._playback.scenario.step)
         self._completed = 0
         self._home = 0  # the step at which the current exercise began
 
     @property
     def _waiting(self) -> Exercise | None:
         """The next exercise that the user has not done, or None once all are done."""
+        self._read_new_commands()
+        return self._exercises[self._completed] if self._completed < len(self._exercises) else None
+
+    def _read_new_commands(self) -> None:
+        """Count the exercises that the user has completed since the last call."""
         entries = self._opened.session.transcript
         while self._read < len(entries) and self._completed < len(self._exercises):
-            command, end, _ = entries[self._read]
-            back = self._read > 0 and end.step < entries[self._read - 1].end.step
-            action = "undo" if back else str(command).split()[0]
+            entry = entries[self._read]
+            start = entries[self._read - 1].end.step if self._read else 0
+            end = entry.end.step
             self._read += 1
-            done = action == self._exercises[self._completed].action
-            self._completed += done
-            start = entries[self._read - 2].end.step if self._read > 1 else 0
-            self._home = end.step if done else min(self._home or start, end.step)
+            action = "undo" if end < start else _find_exercised_action(entry.command)
+            if action == self._exercises[self._completed].action:
+                self._completed += 1
+                self._home = end
+            else:  # a detour, which may also have led to an earlier step
+                self._home = min(self._home or start, end)
             if self._completed == len(self._exercises):
                 record_completed(self._playback.file.path)
-        return self._exercises[self._completed] if self._completed < len(self._exercises) else None
 
     @property
     def _active(self) -> bool:
+        """Whether the exercises have taken over from the script."""
         return self.walked is None and not self._opened.scripted and not self.open
 
     @property
@@ -109,13 +121,15 @@ class TutorialNarrator(ScriptNarrator):
         return f"exercise {self._completed + 1} of {len(self._exercises)}"
 
     @property
-    def taught_actions(self) -> tuple[str, ...] | None:
+    def taught_actions(self) -> tuple[ActionId, ...] | None:
         if not self._active:
             return None
-        closing = ("menu",) if self._waiting else ("app.following", "details", "help", "menu")
+        waiting = self._waiting  # first, since it brings the count up to date
         shown = self._exercises[: self._completed + 1]
-        newest = [exercise.action for exercise in shown[::-1]]
-        return (*newest, *closing) if self._waiting else (*closing, *newest)
+        newest_first: list[ActionId] = [exercise.action for exercise in reversed(shown)]
+        if waiting:
+            return (*newest_first, "menu")
+        return ("app.following", "details", "help", "menu", *newest_first)
 
     @property
     def form_values(self) -> dict[str, str]:
@@ -150,9 +164,7 @@ class TutorialNarrator(ScriptNarrator):
         """Name the key for the exercise, or how to continue if it has become impossible."""
         state = self._opened.session.state
         action = exercise.action
-        flights = state.flights.values()
-        usable = (f for f in flights if action != "deliver" or not why_not_deliverable(state, f))
-        if action in ("deliver", "drop", "duplicate") and next(usable, None) is None:
+        if action in MESSAGE_EXERCISES and not _has_message_for(action, state):
             return _key_prompt("return", f"reset the run: there is no message to {action}")
         if action == "heal" and not state.world.cuts:
             return _key_prompt("cut", f"{INSTRUCTIONS['cut']} again: there is nothing to heal")
@@ -160,15 +172,21 @@ class TutorialNarrator(ScriptNarrator):
             return _key_prompt("crash", f"{INSTRUCTIONS['crash']} again: no node is down")
         if action == "run" and self._is_idle:
             return _key_prompt("return", "reset the run: nothing can happen in this one")
-        detour = state.step - self._home if self._home and action != "undo" else 0
-        undo = key_of("undo" if detour == 1 else "undo_all")
-        back = f" ({undo} undoes your detour)" if detour > 0 else ""
-        return _key_prompt(action, INSTRUCTIONS[action] + back)
+        way_back = "" if action == "undo" else self._describe_way_back()
+        return _key_prompt(action, INSTRUCTIONS[action] + way_back)
+
+    def _describe_way_back(self) -> str:
+        """Name the key that undoes the steps taken since the exercise began, if there are any."""
+        detour = self._opened.session.state.step - self._home
+        if not self._home or detour <= 0:
+            return ""
+        undo = key_of("undo") if detour == 1 else key_of("undo_all")
+        return f" ({undo} undoes your detour)"
 
     @property
     def _is_idle(self) -> bool:
         session = self._opened.session
-        return session.schedule(RunCommand("live", 1)).next(session.state) is None
+        return session.schedule(c.RunCommand("live", 1)).next(session.state) is None
 
     @cached_property
     def _closing_lines(self) -> list[Line]:
@@ -183,5 +201,36 @@ class TutorialNarrator(ScriptNarrator):
         return [done, more, _key_prompt("menu", "choose a lesson from the menu")]
 
 
-def _key_prompt(action: str, purpose: str) -> Line:
+def _find_exercised_action(command: c.Command) -> ActionId | None:
+    """Return the action of the exercise that a command would complete, if there is one."""
+    match command:
+        case c.MessageCommand(verb):
+            return None if verb == "release" else verb
+        case c.ForgeCommand():
+            return "forge"
+        case c.CrashCommand():
+            return "crash"
+        case c.RecoverCommand():
+            return "recover"
+        case c.CutCommand():
+            return "cut"
+        case c.HealCommand():
+            return "heal"
+        case c.AskCommand():
+            return "ask"
+        case c.RunCommand(seed=None):
+            return "run"
+        case c.UndoCommand():
+            return "undo"
+        case _:
+            return None
+
+
+def _has_message_for(action: ActionId, state: State) -> bool:
+    if action == "deliver":
+        return any(not why_not_deliverable(state, flight) for flight in state.flights.values())
+    return bool(state.flights)
+
+
+def _key_prompt(action: ActionId, purpose: str) -> Line:
     return line(("▸ Press ", "now"), (key_of(action), "key"), (f" to {purpose}.", "now"))

@@ -9,6 +9,7 @@ from textual.screen import Screen
 from playground.session.session import Session
 from playground.session.waves import split_waves
 from playground.teaching.lecture.place import Wave
+from playground.tui.action_ids import ActionId
 from playground.tui.keys.actions import LECTURE_ACTIONS, PLAY_ACTIONS, UserAction
 from playground.tui.keys.borrowed import action_for
 from playground.tui.session.questions import Questions
@@ -23,7 +24,7 @@ MAX_STEPS = 300
 MAX_TIMED_WAVES = 30
 """The most waves that pass by themselves, since nobody waits for more."""
 
-WAVE_ACTIONS = ("next", "forward", "wave")
+WAVE_ACTIONS: tuple[ActionId, ...] = ("next", "forward", "wave")
 """The actions that move through the waves. Any other key shows the result, and then acts."""
 
 
@@ -71,7 +72,7 @@ class WavePlayer:
     def interrupt(self, key: str, actions: Sequence[UserAction] = PLAY_ACTIONS) -> None:
         """End the waves before a key acts, unless it is one that moves through them."""
         in_lecture = self._screen.app.screen is not self._screen
-        own = action_for(key, LECTURE_ACTIONS) if in_lecture else ""
+        own = action_for(key, LECTURE_ACTIONS) if in_lecture else None
         if (own or action_for(key, actions)) not in WAVE_ACTIONS:
             self.end()
 
