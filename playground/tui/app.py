@@ -41,7 +41,7 @@ if TYPE_CHECKING:
     from playground.teaching.compare import lanes
     from playground.teaching.compare.lanes import SideBySide
     from playground.teaching.lecture import place as lecture_place
-    from playground.tui.dialogs import long_run_screen, pages, pick_screen
+    from playground.tui.dialogs import help_pages, long_run_screen, pick_screen
     from playground.tui.gestures.restart_gestures import Restarted
     from playground.tui.screens import (
         compare,
@@ -73,7 +73,7 @@ else:
     score = lazy_import("playground.tui.screens.score")
     tutorial = lazy_import("playground.tui.session.tutorial")
     long_run_screen = lazy_import("playground.tui.dialogs.long_run_screen")
-    pages = lazy_import("playground.tui.dialogs.pages")
+    help_pages = lazy_import("playground.tui.dialogs.help_pages")
     pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
     menu = lazy_import("playground.tui.screens.menu")
     palette = lazy_import("playground.tui.screens.palette")
@@ -81,7 +81,20 @@ else:
     menu_entries = lazy_import("playground.tui.screens.menu_entries")
 
 
+FIRST_PART: Until = "1a"
+"""The first part of a script's first step."""
+
+TERM_COLUMNS = 64
+"""The width of the dialog that defines a term."""
+
+
 class Playground(BaseApp):
+    """Replaces screens as their messages ask.
+
+    `opened` is the session of the topmost play screen, which the app must close. A lane or an
+    example covers the screen that opened it; everything else replaces it.
+    """
+
     TITLE = "Protocol Playground"
     CSS_PATH = "playground.tcss"
     COMPONENT_CLASSES = STYLE_CLASSES
@@ -108,7 +121,7 @@ class Playground(BaseApp):
         self.opened = opened
         self._covered: list[OpenSession | None] = []  # sessions below a lane or an example
         self._lanes = lanes
-        self._makes_first = first
+        self._make_first_screen = first
         self._lecturing = False  # whether course parts open in lecture mode
         self._resuming = resuming
         self._came_from_session = False  # whether the menu was opened from a session
@@ -148,32 +161,36 @@ class Playground(BaseApp):
     def _first_screen(self) -> Screen[None]:
         if self.opened is not None:
             return play.Play(self.opened)
-        if self._makes_first is not None:
-            return self._makes_first()
+        if self._make_first_screen is not None:
+            return self._make_first_screen()
         return compare.Compare(self._lanes) if self._lanes is not None else menu.Menu()
 
     def on_menu_opened(self, event: menu.Menu.Opened) -> None:
-        name = event.entry.name
-        until = event.start or ("1a" if name in FIRST_LESSONS or event.entry.week else None)
         try:
-            if event.entry.week and not event.start and _begins_with_rules(event.entry):
-                until = 0
-            if event.entry.kind == "comparison":
-                self._replace_screens(compare.Compare(open_comparison(name, until)))
-            elif event.entry.kind == "course":
-                self._replace_screens(course.Contents(find_start(name, event.entry.week)))
-            elif name == menu_entries.MISSED_ENTRY:
-                self._ask_again(reviews.Review(AnswerRecord().list_missed()))
-            elif name == menu_entries.SCORE_ENTRY:
-                self._show_score(read_semester().list_week(event.entry.week)[-1])
-            elif name == menu_entries.RESUME_ENTRY:
-                self._resume(resume_latest())
-            elif event.entry.kind == "continue":
-                self._resume(journal.begin_resume(Path(name)))
-            else:
-                self._begin(open_session.OpenSession.open(name, until))
+            self._open_entry(event.entry, event.start or _choose_start(event.entry))
         except BadInput as error:
-            self.notify(make_visible(str(error)), severity="error", markup=False)
+            self._report_bad_input(error)
+
+    def _open_entry(self, entry: Entry, until: Until | None) -> None:
+        """Show what an entry of the menu stands for. Raises BadInput."""
+        name = entry.name
+        if entry.kind == "comparison":
+            self._replace_screens(compare.Compare(open_comparison(name, until)))
+        elif entry.kind == "course":
+            self._replace_screens(course.Contents(find_start(name, entry.week)))
+        elif name == menu_entries.MISSED_ENTRY:
+            self._ask_again(reviews.Review(AnswerRecord().list_missed()))
+        elif name == menu_entries.SCORE_ENTRY:
+            self._show_score(read_semester().list_week(entry.week)[-1])
+        elif name == menu_entries.RESUME_ENTRY:
+            self._resume(resume_latest())
+        elif entry.kind == "continue":
+            self._resume(journal.begin_resume(Path(name)))
+        else:
+            self._begin(open_session.OpenSession.open(name, until))
+
+    def _report_bad_input(self, error: BadInput) -> None:
+        self.notify(make_visible(str(error)), severity="error", markup=False)
 
     def on_menu_set_up(self, event: menu.Menu.SetUp) -> None:
         self._begin(event.opened)
@@ -235,7 +252,7 @@ class Playground(BaseApp):
                 opened = open_session.OpenSession.open_review(review)
                 self._switch_to(play.Play(opened), opened)
         except BadInput as error:
-            self.notify(make_visible(str(error)), severity="error", markup=False)
+            self._report_bad_input(error)
             self._continue_review(review)
 
     def _continue_review(self, review: reviews.Review) -> None:
@@ -259,6 +276,7 @@ class Playground(BaseApp):
         self._switch_to(score.Score(page) if page else course.Contents(place))
 
     def action_following(self) -> None:
+        """Open the next question of a review, or else the next lesson."""
         if review := self._review:
             self._continue_review(review)
             return
@@ -292,7 +310,7 @@ class Playground(BaseApp):
             return
         opened: OpenSession | None = None
         screen: Screen[None]
-        part = None if place.file.implied else place
+        part = None if place.file.implied else place  # an implied course is only a list of lessons
         try:
             script = place.script
             if script is None:
@@ -304,7 +322,7 @@ class Playground(BaseApp):
                 opened.place = part
                 screen = play.Play(opened)
         except BadInput as error:
-            self.notify(make_visible(str(error)), severity="error", markup=False)
+            self._report_bad_input(error)
             return
         if not isinstance(self.screen, course.CourseScreen):  # a text page keeps the mode
             self._lecturing = isinstance(self.screen, presenter.Presenter)
@@ -362,12 +380,16 @@ class Playground(BaseApp):
         self._cover_with(lane, "the comparison")
 
     def action_explain(self, term: str) -> None:
+        """Show the definition of a term, from which its example can be opened."""
+
         def chosen(action: str | None) -> None:
             if action:
                 self.call_later(self.run_action, action)
 
         if not self.screen.is_modal:
-            self.push_screen(pick_screen.PickScreen(term, pages.term_page(term), 64), chosen)
+            self.push_screen(
+                pick_screen.PickScreen(term, help_pages.term_page(term), TERM_COLUMNS), chosen
+            )
 
     def action_example(self, name: str) -> None:
         """Open the scenario that illustrates a term."""
@@ -424,6 +446,16 @@ class Playground(BaseApp):
             self.opened = None
 
 
+def _choose_start(entry: Entry) -> Until | None:
+    """Return where an entry opens, or None to leave that to its script.
+
+    The first lessons and those of the semester open at their beginning.
+    """
+    if entry.week and _begins_with_rules(entry):
+        return 0
+    return FIRST_PART if entry.week or entry.name in FIRST_LESSONS else None
+
+
 def _begins_with_rules(entry: Entry) -> bool:
     if entry.kind == "comparison":
         return introductions.begins_with_rules(comparisons.find(entry.name))
@@ -431,6 +463,7 @@ def _begins_with_rules(entry: Entry) -> bool:
 
 
 def _entry_of(shown: OpenSession | compare.Compare | course.CourseScreen | None) -> str:
+    """Return the name of the menu's entry for what is shown, so that it can be highlighted."""
     if shown is None:
         return ""
     if isinstance(shown, compare.Compare):
@@ -440,8 +473,8 @@ def _entry_of(shown: OpenSession | compare.Compare | course.CourseScreen | None)
     if shown.playback is None:
         return shown.session.protocol.name
     path = shown.playback.file.path
-    here = path.exists() and Path(path.name).exists() and path.samefile(path.name)
-    return path.name if here else lesson_name(path)
+    is_local = path.exists() and Path(path.name).exists() and path.samefile(path.name)
+    return path.name if is_local else lesson_name(path)
 
 
 def resume_latest() -> LongTask[ResumedSession]:

@@ -50,9 +50,9 @@ class BaseApp(TypedAhead, RecoveringApp):
         self._print_warning = warnings.showwarning
         for theme in themes():
             self.register_theme(theme)
-        liked = wanted(self.config, sorted(self.available_themes))
-        asked = os.environ.get("TEXTUAL_THEME", "")
-        self._set_initial_theme(asked if asked in self.available_themes else liked)
+        configured = wanted(self.config, sorted(self.available_themes))
+        override = os.environ.get("TEXTUAL_THEME", "")
+        self._set_initial_theme(override if override in self.available_themes else configured)
 
     def get_line_filters(self) -> Sequence[LineFilter]:
         return [*super().get_line_filters(), *self._ascii]
@@ -97,7 +97,7 @@ class BaseApp(TypedAhead, RecoveringApp):
 
     def _warm_up(self, rest: Iterator[None]) -> None:
         """Load lazy modules between key presses, then freeze the heap to reduce GC work."""
-        for _ in rest:
+        for _ in rest:  # imports one module, and leaves the others to the timer
             self.set_timer(PAUSE_SECONDS, partial(self._warm_up, rest))
             return
         gc.enable()

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, Literal
 from playground import config as config_file
 from playground import consent
 from playground.catalog import comparisons, courses
+from playground.catalog.course import CoursePlace
 from playground.catalog.parts import Until
 from playground.config import Config
 from playground.text.errors import BadInput
@@ -52,21 +53,16 @@ def run(
     `until` is the script step at which to open. `follow` shows a lecture that runs in another
     terminal. `query` opens the menu with this filter, and `notice` is shown on the first screen.
     """
-    for stream in (sys.stdout, sys.stderr):
-        if isinstance(stream, TextIOWrapper):  # terminals show UTF-8, whatever the locale says
-            stream.reconfigure(encoding="utf-8")
+    _write_utf8()
     config = config_file.load()
-    keymap(config)  # validate before a journal is created
+    # Validate the keys and the themes before a journal is created.
+    keymap(config)
     themes()
     name = scenario_or_protocol
     if name and comparisons.exists(name):
         app = Playground(config=config, lanes=open_comparison(name, until))
     elif name and courses.exists(name):
-        place = find_start(name)
-        if isinstance(until, str):
-            raise BadInput(f"{name} is a course, whose parts are numbers; leave out the letter")
-        if until is not None:
-            place = place.file.places[min(until, len(place.file.places) - 1)]
+        place = _find_course_part(name, until)
         app = Playground(config=config, first=lambda: course.Contents(place))
     elif follow:
         first = notes.Notes if follow == "notes" else audience.Audience
@@ -78,6 +74,28 @@ def run(
     else:
         opened = open_session.OpenSession.open(name, until, setup) if name else None
         app = Playground(opened=opened, config=config)
+    return _run_app(app, notice)
+
+
+def _write_utf8() -> None:
+    """Terminals show UTF-8, whatever the locale says."""
+    for stream in (sys.stdout, sys.stderr):
+        if isinstance(stream, TextIOWrapper):
+            stream.reconfigure(encoding="utf-8")
+
+
+def _find_course_part(name: str, until: Until | None) -> CoursePlace:
+    """Return the part `until` of a course, or by default that at which it opens."""
+    start = find_start(name)
+    if isinstance(until, str):
+        raise BadInput(f"{name} is a course, whose parts are numbers; leave out the letter")
+    if until is None:
+        return start
+    places = start.file.places
+    return places[min(until, len(places) - 1)]
+
+
+def _run_app(app: Playground, notice: str) -> int:
     if notice:
         app.call_later(app.notify, make_visible(notice), markup=False)
     consent.stop_asking()

@@ -30,7 +30,7 @@ PROGRESS_INTERVAL = 0.2
 class SearchTask(NamedTuple):
     """A request to the child. `line` is read by `search.request.read`; "" asks for the valence."""
 
-    moment: SessionSnapshot
+    snapshot: SessionSnapshot
     line: str = ""
 
 
@@ -65,7 +65,7 @@ class Searcher:
         try:
             if isinstance(request, ParTask):
                 return SearchUpdate("par", _compute_par(request))
-            session, asks = self._begin(request.moment)
+            session, asks = self._begin(request.snapshot)
             if not request.line:
                 return SearchUpdate("valence", valence(find_valence(session, asks)))
             result = answer_request(session, read(session, request.line), asks, progress)
@@ -77,12 +77,12 @@ class Searcher:
             return SearchUpdate("wrong", f"the search failed: {type(error).__name__}: {error}")
         return SearchUpdate("answer", result)
 
-    def _begin(self, moment: SessionSnapshot) -> tuple[Session, tuple[Ask, ...]]:
-        name = moment.protocol
+    def _begin(self, snapshot: SessionSnapshot) -> tuple[Session, tuple[Ask, ...]]:
+        name = snapshot.protocol
         if name not in self._protocols:
             program_names.allow(name)  # the parent is already running it
             self._protocols[name] = catalog.load(name).whole()
-        return moment.restore(self._protocols[name])
+        return snapshot.restore(self._protocols[name])
 
 
 def _compute_par(request: ParTask) -> int:

@@ -29,11 +29,12 @@ def on_termination(leave: Callable[[int], object]) -> None:
     context = copy_context()
 
     def end(number: int, _frame: object) -> None:
+        status = 128 + number  # as shells report a death by signal
         with suppress(RuntimeError):  # the loop is closed
-            loop.call_soon_threadsafe(leave, 128 + number, context=context)
-        last = Timer(GRACE_SECONDS, os._exit, (128 + number,))
-        last.daemon = True
-        last.start()
+            loop.call_soon_threadsafe(leave, status, context=context)
+        forced_exit = Timer(GRACE_SECONDS, os._exit, (status,))
+        forced_exit.daemon = True
+        forced_exit.start()
 
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, end)

@@ -108,6 +108,7 @@ class GuardedApp(HookedApp):
         if not self._is_looping:  # the app could not start, or is ending
             self.crash_with(error)
         elif isinstance(error, WorkerFailed):
+            # Its `error` is declared as a BaseException, but a worker catches only Exception.
             self.handle_error(error.error, get_current_worker().node)  # type: ignore[arg-type]
         else:
             source = active_message_pump.get(self)

@@ -75,7 +75,9 @@ def _build_theme(path: Path, found: ThemeFile) -> Theme:
                 why = f"{key}: {value!r} is not a colour; use one such as '#7aa2d8' or 'orange'"
                 raise config_error(why, key, path=path) from None
     dark, light = THEMES
-    ours = dark if found.dark else light
-    for part in SIGNAL_COLOURS if found.background else (*SIGNAL_COLOURS, *BASE_COLOURS):
-        values.setdefault(part, getattr(ours, part))
+    built_in = dark if found.dark else light
+    # The built-in base colours might not match a background of the user's own.
+    inherited = SIGNAL_COLOURS if found.background else (*SIGNAL_COLOURS, *BASE_COLOURS)
+    for colour in inherited:
+        values.setdefault(colour, getattr(built_in, colour))
     return Theme(name=path.stem, **values)

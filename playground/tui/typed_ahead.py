@@ -2,6 +2,11 @@
 
 Textual sends a key to the widget that has focus when the key is read. If `:drop m8` arrives in one
 burst, `d` is read before the command line has focus, and the queue would duplicate a message.
+
+So only one key is in progress at a time, and later ones wait in order. Textual does not say when a
+key has been handled. To find out, a *marker* is passed through the message queue of each widget
+that the key may reach. Queues are first in, first out, so the marker ends up behind the key's
+effects. Each key has a number, its *turn*, so that an earlier key's marker or timeout is ignored.
 """
 
 from __future__ import annotations
@@ -32,18 +37,18 @@ class TypedAhead(App[int]):
 
     def __init__(self) -> None:
         super().__init__()
-        self._ahead: deque[events.Key | events.Paste] = deque()
+        self._waiting: deque[events.Key | events.Paste] = deque()
         self._busy = False
         self._turn = 0
-        self._above: Sequence[MessagePump] = ()
-        self._asking: asyncio.TimerHandle | None = None
+        self._receivers: Sequence[MessagePump] = ()  # of the current key, innermost first
+        self._check_timer: asyncio.TimerHandle | None = None
 
     async def on_event(self, event: events.Event) -> None:
         if not isinstance(event, (events.Key, events.Paste)) or event.is_forwarded:
             await super().on_event(event)
         elif self._busy:
-            self._ahead.append(event)
-            if len(self._ahead) == 1:
+            self._waiting.append(event)
+            if len(self._waiting) == 1:
                 self._start_check()
                 self._start_timeout()
         else:
@@ -53,7 +58,7 @@ class TypedAhead(App[int]):
         self._busy = True
         self._turn += 1
         where = self.focused or self.screen
-        self._above = where.ancestors_with_self
+        self._receivers = where.ancestors_with_self
         try:
             await super().on_event(
                 to_latin_key(event, where) if isinstance(event, events.Key) else event
@@ -62,16 +67,16 @@ class TypedAhead(App[int]):
             self._await_effects()
 
     def _await_effects(self) -> None:
-        self._asking = asyncio.get_running_loop().call_later(CHECK_DELAY, self._start_check)
-        if self._ahead:
+        self._check_timer = asyncio.get_running_loop().call_later(CHECK_DELAY, self._start_check)
+        if self._waiting:
             self._start_check()
             self._start_timeout()
 
     def _start_check(self) -> None:
         """Start checking whether the last key has been fully handled."""
-        if self._asking is not None:
-            self._asking.cancel()
-            self._asking = None
+        if self._check_timer is not None:
+            self._check_timer.cancel()
+            self._check_timer = None
             self._pass_marker(self._queues(), self._turn)
 
     def _start_timeout(self) -> None:
@@ -83,15 +88,15 @@ class TypedAhead(App[int]):
 
         The widgets that received the key come twice, because they may post messages to each other.
         """
-        yield from self._above
-        yield from self._above
+        yield from self._receivers
+        yield from self._receivers
         yield from self.screen_stack[-1:]  # none is left while the app ends
         yield self
 
     def _pass_marker(self, queues: Iterator[MessagePump], turn: int) -> None:
         """Pass a marker through each message queue, behind the messages already in it."""
         for place in queues:
-            if place.call_later(self._pass_marker, queues, turn):
+            if place.call_later(self._pass_marker, queues, turn):  # False if it has closed
                 return
         self.call_later(self._take_next_key, turn)
 
@@ -100,5 +105,5 @@ class TypedAhead(App[int]):
         if turn != self._turn:
             return
         self._busy = False
-        if self._ahead:
-            await self._take_key(self._ahead.popleft())
+        if self._waiting:
+            await self._take_key(self._waiting.popleft())

@@ -66,8 +66,7 @@ class ChildWorker:
             raise
         except (EOFError, pickle.UnpicklingError) as error:
             code = await asyncio.to_thread(child.end)
-            how = f" by signal {-code}" if code < 0 else f" with status {code}" if code else ""
-            raise WorkerLost(f"{LOST}{how}") from error
+            raise WorkerLost(_describe_loss(code)) from error
 
     def kill(self) -> None:
         child, self._child = self._child, None
@@ -88,3 +87,9 @@ class ChildWorker:
             except OSError as error:
                 raise WorkerLost(LOST) from error
         return self._child
+
+
+def _describe_loss(exit_code: int) -> str:
+    if exit_code < 0:
+        return f"{LOST} by signal {-exit_code}"
+    return f"{LOST} with status {exit_code}" if exit_code else LOST

@@ -13,7 +13,7 @@ from playground.search.request import VERBS
 from playground.text.grammar import COMMAND_WORDS
 from playground.text.styled_text import plain_text
 from playground.tui.app import Playground, open_comparison, resume_latest
-from playground.tui.dialogs.pages import help_page
+from playground.tui.dialogs.help_pages import help_page
 from playground.tui.keys.actions import PLAY_ACTIONS, key_of
 from playground.tui.screens.menu_entries import all_entries, preview
 from playground.tui.session.first_lessons import read_completed

@@ -12,7 +12,7 @@ def letters(d: Driver) -> dict[str, str]:
     """Return the jump letters by action."""
     screen = d.app.screen
     assert isinstance(screen, Jump)
-    return {goal.action: key for key, goal in screen._goals.items()}
+    return {goal.action: key for key, goal in screen._targets.items()}
 
 
 def letter(d: Driver, action: str) -> str:

@@ -14,7 +14,7 @@ from playground.cli.scaffold import echo
 from playground.text.styled_text import plain_text
 from playground.tui.dialogs.pick_screen import PickList
 from playground.tui.gestures.valence import IDLE_SECONDS
-from playground.tui.widgets.bars import PropertyBar
+from playground.tui.widgets.property_bar import PropertyBar
 from playground.tui.widgets.prose import Log
 from tests.tui.driver import Driver, on_screen, playing
 
@@ -81,7 +81,7 @@ async def test_any_step_of_a_trace_can_be_chosen_and_the_trace_undone() -> None:
         await d.command("search only_chosen")
         await answered(d)
         picks = d.app.screen.query_one(PickList)
-        picks.cursor = picks._of.index(len(picks.items) - 1)
+        picks.cursor = picks._item_of_line.index(len(picks.items) - 1)
         await d.press("enter")
         assert d.step == 6 and f'"{LABEL}" is violated' in d.text()
         await d.press("U")
@@ -247,7 +247,7 @@ async def test_a_showpiece_outside_the_model_says_so_and_can_be_undone() -> None
         await d.press("I")
         assert "Outside the model: byzantine" in d.text()
         picks = d.app.screen.query_one(PickList)
-        picks.cursor = picks._of.index(2)
+        picks.cursor = picks._item_of_line.index(2)
         await d.press("enter")
         await answered(d)
         assert "The run is outside the model: 2 traitors > 1." in d.text()

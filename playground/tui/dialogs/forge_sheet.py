@@ -60,10 +60,12 @@ class ForgeSheet(Modal[None]):
         self._submit = submit
         self._find_objection = find_objection
         self._like = Draft.of(like) if like else None
-        self.attacks, self.parts = AttackList(forger, self._finish), DraftRows(forger, self._like)
-        self.attacks.display = offered = ready_made and not is_program(session.protocol.name)
+        self.attacks = AttackList(forger, self._finish)
+        self.parts = DraftRows(forger, self._like)
+        offered = ready_made and not is_program(session.protocol.name)
+        self.attacks.display = offered
         self._search = search_attacks(forger, like) if offered else None
-        self._has_chosen = not offered  # an attack, or to edit the fields
+        self._has_chosen = not offered  # whether the user has chosen an attack or the fields
         self._remark = "" if ready_made else "no ready-made attacks in a challenge"
         if not any(issubclass(kind, Message) for kind in session.protocol.events.values()):
             forger.start()  # raises BadInput, unless a layer has sent some
@@ -103,6 +105,7 @@ class ForgeSheet(Modal[None]):
             self._try_next()
 
     def _try_next(self) -> None:
+        """Advance the search for attacks by one trial, and list them when it ends."""
         self._begin()
         try:
             next(self._search or iter(()))
@@ -160,7 +163,7 @@ class ForgeSheet(Modal[None]):
             return
         forger = self._forger
         draft = self._draft
-        columns = self.size.width - 2
+        columns = self.size.width - 2  # a margin on each side
         self.parts.heading = "Fields" if self._has_chosen else "Fields of the real message"
         self.parts.mark_stale()
         src, dsts = forger.endpoints(draft)
@@ -169,19 +172,25 @@ class ForgeSheet(Modal[None]):
         notes, remark = describe_draft(forger, draft, columns, OUTCOME_ROWS)
         if not forger.world.corrupt and self.attacks.chosen.lacks_key:
             remark = f"{key_of('corrupt')} corrupts a node, which gives you its keys"
-        try:
-            spelled = forger.spell(draft)
-            command = line((":", "dim"), (spelled.replace("\n", "  :"), "code"))
-            for objection in objection_lines(self._find_objection, spelled):
-                notes = [*wrap(objection, columns), *notes]
-        except BadInput as error:
-            command = line((error.sentence, "dim"))
+        command, objections = self._describe_command(draft)
+        for objection in objections:
+            notes = [*wrap(objection, columns), *notes]
         if problem := problem or self.parts.problem:
             notes = wrap(line((f"✗ {problem}", "bad")), columns)
-        rows: list[Line] = [*[*notes, *[()] * OUTCOME_ROWS][:OUTCOME_ROWS], command]
+        padding = [line()] * (OUTCOME_ROWS - len(notes))
+        rows = [*notes[:OUTCOME_ROWS], *padding, command]
         self.query_one("#outcome", Lines).show([line(" ", *clip_line(r, columns)) for r in rows])
         self.query_one(SplitBar).set_content(title, line((f"{self._remark or remark} ", "warn")))
         self.query_one(Hints).set_content(*self._list_keys())
+
+    def _describe_command(self, draft: Draft) -> tuple[Line, list[Line]]:
+        """Return the draft's command, or why it has none, and a challenge's objections to it."""
+        try:
+            spelled = self._forger.spell(draft)
+            objections = objection_lines(self._find_objection, spelled)
+        except BadInput as error:
+            return line((error.sentence, "dim")), []
+        return line((":", "dim"), (spelled.replace("\n", "  :"), "code")), objections
 
     def _list_keys(self) -> list[Hint]:
         editing = self.parts.has_focus
@@ -206,13 +215,14 @@ class ForgeSheet(Modal[None]):
     def action_submit(self) -> None:
         if not self._has_chosen:
             self._finish()
-        if self.parts.has_focus and self.parts.row.tree is None:
+        if self.parts.has_focus and self.parts.row.tree is None:  # the row that adds an item
             self.parts.action_turn(1)
         elif not self.parts.problem:
             try:
                 lines = self._forger.spell(self._draft).splitlines()
                 self._forger.send(self._draft)  # so that no round starts in vain
-                wrong = next(filter(None, map(self._submit, lines)), "")
+                errors = (self._submit(each) for each in lines)
+                wrong = next(filter(None, errors), "")  # stops at the first
             except BadInput as error:
                 wrong = error.sentence
             if wrong:

@@ -51,6 +51,18 @@ DIAL_KEYS = (("← →", "change", "focused.move(1)"),)
 TEXT_KEYS = (("pgup pgdn", "earlier values", "earlier"),)
 """The key hints for single-choice, multiple-choice, dial and free-text fields."""
 
+MARGIN_COLUMNS = 8
+"""The columns of a narrow screen that are not inside the frame."""
+
+MAX_COMMAND_ROWS = 8
+MAX_NOTE_ROWS = 8
+
+MIN_NOTE_ROWS = 2
+MIN_FIELD_ROWS = 3
+"""The rows that the notes and the fields keep on a low screen, if they need them."""
+
+MAX_TOOLTIP_LENGTH = 400
+
 MAX_BRIEF_HINT = 16
 """The hint length up to which fields get extra width."""
 
@@ -84,14 +96,14 @@ class FormScreen(Modal[None]):
         super().__init__()
         self._make = make
         self._submit = submit
-        self._look = look
+        self._preview = look
         self._advice = advice
         self._find_objection = find_objection
         self._used: UsedValues = {} if used is None else used
         self.hues: Hues | None = None
         self.form = make(values)
         self.filled = self.form.values()
-        self._noted = 0
+        self._note_rows = 0  # the most rows that the notes have needed since the form was built
         self.set_class(any(field.dial for field in self.form.fields), "-console")
 
     def compose(self) -> ComposeResult:
@@ -148,7 +160,7 @@ class FormScreen(Modal[None]):
 
     async def _rebuild(self, steering: str) -> None:
         """Rebuild the form after a change to a field on which others depend."""
-        self._noted = 0
+        self._note_rows = 0
         try:
             self.form = self._make(self.filled)
         except BadInput as error:
@@ -165,50 +177,61 @@ class FormScreen(Modal[None]):
                 row.entry.focus()
 
     def _check(self) -> None:
+        """Show each field's problem, the resulting command, and the notes about it."""
         problems = self.form.problems(self.filled)
         for row in self.query(FieldRow):
             row.show_problem(problems.get(row.field.key))
         spelled = ""
         notes = [*self._advice]
         try:
-            try:
-                spelled = self.form.spell(self.filled)
-            except IncompleteForm as error:
-                notes.append(line((make_visible(error.sentence), "dim")))
-            if not problems:
-                notes = [*objection_lines(self._find_objection, spelled), *notes]
-            if self._look and not problems:
-                notes += self._look(self.form, self.filled)
-        except IncompleteForm:
-            pass  # already reported above
+            spelled = self.form.spell(self.filled)
+        except IncompleteForm as error:
+            notes.append(line((make_visible(error.sentence), "dim")))
         except BadInput as error:
-            notes = [line(("✗ ", "bad"), (make_visible(error.sentence), "bad"))]
-        commands = [
-            line((":", "dim"), (make_visible(each), "code")) for each in spelled.splitlines()
-        ]
-        lines = self.query_one("#spelled", Lines)
-        lines.styles.height = min(max(len(commands), 1), 8)
-        lines.show(commands)
+            self._show_commands([], [_draw_problem(error.sentence)])
+            return
+        if not problems:
+            notes = self._add_preview(notes, spelled)
+        self._show_commands(spelled.splitlines(), notes)
+
+    def _add_preview(self, notes: list[Line], spelled: str) -> list[Line]:
+        """Put a challenge's objection before the notes, and the command's effect after them."""
+        try:
+            notes = [*objection_lines(self._find_objection, spelled), *notes]
+            if self._preview:
+                notes += self._preview(self.form, self.filled)
+        except IncompleteForm:
+            pass  # the notes already say so
+        except BadInput as error:
+            return [_draw_problem(error.sentence)]
+        return notes
+
+    def _show_commands(self, commands: Sequence[str], notes: Sequence[Line]) -> None:
+        pane = self.query_one("#spelled", Lines)
+        pane.styles.height = min(max(len(commands), 1), MAX_COMMAND_ROWS)
+        pane.show([line((":", "dim"), (make_visible(each), "code")) for each in commands])
         self._show_notes(notes, len(commands))
 
     def _show_problem(self, sentence: str) -> None:
-        self._show_notes([line(("✗ ", "bad"), (make_visible(sentence), "bad"))])
+        self._show_notes([_draw_problem(sentence)])
 
-    def _show_notes(self, notes: Sequence[Line], spelled: int = 1) -> None:
-        """Show as many notes as fit beside the fields and the command, which takes `spelled` lines.
+    def _show_notes(self, notes: Sequence[Line], command_rows: int = 1) -> None:
+        """Show as many notes as fit beside the fields and the command.
 
         The notes area never shrinks, or the form would jump on each key press.
         """
-        rows = self.app.size.height - min(spelled, 8) - OVERHEAD_ROWS
-        fields = sum(max(row.outer_size.height, 1) for row in self.query(FieldRow))
-        self.query_one("#fields").styles.max_height = max(rows - 2, 3)
-        room = rows - min(fields, max(rows - 2, 3))
+        shared_rows = self.app.size.height - min(command_rows, MAX_COMMAND_ROWS) - OVERHEAD_ROWS
+        field_limit = max(shared_rows - MIN_NOTE_ROWS, MIN_FIELD_ROWS)
+        self.query_one("#fields").styles.max_height = field_limit
+        field_rows = sum(max(row.outer_size.height, 1) for row in self.query(FieldRow))
+        room = shared_rows - min(field_rows, field_limit)
+        note_limit = max(min(room, MAX_NOTE_ROWS), MIN_NOTE_ROWS)
+
         prose = self.query_one("#notes", Prose)
-        self._noted = max(
-            self._noted, prose.count_lines(notes, min(COLUMNS, self.app.size.width - 8))
-        )
-        prose.display = self._noted > 0
-        prose.styles.height = max(min(self._noted, 8, room), min(self._noted, 2))
+        columns = min(COLUMNS, self.app.size.width - MARGIN_COLUMNS)
+        self._note_rows = max(self._note_rows, prose.count_lines(notes, columns))
+        prose.display = self._note_rows > 0
+        prose.styles.height = min(self._note_rows, note_limit)
         prose.set_paragraphs(notes)
 
     def action_earlier(self) -> None:
@@ -244,6 +267,10 @@ class FormScreen(Modal[None]):
             self.dismiss()
 
 
+def _draw_problem(sentence: str) -> Line:
+    return line(("✗ ", "bad"), (make_visible(sentence), "bad"))
+
+
 class TextEntry(Input):
     """A free-text field. Page up and page down browse its earlier values."""
 
@@ -269,7 +296,8 @@ class FieldRow(Horizontal):
 
     def __init__(self, field: FormField, before: Sequence[str], brief: bool) -> None:
         """`before` holds earlier values; `brief` (short hints) widens the input."""
-        super().__init__(classes=f"{'-brief' if brief else ''} {'-dial' if field.dial else ''}")
+        classes = {"-brief": brief, "-dial": field.dial}
+        super().__init__(classes=" ".join(name for name, applies in classes.items() if applies))
         self.field = field
         self.entry: Input | Picks
         if field.choices:
@@ -287,6 +315,8 @@ class FieldRow(Horizontal):
 
     def show_problem(self, problem: str | None) -> None:
         self.hint.set_class(problem is not None, "-wrong")
-        text = f"✗ {problem}" if problem else "" if self.field.choices else self.field.hint
+        hint = "" if self.field.choices else self.field.hint
+        text = f"✗ {problem}" if problem else hint
         self.hint.update(Content(make_visible(text)))  # which may take more lines, or fewer
-        self.hint.tooltip = Content(clip(make_visible(text), 400)) if problem else None
+        tooltip = clip(make_visible(text), MAX_TOOLTIP_LENGTH)
+        self.hint.tooltip = Content(tooltip) if problem else None

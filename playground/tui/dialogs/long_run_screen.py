@@ -110,10 +110,12 @@ class LongRunScreen(Modal[str]):
     def _show_progress(self) -> None:
         done = self._work.done
         total = self._work.total
-        new = done - self._first
-        left = (perf_counter() - self._begun) * (total - done) / new if new else 0
+        done_here = done - self._first  # since the dialog opened
+        elapsed = perf_counter() - self._begun
+        seconds_left = elapsed * (total - done) / done_here if done_here else 0
         text = f"{done:,} of {total:,} events"
-        text += f", {left:.0f} s left" if left >= 1 else ""
+        if seconds_left >= 1:
+            text += f", {seconds_left:.0f} s left"
         full = min(done * COLUMNS // max(total, 1), COLUMNS)
         bar: Line = line(("━" * full, "now"), ("─" * (COLUMNS - full), "frame"))
         hint = line(("esc ", "key"), *self._esc)

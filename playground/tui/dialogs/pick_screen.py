@@ -18,12 +18,20 @@ from playground.text.styled_text import Line, line, line_width, make_visible, pl
 from playground.text.terms import term_of
 from playground.tui.dialogs.modal import Modal
 from playground.tui.widgets.bars import Hint, Hints
-from playground.tui.widgets.lines import CursorLines, Lines
+from playground.tui.widgets.lines import FRAME_COLUMNS, CursorLines, Lines
+
+OVERHEAD_ROWS = 3
+"""The rows of the frame's edges and of the key hints."""
+
+MARGINS = 2
+"""The rows, and the columns, that stay free around the largest dialog."""
 
 
 class Item(NamedTuple):
     """A list item. The dialog returns `value` when it is chosen; "" means plain text.
 
+    On the pages of a session, a value is an action or, after a colon, a command.
+    `indent` is that of its continuation lines.
     `defines` is the term, or the ":command", for which a search of the help lists it first.
     """
 
@@ -96,11 +104,12 @@ class PickScreen(Modal[str]):
         columns, rows = self.app.size
         longest = max((line_width(item.text) for item in self._items), default=0)
         box = self.query_one("#picker")
-        inner = max(min(longest + 1, self._widest, columns - 6), self.query_one(Hints).breadth)
+        room = columns - FRAME_COLUMNS - MARGINS
+        inner = max(min(longest + 1, self._widest, room), self.query_one(Hints).breadth)
         picks = self.query_one(PickList)
         picks.fit(inner)
-        box.styles.width = inner + 4
-        box.styles.height = min(picks.count() + 3, rows - 2)
+        box.styles.width = inner + FRAME_COLUMNS
+        box.styles.height = min(picks.count() + OVERHEAD_ROWS, rows - MARGINS)
 
     def action_below(self) -> None:
         self.query_one(PickList).action_move(1)
@@ -139,7 +148,7 @@ class HelpScreen(PickScreen):
         self._typed = ""
 
     def _hint_keys(self) -> list[Hint]:
-        *others, _ = super()._hint_keys()
+        *others, _ = super()._hint_keys()  # without y for copying, since letters filter
         return [*others, ("a-z", "filter", ""), ("Y", "copy", "copy")]
 
     def on_key(self, event: events.Key) -> None:
@@ -154,45 +163,51 @@ class HelpScreen(PickScreen):
         self._filter_items()
 
     def _filter_items(self) -> None:
+        picks = self.query_one(PickList)
+        picks.items = self._find_matches() or [Item(line(("Nothing matches.", "dim")))]
+        picks.cursor = 0
+        title = f"help: {self._typed}" if self._typed.strip() else "help"
+        self.query_one("#picker").border_title = Content(title)
+        self._fit()
+
+    def _find_matches(self) -> list[Item]:
         words = self._typed.lower().split()
-        found = [
-            i for i in self._items if all(word in plain_text(i.text).lower() for word in words)
-        ]
+        found = [item for item in self._items if _has_words(item, words)]
         if term := term_of(self._typed):  # its own rows come before those that only mention it
-            defined = [i for i in self._items if i.defines == term]
-            found = [*dict.fromkeys([*(i for i in found if i.value == term), *defined, *found])]
+            actions = [item for item in found if item.value == term]
+            definitions = [item for item in self._items if item.defines == term]
+            found = [*dict.fromkeys([*actions, *definitions, *found])]
         if words:  # the key and the command of that name come first
             name = words[0].removeprefix(":")
-            found.sort(key=lambda i: (i.value != name, i.defines != f":{name}"))
-        picks = self.query_one(PickList)
-        picks.items = found or [Item(line(("Nothing matches.", "dim")))]
-        picks.cursor = 0
-        self.query_one("#picker").border_title = Content(
-            f"help: {self._typed}" if words else "help"
-        )
-        self._fit()
+            found.sort(key=lambda item: (item.value != name, item.defines != f":{name}"))
+        return found
+
+
+def _has_words(item: Item, words: Sequence[str]) -> bool:
+    text = plain_text(item.text).lower()
+    return all(word in text for word in words)
 
 
 class PickList(CursorLines):
     def __init__(self, items: Sequence[Item]) -> None:
         super().__init__(id="picks")
         self.items = items
-        self._of: list[int] = []
+        self._item_of_line: list[int] = []
 
     def fit(self, columns: int) -> None:
         lines: list[Line] = []
-        self._of = []
+        self._item_of_line = []
         for index, item in enumerate(self.items):
             wrapped = wrap(item.text, columns, item.indent)
             lines += wrapped
-            self._of += [index] * len(wrapped)
+            self._item_of_line += [index] * len(wrapped)
         self.show(lines)
 
     def select(self, value: str) -> None:
         """Move the cursor to the last item with this value."""
         found = [index for index, item in enumerate(self.items) if item.value == value]
-        self.cursor = self._of.index(found[-1]) if found else self.cursor
+        self.cursor = self._item_of_line.index(found[-1]) if found else self.cursor
 
     @property
     def value(self) -> str:
-        return self.items[self._of[self.cursor]].value if self._of else ""
+        return self.items[self._item_of_line[self.cursor]].value if self._item_of_line else ""

@@ -9,6 +9,8 @@ from playground.text.errors import BadInput
 from playground.text.styled_text import plain_text, style_prose
 from playground.tui.forms.form import Form, Values, text_field
 
+MAX_DIGITS = 9
+
 
 def build_form(question: Question, votes: Counter[int]) -> Form:
     """Build a form with each choice's current vote count. It produces no command."""
@@ -25,5 +27,6 @@ def read_counts(values: Values) -> Counter[int]:
 
 
 def _check_count(value: str) -> None:
-    if value.strip() and not (value.strip().isdecimal() and len(value.strip()) < 10):
+    digits = value.strip()
+    if digits and not (digits.isdecimal() and len(digits) <= MAX_DIGITS):
         raise BadInput(f"{value!r} is not a number of votes")

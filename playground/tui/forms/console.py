@@ -19,6 +19,7 @@ from playground.text.signatures import format_labelled
 from playground.text.styled_text import Line, line
 from playground.tui.forms.form import (
     Form,
+    FormField,
     IncompleteForm,
     Values,
     choice_field,
@@ -30,6 +31,7 @@ from playground.tui.forms.traitor_options import (
     BY_HAND_LABEL,
     NOTHING_LABEL,
     Options,
+    SendingState,
     SendOption,
     current_strategy,
     find_sending_state,
@@ -47,6 +49,7 @@ LOOKBACK_STEPS = 100
 
 
 Texts = dict[Pid, list[str]]
+"""The names of messages or signed values for each node."""
 
 
 @dataclass(frozen=True)
@@ -67,43 +70,64 @@ class Console(Form):
 
 def build_console(session: Session, values: Values, like: Envelope | None = None) -> Console:
     """Build the console. `like` selects a message if the traitor has sent several."""
-    world = session.world
-    start = values.get("src") or ",".join(p for p in world.rules.pids if p in world.corrupt)
-    src = multi_choice_field("src", "traitors", world.rules.pids, {"src": start}, steers=True)
+    src = _make_traitors_field(session, values)
     traitors = tuple(split_values(src.value))
-    known = dict.fromkeys(name for pid in traitors for name in strategies(session, pid))
-    now = {current_strategy(session, pid) for pid in traitors}
-    as_now = now.pop() if len(now) == 1 else BY_HAND_LABEL
-    follows = choice_field(
-        "strategy", "strategy", [*dict.fromkeys([as_now, *known])], values, steers=True
-    )
-    moment = find_sending_state(session, traitors, follows.value)
-    forger = Forger(session, state=moment.state)
-    sorts = _message_kinds(forger, traitors, like)
-    kind = choice_field("kind", "message", list(sorts), values, steers=True)
-    found: dict[Pid, Options] = {}
+    strategy = _make_strategy_field(session, traitors, values)
+    sending = find_sending_state(session, traitors, strategy.value)
+    forger = Forger(session, state=sending.state)
+    kinds = _message_kinds(forger, traitors, like)
+    kind = choice_field("kind", "message", list(kinds), values, steers=True)
+
+    options: dict[Pid, Options] = {}
     delivered = Texts()
     signed = Texts()
-    if traitors and (sort := sorts.get(kind.value)):
-        found, delivered = _collect_options(forger, traitors, sort, like)
-        signed = _reusable_signatures(session, traitors, sort)
-    about = " ".join((src.value, follows.value, kind.value))  # the choices depend on these
-    keys = {dst: f"to {dst}: {about}" for dst in found}
+    if traitors and (message_type := kinds.get(kind.value)):
+        options, delivered = _collect_options(forger, traitors, message_type, like)
+        signed = _reusable_signatures(session, traitors, message_type)
+
+    # A row's key names all that its options depend on, so that no choice outlives its options.
+    context = f"{src.value} {strategy.value} {kind.value}"
     rows = [
-        replace(choice_field(keys[d], d, list(own), values), dial=True) for d, own in found.items()
+        replace(choice_field(f"to {dst}: {context}", dst, list(own), values), dial=True)
+        for dst, own in options.items()
     ]
 
-    def spell_all(v: Values) -> str:
-        chosen = (own.get(v.get(keys[dst], ""), SendOption()) for dst, own in found.items())
-        lines = [each for option in chosen for each in option.lines]
-        lines = [*moment.turned, *(moment.begun if lines else ()), *lines]
-        if not lines:
-            raise IncompleteForm("choose a different message for at least one receiver")
-        return "\n".join(lines)
+    def spell(filled: Values) -> str:
+        return _spell_choices(sending, (_find_chosen(options, row, filled) for row in rows))
 
-    fields = (*rows, follows, *([kind] if len(sorts) > 1 else []), src)
+    fields = (*rows, strategy, kind, src) if len(kinds) > 1 else (*rows, strategy, src)
     title = f"traitor {src.value} sends" if len(traitors) < 2 else "the traitors send"
-    return Console(title, fields, spell_all, traitors, found, delivered, signed)
+    return Console(title, fields, spell, traitors, options, delivered, signed)
+
+
+def _make_traitors_field(session: Session, values: Values) -> FormField:
+    world = session.world
+    start = values.get("src") or ",".join(p for p in world.rules.pids if p in world.corrupt)
+    return multi_choice_field("src", "traitors", world.rules.pids, {"src": start}, steers=True)
+
+
+def _make_strategy_field(session: Session, traitors: Sequence[Pid], values: Values) -> FormField:
+    """Offer the traitors' strategies. The first is the one that they all follow now, if any."""
+    known = [name for pid in traitors for name in strategies(session, pid)]
+    current = {current_strategy(session, pid) for pid in traitors}
+    first = current.pop() if len(current) == 1 else BY_HAND_LABEL
+    choices = [*dict.fromkeys([first, *known])]
+    return choice_field("strategy", "strategy", choices, values, steers=True)
+
+
+def _find_chosen(options: dict[Pid, Options], row: FormField, values: Values) -> SendOption:
+    """Return the option that is chosen in a receiver's row. Any other row changes nothing."""
+    return options.get(row.name, {}).get(values.get(row.key, ""), SendOption())
+
+
+def _spell_choices(sending: SendingState, chosen: Iterable[SendOption]) -> str:
+    """Return the commands for these options. A round starts only if one of them needs it."""
+    commands = [command for option in chosen for command in option.lines]
+    if commands:
+        return "\n".join([*sending.turned, *sending.begun, *commands])
+    if sending.turned:
+        return "\n".join(sending.turned)
+    raise IncompleteForm("choose a different message for at least one receiver")
 
 
 def _collect_options(
@@ -138,22 +162,33 @@ def _list_receivers(forger: Forger, traitors: Sequence[Pid], kind: type[Message]
 def console_notes(session: Session, form: Form, values: Values) -> list[Line]:
     """Describe the strategy, each receiver's reaction, past messages and reusable signatures."""
     assert isinstance(form, Console)
-    follows = {
-        pid: strategies(session, pid).get(values.get("strategy", "")) for pid in form.traitors
-    }
+    name = values.get("strategy", "")
+    chosen = {pid: strategies(session, pid).get(name) for pid in form.traitors}
     lines = [
-        line((f"{pid}  ", "name"), describe_strategy(how)) for pid, how in follows.items() if how
+        line((f"{pid}  ", "name"), describe_strategy(strategy))
+        for pid, strategy in chosen.items()
+        if strategy
     ]
-    alike: dict[str, list[Pid]] = {}
-    for row in form.fields:
-        chosen = form.options.get(row.name, {}).get(values.get(row.key, ""), SendOption())
-        if chosen.effect:
-            alike.setdefault(chosen.effect, []).append(row.name)
-    lines += [line((f"{', '.join(dsts)}  ", "name"), does) for does, dsts in alike.items()]
-    for about, texts in ("sent so far", form.delivered), ("can reuse", form.signed):
-        each = (f"{pid}: {', '.join(what[-MAX_SHOWN_MESSAGES:])}" for pid, what in texts.items())
-        lines += [line((f"{about}  ", "dim"), "   ".join(each))] if texts else []
+    lines += _describe_reactions(form, values)
+    if form.delivered:
+        lines.append(_list_by_node("sent so far", form.delivered))
+    if form.signed:
+        lines.append(_list_by_node("can reuse", form.signed))
     return lines
+
+
+def _describe_reactions(form: Console, values: Values) -> list[Line]:
+    """Return a line for each reaction, with all receivers that would have it."""
+    receivers: dict[str, list[Pid]] = {}
+    for row in form.fields:
+        if effect := _find_chosen(form.options, row, values).effect:
+            receivers.setdefault(effect, []).append(row.name)
+    return [line((f"{', '.join(dsts)}  ", "name"), effect) for effect, dsts in receivers.items()]
+
+
+def _list_by_node(heading: str, texts: Texts) -> Line:
+    nodes = (f"{pid}: {', '.join(own[-MAX_SHOWN_MESSAGES:])}" for pid, own in texts.items())
+    return line((f"{heading}  ", "dim"), "   ".join(nodes))
 
 
 def describe_strategy(strategy: type[Role]) -> str:
@@ -163,8 +198,9 @@ def describe_strategy(strategy: type[Role]) -> str:
 
 
 def _reusable_signatures(session: Session, traitors: Sequence[Pid], kind: type[Message]) -> Texts:
-    sorts = [sort for sort in types_in(kind) if Signed in (sort, get_origin(sort))]
-    bodies = [part for sort in sorts for part in get_args(sort) or (Any,)]
+    """Return what each other node has signed that fits into a message of this kind."""
+    signed_types = [each for each in types_in(kind) if Signed in (each, get_origin(each))]
+    bodies = [body for each in signed_types for body in get_args(each) or (Any,)]
     found = Texts()
     for proof in naturally(session.world.spoken):
         if proof.by not in traitors and any(has_type(proof.body, body) for body in bodies):
@@ -176,8 +212,8 @@ def _delivered_messages(
     past: Iterable[StepRecord], traitors: Sequence[Pid], kind: type[Message]
 ) -> Texts:
     """Return the traitors' messages of this kind that each node has received."""
-    arrived = [e for event in past if event.action is StepVerb.DELIVER and (e := event.envelope)]
-    arrived = [e for e in arrived if e.src in traitors and type(e.message) is kind]
+    envelopes = (event.envelope for event in past if event.action is StepVerb.DELIVER)
+    arrived = [e for e in envelopes if e and e.src in traitors and type(e.message) is kind]
     names = name_messages([*dict.fromkeys(e.message for e in arrived)])
     found = Texts()
     for e in arrived:
@@ -189,9 +225,10 @@ def _message_kinds(
     forger: Forger, traitors: Sequence[Pid], like: Envelope | None
 ) -> dict[str, type[Message]]:
     """Return the message kinds: the selected one, those just sent or forgeable, then the rest."""
+    selected = [like] if like else []
     flights = (flight.envelope for flight in reversed(forger.state.in_flight()))
-    sent = [e for e in (*filter(None, [like]), *flights, *forger.listed) if e.src in traitors]
+    sent = [type(e.message) for e in (*selected, *flights, *forger.listed) if e.src in traitors]
     kinds: dict[str, type[Message]] = {}
-    for kind in (*(type(e.message) for e in sent), *event_kinds(forger.session, Message).values()):
+    for kind in (*sent, *event_kinds(forger.session, Message).values()):
         kinds.setdefault(kind.__name__, kind)  # two layers may use the same name
     return kinds

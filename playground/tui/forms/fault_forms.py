@@ -40,15 +40,18 @@ def fire_form(session: Session, values: Values) -> Form:
     timers = choosing or naturally(session.world.timers)
     if not timers:
         raise BadInput("no timer is set")
-    lines = {}
+    by_label = {}
     for pid, timer in timers:
         command = spell(session.state, Fire(pid, timer))
-        lines[command.removeprefix(f"{verb} ")] = pid, timer
-    # It starts at a timer that can fire, and if possible at one of the selected node.
-    first = max(
-        lines, key=lambda line: (lines[line] in enabled, lines[line][0] == values.get("pid"))
-    )
-    field = choice_field("timer", "timer", list(lines), {"timer": first, **values})
+        by_label[command.removeprefix(f"{verb} ")] = pid, timer
+
+    def rank(label: str) -> tuple[bool, bool]:
+        """Prefer a timer that can fire, and then one of the selected node."""
+        pid, timer = by_label[label]
+        return (pid, timer) in enabled, pid == values.get("pid")
+
+    first = max(by_label, key=rank)
+    field = choice_field("timer", "timer", list(by_label), {"timer": first, **values})
     return Form(title, (field,), lambda v: f"{verb} {v.get('timer', '')}")
 
 
@@ -89,7 +92,9 @@ def partition_form(session: Session, values: Values) -> Form:
     pids = session.world.rules.pids
     if len(pids) < 2:
         raise BadInput("a partition needs at least two nodes")
-    ways = [*([HEAL_LABEL] if session.world.cuts else []), TWO_SIDES_LABEL, ONE_WAY_LABEL]
+    ways = [TWO_SIDES_LABEL, ONE_WAY_LABEL]
+    if session.world.cuts:
+        ways.insert(0, HEAL_LABEL)
     how = choice_field("how", "links" if session.world.cuts else "cut", ways, values, steers=True)
     if how.value == HEAL_LABEL:
         return Form("heal the network, or cut more links", (how,), lambda _: "heal")
@@ -184,8 +189,11 @@ def bookmark_form(session: Session, values: Values) -> Form:
 def goto_form(session: Session, values: Values) -> Form:
     history = session.history
     marks = ", ".join(history.bookmarks)
-    hint = f"an event, 0 to {history.branch.tip}" + (f", or a bookmark: {marks}" if marks else "")
-    hint += ", or b1.7: a branch and an event" if len(history.branches) > 1 else ""
+    hint = f"an event, 0 to {history.branch.tip}"
+    if marks:
+        hint += f", or a bookmark: {marks}"
+    if len(history.branches) > 1:
+        hint += ", or b1.7: a branch and an event"
     check = partial(_check_moment, session)
     field = text_field("where", "go to", values.get("where", "0"), hint, check)
     return Form("go to an event", (field,), lambda v: f"goto {v.get('where', '').strip()}")

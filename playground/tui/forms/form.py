@@ -97,7 +97,7 @@ def choice_field(
         if chosen not in choices:
             raise BadInput(describe_unknown(name, chosen, choices))
 
-    return FormField(key, name, value, "", tuple(choices), False, steers, check=check)
+    return FormField(key, name, value, choices=tuple(choices), steers=steers, check=check)
 
 
 def multi_choice_field(
@@ -113,7 +113,10 @@ def multi_choice_field(
         if not split_values(chosen):
             raise BadInput("choose at least one")
 
-    return FormField(key, name, ",".join(given), "", tuple(choices), True, steers, check=check)
+    value = ",".join(given)
+    return FormField(
+        key, name, value, choices=tuple(choices), many=True, steers=steers, check=check
+    )
 
 
 def text_field(
@@ -141,9 +144,9 @@ def typed_field(
     def check(typed_in: str) -> None:
         conform(read(typed_in), kind, known)
 
-    return FormField(
-        key, name, value or (choices or ("",))[0], describe_type(kind), choices, check=check
-    )
+    if choices and not value:
+        value = choices[0]
+    return FormField(key, name, value, describe_type(kind), choices, check=check)
 
 
 def split_values(value: str) -> list[str]:
@@ -185,5 +188,4 @@ def _has_type(value: str, kind: Any, session: Session) -> bool:
 
 def format_assignments(values: Values, fields: Iterable[FormField]) -> str:
     """Return an event's fields as assignments: " n=(1, p1) value=A"."""
-    own = [f for f in fields if f.key.startswith("field.")]
-    return "".join(f" {f.name}={values.get(f.key, f.value)}" for f in own)
+    return "".join(f" {field.name}={values.get(field.key, field.value)}" for field in fields)

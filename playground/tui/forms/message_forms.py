@@ -21,6 +21,9 @@ from playground.tui.forms.request_defaults import default_node, default_request,
 
 E = TypeVar("E", bound=Event)
 
+SAME_NODE_LABEL = "the same node"
+"""The choice that replays a message to its original receiver."""
+
 
 def event_kinds(session: Session, base: type[E]) -> dict[str, type[E]]:
     return {n: e for n, e in session.protocol.events.items() if issubclass(e, base)}
@@ -34,21 +37,25 @@ def ask_form(session: Session, values: Values) -> Form:
     able = [p for p in able if p not in session.world.down]
     if not able:
         raise BadInput("every node that accepts requests is down; recover one first")
-    due = values.get("pid") or default_node(session, able)
-    pid = choice_field("pid", "node", able, {"pid": due, **values}, steers=True)
-    known = _accepted_inputs(session, pid.value)
-    usual = default_request(session, pid.value)
-    start = {"input": type(usual).__name__} if usual else {}
-    kind = choice_field("input", "input", list(known), {**start, **values}, steers=True)
-    like = usual if usual is not None and type(usual).__name__ == kind.value else None
-    event = known[kind.value]
-    own = event_fields(event, session, values, like)
-    own = [f if f.key in values else with_default_value(session, pid.value, event, f) for f in own]
+    node = values.get("pid") or default_node(session, able)
+    pid = choice_field("pid", "node", able, {"pid": node, **values}, steers=True)
+    inputs = _accepted_inputs(session, pid.value)
+    default = default_request(session, pid.value)
+    start = {"input": type(default).__name__} if default else {}
+    kind = choice_field("input", "input", list(inputs), {**start, **values}, steers=True)
+
+    like = default if default is not None and type(default).__name__ == kind.value else None
+    event = inputs[kind.value]
+    fields = [
+        field if field.key in values else with_default_value(session, pid.value, event, field)
+        for field in event_fields(event, session, values, like)
+    ]
 
     def spell(v: Values) -> str:
-        return f"ask {name_text(v.get('pid', ''))} {v.get('input', '')}{format_assignments(v, own)}"
+        assignments = format_assignments(v, fields)
+        return f"ask {name_text(v.get('pid', ''))} {v.get('input', '')}{assignments}"
 
-    return Form("submit a request", (pid, kind, *own), spell)
+    return Form("submit a request", (pid, kind, *fields), spell)
 
 
 def _accepted_inputs(session: Session, pid: Pid) -> dict[str, type[Event]]:
@@ -76,7 +83,3 @@ def replay_form(session: Session, values: Values) -> Form:
         return str(ReplayCommand(v.get("id", "").strip(), "" if dst == SAME_NODE_LABEL else dst))
 
     return Form("replay a message", (field, to), spell)
-
-
-SAME_NODE_LABEL = "the same node"
-"""The choice that replays a message to its original receiver."""

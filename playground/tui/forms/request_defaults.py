@@ -30,7 +30,7 @@ def default_node(session: Session, able: Sequence[Pid]) -> Pid:
     leader for a command to be replicated, or the next in turn that is not cut off.
     """
     due = (ask.pid for ask in required_inputs(session.world))
-    planned = (ask[0] for ask in _unused_demo_requests(session))
+    planned = (pid for pid, *_ in _unused_demo_requests(session))
     labels = partition_of(session.world).labels
     connected = [pid for pid in able if labels.get(pid) != CUT_OFF_LABEL]
     leaders = (pid for pid in connected if _leads_replication(session, pid))
@@ -72,8 +72,11 @@ def _leads_replication(session: Session, pid: Pid) -> bool:
 
 
 def _unused_demo_requests(session: Session) -> list[Ask]:
+    """Return the demo's requests that the run has not had. They suit only the default set-up."""
+    if session.setup:
+        return []
     used = {(request.pid, request.input) for request in session.state.requests}
-    return [] if session.setup else [a for a in demo_of(session).requests if a[:2] not in used]
+    return [ask for ask in demo_of(session).requests if ask[:2] not in used]  # by node and input
 
 
 def default_request(session: Session, pid: Pid) -> Input | None:
@@ -84,6 +87,7 @@ def default_request(session: Session, pid: Pid) -> Input | None:
     """
     world = session.world
     program = world.programs.get(pid)
+    # The node's own requests come first.
     workload = sorted(session.protocol.workload(session.nodes), key=lambda ask: ask[0] != pid)
     candidates = chain(
         (ask.input for ask in required_inputs(world) if ask.pid == pid),
@@ -121,8 +125,8 @@ def _continue_series(session: Session, first: str) -> Iterator[str]:
     letter = first[0]
     if not is_forgotten:
         yield first
-    if not is_forgotten and first == letter:
-        yield from ascii_lowercase if letter.islower() else ascii_uppercase
+        if first == letter:
+            yield from ascii_lowercase if letter.islower() else ascii_uppercase
     yield from (f"{letter}{n}" for n in count(asks + 1 if is_forgotten else 1))
 
 

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from functools import partial
+from typing import Any
 
 from playground.protocol import Map
 from playground.search.option_table import EFFORT, SCREEN_OPTIONS
@@ -26,15 +28,22 @@ from playground.tui.forms.form import Form, FormField, Values, choice_field, tex
 ANY_PROPERTY = "any"
 """The choice that checks every property."""
 
+# What a search can look for, as the form's first field offers it.
+VIOLATION = "a violation"
+DEAD_END = "a dead end"
+GOAL = "a path to a goal"
+CONDITION = "a path to a condition"
+SHOWPIECE = "a showpiece"
+FUZZING = "a bug, by fuzzing"
 RISING = "a violation, raising the bounds"
 
 KINDS: dict[str, Verb] = {
-    "a violation": "search",
-    "a dead end": "search",
-    "a path to a goal": "reach",
-    "a path to a condition": "way",
-    "a showpiece": "show",
-    "a bug, by fuzzing": "fuzz",
+    VIOLATION: "search",
+    DEAD_END: "search",
+    GOAL: "reach",
+    CONDITION: "way",
+    SHOWPIECE: "show",
+    FUZZING: "fuzz",
     RISING: "search",
 }
 
@@ -43,16 +52,14 @@ def search_form(session: Session, values: Values) -> Form:
     """Build the search form. Its fields depend on the target, and its command names only the bounds
     that differ from the defaults.
     """
-    offered = [
-        kind for kind in KINDS if kind == "a path to a condition" or _target_names(session, kind)
-    ]
+    offered = [kind for kind in KINDS if kind == CONDITION or _target_names(session, kind)]
     kind = choice_field("kind", "look for", offered, values, steers=True)
     verb = KINDS[kind.value]
     what = _target_field(session, kind.value, values)
-    shown = what.value if verb in ("reach", "show") else ""
-    bounds = default_limits(session, SearchRequest(verb, shown))
+    subject = what.value if kind.value in (GOAL, SHOWPIECE) else ""
+    bounds = default_limits(session, SearchRequest(verb, subject))
     auto = spell_auto(session) if kind.value == RISING else ""
-    if auto:
+    if auto:  # the search raises the other bounds itself
         bounds = Map((option.name, bounds[option.name]) for option in EFFORT)
     limits = [
         _limit_field(name, format_limit(bounds[name]), values)
@@ -62,14 +69,21 @@ def search_form(session: Session, values: Values) -> Form:
 
     def spell(v: Values) -> str:
         target = v.get("what", what.value).strip()
-        limits = {
-            n: parse_limit(n, v.get(f"limit.{n}", format_limit(b))) for n, b in bounds.items()
-        }
-        given = Map((n, b) for n, b in limits.items() if b != bounds[n])
-        aim = SearchRequest(verb, "" if target == ANY_PROPERTY else target, given, auto=auto)
-        return str(read(session, str(aim)))
+        changed = _read_changed_limits(v, bounds)
+        request = SearchRequest(verb, "" if target == ANY_PROPERTY else target, changed, auto=auto)
+        return str(read(session, str(request)))  # reading it checks it
 
     return Form("search from here", (kind, what, *limits), spell)
+
+
+def _read_changed_limits(values: Values, defaults: Mapping[str, Any]) -> Map[str, Any]:
+    """Return the limits whose fields differ from their defaults. Raises BadInput."""
+    changed = {}
+    for name, default in defaults.items():
+        limit = parse_limit(name, values.get(f"limit.{name}", format_limit(default)))
+        if limit != default:
+            changed[name] = limit
+    return Map(changed)
 
 
 def search_preview(session: Session, _: Form, values: Values) -> list[Line]:
@@ -77,31 +91,30 @@ def search_preview(session: Session, _: Form, values: Values) -> list[Line]:
     return [
         line((f"{make_visible(full_title(p.name, p.label))}  ", "strong"), *style_prose(p.doc))
         for p in session.properties
-        if p.name == values.get("what") and KINDS[values["kind"]] not in ("show", "way")
+        if p.name == values.get("what") and values["kind"] not in (SHOWPIECE, CONDITION)
     ]
 
 
 def _target_names(session: Session, kind: str) -> list[str]:
-    match "a violation" if kind == RISING else kind:
-        case "a violation":
-            return [ANY_PROPERTY, *(p.name for p in session.properties if p.kind != "eventually")]
-        case "a bug, by fuzzing":
-            return [ANY_PROPERTY, *(p.name for p in session.properties)]
-        case "a showpiece":
-            return list(session.protocol.showpieces)
+    if kind in (VIOLATION, RISING):
+        return [ANY_PROPERTY, *(p.name for p in session.properties if p.kind != "eventually")]
+    if kind == FUZZING:
+        return [ANY_PROPERTY, *(p.name for p in session.properties)]
+    if kind == SHOWPIECE:
+        return list(session.protocol.showpieces)
     return goals(session)
 
 
 def _target_field(session: Session, kind: str, values: Values) -> FormField:
-    if kind == "a path to a condition":
-        first = f"{session.world.rules.pids[0]} down"
-        value = values.get("what", first)
-        known = [n for k in KINDS if k != kind for n in _target_names(session, k)]
-        return text_field("what", "condition", first if value in known else value,
-                    example_conditions(session), partial(read_condition, session))  # fmt: skip
-    return choice_field(
-        "what", "which", _target_names(session, kind), values, steers=kind == "a showpiece"
-    )
+    if kind != CONDITION:
+        names = _target_names(session, kind)
+        return choice_field("what", "which", names, values, steers=kind == SHOWPIECE)
+    example = f"{session.world.rules.pids[0]} down"
+    value = values.get("what", example)
+    if any(value in _target_names(session, other) for other in KINDS if other != CONDITION):
+        value = example  # it was left over from another kind of search
+    check = partial(read_condition, session)
+    return text_field("what", "condition", value, example_conditions(session), check)
 
 
 def _limit_field(name: str, usual: str, values: Values) -> FormField:

@@ -35,15 +35,15 @@ def setup_form(protocol: ProtocolFile, current: Mapping[str, Any], values: Value
     with report_errors(protocol.module, "setup"):
         kinds = get_type_hints(protocol.module.setup)
     defaults = {name: _format_default(p.default) for name, p in protocol.parameters.items()}
-    settings, stated = split_setup(protocol, current)
+    settings, given_state = split_setup(protocol, current)
     written = {k: v if isinstance(v, str) else as_notation(v) for k, v in settings.items()}
-    written |= {name: spell_given(protocol, name, value) for name, value in stated.items()}
+    written |= {name: spell_given(protocol, name, value) for name, value in given_state.items()}
     shown = {**defaults, **written, **values}
     fields = [_make_field(name, kinds[name], shown[name], defaults[name]) for name in defaults]
     if protocol.bugs:
         defaults["bug"] = NO_BUG
         fields.append(_make_bug_field(protocol, current, shown))
-    for name in stated:
+    for name in given_state:
         defaults[name] = ""
         fields.append(text_field(name, name, shown[name], "given; clear it to leave it out"))
     if not fields:

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import chain, islice
 
-from playground.core import Fire
+from playground.core import Fire, World
 from playground.core.network import Link
 from playground.protocol import Input
 from playground.search.request import VERBS
@@ -27,6 +27,9 @@ from playground.views.view import event_text
 MAX_MESSAGES = 200
 """The maximum number of messages in flight to suggest."""
 
+MAX_INPUTS = 3
+"""The maximum number of kinds of request to suggest for one node."""
+
 
 def possible_commands(session: Session) -> Iterator[tuple[str, str]]:
     """Yield the commands that are possible now, each with a short description."""
@@ -39,17 +42,7 @@ def possible_commands(session: Session) -> Iterator[tuple[str, str]]:
         fire = Fire(pid, timer)
         yield spell(state, fire), "choose this option" if is_choice(fire) else "fire this timer"
     yield from _ask_commands(session)
-    for pid in state.world.rules.pids:
-        if pid in state.world.down:
-            yield f"recover {name_text(pid)}", "restart the node from its stable storage"
-        else:
-            yield f"crash {name_text(pid)}", "the node loses its volatile state"
-    for flight in flights:
-        about = _describe(flight)
-        for verb in ("drop", "duplicate", "release" if flight.held else "hold"):
-            yield f"{verb} {flight.name}", about
-    if state.world.cuts:
-        yield "heal", "heal all links"
+    yield from _fault_commands(state.world, flights)
     for name in session.history.bookmarks:
         yield f"goto {name}", "a bookmark"
     yield from _search_commands(session)
@@ -57,6 +50,20 @@ def possible_commands(session: Session) -> Iterator[tuple[str, str]]:
         word = "reached" if p.kind == "eventually" else "violated"
         if p.name not in state.goals:
             yield f"until {p.name} {word}", "run the fair schedule until this holds"
+
+
+def _fault_commands(world: World, flights: Sequence[InFlightMessage]) -> Iterator[tuple[str, str]]:
+    for pid in world.rules.pids:
+        if pid in world.down:
+            yield f"recover {name_text(pid)}", "restart the node from its stable storage"
+        else:
+            yield f"crash {name_text(pid)}", "the node loses its volatile state"
+    for flight in flights:
+        about = _describe(flight)
+        for verb in ("drop", "duplicate", "release" if flight.held else "hold"):
+            yield f"{verb} {flight.name}", about
+    if world.cuts:
+        yield "heal", "heal all links"
 
 
 def suggest_lines(session: Session, start: str) -> Iterator[str]:
@@ -125,7 +132,7 @@ def _ask_commands(session: Session) -> Iterator[tuple[str, str]]:
     world = session.world
     for pid in (pid for pid in world.rules.pids if pid not in world.down):
         inputs = [e for e in world.nodes[pid].handlers if issubclass(e, Input)]
-        for kind in islice(inputs, 3):
+        for kind in islice(inputs, MAX_INPUTS):
             try:
                 form = ask_form(session, {"pid": pid, "input": kind.__name__})
             except BadInput:
@@ -147,6 +154,7 @@ def lane_lines(lanes: SideBySide, start: str, first: str) -> Iterator[str]:
     seen: set[str] = set()
     for line in offered:
         verb = line.split()[0]
+        # A $word is a command that each lane defines for itself.
         known = verb.startswith("$") or (verb in COMMAND_WORDS and verb not in HISTORY_COMMANDS)
         if known and line not in seen:
             seen.add(line)

@@ -29,7 +29,8 @@ MAX_MESSAGES = 50
 def templates(session: Session, start: str) -> Iterator[str]:
     """Yield complete commands for the verb in `start`, with sample values to edit."""
     verb = start.split()[0]
-    yield from TEMPLATES[verb](session, start) if verb in TEMPLATES else ()
+    if verb in TEMPLATES:
+        yield from TEMPLATES[verb](session, start)
 
 
 def _suggest_forge(session: Session, start: str) -> Iterator[str]:
@@ -38,15 +39,17 @@ def _suggest_forge(session: Session, start: str) -> Iterator[str]:
     If `start` already names a kind and a link, yield only that forgery.
     """
     forger = Forger(session)
-    named = re.match(r"forge (\w+) (\w+)>([\w,]+) ", start)
-    for flight in () if named else islice(session.state.in_flight(), MAX_MESSAGES):
-        yield f"forge {spell_envelope(flight.envelope)}"
-    for kind in [named[1]] if named else forger.samples:
+    if named := re.match(r"forge (\w+) (\w+)>([\w,]+) ", start):
+        name, src, dsts = named.groups()
         with suppress(BadInput):
-            draft = forger.start(kind)
-            if named:
-                draft = draft.put(SENDER, read(named[2])).put(RECEIVERS, read(f"({named[3]})"))
+            draft = forger.start(name).put(SENDER, read(src)).put(RECEIVERS, read(f"({dsts})"))
             yield forger.spell(draft)
+        return
+    for flight in islice(session.state.in_flight(), MAX_MESSAGES):
+        yield f"forge {spell_envelope(flight.envelope)}"
+    for kind in forger.samples:
+        with suppress(BadInput):
+            yield forger.spell(forger.start(kind))
 
 
 def _suggest_edit(session: Session, _: str) -> Iterator[str]:
@@ -89,13 +92,13 @@ def _suggest_until(session: Session, _: str) -> Iterator[str]:
 def _suggest_crash(session: Session, _: str) -> Iterator[str]:
     """Yield crashes in the middle of a step."""
     world = session.world
-    yield from (str(CrashCommand(p, 1)) for p in world.rules.pids if p not in world.down)
+    yield from (str(CrashCommand(p, after=1)) for p in world.rules.pids if p not in world.down)
 
 
 def _suggest_recover(session: Session, _: str) -> Iterator[str]:
     """Yield recoveries with an empty disk."""
     world = session.world
-    yield from (str(RecoverCommand(p, True)) for p in world.rules.pids if p in world.down)
+    yield from (str(RecoverCommand(p, amnesia=True)) for p in world.rules.pids if p in world.down)
 
 
 def _suggest_heal(session: Session, _: str) -> Iterator[str]:
@@ -115,7 +118,9 @@ def _suggest_advance(session: Session, _: str) -> Iterator[str]:
 
 def _suggest_clock(session: Session, _: str) -> Iterator[str]:
     """Yield a rate change and an offset change for each node's clock."""
-    for pid in session.world.rules.pids if session.world.time is not None else ():
+    if session.world.time is None:
+        return
+    for pid in session.world.rules.pids:
         yield f"clock {name_text(pid)} rate=0.5"
         yield f"clock {name_text(pid)} offset=1"
 

@@ -77,8 +77,8 @@ def find_sending_state(session: Session, traitors: Sequence[Pid], strategy: str)
     state = session.state
     turned = list[str]()
     for pid in traitors:
-        new = strategy in strategies(session, pid) and strategy != current_strategy(session, pid)
-        follows = strategy if new else ""
+        is_new = strategy in strategies(session, pid) and strategy != current_strategy(session, pid)
+        follows = strategy if is_new else ""
         if follows or pid not in state.world.corrupt:
             command = CorruptCommand(pid, follows)
             turned.append(str(command))
@@ -103,28 +103,50 @@ def receiver_options(
 def _traitor_options(
     forger: Forger, src: Pid, dst: Pid, kind: type[Message], like: Envelope | None
 ) -> Options:
-    state = forger.state
-    flights = [f for f in state.in_flight() if (f.envelope.src, f.envelope.dst) == (src, dst)]
-    flight = _most_similar_flight([f for f in flights if type(f.envelope.message) is kind], like)
-    original = flight.envelope.message if flight else None
-    found = suggest_lies(forger, src, dst, kind, flight.envelope if flight else None)
-    names = name_messages([*([original] if original else []), *found], FIXED_LABELS)
-    altered: Options = {}
-    for m, attack in found.items():
-        action = EditInFlight(flight.key, m) if flight else Forge(Envelope(src, dst, m))
-        effect = _describe_effect(forger, attack)
-        altered[names[m]] = SendOption((spell(state, action),), effect, not attack.outcome)
-    silent = str(CorruptCommand(src, "silent", to=(dst,)))
-    no_more = SendOption((*(f"drop {f.name}" for f in flights), silent))
-    if flight is None or original is None:
-        if dst in state.world.nodes[src]._ignores:
-            return {NO_MORE_LABEL: SendOption(), **altered}
-        return {NOTHING_LABEL: SendOption(), **altered, NO_MORE_LABEL: no_more}
-    label, verb = (NOW_LABEL, "release") if flight.held else (LATER_LABEL, "hold")
-    drop = SendOption((f"drop {flight.name}",))
-    time = SendOption((f"{verb} {flight.name}",))
-    withheld = {NOTHING_LABEL: drop, NO_MORE_LABEL: no_more, label: time}
-    return {names[original]: SendOption(), **altered, **withheld}
+    """Return one traitor's options: to change its message in flight, or else to forge one."""
+    on_link = [
+        f for f in forger.state.in_flight() if (f.envelope.src, f.envelope.dst) == (src, dst)
+    ]
+    silence = str(CorruptCommand(src, "silent", to=(dst,)))
+    no_more = SendOption((*(f"drop {f.name}" for f in on_link), silence))
+    of_kind = [f for f in on_link if type(f.envelope.message) is kind]
+    if flight := _most_similar_flight(of_kind, like):
+        return _change_options(forger, flight, no_more)
+    forged = _forge_options(forger, src, dst, kind)
+    if dst in forger.state.world.nodes[src]._ignores:  # it is already silent towards this node
+        return {NO_MORE_LABEL: SendOption(), **forged}
+    return {NOTHING_LABEL: SendOption(), **forged, NO_MORE_LABEL: no_more}
+
+
+def _change_options(forger: Forger, flight: InFlightMessage, no_more: SendOption) -> Options:
+    """Return the options for a message in flight: to leave, edit, drop or delay it."""
+    envelope = flight.envelope
+    lies = suggest_lies(forger, envelope.src, envelope.dst, type(envelope.message), envelope)
+    names = name_messages([envelope.message, *lies], FIXED_LABELS)
+    options = {names[envelope.message]: SendOption()}
+    for lie, attack in lies.items():
+        options[names[lie]] = _make_option(forger, EditInFlight(flight.key, lie), attack)
+    options[NOTHING_LABEL] = SendOption((f"drop {flight.name}",))
+    options[NO_MORE_LABEL] = no_more
+    if flight.held:
+        options[NOW_LABEL] = SendOption((f"release {flight.name}",))
+    else:
+        options[LATER_LABEL] = SendOption((f"hold {flight.name}",))
+    return options
+
+
+def _forge_options(forger: Forger, src: Pid, dst: Pid, kind: type[Message]) -> Options:
+    lies = suggest_lies(forger, src, dst, kind, None)
+    names = name_messages([*lies], FIXED_LABELS)
+    return {
+        names[lie]: _make_option(forger, Forge(Envelope(src, dst, lie)), attack)
+        for lie, attack in lies.items()
+    }
+
+
+def _make_option(forger: Forger, action: EditInFlight | Forge, attack: Attack) -> SendOption:
+    effect = _describe_effect(forger, attack)
+    return SendOption((spell(forger.state, action),), effect, is_futile=not attack.outcome)
 
 
 def replay_options(
@@ -141,17 +163,18 @@ def _find_replays(
     state = forger.state
     auth = state.world.rules.model.auth
     loyal = {*state.world.rules.pids} - state.world.corrupt
-    known = {(e.src, e.message) for f in state.in_flight() if (e := f.envelope).dst == dst}
+    envelopes = (flight.envelope for flight in state.in_flight())
+    known = {(e.src, e.message) for e in envelopes if e.dst == dst}
     for flight in reversed(sent):
         src = flight.envelope.src
-        m = flight.envelope.message
-        news = src in loyal - {dst} and (src, m) not in known
-        if type(m) is kind and news and seal(m, src, auth):
-            known.add((src, m))
-            attack = try_attack(forger, "", Draft.of(Envelope(src, dst, m)))
+        message = flight.envelope.message
+        is_new = src in loyal - {dst} and (src, message) not in known
+        if type(message) is kind and is_new and seal(message, src, auth):
+            known.add((src, message))
+            attack = try_attack(forger, "", Draft.of(Envelope(src, dst, message)))
             if attack.outcome:
                 replay = str(ReplayCommand(flight.name, dst))
-                effect = f"given {event_text(m)}, {_describe_effect(forger, attack)}"
+                effect = f"given {event_text(message)}, {_describe_effect(forger, attack)}"
                 yield f"{src}'s {flight.name}", SendOption((replay,), effect)
 
 
@@ -169,14 +192,16 @@ def _most_similar_flight(
 ) -> InFlightMessage | None:
     """Return the oldest of the messages that are most similar to `like`."""
 
-    def alike(flight: InFlightMessage) -> int:
+    def count_equal_fields(flight: InFlightMessage) -> int:
         original = flight.envelope.message
         meant = like.message if like else None
         if type(original) is not type(meant):
             return 0
-        return sum(getattr(original, name) == getattr(meant, name) for name in original.names())
+        return sum(
+            1 for name in original.names() if getattr(original, name) == getattr(meant, name)
+        )
 
-    return max(flights, key=alike, default=None)
+    return max(flights, key=count_equal_fields, default=None)
 
 
 def _merge_options(options: Sequence[Options]) -> Options:
@@ -185,13 +210,24 @@ def _merge_options(options: Sequence[Options]) -> Options:
     In a merged option, each traitor sends its message unless the receiver would reject it.
     """
     found: Options = {}
-    for name, option in (pair for own in options for pair in own.items()):
-        if option.lines and not option.is_futile:
-            before = found.get(name, SendOption())
-            found[name] = SendOption(before.lines + option.lines, before.effect or option.effect)
-    unchanged = {next(iter(own)) for own in options} - {NOTHING_LABEL} or {NOTHING_LABEL}
-    as_now = UNCHANGED_LABEL if len(unchanged) > 1 or unchanged & found.keys() else unchanged.pop()
-    return {as_now: SendOption(), **found}
+    for own in options:
+        for name, option in own.items():
+            if option.lines and not option.is_futile:
+                before = found.get(name, SendOption())
+                effect = before.effect or option.effect
+                found[name] = SendOption(before.lines + option.lines, effect)
+    return {_name_unchanged(options, found): SendOption(), **found}
+
+
+def _name_unchanged(options: Sequence[Options], merged: Options) -> str:
+    """Name the merged option that changes nothing after what the traitors now send, if that is
+    one thing and its name is free.
+    """
+    sent = {next(iter(own)) for own in options} - {NOTHING_LABEL}
+    if len(sent) > 1:
+        return UNCHANGED_LABEL
+    name = sent.pop() if sent else NOTHING_LABEL
+    return UNCHANGED_LABEL if name in merged else name
 
 
 def strategies(session: Session, pid: Pid) -> dict[str, type[Role]]:

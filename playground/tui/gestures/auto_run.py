@@ -1,4 +1,10 @@
-"""The live schedule on the screen: one step at a time, or continuously."""
+"""The live schedule on the screen: one step at a time, or continuously.
+
+A continuous run takes its steps on the ticks of a timer, one frame per tick. The schedule skips
+simulated time at no cost, so timeouts would follow each other as fast as deliveries do. To prevent
+that, skipped time builds up a *wait*, which is counted in steps and shrinks with every tick. Until
+it is over, no timer fires and the demo gives idle nodes no input. Other steps go on.
+"""
 
 from __future__ import annotations
 
@@ -22,6 +28,7 @@ SPEEDS = (1, 2, 5, 10, 20, 50, 100, 200)
 """The run speeds, in steps per second."""
 
 MAX_FRAME_RATE = 20
+"""The most frames per second. At a higher speed, a frame takes several steps."""
 
 UNITS_PER_STEP = 2
 """The maximum simulated time that may pass in each step interval of a continuous run.
@@ -49,7 +56,7 @@ class AutoRun(GesturePart):
         self._ticking = commands.live_run
         self._demo = Demo() if self.opened.playback else demo_of(self.session)
         self._speed = min(bisect_left(SPEEDS, self._demo.speed), len(SPEEDS) - 1)
-        self._ahead = 0.0  # steps by which nominal time is ahead of real time
+        self._wait = 0.0
         self._idle: State | None = None  # in which this run found nothing to do
         self._reached: State | None = None  # by the last tick of this run
 
@@ -83,9 +90,12 @@ class AutoRun(GesturePart):
         demo = self._demo
         if added := find_cue(session, demo) or find_addition(session, demo, action):
             return added
-        gaps = (at - session.state.step for at in demo.cues if at > session.state.step)
-        steps = 1 if demo.delays else min([steps, *gaps])
-        return None if action is None else c.RunCommand("live", steps)
+        if action is None:
+            return None
+        if demo.delays:  # it may add something before any step
+            return c.RunCommand("live", 1)
+        steps_to_cues = (at - session.state.step for at in demo.cues if at > session.state.step)
+        return c.RunCommand("live", min([steps, *steps_to_cues]))
 
     def _execute(self, command: c.Command | str, continues: bool = False) -> str | None:
         """Execute a command or a cue. A cue is announced, since nobody asked for it."""
@@ -108,7 +118,7 @@ class AutoRun(GesturePart):
         if not self._ticking:
             self._reached = None
             self._idle = None
-            self._ahead = 0
+            self._wait = 0
             self._start()
         else:
             self.pause()
@@ -141,28 +151,36 @@ class AutoRun(GesturePart):
             return
         steps = max(1, SPEEDS[self._speed] // MAX_FRAME_RATE)
         action = self._next_action()
-        self._ahead = max(0, self._ahead - steps)
+        self._wait = max(0, self._wait - steps)
         command = self._next_command(action, steps)
-        if self._ahead and (isinstance(action, Fire) or (command and action is None)):
+        wakes_idle_nodes = action is None and command is not None
+        if self._wait and (isinstance(action, Fire) or wakes_idle_nodes):
             return
         if command is None:
-            self._idle = self.session.state
-            if self.opened.waits_for_script:  # otherwise the script's key would only end this run
-                self.pause()
-            self.play.sync(self.play.since)
-            if self._idle.flights or not self.running:  # else the stage's caption says why
-                self._commands.explain_idle()
-            return
+            self._become_idle()
+        else:
+            self._run_frame(command, steps)
+
+    def _become_idle(self) -> None:
+        self._idle = self.session.state
+        if self.opened.waits_for_script:  # otherwise the script's key would only end this run
+            self.pause()
+        self.play.sync(self.play.since)
+        if self._idle.flights or not self.running:  # else the stage's caption says why
+            self._commands.explain_idle()
+
+    def _run_frame(self, command: c.Command | str, steps: int) -> None:
+        """Execute a frame of at most `steps` steps, and pause at an error or a new violation."""
         if self._idle is not None:
             self._idle = None
-            app.clear_notifications()  # the nodes are no longer waiting
+            self.screen.app.clear_notifications()  # the nodes are no longer waiting
         before = self.session.state
-        wrong = self._execute(command, before is self._reached)
+        wrong = self._execute(command, continues=before is self._reached)
         self._reached = self.session.state
-        passed = float(self._reached.clock.now - before.clock.now) / UNITS_PER_STEP
-        self._ahead = min(self._ahead + passed, LONGEST_WAIT * steps)
+        skipped = float(self._reached.clock.now - before.clock.now) / UNITS_PER_STEP
+        self._wait = min(self._wait + skipped, LONGEST_WAIT * steps)
         if self._demo.recurring and self._next_action() is None:
-            self._ahead = RECURRING_WAIT * steps
+            self._wait = RECURRING_WAIT * steps
         if wrong or len(self._reached.list_alarms()) > len(before.list_alarms()):
             self.pause()
             self.play.notice(wrong or "paused: a property is violated")

@@ -17,7 +17,7 @@ from textual.widget import Widget
 from textual.widgets import Input, Static
 
 from playground.session.journal.command_history import load_lines, save_lines
-from playground.text.styled_text import Cell, Line, clip_line, make_visible
+from playground.text.styled_text import Cell, Line, clip_line, line, make_visible
 from playground.tui.widgets.bars import Buttons
 
 MAX_COMPLETIONS = 12
@@ -44,25 +44,26 @@ class Completions(Buttons):
         super().__init__(id="completions")
         self._find = find
         self._found: list[str] = []
-        self._begun = False
+        self._has_text = False
 
     def show_completions(self, start: str) -> None:
         """Show the completions of `start`, or every possible command if it is empty."""
-        self._begun = bool(start.strip())
+        self._has_text = bool(start.strip())
         self._found = list(islice(self._find(start), MAX_COMPLETIONS))
         self.redraw()
 
     def draw(self, columns: int) -> Sequence[Line]:
+        """Draw the buttons. The action of a completion is its index."""
         buttons: list[tuple[Sequence[Cell], str]] = [
-            ((("↑", "key"), (" history", "")), "older"),
-            ((("esc", "key"), (" closes", "")), "close"),
+            (line(make_visible(each)), str(index)) for index, each in enumerate(self._found)
         ]
-        found = [(((make_visible(each), ""),), str(n)) for n, each in enumerate(self._found)]
-        if found and self._begun:
+        if buttons and self._has_text:
             first = make_visible(self._found[0])
-            buttons = [((("tab", "key"), (f" {first}", "code")), "0"), *found[1:]]
+            buttons[0] = line(("tab", "key"), (f" {first}", "code")), "0"
         else:
-            buttons += found
+            history = line(("↑", "key"), " history"), "older"
+            close = line(("esc", "key"), " closes"), "close"
+            buttons = [history, close, *buttons]
         return [clip_line(self.row(buttons, " · "), columns)]
 
     @on(Buttons.Pressed)
@@ -135,13 +136,13 @@ class CommandLine(Input):
             compact=True,
             select_on_focus=False,
         )
-        self._before: Widget | None = None
+        self._focused_before: Widget | None = None
         self._history = load_lines()
-        self._at = 0
-        self._begun = ""
+        self._at = 0  # how many entries back in the history; 0 for the unfinished line
+        self._unfinished = ""
 
     def open(self) -> None:
-        self._before = self.screen.focused
+        self._focused_before = self.screen.focused
         self._at = 0
         self.value = ""
         self.screen.query_one(Completions).show_completions("")
@@ -166,8 +167,8 @@ class CommandLine(Input):
 
     def action_close(self) -> None:
         self.screen.remove_class("-typing")
-        if self._before is not None:
-            self._before.focus()
+        if self._focused_before is not None:
+            self._focused_before.focus()
         else:
             self.screen.set_focus(None)
         self.post_message(self.Toggled())
@@ -185,9 +186,9 @@ class CommandLine(Input):
     def action_older(self, by: int) -> None:
         """Browse the history, in which the unfinished line follows the newest entry."""
         if not self._at:
-            self._begun = self.value
+            self._unfinished = self.value
         self._at = max(0, min(len(self._history), self._at + by))
-        self.fill(self._history[-self._at] if self._at else self._begun)
+        self.fill(self._history[-self._at] if self._at else self._unfinished)
 
 
 def make_command_rows(find: Completer) -> tuple[Widget, Widget]:

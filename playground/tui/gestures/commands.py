@@ -32,7 +32,7 @@ class Commands(GesturePart):
         super().__init__(play)
         self.live_run = TimerSlot()
         """The timer of a live run. A command that needs the session for itself stops it."""
-        self._problem: str | None = None
+        self._reported_problem: str | None = None
         self.done: tuple[State | None, str] = (None, "")
         """The state after the last command, and that command."""
 
@@ -43,7 +43,7 @@ class Commands(GesturePart):
         """
         session = self.session
         first = session.state.step
-        new = session.state.keys
+        next_key = session.state.keys  # which a message that the command makes will get
         began = self.opened.began if continues else first
         try:
             command = parse(command) if isinstance(command, str) else command
@@ -70,7 +70,7 @@ class Commands(GesturePart):
             self.done = session.state, str(command)
             self.play.sync(first)
             if isinstance(command, c.EditCommand | c.ForgeCommand | c.ReplayCommand):
-                self._select(new)
+                self._select(next_key)
         return None
 
     def _select(self, key: int) -> None:
@@ -87,7 +87,7 @@ class Commands(GesturePart):
         run = long_run.LongTask(str(command), command.steps, parts)
         first = self.session.state.step
 
-        def over(wrong: str | None) -> None:
+        def finish(wrong: str | None) -> None:
             if wrong:
                 self.play.add_to_log(line(("✗ ", "bad"), make_visible(wrong)))
                 self.play.notice(wrong)
@@ -98,12 +98,16 @@ class Commands(GesturePart):
                 self.join_steps(first)
             self.done = self.session.state, str(command)
             self.play.sync(first)
-            if taken < command.steps:
-                ended = "stopped" if run.stopped else "nothing more can happen"
-                why = "" if run.stopped else f"; {self._why_ended(command)}"
-                self.play.notice(f"{ended} after {taken:,} events{why}", wrong=False)
+            if taken >= command.steps:
+                return
+            if run.stopped:
+                notice = f"stopped after {taken:,} events"
+            else:
+                why = self._why_ended(command)
+                notice = f"nothing more can happen after {taken:,} events; {why}"
+            self.play.notice(notice, wrong=False)
 
-        self.screen.app.push_screen(long_run_screen.LongRunScreen(run), over)
+        self.screen.app.push_screen(long_run_screen.LongRunScreen(run), finish)
 
     def _why_ended(self, command: c.RunCommand) -> str:
         if command.policy == "bivalent":
@@ -116,8 +120,8 @@ class Commands(GesturePart):
     def report_journal_error(self) -> None:
         """Report a journal write error, once."""
         problem = self.opened.journal.problem
-        if problem != self._problem:
-            self._problem = problem
+        if problem != self._reported_problem:
+            self._reported_problem = problem
             self.play.notice(problem or "")
 
     def act(self, command: c.Command | str) -> None:
@@ -140,13 +144,13 @@ class Commands(GesturePart):
         )
         work = long_run.LongTask(f"{len(lines):,} commands", total, slices)
 
-        def over(_: str | None = None) -> None:
+        def finish(_: str | None = None) -> None:
             self.report_journal_error()
             state = self.session.state
             if state.step > before.step:
                 self.join_steps(before.step)
                 self.play.sync(before.step)
-                if all(line.startswith("forge ") for line in lines):
+                if all(isinstance(command, c.ForgeCommand) for command in commands):
                     self._select(before.keys)
             elif state is not before:
                 self.play.sync()
@@ -155,11 +159,11 @@ class Commands(GesturePart):
                 self.play.notice(f"{refused[0]}{more}")
 
         if long_run_screen.run_briefly(work):
-            over()
+            finish()
         else:
             self.live_run.stop()
             waiting = long_run_screen.LongRunScreen(work)
-            self.screen.call_later(self.screen.app.push_screen, waiting, over)
+            self.screen.call_later(self.screen.app.push_screen, waiting, finish)
 
     def run_until(self, condition: str) -> str | None:
         """Run until a condition holds. Return an error message as `wait_for` does."""
@@ -180,12 +184,12 @@ class Commands(GesturePart):
             return error.brief
         self.live_run.stop()  # nothing else may step the session meanwhile
 
-        def over(wrong: str | None) -> None:
+        def finish(wrong: str | None) -> None:
             self.report(wrong or then())
 
         esc = line(("cancels", "dim"))
         waiting = long_run_screen.LongRunScreen(work, esc)
-        self.screen.call_later(self.screen.app.push_screen, waiting, over)
+        self.screen.call_later(self.screen.app.push_screen, waiting, finish)
         return None
 
     def join_steps(self, first: int) -> None:

@@ -60,12 +60,10 @@ class FaultGestures(GesturePart):
         if not self._auto.running or self.play.selection.node:
             return self.node
         state = self.session.state
-        up = (
-            node_view(p, None, state) for p in state.world.rules.pids if p not in state.world.down
-        )
-        return next(
-            (view.pid for view in up if view.leads and view.cut != CUT_OFF_LABEL), self.node
-        )
+        up = (pid for pid in state.world.rules.pids if pid not in state.world.down)
+        views = (node_view(pid, None, state) for pid in up)
+        leaders = (view.pid for view in views if view.leads and view.cut != CUT_OFF_LABEL)
+        return next(leaders, self.node)
 
     def action_ask(self) -> None:
         pid = self.play.selection.node
@@ -97,10 +95,10 @@ class FaultGestures(GesturePart):
         session = self.session
         like = flight.envelope if flight else None
         start = pid or (like.src if like else session.world.rules.pids[0])
-        known = session.world.corrupt and pid is None
+        keeps_traitors = session.world.corrupt and pid is None
         self._dialogs.open_form(
             lambda _, values: console.build_console(session, values, like),
-            {} if known else {"src": start},
+            {} if keeps_traitors else {"src": start},
             lambda form, values: console.console_notes(session, form, values),
         )
 

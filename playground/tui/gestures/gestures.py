@@ -53,9 +53,17 @@ class Gestures(GesturePart):
         self.valence = ValenceBadge(play, self.searching)
         self.why = Why(play, commands, dialogs)
         self.actors: tuple[GesturePart, ...] = (
-            *(self, self.messages, self.faults, self.times, self.searching),
-            *(self.auto, self.script, self.restart, self.why),
+            self,
+            self.messages,
+            self.faults,
+            self.times,
+            self.searching,
+            self.auto,
+            self.script,
+            self.restart,
+            self.why,
         )
+        """The parts in which the screen looks for the method of an action."""
 
     @cached_property
     def _saving(self) -> saving.SaveGestures:

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from playground.session.events import StepRecord, spell
 from playground.session.state import InFlightMessage
+from playground.text.commands import Verb
 from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.dialogs import Dialogs
 from playground.tui.gestures.part import GesturePart, PlayView
@@ -33,7 +34,7 @@ class MessageGestures(GesturePart):
             self.play.notice("nothing is in flight")
         return self.play.selection.flight
 
-    def _apply_to_messages(self, verb: str) -> None:
+    def _apply_to_messages(self, verb: Verb) -> None:
         """Apply a verb to the marked messages, or else to the current one."""
         selection = self.play.selection
         if selection.marks:
@@ -70,8 +71,8 @@ class MessageGestures(GesturePart):
         self._apply_to_messages("duplicate")
 
     def action_hold(self) -> None:
-        meant = self.play.selection.marked()
-        held = bool(meant) and all(flight.held for flight in meant)
+        marked = self.play.selection.marked()
+        held = bool(marked) and all(flight.held for flight in marked)
         self._apply_to_messages("release" if held else "hold")
 
     def action_mark(self) -> None:
@@ -104,8 +105,10 @@ class MessageGestures(GesturePart):
         """Start from the selected message. An exercise starts at the most telling attack."""
         flight = None if self.play.narrator.exercise else self.play.selection.flight
         event = self._selected_step()
-        like = event.envelope if event else flight.envelope if flight else None
-        self._dialogs.open_sheet(like)
+        if event:
+            self._dialogs.open_sheet(event.envelope)
+        else:
+            self._dialogs.open_sheet(flight.envelope if flight else None)
 
     def action_replay(self) -> None:
         event = self._selected_step()

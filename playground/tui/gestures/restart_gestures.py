@@ -105,6 +105,7 @@ class RestartGestures(GesturePart):
 
     @property
     def _at_risk(self) -> bool:
+        """Whether the run has commands of the user's that no journal keeps."""
         return self.opened.played and not self.opened.journal.writing
 
     def set_up(self, command: str) -> str | None:
@@ -148,21 +149,23 @@ class RestartGestures(GesturePart):
         old = self.opened
         if old.unreplayed or not replay.problems:
             old.journal.discard()
-        details = []
-        if replay.problems:
-            what = "The run" if replay.stopped else "Another branch of the run"
-            kept = f" It also {EARLIER_RUN_NOTE}." if old.unreplayed or old.journal.writing else ""
-            details = [
-                f"{what} no longer replays in full:",
-                replay.stopped or replay.problems[0],
-                f"Until the run has a new event, {key_of('reload')} retries the whole run.{kept}",
-            ]
+        details = self._describe_problems(replay) if replay.problems else []
         details += [
             f"The script expects {e.subject} = {e.expected}, but it is {e.got}."
             for e in replay.unmet
         ]
         notice = f"reloaded and replayed to event {replay.session.state.step:,}"
         self.screen.post_message(Restarted(old.make_successor(replay, moves), notice, details))
+
+    def _describe_problems(self, replay: reload.ReloadedSession) -> list[str]:
+        what = "The run" if replay.stopped else "Another branch of the run"
+        is_kept = self.opened.unreplayed or self.opened.journal.writing
+        kept = f" It also {EARLIER_RUN_NOTE}." if is_kept else ""
+        return [
+            f"{what} no longer replays in full:",
+            replay.stopped or replay.problems[0],
+            f"Until the run has a new event, {key_of('reload')} retries the whole run.{kept}",
+        ]
 
     def _pause(self) -> None:
         if self._auto.running:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from playground.text.commands import GoToCommand
 from playground.text.errors import BadInput
@@ -21,6 +21,19 @@ if TYPE_CHECKING:
     from playground.tui.dialogs import long_run_screen
 else:
     long_run_screen = lazy_import("playground.tui.dialogs.long_run_screen")
+
+
+class _Start(NamedTuple):
+    """Where a step of the script began.
+
+    step     the session's step
+    done     the position in the script
+    by_hand  whether each of its waves waits for a key
+    """
+
+    step: int
+    done: int
+    by_hand: bool
 
 
 class ScriptGestures(GesturePart):
@@ -59,7 +72,7 @@ class ScriptGestures(GesturePart):
             self.play.notice(narrator.hints.explain_lack(narrator.solved), wrong=False)
         elif opened.scripted:
             self._begin_step(by_hand)
-        elif opened.place is not None and not narrator.passed:
+        elif opened.place is not None and not narrator.passed:  # on to the course's next part
             self.screen.app.call_later(self.screen.app.run_action, "following")
         elif narrator.passed and narrator.withheld:  # free play has begun
             self._auto.step()
@@ -68,18 +81,17 @@ class ScriptGestures(GesturePart):
 
     def _begin_step(self, by_hand: bool) -> None:
         assert self.opened.playback is not None
-        first = self.session.state.step
-        done = self.opened.playback.done
+        start = _Start(self.session.state.step, self.opened.playback.done, by_hand)
         try:
-            begun = self.opened.begin()
-            over = partial(self._finish_step, first, done, begun, by_hand)
-            if long_run_screen.run_briefly(begun):
-                over("")
+            task = self.opened.begin()
+            finish = partial(self._finish_step, start, task)
+            if long_run_screen.run_briefly(task):
+                finish("")
             else:
                 self._auto.pause()
-                self.screen.app.push_screen(long_run_screen.LongRunScreen(begun), over)
+                self.screen.app.push_screen(long_run_screen.LongRunScreen(task), finish)
         except BadInput as error:
-            self._report_failed_step(first, error.brief)
+            self._report_failed_step(start.step, error.brief)
 
     def action_return(self) -> None:
         """Return to the last state that the script alone produced."""
@@ -102,37 +114,35 @@ class ScriptGestures(GesturePart):
             self.play.sync(first)
 
     def _finish_step(
-        self,
-        first: int,
-        done: int,
-        begun: LongTask[ExecutedCommands],
-        by_hand: bool,
-        wrong: str | None,
+        self, start: _Start, task: LongTask[ExecutedCommands], wrong: str | None
     ) -> None:
-        """Handle the script's steps after position `done`, which have finished or were stopped."""
-        begun.end()
+        """Show the result of a step of the script, which has finished, failed or been stopped."""
+        task.end()
         try:
-            played = None if wrong or begun.stopped else self.opened.finish(begun)
+            played = None if wrong or task.stopped else self.opened.finish(task)
         except BadInput as error:
             wrong = error.brief
             played = None
         if played is None:
-            steps = f"{self.session.state.step - first:,} events"
+            steps = f"{self.session.state.step - start.step:,} events"
             stopped = f"stopped after {steps}; this step of the script is incomplete"
-            self._report_failed_step(first, wrong or stopped)
+            self._report_failed_step(start.step, wrong or stopped)
             return
-        failed = self.play.narrator.record(played)
-        failed += [e for e in self.opened.end() if not e.ok]
-        first = self.opened.step_start(first, done)
-        if self.session.state.step > first:
-            self._commands.join_steps(first)
-            self._first = first
-            assert self.opened.playback is not None
-            shown = self.opened.playback.scenario.step[done : played.number]
-            self.waves.begin([(self.session, first)], by_hand, any(step.summary for step in shown))
-        else:
+        unmet = self.play.narrator.record(played)
+        unmet += [e for e in self.opened.end() if not e.ok]
+        self._show_step(start, played.number)
+        if self.opened.left is None:  # else the expectations are about another run
+            for e in unmet:
+                self.play.notice(f"expected {e.subject} = {e.expected}, but got {e.got}")
+
+    def _show_step(self, start: _Start, done: int) -> None:
+        """Show the events of the script's steps up to position `done`, wave by wave."""
+        first = self.opened.step_start(start.step, start.done)
+        if self.session.state.step <= first:  # there was only narration
             self.play.sync(self.play.since)
-        if self.opened.left is not None:  # the expectations are about another run
             return
-        for e in failed:
-            self.play.notice(f"expected {e.subject} = {e.expected}, but got {e.got}")
+        self._commands.join_steps(first)
+        self._first = first
+        assert self.opened.playback is not None
+        is_summary = any(s.summary for s in self.opened.playback.scenario.step[start.done : done])
+        self.waves.begin([(self.session, first)], start.by_hand, is_summary)

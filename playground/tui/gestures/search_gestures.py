@@ -41,11 +41,15 @@ else:
     pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
 
 
+SHOWPIECE_COLUMNS = 20
+"""The width of a showpiece's name in their list."""
+
+
 @dataclass
 class BackgroundSearch:
     """A running or finished search, which started at `step` of `branch`."""
 
-    aim: SearchRequest
+    request: SearchRequest
     branch: Branch
     step: int
     progress: Progress | None = None
@@ -72,15 +76,15 @@ class SearchGestures(GesturePart):
             return "a search is already running; esc stops it"
         self._auto.pause()  # the result is a branch from this state
         try:
-            aim = search_request.read(session, typed)
-            moment = self.take_snapshot()
+            request = search_request.read(session, typed)
+            snapshot = self.take_snapshot()
         except BadInput as error:
             return error.sentence
         self._offer = None
-        self._search = BackgroundSearch(aim, session.history.branch, session.state.step)
-        self.play.add_to_log(line(("⌕ ", "now"), (make_visible(str(aim)), "code")))
-        pursuing = partial(self._run_search, self._search, search_job.SearchTask(moment, str(aim)))
-        self.run_in_background(pursuing)
+        self._search = BackgroundSearch(request, session.history.branch, session.state.step)
+        self.play.add_to_log(line(("⌕ ", "now"), (make_visible(str(request)), "code")))
+        job = partial(self._run_search, self._search, search_job.SearchTask(snapshot, str(request)))
+        self.run_in_background(job)
         self.play.show_status()
         return None
 
@@ -106,8 +110,10 @@ class SearchGestures(GesturePart):
         elif len(pieces) == 1:
             self.report(self.search(f"show {pieces[0].name}"))
         else:
-            entries = [(_showpiece_line(p), f":show {p.name}") for p in pieces]
-            items = [pick_screen.Item(cells, command, 21) for cells, command in entries]
+            indent = SHOWPIECE_COLUMNS + 1
+            items = [
+                pick_screen.Item(_showpiece_line(p), f":show {p.name}", indent) for p in pieces
+            ]
             self._dialogs.open_page("showpieces", items)
 
     @property
@@ -122,9 +128,9 @@ class SearchGestures(GesturePart):
         search, self._search = self._search, None
         self._worker.kill()
         if search is not None:
-            far = search_report.describe_progress_at_stop(search.progress)
-            self._log(f"stopped{far}")
-            self.play.notice(f"Search stopped{far}.", wrong=False)
+            extent = search_report.describe_progress_at_stop(search.progress)
+            self._log(f"stopped{extent}")
+            self.play.notice(f"Search stopped{extent}.", wrong=False)
         self.play.show_status()
 
     @property
@@ -135,10 +141,10 @@ class SearchGestures(GesturePart):
             return "⌕ S: found" if brief else "⌕ S shows the search result"
         if self._search is None:
             return ""
-        seen = self._search.progress
+        progress = self._search.progress
         if brief:
-            return f"⌕ {seen.states:,}" if seen else "⌕ …"
-        return f"⌕ {search_report.progress_text(seen) if seen else 'starting'} · esc stops"
+            return f"⌕ {progress.states:,}" if progress else "⌕ …"
+        return f"⌕ {search_report.progress_text(progress) if progress else 'starting'} · esc stops"
 
     def take_snapshot(self) -> search_job.SessionSnapshot:
         """Snapshot the current state, with the script's remaining requests. Raises BadInput."""
@@ -147,9 +153,9 @@ class SearchGestures(GesturePart):
             self.session, search_inputs.remaining_inputs(playback) if playback else ()
         )
 
-    async def _run_search(self, search: BackgroundSearch, request: search_job.SearchTask) -> None:
+    async def _run_search(self, search: BackgroundSearch, task: search_job.SearchTask) -> None:
         try:
-            update = await self._worker.ask(request, partial(self._show_progress, search))
+            update = await self._worker.ask(task, partial(self._show_progress, search))
         except WorkerLost as error:
             update = search_job.SearchUpdate("wrong", error.sentence)
         if self._search is not search or self.play.gone:
@@ -183,7 +189,7 @@ class SearchGestures(GesturePart):
 
     def _show_offer(self, search: BackgroundSearch, answer: SearchReport) -> None:
         self._offer = None
-        page = pick_screen.PickScreen(str(search.aim), answer_page(answer))
+        page = pick_screen.PickScreen(str(search.request), answer_page(answer))
         self.screen.app.push_screen(page, partial(self._adopt_trace, search, answer))
         self.play.show_status()
 
@@ -208,7 +214,10 @@ class SearchGestures(GesturePart):
 
 
 def answer_page(answer: SearchReport) -> list[pick_screen.Item]:
-    """Return the page with a search's result, from which any step of its trace can be chosen."""
+    """Return the page with a search's result, from which any step of its trace can be chosen.
+
+    An item's value is the number of the trace's steps to take, or "" if there is no trace.
+    """
     tag = "bad" if answer.bug else "strong"
     start = "0" if answer.lines else ""
     items = [pick_screen.Item(line((make_visible(answer.head), tag)), start, 2)]
@@ -216,25 +225,41 @@ def answer_page(answer: SearchReport) -> list[pick_screen.Item]:
         cells = line(" " * each.indent, (make_visible(each.text), each.tone or "dim"))
         items.append(pick_screen.Item(cells, start, 2))
     if answer.lines:
-        how = line(
-            ("enter ", "key"),
-            "goes to the start of the trace, and ",
-            (f"{key_of('next')} ", "key"),
-            "plays it. Or choose an event:",
-        )
-        items += [pick_screen.Item(()), pick_screen.Item(how, "0", 2)]
+        items += [pick_screen.Item(()), *_list_trace(answer)]
+    if answer.why:
+        items.append(pick_screen.Item(()))
+    for row in answer.why:
+        items.append(pick_screen.Item(row.text, _locate_in_trace(answer, row.step), row.indent))
+    return items
+
+
+def _list_trace(answer: SearchReport) -> list[pick_screen.Item]:
+    keys = line(
+        ("enter ", "key"),
+        "goes to the start of the trace, and ",
+        (f"{key_of('next')} ", "key"),
+        "plays it. Or choose an event:",
+    )
+    items = [pick_screen.Item(keys, "0", 2)]
     for number, (command, text) in enumerate(zip(answer.lines, answer.sentences, strict=True), 1):
         head = line((f"{answer.first + number:>3} ", "now"), (make_visible(command), "code"))
         items.append(pick_screen.Item(head, str(number), 4))
         items.append(pick_screen.Item(line("    ", (make_visible(text), "dim")), str(number), 4))
-    items += [pick_screen.Item(())] if answer.why else []
-    for row in answer.why:
-        place = (row.step or 0) - answer.first
-        where = start and str(place if 0 < place < len(answer.lines) else len(answer.lines))
-        items.append(pick_screen.Item(row.text, where, row.indent))
     return items
+
+
+def _locate_in_trace(answer: SearchReport, step: int | None) -> str:
+    """Return the value that leads to a step of the run. Outside the trace, it leads to its end."""
+    if not answer.lines:
+        return ""
+    taken = (step or 0) - answer.first
+    return str(taken if 0 < taken < len(answer.lines) else len(answer.lines))
 
 
 def _showpiece_line(piece: Showpiece) -> Line:
     left = f" Outside the model: {', '.join(piece.leaves)}." if piece.leaves else ""
-    return line((f"{piece.name:<20} ", "name"), (make_visible(piece.about), "dim"), (left, "warn"))
+    return line(
+        (f"{piece.name:<{SHOWPIECE_COLUMNS}} ", "name"),
+        (make_visible(piece.about), "dim"),
+        (left, "warn"),
+    )

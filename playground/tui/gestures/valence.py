@@ -26,17 +26,21 @@ IDLE_SECONDS = 0.3
 """The idle time in seconds before the valence is computed."""
 
 MAX_SECONDS = 10.0
+"""The time in seconds after which the valence is given up as unknown."""
 
 
 def describe_decided(session: Session) -> str:
     """Return "decided A" if every running correct node has decided or all goals are reached."""
     world = session.world
-    made = [fact for seen in decisions(world.rules.observed) for fact in world.seen(seen)]
-    values = {text(next(iter(decision))) for pid, decision in made if pid not in world.corrupt}
-    waiting = world.nodes.keys() - world.down - world.corrupt - {pid for pid, _ in made}
+    decided = [fact for kind in decisions(world.rules.observed) for fact in world.seen(kind)]
+    # The value is a decision's first field.
+    values = {text(next(iter(decision))) for pid, decision in decided if pid not in world.corrupt}
+    undecided = world.nodes.keys() - world.down - world.corrupt - {pid for pid, _ in decided}
     goals = {p.name for p in session.properties if p.kind == "eventually"}
-    over = not waiting or (goals and goals.issubset(session.state.goals))
-    return f"decided {','.join(sorted(values))}" if values and over else ""
+    has_reached_goals = bool(goals) and goals.issubset(session.state.goals)
+    if values and (not undecided or has_reached_goals):
+        return f"decided {','.join(sorted(values))}"
+    return ""
 
 
 class ValenceBadge(GesturePart):
@@ -50,18 +54,18 @@ class ValenceBadge(GesturePart):
         self.words = ""
         """The valence as it is shown, such as "bivalent A|B"; "" where it does not apply."""
         self._computing = False
-        self._resting = TimerSlot()
+        self._idle_timer = TimerSlot()
 
     def schedule(self) -> None:
         """Show the valence if it is cached; otherwise schedule it for the next idle period."""
-        self._resting.stop()
-        if not self._decides:
+        self._idle_timer.stop()
+        if not self._applies:
             self._show("")
             return
         words = describe_decided(self.session) or self._known.get(self._here)
         self._show(words or "valence …")
         if words is None and not self._computing:
-            self._resting.set(self.screen.set_timer(IDLE_SECONDS, self._schedule_computation))
+            self._idle_timer.set(self.screen.set_timer(IDLE_SECONDS, self._schedule_computation))
 
     def _show(self, words: str) -> None:
         if words != self.words:
@@ -72,18 +76,20 @@ class ValenceBadge(GesturePart):
         await self._worker.close()
 
     @property
-    def _decides(self) -> bool:
+    def _applies(self) -> bool:
         """Whether valence applies: an untimed agreement protocol with decisions and no violation
         yet. In an unsolved challenge it would tell the good moves from the bad.
         """
         session = self.session
         rules = session.world.rules
-        together = any(p.name == "agreement" for p in session.properties)
-        seen = rules.model.timing != "timed" and bool(decisions(rules.observed))
-        return together and seen and not session.state.broken and self.opened.solvers_allowed
+        needs_agreement = any(p.name == "agreement" for p in session.properties)
+        if not needs_agreement or rules.model.timing == "timed" or not decisions(rules.observed):
+            return False
+        return not session.state.broken and self.opened.solvers_allowed
 
     @property
     def _here(self) -> tuple[int, int]:
+        """The current state's key in the cache: its branch's number and its step."""
         history = self.session.history
         return history.branch.owner(history.step).number, history.step
 
@@ -92,7 +98,7 @@ class ValenceBadge(GesturePart):
         if self._computing:  # a timer that was stopped may already have queued this call
             return
         if any(isinstance(s, long_run_screen.LongRunScreen) for s in self.screen.app.screen_stack):
-            self._resting.set(self.screen.set_timer(IDLE_SECONDS, self._schedule_computation))
+            self._idle_timer.set(self.screen.set_timer(IDLE_SECONDS, self._schedule_computation))
         else:
             self._computing = True
             self.run_in_background(self._compute)

@@ -77,8 +77,10 @@ class Why(GesturePart):
         return answer if answer and answer.other is self.session.history.branch else None
 
     def has_answer(self, rows: Iterable[PropertyRow]) -> bool:
+        """Check whether there is a failure to explain, or an earlier answer to open again."""
         is_kept = bool(self._current or self._flipped)
-        failed = is_kept or any(r.word in FAILURES and r.is_news and not r.waived for r in rows)
+        failures = (row for row in rows if row.word in FAILURES)
+        failed = is_kept or any(row.is_news and not row.waived for row in failures)
         return failed and self.opened.solvers_allowed
 
     def find_mark(self, step: int) -> Cell | None:
@@ -138,14 +140,15 @@ class Why(GesturePart):
     def _open(self, found: why.Explanation) -> None:
         items = _list_items(found.rows(style=why.EVENT_STYLE))
         titles = short_titles(self.session.properties)
-        here = self.session.state.step >= found.step
-        for other in found.others if here else ():  # they may not have failed at an earlier step
-            text = line((f"Also failed: {make_visible(titles[other])}", "dim"))
-            items.append(pick_screen.Item(text, f":why {other}"))
+        if self.session.state.step >= found.step:  # the others may not have failed before that
+            for other in found.others:
+                text = line((f"Also failed: {make_visible(titles[other])}", "dim"))
+                items.append(pick_screen.Item(text, f":why {other}"))
         first = f":goto {found.decisive[0]}" if found.decisive else ""
         self._push(items, first, has_race=found.race is not None)
 
     def _push(self, items: list[pick_screen.Item], first: str = "", has_race: bool = False) -> None:
+        """Open the list, with its cursor on the item whose value is `first`."""
         keys = {OTHER_ORDER_KEY: OTHER_ORDER} if has_race else {}
         hints = [(key, value, f"dismiss({value!r})") for key, value in keys.items()]
         page = pick_screen.PickScreen("why", items, WIDEST_COLUMNS, keys, "go there", first, hints)
@@ -179,6 +182,7 @@ def _list_items(rows: Iterable[Row]) -> list[pick_screen.Item]:
 
 
 def _mark_steps(found: why.Explanation) -> dict[int, Cell]:
+    """Return the mark of each cited step. If a step plays several parts, the last below wins."""
     marks: dict[int, Cell] = {fact.step: ("fact", "warn") for fact in found.facts}
     marks |= {fault.move.step: ("fault", "warn") for fault in found.needed or ()}
     if race := found.race:

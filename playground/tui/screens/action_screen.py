@@ -16,9 +16,9 @@ from playground.tui.widgets.bars import Buttons
 from playground.tui.widgets.prose import measure_hanging_indent
 
 if TYPE_CHECKING:
-    from playground.tui.dialogs import pages, pick_screen
+    from playground.tui.dialogs import help_pages, pick_screen
 else:
-    pages = lazy_import("playground.tui.dialogs.pages")
+    help_pages = lazy_import("playground.tui.dialogs.help_pages")
     pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
 
 
@@ -44,7 +44,7 @@ class ActionScreen(Screen[None]):
         self.notify(make_visible(sentence, keep="\n"), severity="warning", markup=False)
 
     def show_help(self, actions: Sequence[UserAction], pane: Widget | None = None) -> None:
-        page = pick_screen.HelpScreen(pages.help_page(actions, pane))
+        page = pick_screen.HelpScreen(help_pages.help_page(actions, pane))
         self.app.push_screen(page, self.handle_pick)
 
     def show_rules(self, paragraphs: Sequence[Line]) -> None:

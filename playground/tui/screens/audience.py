@@ -74,11 +74,12 @@ def _adopt(screen: Presenter, here: LecturePlace, before: DisplaySettings) -> No
 
 class WatchedLecture(AudienceMixin, LectureView):
     def __init__(self, here: LecturePlace) -> None:
-        self._tail = JournalFollower(Path(here.journal)) if here.journal else None
-        if self._tail is not None:
-            self._tail.replay(here.size)
-            session = self._tail.session
-            playback = self._tail.playback
+        """Replay the lecturer's journal or, if there is none, play the script."""
+        self._follower = JournalFollower(Path(here.journal)) if here.journal else None
+        if self._follower is not None:
+            self._follower.replay(here.size)
+            session = self._follower.session
+            playback = self._follower.playback
             since = here.since
         else:
             playback = Playback(scenario.load(Path(here.script)))
@@ -95,9 +96,9 @@ class WatchedLecture(AudienceMixin, LectureView):
         self.narrator.par.begin(self, self.redraw)
 
     def follow(self, here: LecturePlace) -> bool:
-        if self._tail is None or here.journal != self.here.journal:
+        if self._follower is None or here.journal != self.here.journal:
             return False
-        self._tail.replay(here.size)
+        self._follower.replay(here.size)
         _adopt(self, here, self.here.look)
         self.here = here
         self.sync(here.since)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from playground.text.commands import NavigationCommand
 from playground.text.styled_text import Line, line, make_visible
 from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.lines import Lines
@@ -11,6 +12,9 @@ from playground.views.view import summarize_step
 
 MAX_LISTED_STEPS = 8
 """The most steps of one command that the log lists individually."""
+
+MAX_EARLIER_STEPS = 100
+"""How far the log reaches back into a run that has begun before the screen opened."""
 
 
 class CommandLog:
@@ -25,7 +29,8 @@ class CommandLog:
     def begin(self) -> None:
         """Log the most recent steps, and start listening for commands."""
         self._logged = self._opened.session.state.step
-        for event in self._opened.session.past(range(max(1, self._logged - 100), self._logged + 1)):
+        first = max(1, self._logged - MAX_EARLIER_STEPS)
+        for event in self._opened.session.past(range(first, self._logged + 1)):
             self._log.add(_draw_command(event.command))
         self._opened.session.listeners.append(self._on_command)
 
@@ -42,7 +47,7 @@ class CommandLog:
                 pane.notify_style_update()
         step = self._opened.session.state.step
         lines = [_draw_command(command)]
-        if command.split()[0] in ("undo", "redo", "goto"):
+        if isinstance(self._opened.session.transcript[-1].command, NavigationCommand):
             lines.append(line((f"  back at event {step}", "dim")))
         elif step - self._logged > MAX_LISTED_STEPS:
             lines.append(line((f"  {step - self._logged} events", "dim")))

@@ -1,4 +1,10 @@
-"""The comparison screen, which runs one script on several protocols side by side."""
+"""The comparison screen, which runs one script on several protocols side by side.
+
+Each protocol has a *lane*, and a *turn* runs one command or one step of the script in all lanes.
+From the top, the screen has the story, the board with the lanes, and the prompt. The story's height
+is fixed for the whole script, so that the lanes stay in place, and the prompt takes its rows from
+the bottom of the board.
+"""
 
 from __future__ import annotations
 
@@ -69,6 +75,8 @@ PROMPT_ROWS = 3
 ROOMY_ROWS = 32
 """The screen height from which the lanes leave room for a question."""
 
+MIN_STORY_ROWS = 2
+
 
 class Compare(QuizScreen, CommandScreen):
     CSS_PATH: ClassVar[list[str | PurePath]] = ["play.tcss", "lecture.tcss"]
@@ -92,7 +100,7 @@ class Compare(QuizScreen, CommandScreen):
         self.side_by_side = side_by_side
         self.narrator = ComparisonNarrator(side_by_side, place)
         self.turns = self.narrator.turns
-        self._pressed = 0  # the number of turns before the last key press
+        self._turns_before_key = 0
         self.hues = self.narrator.hues
         self.board = Board(side_by_side, self.hues)
         self._story = NarrationPane("story")
@@ -100,7 +108,7 @@ class Compare(QuizScreen, CommandScreen):
         self._story.can_focus = self._prompt.can_focus = False  # so that keys act on all lanes
         self._reading = False  # whether the narration is maximised
         self.waves = WavePlayer(self, self.narrator, self._show_wave)
-        self._preloaded = True  # until the user starts again
+        self._preloaded = True  # whether steps were skipped on opening, and may need a recap
 
     def compose(self) -> ComposeResult:
         yield from (Title(), self._story, self.board, self._prompt)
@@ -143,41 +151,53 @@ class Compare(QuizScreen, CommandScreen):
         lanes = self.side_by_side
         if self.narrator.finished:
             record_completed(lanes.path)
-        self.query_one(Title).set_content(
-            line(
-                (f" {make_visible(lanes.comparison.title)}", "strong"), (" · side by side", "dim")
-            ),
-            line(f"step {self.narrator.add_wave(lanes.place)} "),
-        )
-        columns, rows = self.app.size
-        rows -= BAR_ROWS
-        story_rows = self._reserve_story_rows()
-        before, above, below = self._make_page()
-        if self._reading:
-            above = self._list_everything()
-            below = []
-            story_rows = rows - self.typing
-        elif self.narrator.sheet and not self._has_room(rows - story_rows, below):
-            above, below, story_rows = [*below, (), *above], [], rows - self.typing
-        elif self._count_rows([*before, *above]) <= story_rows:
-            above = [*map(dim, before), *above]
-        self._story.set_paragraphs(above)
-        self._prompt.set_paragraphs(below)
-        rows -= story_rows
-        prompt_rows = max(min(self._count_rows(below), rows - self.board.table_rows), 0)
-        set_height(self._story, story_rows)
-        set_height(self._prompt, prompt_rows)
-        limit = rows - PROMPT_ROWS if self.app.size.height >= ROOMY_ROWS else rows
-        self.board.follow_step()
-        self.board.redraw(columns, rows - prompt_rows - self.typing, limit, self.narrator.wave)
-        midway = bool(before) and lanes.done > 1
-        keys = offer_lane_actions(midway, self.narrator.upcoming, self.narrator.has_rules)
-        if self.place is None and lanes.over and not self.narrator.has_more:
-            keys = [key for key in keys if key.id not in WAVE_ACTIONS]
-        self.query_one(KeyBar).set_content(offer_during_waves(keys) if self.narrator.wave else keys)
+        title = (f" {make_visible(lanes.comparison.title)}", "strong")
+        place = line(f"step {self.narrator.add_wave(lanes.place)} ")
+        self.query_one(Title).set_content(line(title, (" · side by side", "dim")), place)
+        page = self._make_page()
+        self._place_panes(page)
+        self._show_keys(midway=bool(page.recap) and lanes.done > 1)
         if self.app.screen is self and (self.place is not None or self.narrator.lectured):
             look = leading.DEFAULT_SETTINGS._replace(selected=self.board.chosen)
             leading.publish_lanes(self.place, lanes, self.narrator, look)
+
+    def _place_panes(self, page: StoryPage) -> None:
+        """Show the page, and divide the screen among the story, the board and the prompt."""
+        columns, screen_rows = self.app.size
+        rows = screen_rows - BAR_ROWS
+        command_rows = 1 if self.typing else 0  # its completions replace the footer
+        story_rows = self._reserve_story_rows()
+        story = page.text
+        prompt = page.prompt
+        if self._reading:
+            story = self._list_everything()
+            prompt = []
+            story_rows = rows - command_rows
+        elif self.narrator.sheet and not self._has_room(rows - story_rows, prompt):
+            story = [*prompt, (), *story]  # the rules take the whole screen
+            prompt = []
+            story_rows = rows - command_rows
+        elif self._count_rows([*page.recap, *story]) <= story_rows:
+            story = [*map(dim, page.recap), *story]
+        self._story.set_paragraphs(story)
+        self._prompt.set_paragraphs(prompt)
+
+        rest = rows - story_rows
+        prompt_rows = max(min(self._count_rows(prompt), rest - self.board.table_rows), 0)
+        set_height(self._story, story_rows)
+        set_height(self._prompt, prompt_rows)
+        usual_rows = rest - PROMPT_ROWS if screen_rows >= ROOMY_ROWS else rest
+        self.board.follow_step()
+        self.board.redraw(
+            columns, rest - prompt_rows - command_rows, usual_rows, self.narrator.wave
+        )
+
+    def _show_keys(self, midway: bool) -> None:
+        narrator = self.narrator
+        keys = offer_lane_actions(midway, narrator.upcoming, narrator.has_rules)
+        if self.place is None and self.side_by_side.over and not narrator.has_more:
+            keys = [key for key in keys if key.id not in WAVE_ACTIONS]  # nothing follows
+        self.query_one(KeyBar).set_content(offer_during_waves(keys) if narrator.wave else keys)
 
     def _show_wave(self) -> None:
         front = self.app.screen
@@ -204,7 +224,7 @@ class Compare(QuizScreen, CommandScreen):
         script = self.side_by_side.comparison
         texts = (conclusion_lines(script.lesson), *(parse_paragraphs(s.say) for s in script.step))
         longest = max(map(self._count_rows, texts))
-        return min(max(longest, 2), self.app.size.height // 4)
+        return min(max(longest, MIN_STORY_ROWS), self.app.size.height // 4)
 
     def _make_page(self) -> StoryPage:
         lanes = self.side_by_side
@@ -216,11 +236,7 @@ class Compare(QuizScreen, CommandScreen):
         if not lanes.rows:
             return StoryPage([], text, [line((f"{key} ", "key"), "starts the script.")])
         if narrator.withheld:
-            failed = lanes.rows[-1].expectations if narrator.left is None else []
-            return StoryPage([], text, [
-                line((f"{make_visible(name)}: ", "strong"), *failure_line(each))
-                for name, each in failed if not each.ok
-            ])  # fmt: skip
+            return StoryPage([], text, self._list_unmet() if narrator.left is None else [])
         prompt = [*filter(None, question_lines(narrator, self.app.size.width - FRAME_COLUMNS))]
         if narrator.open:
             prompt[0] += line((f"  {answer_hint(narrator, key)}", "dim"))
@@ -228,6 +244,14 @@ class Compare(QuizScreen, CommandScreen):
             prompt.append(line(*END_LINE, (f"  {next_part_hint(self.following)}", "dim")))
         earlier = recap(lanes.comparison, lanes.done) if self._preloaded else []
         return StoryPage(earlier, text, prompt)
+
+    def _list_unmet(self) -> list[Line]:
+        """Return a line for each expectation of the last step that a lane does not meet."""
+        return [
+            line((f"{make_visible(name)}: ", "strong"), *failure_line(expectation))
+            for name, expectation in self.side_by_side.rows[-1].expectations
+            if not expectation.ok
+        ]
 
     def _list_everything(self) -> list[Line]:
         """Return the whole narration, its commands, and how the lanes differ."""
@@ -237,8 +261,9 @@ class Compare(QuizScreen, CommandScreen):
             return [*lines, *format_sources(lanes.comparison.seeds)]
         if not self.narrator.withheld:
             steps = self.turns.joining.list_shown(lanes.done)
-            done = [each for step in steps for each in step.do if "$" not in each]
-            lines += [line((make_visible(" · ".join(done)), "dim"))] if done else []
+            # A command with a $word differs from lane to lane.
+            if common := [each for step in steps for each in step.do if "$" not in each]:
+                lines.append(line((make_visible(" · ".join(common)), "dim")))
         return [*lines, (), *describe_differences(lanes.rows[-1])]
 
     # ---- user actions
@@ -247,7 +272,7 @@ class Compare(QuizScreen, CommandScreen):
         """Run `line`, or the next step of the script, in all lanes. Return the error message, if
         any.
         """
-        self._pressed = len(self.side_by_side.turns)
+        self._turns_before_key = len(self.side_by_side.turns)
         try:
             self._take_turns(self.side_by_side.begin(line), by_hand)
         except BadInput as error:
@@ -293,7 +318,7 @@ class Compare(QuizScreen, CommandScreen):
     def _show(self, by_hand: bool) -> None:
         """Show the result of the turns since the last key press."""
         lanes = self.side_by_side
-        turns = lanes.turns[self._pressed :]
+        turns = lanes.turns[self._turns_before_key :]
         if turns[-1].complete:
             self.narrator.reset_question(lanes.done)
             runs = [(lanes.sessions[name], first) for name, first in turns[0].before.items()]
@@ -306,8 +331,9 @@ class Compare(QuizScreen, CommandScreen):
 
     def _check_end(self) -> None:
         """Warn about each final expectation that a lane does not meet."""
-        for name, e in (each for each in self.side_by_side.end() if not each[1].ok):
-            self.warn(f"{name}: expected {e.subject} = {e.expected}, but got {e.got}")
+        for name, e in self.side_by_side.end():
+            if not e.ok:
+                self.warn(f"{name}: expected {e.subject} = {e.expected}, but got {e.got}")
 
     def execute(self, typed: str) -> str | None:
         if typed.strip() == "undo":

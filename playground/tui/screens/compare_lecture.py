@@ -13,7 +13,7 @@ from playground.tui.action_ids import ActionId
 from playground.tui.gestures.command_line import CommandLine
 from playground.tui.keys.actions import LECTURE_ACTIONS, key_of
 from playground.tui.keys.borrowed import COMPARISON_EXTRAS, LANE_COMMAND_PREFIXES, SCRIPT_ACTIONS
-from playground.tui.screens.presenter import Presenter
+from playground.tui.screens.presenter import HEADING_ROWS, Presenter
 from playground.tui.session.comparison_narrator import ComparisonNarrator
 from playground.tui.session.leading import publish_lanes
 from playground.tui.widgets.backdrop import set_height
@@ -62,11 +62,11 @@ class ComparisonView(Presenter):
         noted = self.narrator.turns.joining.collect_notes(lanes.done)
         rest = self.show_heading(lanes.comparison.title, self.narrator.add_wave(lanes.place), noted)
         columns, rows = self.app.size
-        limit = rows - 1 - NARRATION_ROWS
-        # Large letters get only rows that the lanes do not need.
+        limit = rows - HEADING_ROWS - NARRATION_ROWS
+        # Large letters get only rows that the lanes do not need, and at most 2/5 of the screen.
         limit -= min(self.board.count_spare_rows(columns, limit), rows * 2 // 5 - NARRATION_ROWS)
-        kept = 0 if self.narrator.sheet else self.board.table_rows
-        height = min(self._narrate(rest - limit), max(rest - kept, 0))
+        table_rows = 0 if self.narrator.sheet else self.board.table_rows  # only rules may cover it
+        height = min(self._narrate(rest - limit), max(rest - table_rows, 0))
         set_height(self.query_one(Narration), height)
         self.board.redraw(columns, rest - height, limit, self.narrator.wave)
 
@@ -120,6 +120,7 @@ class CompareLecture(ComparisonView):
         elif action in SCRIPT_ACTIONS:
             await self._compare.run_action(action)
             self.redraw()
+        # The other actions are named after their commands. Here, undo takes back a whole turn.
         elif wrong := self.execute("undo" if action == "undo_all" else action):
             self.warn(wrong)
 

@@ -41,6 +41,10 @@ BAR_ROWS = 2
 
 WEEK_COLUMNS = 17
 STAGE_COLUMNS = 12
+MAX_TITLE_COLUMNS = 60
+
+LIST_MARGIN = 3
+"""The columns of the list's cursor, and one at its right edge."""
 
 SLIDE_SHARE = 0.45
 """The largest share of an index's width that the titles of the slides take."""
@@ -110,6 +114,7 @@ class Contents(ListScreen):
 
     @property
     def _is_long(self) -> bool:
+        """Whether this is an index or has weeks, so that its rows get a description."""
         return self.place.file.is_index or bool(self.place.file.course.week)
 
     def compose(self) -> ComposeResult:
@@ -132,6 +137,7 @@ class Contents(ListScreen):
         self.query_one("#lesson", Prose).set_paragraphs([line(" ", *each) for each in paragraphs])
         self._show_parts()
         parts = self.query_one(PartList)
+        # A score has the number of the part before it.
         rows = [n for n, row in enumerate(self._rows) if row.number == self.place.number]
         parts.cursor = rows[-1] if isinstance(self.place, ScorePage) else rows[0]
         if self._is_long:  # the list takes the keys that turn its pages
@@ -152,11 +158,11 @@ class Contents(ListScreen):
 
     def _show_parts(self) -> None:
         file = self.place.file
+        columns = self.app.size.width - LIST_MARGIN
         if file.is_index:
-            lines = _format_slides(file.places, self.app.size.width - 3)
+            lines = _format_slides(file.places, columns)
         else:
             done = read_completed()
-            columns = self.app.size.width - 3
             lines = [_format_part(place, done, columns) for place in self._rows]
         self.query_one(PartList).show(lines)
 
@@ -190,18 +196,20 @@ def _format_part(place: CoursePlace, done: list[str], columns: int) -> Line:
             (f"{pad('', WEEK_COLUMNS)}{pad('score', STAGE_COLUMNS)}  ", "dim"),
             (str(place.score), "now"),
         )
-    part = place.part
-    when = f"{place.began:3}′"
-    if part.week:
-        begins = place.before is None or place.before.part.week != part.week
-        week = f"{part.week:2} {place.file.course.week[part.week - 1].title}" if begins else ""
-        when = (
-            f"{pad(make_visible(week), WEEK_COLUMNS)}{pad(make_visible(part.stage), STAGE_COLUMNS)}"
-        )
+    when = _format_week(place) if place.part.week else f"{place.began:3}′"
     mark = "✓ " if place.script and record_name(place.script) in done else "  "
-    title = pad(make_visible(place.title), max(min(60, columns - width(when) - 9), 1))
-    minutes = (f"{part.minutes:3} min", "dim")
+    room = columns - width(when) - len(mark) - len("999 min")
+    title = pad(make_visible(place.title), max(min(MAX_TITLE_COLUMNS, room), 1))
+    minutes = (f"{place.part.minutes:3} min", "dim")
     return line((when, "dim"), (mark, "good"), (title, "strong" if place.script else ""), minutes)
+
+
+def _format_week(place: CoursePlace) -> str:
+    """Return the columns of a part's week and stage. Only a week's first part names the week."""
+    part = place.part
+    is_first = place.before is None or place.before.part.week != part.week
+    week = f"{part.week:2} {place.file.course.week[part.week - 1].title}" if is_first else ""
+    return pad(make_visible(week), WEEK_COLUMNS) + pad(make_visible(part.stage), STAGE_COLUMNS)
 
 
 def _describe_week(place: CoursePlace) -> list[Line]:

@@ -69,20 +69,23 @@ class Lecture(LectureView):
 
     def _offer_keys(self) -> list[UserAction]:
         """Return what the play screen would offer, as far as it works in a lecture."""
-        own = {each.id for each in self.BORROWED}
+        borrowed = {each.id for each in self.BORROWED}
         auto = next(each for each in LECTURE_ACTIONS if each.id == "auto")
-        return [
-            replace(auto, label=a.label, footer=a.footer) if a.id == "run" else a
-            for a in self.play.offer_keys()
-            if a.id in own or (a.id == "run" and self.unnarrated)
-        ]
+        keys = []
+        for action in self.play.offer_keys():
+            if action.id in borrowed:
+                keys.append(action)
+            elif action.id == "run" and self.unnarrated:  # then the key for auto-advance does that
+                keys.append(replace(auto, label=action.label, footer=action.footer))
+        return keys
 
     @property
     def _shows_keys(self) -> bool:
         return self.shows_selection and not self.typing and not self.has_class("-small")
 
     def show_heading(self, title: str, place: str, noted: str) -> int:
-        return super().show_heading(title, place, noted) - self._shows_keys
+        footer_rows = 1 if self._shows_keys else 0
+        return super().show_heading(title, place, noted) - footer_rows
 
     @property
     def running(self) -> str:
@@ -109,14 +112,12 @@ class Lecture(LectureView):
     def action_forward(self) -> None:
         """Reveal the answer or take the next step, as on the play screen."""
         self.selecting = False
-        opened = self.opened
         narrator = self.narrator
-        free = self.running or not self.has_script or (narrator.passed and self.unnarrated)
         if self.has_class("-blank"):
             self.action_blank()
         elif narrator.has_more or narrator.hints.have_begun:
             self._gestures.script.action_next()
-        elif free or opened.scripted or narrator.found_more:
+        elif self._is_free_play or self.opened.scripted or narrator.found_more:
             before = narrator.place
             self._gestures.script.action_next()
             if self._auto and before == narrator.place and self.app.screen is self:
@@ -127,6 +128,12 @@ class Lecture(LectureView):
             back = key_of("back", LECTURE_ACTIONS)
             leave = key_of("leave", LECTURE_ACTIONS)
             self.inform(f"end of the script; {back} goes back, {leave} leaves the lecture")
+
+    @property
+    def _is_free_play(self) -> bool:
+        """Whether the schedule, and not a script, decides what happens next."""
+        has_left_script = self.narrator.passed and self.unnarrated
+        return bool(self.running) or not self.has_script or has_left_script
 
     def action_back(self) -> None:
         """Go back by one step of the script, of a search result, or of an unscripted run."""
@@ -232,7 +239,8 @@ class Lecture(LectureView):
         if pane == "picture" and not self.opened.session.protocol.pictures:
             super().maximise(pane)
         else:
-            self.alone, self.selecting = "" if self.alone == pane else pane, False
+            self.alone = "" if self.alone == pane else pane
+            self.selecting = False
             self.redraw()
 
     def action_nodes(self) -> None:

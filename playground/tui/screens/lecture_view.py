@@ -1,4 +1,10 @@
-"""What the audience of a lecture sees: the stage, the protocol's picture, and the narration."""
+"""What the audience of a lecture sees: the stage, the protocol's picture, and the narration.
+
+The narration is laid out first, and the panes get the rows above it. It uses large letters only in
+rows that the panes do not need. The stage chooses its cards from the size of the screen and not
+from those rows, so that the cards stay in place while the narration varies. The fractions in this
+file trade the size of the letters against room for the stage.
+"""
 
 from __future__ import annotations
 
@@ -11,11 +17,11 @@ from playground.tui.session.idle_verdicts import IdleVerdicts
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.backdrop import set_height
-from playground.tui.widgets.bars import PropertyBar
 from playground.tui.widgets.large_pictures import LargePicture
 from playground.tui.widgets.lines import FRAME_COLUMNS, Lines
 from playground.tui.widgets.narration import Heading, Narration
 from playground.tui.widgets.narration_layout import NarrationText
+from playground.tui.widgets.property_bar import PropertyBar
 from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.stage import CAPTION_ROWS
 from playground.tui.widgets.stage_panes import StagePanes
@@ -84,7 +90,8 @@ class LectureView(Presenter):
 
     def sync(self, since: int) -> None:
         """Show the current state or the narrator's wave, and mark changes after `since`."""
-        self.since, panes = since, self.stage_panes
+        self.since = since
+        panes = self.stage_panes
         panes.show_state(since, self.narrator.wave)
         panes.diagram.follow(panes.selection.state.step)  # without the steps that were undone
         self.verdicts.follow(panes.selection.state, self.moving)
@@ -126,17 +133,21 @@ class LectureView(Presenter):
         if (proof := self.narrator.proof) is not None:
             self.stage_panes.mark_proof(proof)
 
-    def _narrate(self, rest: int, needed: int) -> int:
-        """Show the narration and return its height. Large letters get only spare rows."""
+    def _narrate(self, rest: int, pane_rows: int) -> int:
+        """Show the narration and return its height. It shares `rest` rows with the panes, which
+        need `pane_rows`.
+        """
         narration = self.query_one(Narration)
         size = self.app.size
         if self.unnarrated:
             narration.show_status([self._describe_last_step(), self.narrator.withheld], size.width)
             return narration.count()
-        most = min(rest * 2 // 5, rest - needed)
-        if self.alone in ("picture", "diagram"):
-            most = rest * 9 // 20
-        height = narration.set_content(self.current_text(), size, most, self._large)
+        if self.alone in ("picture", "diagram"):  # these adapt to any height
+            large_rows = rest * 9 // 20
+        else:
+            large_rows = min(rest * 2 // 5, rest - pane_rows)
+        height = narration.set_content(self.current_text(), size, large_rows, self._large)
+        # A long text in normal letters may take more, and a page of rules everything.
         if self.narrator.sheet:
             return min(height, rest)
         return min(height, rest // 2 if self.shows_selection else rest * 2 // 3)
@@ -163,22 +174,19 @@ class LectureView(Presenter):
         if playback.total and not playback.done and not self.narrator.sheet:
             return self.title_page(playback.scenario.title)
         lines = self.narrator.current_text()
-        return self.add_question(
-            lines if lines or self.narrator.question else [self._describe_last_step()]
-        )
+        if not lines and not self.narrator.question:
+            lines = [self._describe_last_step()]
+        return self.add_question(lines)
 
     def _describe_last_step(self) -> Line:
         state = self.opened.session.state
         if not state.step:
             return line(make_visible(self.opened.session.protocol.title))
-        command = line(
-            (f"{make_visible(self.last_command)} · " if self.last_command else "", "now")
-        )
+        prefix = f"{make_visible(self.last_command)} · " if self.last_command else ""
+        command = line((prefix, "now"))
         log = self.stage_panes.diagram.step_log
-        columns = self.app.size.width - FRAME_COLUMNS
-        return command + draw_headline(
-            log, state, self.since, max(columns - line_width(command), 0)
-        )
+        room = max(self.app.size.width - FRAME_COLUMNS - line_width(command), 0)
+        return command + draw_headline(log, state, self.since, room)
 
     @property
     def last_command(self) -> str:

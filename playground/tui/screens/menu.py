@@ -99,9 +99,10 @@ class Menu(ActionScreen):
         self._chosen = chosen
         self._query = query
         self._slides: dict[Entry, IndexedSlide] = {}  # those that the filter found, by lesson
-        self._looking = False
-        self._resting = TimerSlot()
-        self._families = [ALL_FAMILIES, *dict.fromkeys(b.family for b in self._entries if b.family)]
+        self._shows_previews = False
+        self._first_screen_timer = TimerSlot()
+        families = dict.fromkeys(entry.family for entry in self._entries if entry.family)
+        self._families = [ALL_FAMILIES, *families]
 
     def compose(self) -> ComposeResult:
         yield SplitBar(id="title")
@@ -121,7 +122,7 @@ class Menu(ActionScreen):
     def on_mount(self) -> None:
         self.query_one("#title", SplitBar).set_content(
             line((" Protocol Playground", "strong"), (" · take a protocol apart", "dim")),
-            line((f"{len({b.name for b in self._entries})} entries ", "dim")),
+            line((f"{len({entry.name for entry in self._entries})} entries ", "dim")),
         )
         self.query_one("#preview", Prose).can_focus = False
         self.query_one(Input).focus()
@@ -133,51 +134,64 @@ class Menu(ActionScreen):
         fit_terminal(self, self.app.size)
         self.set_class(self.app.size.width < NARROW_COLUMNS, "-narrow")
 
+    @property
+    def _typed(self) -> str:
+        """The filter's text, without a slash that was typed out of habit from other screens."""
+        return self.query_one(Input).value.removeprefix("/")
+
     @on(Input.Changed)
     @on(Lines.Moved, "#families")
     def _filter(self) -> None:
-        words = self.query_one(Input).value.removeprefix("/")  # a habit from other screens
+        words = self._typed
         family = self.query_one(Families).family
         self._slides = {}
         found = self._search(words) if words.strip() else self._entries
-        shown = [b for b in found if family in (ALL_FAMILIES, b.family or ALL_FAMILIES)]
+        shown = [entry for entry in found if family in (ALL_FAMILIES, entry.family)]
         self.query_one(EntryList).set_entries(shown, words.strip(), family == ALL_FAMILIES)
         self._update_preview()
 
     def _search(self, words: str) -> list[Entry]:
-        """Return the matches. A glossary term's example follows only what has that very name."""
-        once = [e for e in self._entries if e.is_deeper or not (e.week or e.family == START_FAMILY)]
-        matches = entry_search.search(once, words)
+        """Return the matches, best first.
+
+        The only entry that has this very name leads. The example of a glossary term and the weeks
+        that the words name follow, and then the rest by rank.
+        """
+        entries = [entry for entry in self._entries if not _is_shortcut(entry)]
+        matches = entry_search.search(entries, words)
         self._slides = {match.entry: match.slide for match in matches if match.slide}
-        term = TERMS.get(term_of(words))
         named = [match.entry for match in matches if match.rank == entry_search.Rank.RESOLVED]
-        example = [entry for entry in once if term and entry.name == term.scenario]
-        typed = words.strip().lower()
-        weeks = [e for e in self._entries if e.is_week and e.title.lower().startswith(typed)]
-        example += weeks if typed.startswith("week") else []
-        found = [*named[: len(named) == 1], *example, *(match.entry for match in matches)]
+        found = named if len(named) == 1 else []
+        if term := TERMS.get(term_of(words)):
+            found += [entry for entry in entries if entry.name == term.scenario]
+        found += self._find_weeks(words.strip().lower())
+        found += [match.entry for match in matches]
         return [*dict.fromkeys(found)]
+
+    def _find_weeks(self, start: str) -> list[Entry]:
+        if not start.startswith("week"):
+            return []
+        return [e for e in self._entries if e.is_week and e.title.lower().startswith(start)]
 
     @on(Lines.Moved, "#entries")
     def _update_preview(self) -> None:
         entry_list = self.query_one(EntryList)
         entry_list.set_title("choose", str(entry_list.total))
-        if not self._looking:
+        if not self._shows_previews:
             return
         entry = entry_list.entry
         nothing = (*self._describe_lacking(), line(("No matches; esc clears the filter.", "dim")))
         self.query_one("#preview", Prose).set_paragraphs(
             self._describe_entry(entry) if entry else nothing
         )
-        self._resting.stop()
+        self._first_screen_timer.stop()
         if entry is not None and entry.kind == "scenario" and entry.family != LOCAL_FAMILY:
             # Previewing a file from an untrusted folder must not run its protocol.
             show = partial(self._show_first_screen, entry)
-            self._resting.set(self.set_timer(FIRST_SCREEN_DELAY, show))
+            self._first_screen_timer.set(self.set_timer(FIRST_SCREEN_DELAY, show))
 
     def _describe_entry(self, entry: Entry) -> tuple[Line, ...]:
         """Return an entry's preview, after the typed term's definition or the slide it found."""
-        term = term_of(self.query_one(Input).value.removeprefix("/"))
+        term = term_of(self._typed)
         lines = (explain_term(term), ()) if term else self._describe_lacking(entry)
         if slide := self._slides.get(entry):
             deck = make_visible(slide.place.file.course.deck)
@@ -187,7 +201,7 @@ class Menu(ActionScreen):
 
     def _describe_lacking(self, entry: Entry | None = None) -> tuple[Line, ...]:
         """Return a warning if the filter names a protocol that is not included."""
-        lacking = not_included.find(self.query_one(Input).value.removeprefix("/"))
+        lacking = not_included.find(self._typed)
         if lacking is None or (entry and entry.protocol != lacking.nearest):
             return ()
         return line((lacking.describe(), "warn")), ()
@@ -201,7 +215,7 @@ class Menu(ActionScreen):
             )
 
     def _start_previews(self) -> None:
-        self._looking = True
+        self._shows_previews = True
         self._update_preview()
 
     @on(Lines.Chosen, "#entries")
@@ -256,3 +270,11 @@ class Menu(ActionScreen):
             self.post_message(self.Left())
         entry.value = ""
         families.cursor = 0
+
+
+def _is_shortcut(entry: Entry) -> bool:
+    """Check whether an entry belongs to the first lessons or a week, which list lessons again.
+
+    A week's deeper courses are listed nowhere else.
+    """
+    return not entry.is_deeper and (bool(entry.week) or entry.family == START_FAMILY)

@@ -34,6 +34,7 @@ else:
     scenario = lazy_import("playground.catalog.scenario")
     narration_text = lazy_import("playground.tui.session.narration_text")
 
+# The names of the entries that are no file.
 RESUME_ENTRY = ":resume"
 MISSED_ENTRY = ":missed"
 SCORE_ENTRY = ":score"
@@ -44,6 +45,9 @@ EARLIER_FAMILY = "earlier runs"
 START_FAMILY = "start here"
 SEMESTER_FAMILY = "semester"
 
+MAX_RUN_TITLE_COLUMNS = 45
+"""The width of an earlier run's title, which must leave room for its number of commands."""
+
 
 def all_entries() -> list[Entry]:
     """Return all entries: the run and the lesson to continue with, the missed questions, local
@@ -52,7 +56,7 @@ def all_entries() -> list[Entry]:
     """
     journals = [*find_all()]
     done = read_completed()
-    packaged = {b.name: b._replace(done=b.name in done) for b in entries.list_installed()}
+    packaged = {e.name: e._replace(done=e.name in done) for e in entries.list_installed()}
     weeks = [*_list_weeks(packaged)]
     deeper = {entry.name for entry in weeks if entry.is_deeper}
     return [
@@ -73,17 +77,22 @@ def _list_weeks(packaged: dict[str, Entry]) -> Iterator[Entry]:
     scores = list_score_pages(semester)
     for number, week in enumerate(semester.course.week, 1):
         parts = [place.part for place in semester.list_week(number)]
-        own = [packaged[part.play]._replace(more=part.stage) for part in parts]
-        done = sum(entry.done for entry in own)
+        lessons = [packaged[part.play]._replace(more=part.stage) for part in parts]
+        done = sum(1 for entry in lessons if entry.done)
         minutes = sum(part.minutes for part in parts)
-        more = f"{minutes} min" + (f" · {done} of {len(own)} done" if done else "")
         score = [_score_entry(scores[number])] if number in scores else []
-        if score:  # the list has no room for all three
-            more = f"{scores[number].score.ratio} right · {done}/{len(own)} done"
+        if score:  # it replaces the minutes, since the list has no room for both
+            more = f"{scores[number].score.ratio} right · {done}/{len(lessons)} done"
+        elif done:
+            more = f"{minutes} min · {done} of {len(lessons)} done"
+        else:
+            more = f"{minutes} min"
         title = semester.name_week(number)
-        head = Entry("course", courses.SEMESTER, "", title, "", more=more, done=done == len(own))
+        head = Entry(
+            "course", courses.SEMESTER, "", title, "", more=more, done=done == len(lessons)
+        )
         deeper = [packaged[courses.NAME_PREFIX + name] for name in week.deeper]
-        for entry in (head, *own, *score, *deeper):
+        for entry in (head, *lessons, *score, *deeper):
             yield entry._replace(family=SEMESTER_FAMILY, week=number)
 
 
@@ -111,7 +120,7 @@ def _continue_entry(journal: LastSession) -> Entry:
 
 def _earlier_entry(journal: LastSession) -> Entry:
     name = str(journal.path)
-    title = clip(_title(journal), 45)
+    title = clip(_title(journal), MAX_RUN_TITLE_COLUMNS)
     entry = _continue_entry(journal)
     return entry._replace(name=name, family=EARLIER_FAMILY, title=title, more=EARLIER_FAMILY)
 
@@ -232,7 +241,7 @@ def _describe_scenario(entry: Entry) -> list[Line]:
     lines.append(line(("protocol ", "dim"), make_visible(found.protocol.rpartition("/")[2])))
     counts = {
         "step": 0 if found.exercise or found.challenge else _count_steps(found.step),
-        "question": sum(step.ask is not None for step in found.step),
+        "question": sum(1 for step in found.step if step.ask is not None),
         "exercise": len(found.exercise),
     }
     length = [format_count(count, noun) for noun, count in counts.items() if count]

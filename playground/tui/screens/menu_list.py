@@ -1,4 +1,8 @@
-"""The menu's list of entries: by rank, or by family with lessons under a protocol or week."""
+"""The menu's list of entries: by rank while a filter is typed, and otherwise by family.
+
+Within a family, a protocol or a week is the *head* of a *group*, whose lessons can be folded away
+below it. Matches are never grouped.
+"""
 
 from __future__ import annotations
 
@@ -7,6 +11,8 @@ from playground.text.styled_text import Line, clip_line, line, make_visible
 from playground.tui.widgets.lines import CursorLines
 
 NAME_COLUMNS = 22
+WEEK_COLUMNS = 26
+"""The widths of a protocol's and a week's title, each with its number of lessons."""
 
 
 def is_head(entry: Entry) -> bool:
@@ -15,6 +21,21 @@ def is_head(entry: Entry) -> bool:
 
 def _name_group(entry: Entry) -> str:
     return f"week {entry.week}" if entry.week else entry.protocol
+
+
+def _collect_groups(entries: list[Entry]) -> dict[str, list[Entry]]:
+    """Return the lessons of each protocol and each week, by the name of the group."""
+    installed = (entry for entry in entries if entry.name.startswith(f"{entry.family}/"))
+    groups = group_lessons(installed)
+    for entry in entries:
+        if entry.week and entry.family and not entry.is_week:
+            groups.setdefault(_name_group(entry), []).append(entry)
+    return groups
+
+
+def _is_continuation(entry: Entry) -> bool:
+    """Check whether an entry is "Continue week N", which stands above all families."""
+    return bool(entry.week) and not entry.family
 
 
 class EntryList(CursorLines, can_focus=False):
@@ -35,11 +56,7 @@ class EntryList(CursorLines, can_focus=False):
         refold = words != self._words or found != self._entries
         self._entries = found
         self._words = words
-        installed = (entry for entry in found if entry.name.startswith(f"{entry.family}/"))
-        self._lessons = group_lessons(() if words else installed)
-        for entry in () if words else found:
-            if entry.week and entry.family and not entry.is_week:
-                self._lessons.setdefault(_name_group(entry), []).append(entry)
+        self._lessons = {} if words else _collect_groups(found)
         if refold:
             self._unfolded = set() if folded else {*self._lessons}
         self._show(here)
@@ -48,22 +65,28 @@ class EntryList(CursorLines, can_focus=False):
         """Build the rows, and highlight an entry, unfolding its group, or else the first."""
         if here and here in self._lessons.get(_name_group(here), ()):
             self._unfolded.add(_name_group(here))
-        folded = {lesson for own in self._lessons.values() for lesson in own}
-        self._rows = []
-        family = ""
-        for entry in (entry for entry in self._entries if entry not in folded):
-            if entry.family != family and not self._words:
-                family = entry.family
-                self._rows.append(family)
-            self._rows.append(entry)
-            if is_head(entry) and _name_group(entry) in self._unfolded:
-                self._rows += self._lessons[_name_group(entry)]
+        self._rows = self._list_rows()
         if here in self._rows:
             self.cursor = self._rows.index(here)
         elif places := self._find_places():
             self.cursor = places[0]
         self.sync()
         self.reveal(self.cursor)
+
+    def _list_rows(self) -> list[Entry | str]:
+        grouped = {lesson for lessons in self._lessons.values() for lesson in lessons}
+        rows: list[Entry | str] = []
+        family = ""
+        for entry in self._entries:
+            if entry in grouped:
+                continue
+            if entry.family != family and not self._words:
+                family = entry.family
+                rows.append(family)
+            rows.append(entry)
+            if is_head(entry) and _name_group(entry) in self._unfolded:
+                rows += self._lessons[_name_group(entry)]
+        return rows
 
     @property
     def entry(self) -> Entry | None:
@@ -76,16 +99,18 @@ class EntryList(CursorLines, can_focus=False):
         return len({entry.name for entry in self._entries})
 
     def highlight(self, name: str) -> None:
-        if entry := next(
-            (e for e in self._entries if e.name == name and (e.family or not e.week)), None
-        ):
+        named = (e for e in self._entries if e.name == name and not _is_continuation(e))
+        if entry := next(named, None):
             self._show(entry)
 
     def toggle(self) -> None:
         """Show or hide the lessons of the highlighted protocol or week, or around a lesson."""
         entry = self.entry
-        lessons = self._lessons.get(group := _name_group(entry)) if entry else None
-        if not entry or not lessons or not (is_head(entry) or entry in lessons):
+        if entry is None:
+            return
+        group = _name_group(entry)
+        lessons = self._lessons.get(group)
+        if not lessons or not (is_head(entry) or entry in lessons):
             return
         self._unfolded ^= {group}
         self._show(next(e for e in self._entries if is_head(e) and _name_group(e) == group))
@@ -94,12 +119,15 @@ class EntryList(CursorLines, can_focus=False):
 
     def move(self, by: int) -> None:
         """Move the highlight by `by` entries, skipping family names."""
-        step = 1 if by > 0 else -1
-        beyond = [i for i in self._find_places() if (i - self.cursor) * step > 0][::step]
+        if by > 0:
+            beyond = [i for i in self._find_places() if i > self.cursor]
+        else:
+            beyond = [i for i in reversed(self._find_places()) if i < self.cursor]
         if beyond:
             self.cursor = beyond[min(abs(by), len(beyond)) - 1]
 
     def _find_places(self) -> list[int]:
+        """Return the indexes of the rows that can be highlighted."""
         return [i for i, row in enumerate(self._rows) if isinstance(row, Entry)]
 
     def count(self) -> int:
@@ -114,32 +142,49 @@ class EntryList(CursorLines, can_focus=False):
 
     def _describe(self, row: Entry) -> Line:
         title = make_visible(row.title)
-        about = make_visible(row.about)
         if row.kind == "continue":
-            return line((title, "now"), (f"  {about}", "dim"))
+            return line((title, "now"), (f"  {make_visible(row.about)}", "dim"))
         if row.kind == "answers":
             return line("  " if row.week else "", (title, "now"))
         if is_head(row):
-            return self._describe_head(row, title, about)
+            return self._describe_head(row, title)
         if row.kind == "course":
-            kind = "course, " if self._words and row.more != INDEX_LABEL else ""
-            deeper = "  go deeper: " if row.week and not self._words else ""
-            return line((deeper, "dim"), (title, "strong"), (f"  {kind}{row.more}", "dim"))
-        if row.week and not row.family:
+            return self._describe_course(row, title)
+        if _is_continuation(row):
             return line((title, "now"))
-        remark = make_visible(row.name) if row.family == LOCAL_FAMILY else ""
-        if self._words:  # matches are not indented, since they are not below their protocol
-            kind = "challenge" if row.is_challenge else row.kind
-            remark = remark or (make_visible(row.short_name) if kind == "scenario" else kind)
-        remark = row.more if row.week else remark
-        sign = "✓ " if row.done else "" if self._words else "  "
-        remarks = "".join(f"  {each}" for each in (remark, "done" if row.done else "") if each)
-        return line((sign, "good"), title, (remarks, "dim"))
+        return self._describe_lesson(row, title)
 
-    def _describe_head(self, row: Entry, title: str, about: str) -> Line:
-        lessons = len(self._lessons.get(_name_group(row), ()))
-        sign = "-" if _name_group(row) in self._unfolded else "+"
+    def _describe_course(self, row: Entry, title: str) -> Line:
+        kind = "course, " if self._words and row.more != INDEX_LABEL else ""
+        deeper = "  go deeper: " if row.week and not self._words else ""
+        return line((deeper, "dim"), (title, "strong"), (f"  {kind}{row.more}", "dim"))
+
+    def _describe_lesson(self, row: Entry, title: str) -> Line:
+        remark = self._choose_remark(row)
+        remarks = f"  {remark}" if remark else ""
+        if row.done:
+            return line(("✓ ", "good"), title, (f"{remarks}  done", "dim"))
+        indent = "" if self._words else "  "  # a match is not below its protocol
+        return line((indent, "good"), title, (remarks, "dim"))
+
+    def _choose_remark(self, row: Entry) -> str:
+        """Return a lesson's stage in its week, its file, or what kind of match it is."""
+        if row.week:
+            return row.more
+        if row.family == LOCAL_FAMILY:
+            return make_visible(row.name)
+        if not self._words:
+            return ""
+        if row.is_challenge:
+            return "challenge"
+        return make_visible(row.short_name) if row.kind == "scenario" else row.kind
+
+    def _describe_head(self, row: Entry, title: str) -> Line:
+        group = _name_group(row)
+        lessons = len(self._lessons.get(group, ()))
+        sign = "-" if group in self._unfolded else "+"
         count = f" {sign}{lessons}" if lessons else ""
-        columns = NAME_COLUMNS + (4 if row.is_week else 0) - len(title)
-        name = line((title, "strong"), (count.ljust(columns), "key"))
-        return line(*name, " ", (about or row.more, "good" if row.done else "dim"))
+        columns = WEEK_COLUMNS if row.is_week else NAME_COLUMNS
+        name = line((title, "strong"), (count.ljust(columns - len(title)), "key"))
+        about = make_visible(row.about) or row.more
+        return line(*name, " ", (about, "good" if row.done else "dim"))

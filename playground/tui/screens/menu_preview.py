@@ -20,6 +20,7 @@ MAX_MESSAGES = 6
 """The most nodes and messages to list; the rest are counted."""
 
 EMPTY_VALUES = ("-", "{}", "()", "0", '""', "false", "idle")
+"""The values that mostly mean that nothing has happened yet. Such fields are left out."""
 
 
 def setup_of(entry: Entry) -> tuple[catalog.ProtocolFile, dict[str, Any]]:
@@ -53,13 +54,19 @@ def first_screen(name: str) -> tuple[Line, ...]:
 
 
 def _node_line(view: NodeView) -> Line:
-    mark: Cell = ("✖ ", "bad") if not view.up else ("☠ ", "bad") if view.corrupt else ("  ", "")
-    outcome = f"{make_visible(view.outcome)} " if view.decision else ""
-    decided: Cell = (outcome, view.outcome_tag) if outcome else ("", "")
-    head = line(mark, (f"{view.pid} ", "name"), (f"{view.full_role} ", "dim"), decided)
-    rows = (row for row in view.rows if row.now not in EMPTY_VALUES)
-    fields = (line((f"{row.name} ", "dim"), f"{make_visible(row.now)} ") for row in rows)
-    return sum(fields, head)
+    cells = line(_mark_fault(view), (f"{view.pid} ", "name"), (f"{view.full_role} ", "dim"))
+    if view.decision:
+        cells += line((f"{make_visible(view.outcome)} ", view.outcome_tag))
+    for row in view.rows:
+        if row.now not in EMPTY_VALUES:
+            cells += line((f"{row.name} ", "dim"), f"{make_visible(row.now)} ")
+    return cells
+
+
+def _mark_fault(view: NodeView) -> Cell:
+    if not view.up:
+        return "✖ ", "bad"
+    return ("☠ ", "bad") if view.corrupt else ("  ", "")
 
 
 def _flight_line(flight: InFlightMessage) -> Line:

@@ -37,13 +37,19 @@ SCREENS = {
     "Contents": COURSE_ACTIONS,
     "Page": COURSE_ACTIONS,
 }
-"""The actions of each screen, by the name of its class."""
+"""The actions of each screen, by the name of its class, so that no screen need be imported."""
+
+TERM_WEIGHT = 0.9
+HELP_WEIGHT = 0.7
+"""A match in a command's name ranks above an equal one in a term, and that above one in its help.
+"""
 
 
 class CommandProvider(Provider):
     """Provides the palette's entries for the current screen."""
 
     def _entries(self) -> Iterator[tuple[str, Callable[[], Any], str]]:
+        """Yield the name of each entry, what it runs, and its help."""
         screen = self.screen
         for action in available_actions(SCREENS.get(type(screen).__name__, ())):
             if action.id != "app.command_palette":
@@ -67,9 +73,11 @@ class CommandProvider(Provider):
         for word, term in TERMS.items():
             if word.startswith(query.lower()):
                 explain = partial(self.app.run_action, f"explain({word!r})")
-                yield Hit(0.9 * matcher.match(word), Content(word), explain, word, term.meaning)
+                yield Hit(
+                    TERM_WEIGHT * matcher.match(word), Content(word), explain, word, term.meaning
+                )
         for name, act, about in self._entries():
-            score = max(matcher.match(name), 0.7 * matcher.match(about))
+            score = max(matcher.match(name), HELP_WEIGHT * matcher.match(about))
             if score > 0:
                 shown = _highlight_match(matcher, name)
                 yield Hit(score, shown, act, text=name, help=_escape_markup(about))
@@ -78,7 +86,8 @@ class CommandProvider(Provider):
 def _highlight_match(matcher: Matcher, name: str) -> Content:
     """Highlight the matching characters, without interpreting the name as markup."""
     content = Content(name)
-    for at in matcher.fuzzy_search.match(matcher.query, name)[1]:
+    _, offsets = matcher.fuzzy_search.match(matcher.query, name)
+    for at in offsets:
         content = content.stylize(matcher.match_style, at, at + 1)
     return content
 

@@ -43,13 +43,13 @@ if TYPE_CHECKING:
     from textual.widgets import Input
 
     from playground.tui.forms import suggest
-    from playground.tui.gestures import command_line as entry
+    from playground.tui.gestures import command_line
     from playground.tui.screens.lecture import Lecture
     from playground.tui.session import leading
 else:
     suggest = lazy_import("playground.tui.forms.suggest")
     leading = lazy_import("playground.tui.session.leading")
-    entry = lazy_import("playground.tui.gestures.command_line")
+    command_line = lazy_import("playground.tui.gestures.command_line")
 
 
 class Play(QuizScreen, CommandScreen):
@@ -79,9 +79,9 @@ class Play(QuizScreen, CommandScreen):
         self._log = CommandLog(opened, self.panes.log, self.stage_panes.diagram.step_log)
         self._trace = TracePane(opened, self.panes, self.stage_panes)
         self._verdicts_shown: object = None
-        self._turn = self.narrator.place, self.narrator.open
-        self._witness = DetectorChecker(opened.session.history)
-        self._typing: AwaitMount | None = None
+        self._story_position = self.narrator.place, self.narrator.open
+        self._detectors = DetectorChecker(opened.session.history)
+        self._inputs_mounted: AwaitMount | None = None
         self._reserve_rows = lru_cache(1)(lambda *size: reserve_story_rows(self.narrator, *size))
         self.stage_panes.allow_travel(self.gestures.why.find_mark)
         self.stage_panes.stage.describe_idle = opened.why_idle
@@ -119,11 +119,12 @@ class Play(QuizScreen, CommandScreen):
 
     async def mount_inputs(self) -> None:
         """Mount the command line and the filter, which are deferred to speed up the first frame."""
-        if self._typing is None and self.is_attached:  # it may have been killed at once
+        if self._inputs_mounted is None and self.is_attached:  # it may have been killed at once
             row, completions = self.command_rows()
-            self._typing = self.mount(row, entry.make_filter_row(), completions, before="#keys")
-        if self._typing is not None:
-            await self._typing
+            filter_row = command_line.make_filter_row()
+            self._inputs_mounted = self.mount(row, filter_row, completions, before="#keys")
+        if self._inputs_mounted is not None:
+            await self._inputs_mounted
 
     def on_screen_resume(self, event: events.ScreenResume) -> None:
         """Skip the slow restyling on resume; theme changes already reach covered screens."""
@@ -190,15 +191,19 @@ class Play(QuizScreen, CommandScreen):
         self.verdicts.follow(self.selection.state, self.gestures.auto.moving)
         if wave is None:
             self.gestures.valence.schedule()
-        turn = self.narrator.place, self.narrator.open
-        if turn != self._turn and (self.narrator.asking or not self.opened.scripted):
-            self.panes.alone = ""  # a question, its answer and the end must be seen
-        self._turn = turn
+        self._uncover_story()
         self.redraw()
         if (proof := self.narrator.proof) is not None:
             self.stage_panes.mark_proof(proof)
         if self.opened.place is not None or self.narrator.lectured:
             leading.publish_run(self.opened, self.narrator, self.since)
+
+    def _uncover_story(self) -> None:
+        """Restore all panes when a question, its answer or the end comes, which must be seen."""
+        position = self.narrator.place, self.narrator.open
+        if position != self._story_position and (self.narrator.asking or not self.opened.scripted):
+            self.panes.alone = ""
+        self._story_position = position
 
     def _move_selection(self) -> None:
         """After an action, select what can happen next. A live run leaves a node selected."""
@@ -232,22 +237,31 @@ class Play(QuizScreen, CommandScreen):
             return
         session = self.opened.session
         details = self.panes.details
-        rows, notes = self._verdicts_shown = self.verdicts.list_rows(), self.verdicts.list_notes()
+        rows = self.verdicts.list_rows()
+        notes = self.verdicts.list_notes()
+        self._verdicts_shown = rows, notes
         outside = session.spell_outside(self.selection.state)
-        classifies = self._witness.needed and (details or self.opened.is_about_detectors)
-        possible = self._witness.classes() if classifies else None
         # The valence might give away the answer to an open question.
         valence = "" if self.narrator.open or self.narrator.wave else self.gestures.valence.words
-        badges = detector_badges(possible) if possible is not None else ()
-        self.panes.verdicts.set_content(rows, outside, details, valence, badges, notes)
-        status: list[Cell] = [(self.gestures.searching.status, "now")]
-        status += [summarize_verdicts(rows, outside), (self.gestures.auto.running, "now")]
+        self.panes.verdicts.set_content(rows, outside, details, valence, self._draw_badges(), notes)
+        status: list[Cell] = [
+            (self.gestures.searching.status, "now"),
+            summarize_verdicts(rows, outside),
+            (self.gestures.auto.running, "now"),
+        ]
         place = self.narrator.heading
         columns = self.panes.size.width
         ends = title_ends(
             session, self.selection.state, self.opened.title, place, status, columns, details
         )
         self.query_one(Title).set_content(*ends)
+
+    def _draw_badges(self) -> Line:
+        """Return the classes that the failure detector may still be in, if they are of interest."""
+        if not (self._detectors.needed and (self.panes.details or self.opened.is_about_detectors)):
+            return ()
+        possible = self._detectors.classes()
+        return () if possible is None else detector_badges(possible)
 
     # ---- drawing
 
@@ -262,7 +276,7 @@ class Play(QuizScreen, CommandScreen):
             rows = self.panes.verdicts.count()
             self.show_status()
             self._show_focus()
-            if rows != self.panes.verdicts.count():
+            if rows != self.panes.verdicts.count():  # the other panes must move
                 self.redraw()
 
     @on(Lines.Moved, "#queue")
@@ -275,9 +289,12 @@ class Play(QuizScreen, CommandScreen):
         if panes.alone == "stage" and self.selection.is_filtered:  # it draws every message
             self.view_actions.clear_filter()
         stage.show_selection(stage.look._replace(asking=self.narrator.open))
-        live = not self.narrator.has_script or bool(self.gestures.auto.running)
-        requests = live or self.opened.left is not None
-        panes.place_panes(*self._show_story(), requests, bare=bool(self.narrator.exercise))
+        is_free_play = not self.narrator.has_script or bool(self.gestures.auto.running)
+        lists_requests = is_free_play or self.opened.left is not None
+        story_rows, prompt_rows = self._show_story()
+        panes.place_panes(
+            story_rows, prompt_rows, lists_requests, bare=bool(self.narrator.exercise)
+        )
         self.stage_panes.redraw()
         if "queue" in panes.plan:
             panes.queue.show_selection()
@@ -290,10 +307,11 @@ class Play(QuizScreen, CommandScreen):
         if panes.alone == "story":
             panes.story.set_paragraphs(narrator.lines())
             return 0, 0
-        rows, columns = self._reserve_rows(*panes.size), panes.size.width
+        rows = self._reserve_rows(*panes.size)
+        columns = panes.size.width
         above, below = split_story(narrator, self._describe_last(), rows, columns, panes.count_rows)
         if narrator.sheet and not panes.has_room_for_prompt(rows, panes.count_rows(below)):
-            panes.story.set_paragraphs([*below, (), *above])
+            panes.story.set_paragraphs([*below, (), *above])  # the rules take the whole screen
             return panes.size.height, 0
         panes.story.set_paragraphs(above)
         panes.prompt.set_paragraphs(below)
@@ -307,9 +325,9 @@ class Play(QuizScreen, CommandScreen):
         log = self.stage_panes.diagram.step_log
         steps = state.step - self.since
         reached, command = self.gestures.commands.done
-        count = f" ({steps} events)" if steps > 1 and not self.gestures.auto.running else ""
-        named = count and reached is state
-        head = line((make_visible(command), "now"), f"{count} · ") if named else ()
+        head: Line = ()
+        if steps > 1 and reached is state and not self.gestures.auto.running:
+            head = line((make_visible(command), "now"), f" ({steps} events) · ")
         if not self.panes.details:
             columns = self.panes.size.width - FRAME_COLUMNS - line_width(head)
             return head + draw_headline(log, state, self.since, max(columns, 0))
@@ -336,9 +354,10 @@ class Play(QuizScreen, CommandScreen):
         narrator = self.narrator
         if narrator.wave:
             return offer_during_waves(PLAY_ACTIONS)
-        continues = opened.scripted or (opened.place is not None and not narrator.passed)
         if narrator.hints.have_begun:
             continues = narrator.has_hint
+        else:  # with the script, or with the next part of the course
+            continues = opened.scripted or (opened.place is not None and not narrator.passed)
         flight = self.selection.flight
         situation = Situation(
             opened.session,

@@ -12,11 +12,11 @@ from playground.views.view import node_view, spell_envelope
 
 if TYPE_CHECKING:
     from playground.tui.dialogs import jump, pages, pick_screen
-    from playground.tui.gestures import command_line as entry
+    from playground.tui.gestures import command_line
     from playground.tui.screens import lecture
     from playground.tui.screens.play import Play
 else:
-    entry = lazy_import("playground.tui.gestures.command_line")
+    command_line = lazy_import("playground.tui.gestures.command_line")
     jump = lazy_import("playground.tui.dialogs.jump")
     lecture = lazy_import("playground.tui.screens.lecture")
     pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
@@ -55,7 +55,8 @@ class ViewActions:
             text = "\n".join(spell_envelope(flight.envelope) for flight in flights)
         self.play.app.copy_to_clipboard(text)
         lines = text.count("\n") + 1
-        self.play.notice(f"copied: {text if lines == 1 else f'{lines} lines'}", wrong=False)
+        summary = text if lines == 1 else f"{lines} lines"
+        self.play.notice(f"copied: {summary}", wrong=False)
 
     def action_details(self) -> None:
         self.play.panes.toggle_details()
@@ -69,14 +70,14 @@ class ViewActions:
         self.play.go_to(self.play.panes.home)
 
     def clear_filter(self) -> None:
-        for field in self.play.query("#queue-filter").results(entry.FilterInput):
+        for field in self.play.query("#queue-filter").results(command_line.FilterInput):
             field.value = ""
         self.play.selection.set_filter("", fold=False)
 
     async def action_filter(self) -> None:
         self.play.go_to("queue")
         await self.play.mount_inputs()
-        self.play.query_one(entry.FilterInput).open()
+        self.play.query_one(command_line.FilterInput).open()
 
     def action_panel(self, name: str) -> None:
         """Focus a pane. The nodes and the cluster are both on the stage."""
@@ -162,9 +163,9 @@ class ViewActions:
         """Open the code trace of the selected message, or of the diagram's selected step."""
         diagram = (self.play.lecture or self.play).stage_panes.diagram
         flight = self.play.selection.flight
-        unseen = self.play.lecture is not None and not self.play.lecture.shows_selection
+        hides_selection = self.play.lecture is not None and not self.play.lecture.shows_selection
         columns = self.play.app.size.width - PAGE_MARGIN
-        if flight is not None and not (diagram.has_focus or unseen):
+        if flight is not None and not (diagram.has_focus or hides_selection):
             found = preview(self.play.opened.session, flight)
             title = f"what {flight.name} would do · {found.title}"
             lines = preview_lines(found, columns)

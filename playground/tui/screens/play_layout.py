@@ -1,4 +1,10 @@
-"""Places the play screen's panes: the stage, the details, or one pane alone."""
+"""Places the play screen's panes: the stage, the details, or one pane alone.
+
+Unless a pane is alone, the story is at the top and the prompt at the bottom. The rows between them
+hold either the stage with its picture, or the details: cards, the queue beside the code trace, and
+the diagram or the log. The result is a *plan*, in which no two regions overlap; a pane without a
+region is hidden. A negative cut in `split_horizontal` counts from the bottom.
+"""
 
 from __future__ import annotations
 
@@ -12,12 +18,13 @@ from textual.screen import Screen
 
 from playground.folders import state_folder
 from playground.text.styled_text import Line
-from playground.tui.widgets.bars import WIDE_COLUMNS, PropertyBar, fit_terminal
+from playground.tui.widgets.bars import WIDE_COLUMNS, fit_terminal
 from playground.tui.widgets.lines import FRAME_COLUMNS, Lines
+from playground.tui.widgets.property_bar import PropertyBar
 from playground.tui.widgets.prose import Log, NarrationPane, Prose
 from playground.tui.widgets.queue import Queue
 from playground.tui.widgets.stage_panes import StagePanes
-from playground.tui.widgets.stage_plan import MIN_DIAGRAM_ROWS, Plan
+from playground.tui.widgets.stage_plan import MIN_DIAGRAM_ROWS, Plan, drop_empty
 from playground.tui.widgets.tiles import Tiles
 
 DETAIL_PANES = ("queue", "effect", "log")
@@ -27,6 +34,12 @@ BAR_ROWS = 2
 
 TABLE_ROWS = 7
 """The height that the queue's table and the code trace need to be useful."""
+
+EDGE_ROWS = 2
+"""The upper and the lower edge of a frame."""
+
+MIN_CARD_ROWS = 3
+"""The height below which the details leave out the cards."""
 
 
 def _choice_file() -> Path:
@@ -78,7 +91,8 @@ class PlayLayout:
 
     def toggle_details(self) -> None:
         """Switch between the stage and the details, and remember the choice."""
-        self.details, self.alone = not self.details, ""
+        self.details = not self.details
+        self.alone = ""
         with suppress(OSError):
             if self.details:
                 _choice_file().parent.mkdir(parents=True, exist_ok=True)
@@ -89,8 +103,10 @@ class PlayLayout:
     def request(self, name: str) -> None:
         """Choose a layout that has this pane. It is maximised later if there is no room."""
         has_history = self._panes.stage.look.history  # which takes the place of the diagram
-        self.details |= name in DETAIL_PANES or (name == "diagram" and has_history)
-        self._shows_log = name == "log" if name in ("log", "diagram") else self._shows_log
+        if name in DETAIL_PANES or (name == "diagram" and has_history):
+            self.details = True
+        if name in ("log", "diagram"):  # they share a region
+            self._shows_log = name == "log"
         self.alone = name if self.alone and name != self.home else ""
 
     def count_rows(self, paragraphs: Sequence[Line]) -> int:
@@ -107,37 +123,45 @@ class PlayLayout:
         """
         if self._screen.has_class("-small") or not self.size:
             return
-        limit = self.size.height - BAR_ROWS - story_rows
         area = Region(0, 0, self.size.width, self.size.height - BAR_ROWS - self.verdicts.count())
         if self.alone:
             plan = self._plan_alone(area)
         elif story_rows >= self.size.height:
             plan = {"story": area}
         else:
-            plan = {}
-            plan["story"], area = area.split_horizontal(min(story_rows, area.height // 2))
-            prompt_rows = min(prompt_rows, _limit_prompt(area.height))
-            area, plan["prompt"] = area.split_horizontal(area.height - prompt_rows)
-            if self.details:
-                plan |= self._plan_details(area)
-            elif bare:
-                self._panes.measure_stage(area.width, limit, self.size.height)
-                plan["stage"] = area
-            else:
-                plan |= self._panes.make_plan(area, limit, self.size.height, requests)
-        plan = {name: region for name, region in plan.items() if region}
-        if plan != self.plan:
-            self.plan = plan
-            self._tiles.place(plan)
-            focused = self._screen.focused
-            if focused is None or (isinstance(focused, Lines) and focused.id not in plan):
-                self.focus(self.alone or self.home)
+            story, below = area.split_horizontal(min(story_rows, area.height // 2))
+            prompt_rows = min(prompt_rows, _limit_prompt(below.height))
+            middle, prompt = below.split_horizontal(below.height - prompt_rows)
+            plan = {"story": story, "prompt": prompt}
+            plan |= self._plan_middle(middle, story_rows, requests, bare)
+        self._apply(drop_empty(plan))
+
+    def _plan_middle(self, area: Region, story_rows: int, requests: bool, bare: bool) -> Plan:
+        if self.details:
+            return self._plan_details(area)
+        # The cards are chosen as if there were no prompt and no verdicts, so that they stay put.
+        limit = self.size.height - BAR_ROWS - story_rows
+        if bare:
+            self._panes.measure_stage(area.width, limit, self.size.height)
+            return {"stage": area}
+        return self._panes.make_plan(area, limit, self.size.height, requests)
+
+    def _apply(self, plan: Plan) -> None:
+        """Move the panes, and the focus if its pane has been hidden."""
+        if plan == self.plan:
+            return
+        self.plan = plan
+        self._tiles.place(plan)
+        focused = self._screen.focused
+        if focused is None or (isinstance(focused, Lines) and focused.id not in plan):
+            self.focus(self.alone or self.home)
 
     def focus(self, name: str) -> None:
         if name in self.plan:
             self._screen.set_focus(self._screen.query_one(f"#{name}"), scroll_visible=False)
 
     def _plan_alone(self, area: Region) -> Plan:
+        """Give one pane the area. A tall diagram leaves a third to its selected step's trace."""
         if self.alone == "stage":
             self._panes.measure_stage(area.width, area.height, self.size.height)
         if self.alone != "diagram" or area.height < 2 * MIN_DIAGRAM_ROWS:
@@ -146,17 +170,26 @@ class PlayLayout:
         return {"diagram": diagram, "effect": effect}
 
     def _plan_details(self, area: Region) -> Plan:
-        """Place the cards, the queue's table with the code trace, and the diagram or the log."""
-        wide = area.width >= WIDE_COLUMNS
-        spare = area.height - (TABLE_ROWS if wide else 2 * TABLE_ROWS - 2)
-        limit = min(spare, area.height * 2 // 5)
-        cards = min(self._panes.stage.measure_rows(area.width, limit).least, limit)
+        """Place the cards, the queue's table with the code trace, and the diagram or the log.
+
+        The table and the trace come first: side by side on a wide screen, and otherwise stacked.
+        The cards take at most 2/5 of the rows, and the diagram 2/5 of the rest if enough remain.
+        """
+        is_wide = area.width >= WIDE_COLUMNS
+        if is_wide:
+            least_rows = TABLE_ROWS
+            roomy_rows = TABLE_ROWS + EDGE_ROWS
+        else:
+            least_rows = 2 * TABLE_ROWS - EDGE_ROWS
+            roomy_rows = 2 * (TABLE_ROWS + EDGE_ROWS)
+        limit = min(area.height - least_rows, area.height * 2 // 5)
+        card_rows = min(self._panes.stage.measure_rows(area.width, limit).least, limit)
         plan: Plan = {}
-        plan["stage"], area = area.split_horizontal(cards if limit > 2 else 0)
-        if area.height >= MIN_DIAGRAM_ROWS + (1 if wide else 2) * (TABLE_ROWS + 2):
+        plan["stage"], area = area.split_horizontal(card_rows if limit >= MIN_CARD_ROWS else 0)
+        if area.height >= roomy_rows + MIN_DIAGRAM_ROWS:
             history = "log" if self._shows_log else "diagram"
             area, plan[history] = area.split_horizontal(-(area.height * 2 // 5))
-        if wide:
+        if is_wide:
             plan["queue"], plan["effect"] = area.split_vertical(area.width * 3 // 5)
         else:
             plan["queue"], plan["effect"] = area.split_horizontal((area.height + 1) // 2)

@@ -13,7 +13,9 @@ from playground.text.styled_text import Line, dim, line, make_visible
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.widgets.lines import FRAME_COLUMNS
 
+MIN_STORY_ROWS = 2
 MAX_STORY_ROWS = 4
+"""The rows above the stage in a script. They never take more than a fifth of the screen."""
 
 
 def reserve_story_rows(narrator: ScriptNarrator, columns: int, rows: int) -> int:
@@ -21,7 +23,7 @@ def reserve_story_rows(narrator: ScriptNarrator, columns: int, rows: int) -> int
     if not narrator.has_script:
         return 1
     longest = narrator.max_step_lines(columns - FRAME_COLUMNS)
-    return min(max(longest, 2), MAX_STORY_ROWS, rows // 5)
+    return min(max(longest, MIN_STORY_ROWS), MAX_STORY_ROWS, rows // 5)
 
 
 def split_story(
@@ -36,11 +38,13 @@ def split_story(
     if not text:
         text = [elide_line(last_step, columns - FRAME_COLUMNS)]
         if count_rows([*text, *prompt]) <= rows:
-            text, prompt = [*text, *prompt], []
+            text += prompt
+            prompt = []
     if count_rows([*recap, *text]) <= rows:
         text = [*map(dim, recap), *text]
     else:
         prompt = [*map(dim, recap), *prompt]
+    # As many whole paragraphs as fit stay above, and the others lead the prompt.
     fit = max(n for n in range(len(text) + 1) if count_rows(text[:n]) <= rows)
     hint = [line((make_visible(narrator.hint), "dim"))] if narrator.hint else []
     above = text[:fit] or [elide_line(last_step, columns - FRAME_COLUMNS)]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from itertools import product
 
 from playground.session.session import Session
@@ -19,13 +19,17 @@ MIN_TITLE_COLUMNS = 24
 
 def summarize_verdicts(rows: Sequence[PropertyRow], outside: Sequence[str]) -> Cell:
     """Return the worst news about a run in a few words. The verdict bar has the details."""
-    if violated := sum(row.is_alarm for row in rows):
-        return f"✗ {violated} propert{'ies' if violated > 1 else 'y'} violated", "bad"
-    if stuck := next((row for row in rows if row.verdict[1] == "bad"), None):
-        return f"{stuck.sign} {stuck.word}", "bad"
+    if violated := sum(1 for row in rows if row.is_alarm):
+        noun = "properties" if violated > 1 else "property"
+        return f"✗ {violated} {noun} violated", "bad"
+    for row in rows:
+        _, tag = row.verdict
+        if tag == "bad":  # a goal that is stuck
+            return f"{row.sign} {row.word}", "bad"
     if outside:
         return f"{format_count(len(outside), 'assumption')} broken", "warn"
-    return "✓ safe so far" if any(not row.goal for row in rows) else "", "good"
+    has_safety_property = any(not row.goal for row in rows)
+    return ("✓ safe so far" if has_safety_property else ""), "good"
 
 
 def title_ends(
@@ -41,25 +45,39 @@ def title_ends(
 
     If space is short, the model's summary is omitted first and the current faults last.
     """
-    world = state.world
     step = state.step
     tip = session.history.branch.tip
     left = line((f" {make_visible(title)}", "strong"))
     position = line((f" · {place}" if place else "", "dim"))
     count = f"event {step} of {tip} " if tip > step else f"event {step} "
-    summaries = fault_summaries(world)
-    models = [describe_assumptions(world, state.rebooted)] if detailed else []
-    models += [" · ".join(status_texts(world)), ""]
-    for faults, model in product((*summaries, ""), models):
-        parts = (model, "dim"), (faults, "bad"), *status
-        right = line(*(cell for part in parts if part[0] for cell in (part, ("   ", ""))))
-        right += line((count, "dim"))
+    for faults, model in _list_summaries(state, detailed):
+        right = _space_out([(model, "dim"), (faults, "bad"), *status]) + line((count, "dim"))
         # The title is shortened for the faults, but not for the model.
         reserved = line_width(left) if model else min(line_width(left), MIN_TITLE_COLUMNS)
         if reserved + line_width(position + right) < columns:
             break
-    name = session.protocol.name
-    named = line((f" · {make_visible(name)}" if detailed and name != title else "", "dim"))
     room = columns - line_width(position + right) - 1
-    left += named if line_width(left + named) < room else ()
+    if detailed and session.protocol.name != title:
+        with_name = left + line((f" · {make_visible(session.protocol.name)}", "dim"))
+        if line_width(with_name) < room:
+            left = with_name
     return elide_line(left, room) + position, right
+
+
+def _list_summaries(state: State, detailed: bool) -> Iterable[tuple[str, str]]:
+    """Return the pairs of summaries of the faults and of the model, the preferred ones first."""
+    world = state.world
+    faults = [*fault_summaries(world), ""]
+    models = [" · ".join(status_texts(world)), ""]
+    if detailed:
+        models.insert(0, describe_assumptions(world, state.rebooted))
+    return product(faults, models)
+
+
+def _space_out(cells: Iterable[Cell]) -> Line:
+    """Return the cells that have a text, each followed by a gap."""
+    spaced: list[Cell] = []
+    for text, tag in cells:
+        if text:
+            spaced += [(text, tag), ("   ", "")]
+    return tuple(spaced)

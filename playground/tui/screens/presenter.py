@@ -35,7 +35,10 @@ else:
     form_screen = lazy_import("playground.tui.dialogs.form_screen")
     vote_form = lazy_import("playground.tui.dialogs.vote_form")
 
+HEADING_ROWS = 1
+
 COMMAND_ROWS = 2
+"""The rows of the command line and its completions."""
 
 ARROWS = {"up": -1, "down": 1}
 
@@ -64,7 +67,7 @@ class Presenter(CommandScreen):
         """`place` is the lecture's position in a course, if it was opened from one."""
         super().__init__()
         self.place = place
-        self._notes = False
+        self._shows_notes = False
         self._large = True
         self._pace = PACES.index(1.0)
         self._auto: Timer | None = None
@@ -100,16 +103,23 @@ class Presenter(CommandScreen):
         """Show the heading and the notes, and return the number of remaining rows."""
         remark = self.running or ("▶ auto" if self._auto else "")
         self.query_one(Heading).show_title(make_visible(title), place, remark, self._name_keys())
-        self.set_class(self._notes, "-notes")
-        noted = noted or (self.place.part.notes if self.place is not None else "")
+        notes_rows = self._show_notes(noted)
+        command_rows = COMMAND_ROWS if self.typing else 0
+        return self.app.size.height - HEADING_ROWS - notes_rows - command_rows
+
+    def _show_notes(self, noted: str) -> int:
+        """Fill the pane with the step's notes, or else the course's, and return its height."""
+        self.set_class(self._shows_notes, "-notes")
+        if not noted and self.place is not None:
+            noted = self.place.part.notes
         notes = parse_paragraphs(noted) or [line("no notes")]
         pane = self.query_one("#notes-pane", Prose)
         pane.set_paragraphs(notes)
-        columns, rows = self.app.size
-        needed = sum(len(wrap(each, columns - FRAME_COLUMNS)) for each in notes) + 2
-        taken = min(needed, MAX_NOTES_ROWS) if self._notes else 0
-        set_height(pane, taken)
-        return rows - 1 - taken - (COMMAND_ROWS if self.typing else 0)
+        columns = self.app.size.width - FRAME_COLUMNS
+        needed = sum(len(wrap(each, columns)) for each in notes) + 2  # with the frame's edges
+        rows = min(needed, MAX_NOTES_ROWS) if self._shows_notes else 0
+        set_height(pane, rows)
+        return rows
 
     def _name_keys(self) -> list[Hint]:
         """Return the keys for the heading. A follower's screen borrows none, and has none."""
@@ -134,20 +144,25 @@ class Presenter(CommandScreen):
         if question is None:
             return NarrationText(lines)
         words = ((text, tag or "strong") for text, tag in style_prose(question.question))
-        return NarrationText(lines, line(*words), self._choice_lines(question))
+        choices = self._draw_choices(question, with_bars=True)
+        barless = self._draw_choices(question, with_bars=False)
+        return NarrationText(lines, line(*words), choices, barless_choices=barless)
 
-    def _choice_lines(self, question: Question) -> list[Line]:
+    def _draw_choices(self, question: Question, with_bars: bool) -> list[Line]:
+        """Return a line for each choice, with its votes. A revealed answer is marked."""
         lines: list[Line] = []
-        cast = self.narrator.votes
-        most = max(cast.values(), default=0)
+        votes = self.narrator.votes
+        most = max(votes.values(), default=0)
         for number, choice in enumerate(question.choices, start=1):
-            right = self.narrator.answered and choice == question.answer
-            mark = ("✓", "good") if right else (f"{number}", "key")
-            votes = cast[number]
-            tally = ((f"  {vote_bar(votes, most)}", "now"), (f" {votes}", "now")) if votes else ()
-            lines.append(
-                line("  ", mark, "  ", (make_visible(choice), "good" if right else ""), *tally)
-            )
+            if self.narrator.answered and choice == question.answer:
+                cells = line("  ", ("✓", "good"), "  ", (make_visible(choice), "good"))
+            else:
+                cells = line("  ", (str(number), "key"), "  ", make_visible(choice))
+            if votes[number] and with_bars:
+                cells += line((f"  {vote_bar(votes[number], most)}", "now"))
+            if votes[number]:
+                cells += line((f" {votes[number]}", "now"))
+            lines.append(cells)
         return lines
 
     # ---- presenter actions
@@ -255,12 +270,7 @@ class Presenter(CommandScreen):
         """
         if self.typing or (event.widget is not None and event.widget.id == "keys"):
             return
-        narration = self.query_one(Narration)
-        x = event.screen_x - narration.region.x
-        y = event.screen_y - narration.region.y
-        number = (
-            narration.choice_at(x, y) if event.widget is narration and self.narrator.open else 0
-        )
+        number = self._find_clicked_choice(event)
         if self.has_class("-blank"):
             self.action_blank()
         elif event.button == 3:
@@ -273,13 +283,21 @@ class Presenter(CommandScreen):
         elif event.button == 1:
             self.action_forward()
 
+    def _find_clicked_choice(self, event: events.Click) -> int:
+        """Return the number of the open question's choice under the mouse, or 0."""
+        narration = self.query_one(Narration)
+        if event.widget is not narration or not self.narrator.open:
+            return 0
+        x, y = event.screen_offset - narration.region.offset
+        return narration.choice_at(x, y)
+
     def action_blank(self) -> None:
         """Blank the screen until the next key press, or restore it."""
         self.toggle_class("-blank")
         self.redraw()
 
     def action_notes(self) -> None:
-        self._notes = not self._notes
+        self._shows_notes = not self._shows_notes
         self.redraw()
 
     def action_rules(self) -> None:

@@ -13,18 +13,24 @@ from playground.text.english import format_count
 from playground.text.styled_text import Cell, Line, line, make_visible
 from playground.tui.keys.actions import COURSE_ACTIONS
 from playground.tui.screens.course import ListScreen, PartList
+from playground.tui.session.answers import LessonQuestion
 from playground.tui.session.review import Review
 from playground.tui.session.scores import ScorePage
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import KeyBar, SplitBar
 from playground.tui.widgets.prose import Prose
 
-MARKS: dict[bool | None, Cell] = {True: ("✓ ", "good"), False: ("✗ ", "bad"), None: ("· ", "dim")}
+RIGHT_MARK: Cell = ("✓ ", "good")
+MISSED_MARK: Cell = ("✗ ", "bad")
+UNANSWERED_MARK: Cell = ("· ", "dim")
 
 LEGEND = line(
-    *(MARKS[True], ("right  ", "dim")),
-    *(MARKS[False], ("missed  ", "dim")),
-    *(MARKS[None], ("unanswered: not reached, or only revealed", "dim")),
+    RIGHT_MARK,
+    ("right  ", "dim"),
+    MISSED_MARK,
+    ("missed  ", "dim"),
+    UNANSWERED_MARK,
+    ("unanswered: not reached, or only revealed", "dim"),
 )
 
 
@@ -79,5 +85,11 @@ def _list_rows(page: ScorePage) -> Iterator[tuple[Line, Review | CoursePlace]]:
         yield line((onward, "strong")), following
     most = max(len(questions) for _, questions in page.score.parts)
     for place, questions in page.score.parts:
-        marks = (MARKS[asked.right] for asked in questions)
+        marks = map(_mark_result, questions)
         yield line(*marks, "  " * (most - len(questions)), make_visible(place.title)), place
+
+
+def _mark_result(asked: LessonQuestion) -> Cell:
+    if asked.right is None:
+        return UNANSWERED_MARK
+    return RIGHT_MARK if asked.right else MISSED_MARK

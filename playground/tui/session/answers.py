@@ -53,7 +53,9 @@ class StoredAnswer(msgspec.Struct):
 
 
 class LessonQuestion(NamedTuple):
-    """A question, and where it is asked: in step `step`, once `done` tables have been played.
+    """A question, and where it is asked: in step `step`, at position `done` of the script.
+
+    A position counts the `[[step]]` tables of the file, several of which may be parts of one step.
 
     right  whether the latest answer was right; None if there is none
     """
@@ -110,12 +112,12 @@ class AnswerRecord:
 
     def list_missed(self) -> list[LessonQuestion]:
         """Return the missed questions of all lessons, in the order in which these were begun."""
-        doubtful = (
+        once_missed = (
             locate_script(lesson)
             for lesson, answers in self._answers.items()
             if any(answer.chosen != answer.answer for answer in answers)
         )
-        return [asked for script in doubtful for asked in self.grade(script) if asked.is_missed]
+        return [asked for script in once_missed for asked in self.grade(script) if asked.is_missed]
 
 
 def list_questions(script: Path) -> tuple[LessonQuestion, ...]:
@@ -129,6 +131,7 @@ def list_questions(script: Path) -> tuple[LessonQuestion, ...]:
 
 @lru_cache(maxsize=512)
 def _read_questions(script: Path, *_version: int) -> tuple[LessonQuestion, ...]:
+    """Read a lesson's questions. `_version` only keeps an edited file from hitting the cache."""
     tables: Sequence[ScenarioStep | ComparisonStep] = load_script(script).step
     numbering = Numbering(tables)
     return tuple(

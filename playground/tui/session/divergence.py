@@ -84,13 +84,14 @@ class Divergence:
         Duplicates of messages in flight are ignored.
         """
         playback = self._playback
-        session = self._playback.session
+        session = playback.session
         if session.state.step > MAX_COMPARED_STEPS:
             return False
         try:
-            scripted = (
-                self._replay_script() if playback.first > left else session.history.at(left).world
-            )
+            if playback.first > left:  # the script has continued since the run left it
+                scripted = self._replay_script()
+            else:
+                scripted = session.history.at(left).world
         except BadInput:
             return False
         world = session.world

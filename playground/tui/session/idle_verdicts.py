@@ -1,4 +1,9 @@
-"""Computes the verdicts that need lookahead in idle time, so that they never delay a key press."""
+"""Computes the verdicts that need lookahead in idle time, so that they never delay a key press.
+
+A state's quick verdicts are shown at once. Its *outlook*, which says whether its open goals and
+requests are stuck, takes trial runs. These start after a short idle time and run in slices, between
+which keys are handled. Only one computation is alive at a time.
+"""
 
 from __future__ import annotations
 
@@ -44,7 +49,9 @@ class IdleVerdicts:
 
     def list_rows(self) -> list[PropertyRow]:
         words = quick_verdicts(self._state, self._session.properties)
-        words |= {n: w for n, w in self._outlook.words.items() if w in STUCK and words[n] == "open"}
+        for name, word in self._outlook.words.items():
+            if word in STUCK and words[name] == "open":
+                words[name] = word
         rows = qualify_rows(property_rows(self._session, words), self._state, self._outlook)
         return lead_with_violation(rows, self._state)
 
@@ -54,30 +61,39 @@ class IdleVerdicts:
         A `moving` run is never idle. It keeps an outlook until a fault, a request or a goal
         changes, and needs none while all nodes are up and connected.
         """
-        session = self._session
         world = state.world
         pending = [(each.pid, each.input) for each in state.requests if each.pending]
         situation = world.down, world.cuts, state.asks, pending, set(state.goals)
-        same = situation == self._situation and (moving or state is self._state)
+        is_unchanged = situation == self._situation and (moving or state is self._state)
         self._state = state
         self._situation = situation
-        faulty = bool(world.down or world.cuts)
-        if same and moving and faulty and (self._timer or self._outlook.words):
-            return
+        is_faulty = bool(world.down or world.cuts)
+        keeps_outlook = is_unchanged and is_faulty
+        if keeps_outlook and moving and (self._timer or self._outlook.words):
+            return  # it is being computed, or known
         self.cancel()
-        self._outlook = self._outlook if same and faulty else Outlook({})
-        is_open = "open" in quick_verdicts(state, session.properties).values()
-        if state is session.state and (is_open or has_requests_at_risk(state)):
-            if not moving:
-                self._start(IDLE_SECONDS, self._judge(), state)
-            elif faulty:
-                work = foresee(state, session.properties, list_cut_off(state))
-                self._start(IDLE_SECONDS, work, None)
+        if not keeps_outlook:
+            self._outlook = Outlook({})
+        if not self._needs_outlook(state):
+            return
+        if not moving:
+            self._start(IDLE_SECONDS, self._judge(), state)
+        elif is_faulty:
+            work = foresee(state, self._session.properties, list_cut_off(state))
+            self._start(IDLE_SECONDS, work, None)  # it outlasts the state
+
+    def _needs_outlook(self, state: State) -> bool:
+        """Check whether this is the session's state, and a goal or a request may be stuck."""
+        if state is not self._session.state:
+            return False
+        has_open_goal = "open" in quick_verdicts(state, self._session.properties).values()
+        return has_open_goal or has_requests_at_risk(state)
 
     def finish(self) -> None:
         """Compute the verdicts on the current state at once."""
         self.cancel()
-        self._state, self._outlook = self._session.state, run_to_end(self._judge())
+        self._state = self._session.state
+        self._outlook = run_to_end(self._judge())
         self._show()
 
     def cancel(self) -> None:

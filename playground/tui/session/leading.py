@@ -31,8 +31,8 @@ def publish_run(
     if script is not None:
         done = script.done
         left = script.left
-        if left is not None:
-            done = sum(taken.stop <= left + 1 for taken, _ in script.executed)
+        if left is not None:  # count only the steps that had ended when the run left the script
+            done = sum(1 for taken, _ in script.executed if taken.stop <= left + 1)
         place = place._replace(step=done, diverged=left is not None)
     if opened.journal.writing:
         with suppress(OSError):

@@ -33,6 +33,8 @@ RECAP_LENGTH = 140
 
 BRIGHT_TAGS = {"": "strong", "strong": "kind", "code": "kind"}
 
+MAX_CHOICE_KEY = 9
+
 MAX_SHORT_LENGTH = 45
 """The total width up to which choices share a line; every narration pane is wider."""
 
@@ -95,7 +97,7 @@ def _feedback_line(narrator: Questions, question: Question) -> Line:
 
 def answer_hint(narrator: Questions, reveal_key: str) -> str:
     """Return the keys for the open question."""
-    choices = min(len(narrator.question.choices), 9) if narrator.question else 0
+    choices = min(len(narrator.question.choices), MAX_CHOICE_KEY) if narrator.question else 0
     return f"pick 1-{choices} · {reveal_key} shows the answer"
 
 
@@ -103,6 +105,14 @@ def format_sources(seeds: Iterable[str]) -> list[Line]:
     """Return a script's sources, without line codes such as A:404, which readers cannot resolve."""
     named = [make_visible(seed) for seed in seeds if not re.fullmatch(r"[A-Z]:[\d-]+", seed)]
     return [(), line((f"From {', '.join(named)}.", "dim"))] if named else []
+
+
+def join_pages(pages: Iterable[Iterable[Line]]) -> list[Line]:
+    """Return the lines of all pages, with a blank line between two pages."""
+    lines: list[Line] = []
+    for page in pages:
+        lines += [(), *page]
+    return lines[1:]
 
 
 def brighten(paragraph: Line) -> Line:

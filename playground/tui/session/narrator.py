@@ -1,4 +1,8 @@
-"""Chooses the narration of one run: a script's step, a challenge's task or a search's trace."""
+"""Chooses the narration of one run: a script's step, a challenge's task or a search's trace.
+
+`page` has the order of precedence: a trace that the user is following, a challenge's result, the
+reason why the script no longer applies, a page of rules, and only then the script's current step.
+"""
 
 from __future__ import annotations
 
@@ -11,21 +15,12 @@ from playground.catalog.catalog import ProtocolFile
 from playground.catalog.scenario import Question
 from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import Playback, PlayedStep
-from playground.text.english import format_count
 from playground.text.markdown import parse_paragraphs
-from playground.text.notation import fields_of
 from playground.text.styled_text import Line, line, make_visible, plain_text
 from playground.tui.action_ids import ActionId
 from playground.tui.keys.actions import key_of
 from playground.tui.keys.offers import Upcoming
-from playground.tui.lazy import lazy_import
-from playground.tui.session.challenge_text import (
-    claim_line,
-    compare_to_par,
-    goal_line,
-    par_line,
-    verdict_lines,
-)
+from playground.tui.session.challenge_status import ChallengeStatus
 from playground.tui.session.divergence import Divergence
 from playground.tui.session.first_lessons import record_completed
 from playground.tui.session.hints import Hints
@@ -42,23 +37,16 @@ from playground.tui.session.narration_text import (
     trace_lines,
 )
 from playground.tui.session.open_session import OpenSession
-from playground.tui.session.par_search import ParSearch
 from playground.tui.session.rule_pages import RulesNarrator, find_opening
-from playground.values import text
 from playground.views.lesson_rules import LessonRules
 from playground.views.rules import RuleSheet, collect_sheets
 
 if TYPE_CHECKING:
     from playground.core import Envelope
     from playground.search.report import Trail
-    from playground.session.state import State
-    from playground.teaching.grading import challenge as grading
-    from playground.teaching.grading.challenge import Grade, Task
-else:
-    grading = lazy_import("playground.teaching.grading.challenge")
 
-MAX_GRADED_STEPS = 200
-"""The length in steps up to which a challenge attempt is graded after every step."""
+WRAPPING_LOSS = 3
+"""The estimated columns of a line that stay empty because its next word does not fit."""
 
 END_LINE = line(("End of the script. Continue on your own.", "kind"))
 
@@ -78,16 +66,18 @@ class ScriptNarrator(RulesNarrator):
         super().__init__(_plan_rules(opened), _find_opening(opened))
         self._opened = opened
         self.hints = Hints(opened)
-        self._playback = script = opened.playback
-        self.origin = (script.file.path, script.numbering) if script else None
-        self.par = ParSearch(script.file if script else None)
-        self._divergence = Divergence(script) if script else None
-        self._start = script.numbering.count(script.scenario.start) if script else 0
-        self._preloaded = bool(script and script.done >= self._start)
-        self._has_hint_since_claim = False
-        self._graded: State | None = None
-        self._last_grade: Grade | None = None
+        self._playback = opened.playback
+        self._challenge = ChallengeStatus(opened)
+        self.par = self._challenge.par
         self.trail: Trail | None = None  # the trace that a search found
+        self._divergence: Divergence | None = None
+        self._start = 0  # the position at which the script opens by default
+        self._preloaded = False  # whether the steps up to there were played unseen
+        if script := opened.playback:
+            self.origin = script.file.path, script.numbering
+            self._divergence = Divergence(script)
+            self._start = script.numbering.count(script.scenario.start)
+            self._preloaded = script.done >= self._start
 
     @property
     def _done(self) -> int:
@@ -122,8 +112,8 @@ class ScriptNarrator(RulesNarrator):
         pages += [step.say.split("\n\n") for step in script.scenario.step]
         pages.append([plain_text(each) for each in conclusion_lines(self._lesson)])
         pages[self._start] += map(plain_text, recap(script.scenario, self._start))
-        # Wrapping every step would delay the start; it wastes about three columns of a line.
-        return max(sum(len(text.strip()) // (columns - 3) + 1 for text in page) for page in pages)
+        room = columns - WRAPPING_LOSS  # wrapping every step would delay the start
+        return max(sum(len(text.strip()) // room + 1 for text in page) for page in pages)
 
     @property
     def has_script(self) -> bool:
@@ -151,9 +141,9 @@ class ScriptNarrator(RulesNarrator):
         """The position, and whether the run has left an unfinished script."""
         if self.trail is not None and self.walked is not None:
             return f"{self.trail.answer.name} · {self.place}"
-        if self._opened.claims_impossible and self._opened.is_claim_right is None:
+        if self._challenge.has_unjudged_claim:
             return "claimed impossible"
-        if self._task is not None:
+        if self._challenge.task is not None:
             return "✓ challenge solved" if self.solved else self._describe_unsolved()
         left = self._opened.has_left_script and not self._is_over
         return f"{self.place} · off script" if left else self.add_wave(self.place)
@@ -175,8 +165,9 @@ class ScriptNarrator(RulesNarrator):
         """Record the result of a step and return its unmet expectations."""
         assert self._divergence is not None
         self._divergence.record(played)
-        self._preloaded &= played.number > self._start  # else the user sees the steps up to there
-        self._has_hint_since_claim = self._opened.claims_impossible
+        if played.number <= self._start:  # the user is seeing the steps that were skipped
+            self._preloaded = False
+        self._challenge.record_step()
         self.reset_question(played.number)
         return [*self._divergence.failed]
 
@@ -189,7 +180,7 @@ class ScriptNarrator(RulesNarrator):
         """The step that demonstrates the answer, once that is revealed."""
         if self.question is None or not self.answered or self._playback is None:
             return None
-        return self._playback.proof(self._question()[1])
+        return self._playback.proof(self._question_key)
 
     def current_text(self) -> list[Line]:
         """Return the current step's narration or, before the first step, the protocol's title."""
@@ -219,28 +210,27 @@ class ScriptNarrator(RulesNarrator):
     def _lesson(self) -> str:
         """The conclusion of a plain script. A challenge and a tutorial have it in their result."""
         playback = self._playback
-        plain = playback and playback.total and not (self._task or playback.scenario.exercise)
-        return playback.conclusion if playback and plain else ""
+        if playback is None or not playback.total:
+            return ""
+        return "" if self._challenge.task or playback.scenario.exercise else playback.conclusion
 
     @property
     def solved(self) -> bool:
-        if self._task and self._opened.is_claim_right:
-            return True
-        return (grade := self._grade) is not None and not grade.wrong
+        return self._challenge.solved
 
     def record_progress(self) -> None:
         """Remember a finished lesson or an answered challenge. A tutorial records itself."""
         playback = self._playback
         # Without feedback, even a wrong claim counts, or the mark would tell the answer.
-        has_claimed = self._opened.claims_impossible and self._opened.is_claim_right is None
-        done = (self.solved or has_claimed) if self._task else self.finished
+        has_claimed = self._challenge.has_unjudged_claim
+        done = (self.solved or has_claimed) if self._challenge.task else self.finished
         if playback and done and not playback.scenario.exercise:
             record_completed(playback.file.path)
 
     @property
     def opens_midway(self) -> bool:
         """Whether this is the step at which the script opened, with earlier ones left unseen."""
-        return bool(self._playback and self._preloaded and self._playback.done == self._start > 1)
+        return self._preloaded and self._start > 1 and self._done == self._start
 
     def _question(self) -> tuple[Question | None, int]:
         playback = self._playback
@@ -252,7 +242,7 @@ class ScriptNarrator(RulesNarrator):
         """Return the whole narration with its commands, or else the protocol's description."""
         playback = self._playback
         lines = [*chain(*self.page())]
-        if self.walked is not None or self._grade:
+        if self.walked is not None or self._challenge.grade:
             return lines
         if playback is None:
             return self._protocol
@@ -261,8 +251,8 @@ class ScriptNarrator(RulesNarrator):
         done = playback.done
         if not done:
             return [*lines, *format_sources(playback.scenario.seeds)]
-        did = [command for step in playback.joining.list_shown(done) for command in step.do]
-        return [*lines, line((make_visible(" · ".join(did)), "dim"))] if did else lines
+        commands = [command for step in playback.joining.list_shown(done) for command in step.do]
+        return [*lines, line((make_visible(" · ".join(commands)), "dim"))] if commands else lines
 
     def _continuations(self) -> Iterator[Line]:
         """Yield the keys that continue a run that has left the script."""
@@ -274,81 +264,6 @@ class ScriptNarrator(RulesNarrator):
             commands = make_visible(" · ".join(playback.scenario.step[playback.done].do))
             tries = "tries the script's next step" + (f": {commands}" if commands else ".")
             yield line((f"{key_of('next')} ", "key"), (tries, "dim"))
-
-    @cached_property
-    def _task(self) -> Task | None:
-        if self._playback is None or self._playback.scenario.challenge is None:
-            return None
-        return grading.Task(self._playback.file)
-
-    def _rule_lines(self) -> list[Line]:
-        """Return a challenge's goal and its allowed moves."""
-        if (task := self._task) is None:
-            return []
-        goal = goal_line(task.goal, self._find_missing(task))
-        allowed = line(("allowed ", "dim"), task.means)
-        if task.challenge.asks_if_possible:
-            claim = claim_line(self._opened.claims_impossible, self._opened.is_claim_right)
-            return [goal, allowed, claim]
-        return [goal, line(*allowed, *par_line(self.par, task.is_search_exhaustive))]
-
-    def _find_missing(self, task: Task) -> str:
-        """Return what an attempt that keeps to the rules still lacks."""
-        session = self._opened.session
-        is_under_way = session.state.step >= task.start.step and self._grade is None
-        return task.find_missing(session) if is_under_way else ""
-
-    def _build_verdict_page(self, playback: Playback, task: Task) -> StoryPage | None:
-        """Return the feedback on a claim. After a wrong one, a move or hint returns to the task."""
-        attempt = self._opened.attempt
-        is_right = self._opened.is_claim_right
-        if attempt is None or is_right is None:
-            return None
-        if not is_right and (self._has_hint_since_claim or not attempt.has_just_claimed):
-            return None
-        return StoryPage([], verdict_lines(is_right, playback.conclusion), [goal_line(task.goal)])
-
-    @property
-    def _grade(self) -> Grade | None:
-        """The grade of a challenge whose goal has been reached, or whose rules were broken."""
-        session = self._opened.session
-        task = self._task
-        if task is None:
-            return None
-        state = session.state
-        if state.step > task.start.step + MAX_GRADED_STEPS:
-            # Grading would delay the keys, but a violation that was graded still stands.
-            graded = _identify_first_violation(self._graded) if self._graded else None
-            if graded is None or graded != _identify_first_violation(state):
-                return None
-        elif self._graded is not state:
-            self._graded = state
-            self._last_grade = task.grade_session(session)
-        grade = self._last_grade
-        begun = state.step > task.start.step
-        return grade if grade and (grade.reached or (begun and grade.breaks_rule)) else None
-
-    def _result_lines(self, grade: Grade) -> list[Line]:
-        """Return the text that replaces a challenge's task once it has a grade."""
-        if grade.wrong:
-            wrong = line((f"✗ This does not count: {make_visible(grade.wrong)}.", "bad"))
-            again = line((f"{key_of('undo')} ", "key"), "undoes an event.")
-            return [wrong, again, *self._rule_lines()]
-        assert self._task is not None
-        if self.par.moves is not None:
-            par = compare_to_par(grade.moves, self.par.moves)
-        else:
-            par = "So the goal is possible." if self._task.challenge.asks_if_possible else ""
-        return [
-            line((f"✓ Solved in {format_count(grade.moves, 'move')}. ", "good"), par),
-            self._rule_lines()[0],
-            *conclusion_lines(self._playback.conclusion if self._playback else ""),
-            line(
-                *((f"{key_of('save')} ", "key"), "saves your solution, "),
-                *((f"{key_of('return')} ", "key"), "starts over, "),
-                *((f"{key_of('menu')} ", "key"), "opens the menu."),
-            ),
-        ]
 
     @property
     def exercise(self) -> list[Line]:
@@ -367,22 +282,20 @@ class ScriptNarrator(RulesNarrator):
 
     def find_forbidden(self, selected: Envelope | None) -> frozenset[str]:
         """Return the commands that the rules of an unsolved challenge exclude now."""
-        if self._task is None or self.solved:
+        if self._challenge.task is None or self.solved:
             return frozenset()
-        return self._task.find_forbidden(self._opened.session.world, selected)
+        return self._challenge.task.find_forbidden(self._opened.session.world, selected)
 
     @property
     def request_values(self) -> dict[str, str]:
         """The values with which the form for a request starts in a challenge."""
-        ask = self._task.suggest_input(self._opened.session) if self._task else None
-        if ask is None:
-            return {}
-        fields = {f"field.{n}": text(getattr(ask.input, n)) for n in fields_of(type(ask.input))}
-        return {"pid": ask.pid, "input": type(ask.input).__name__, **fields}
+        return self._challenge.suggest_request()
 
     @property
     def asking(self) -> bool:
-        return self._question()[0] is not None
+        """Whether the current step has a question, even if it has been answered."""
+        question, _ = self._question()
+        return question is not None
 
     @property
     def passed(self) -> bool:
@@ -392,12 +305,12 @@ class ScriptNarrator(RulesNarrator):
     def _build_opening_page(self, playback: Playback) -> StoryPage:
         given = self._given_lines()
         if not playback.total:
-            about = self._rule_lines() or parse_paragraphs(playback.conclusion)
+            about = self._challenge.describe_task() or parse_paragraphs(playback.conclusion)
             return StoryPage([], [*given, *about] or self.current_text(), [])
         start = line((f"{key_of('next')} ", "key"), "starts the script.")
         if given:  # the picture needs the prompt's row
-            return StoryPage([], [*given, *self._rule_lines(), start], [])
-        opening = self._rule_lines() or self.announce_rules() or self.current_text()
+            return StoryPage([], [*given, *self._challenge.describe_task(), start], [])
+        opening = self._challenge.describe_task() or self.announce_rules() or self.current_text()
         return StoryPage([], opening, [start])
 
     def page(self) -> StoryPage:
@@ -405,14 +318,16 @@ class ScriptNarrator(RulesNarrator):
         if self.trail is not None and (walked := self.walked) is not None:
             first, *rest = trace_lines(self.trail.answer, walked)
             return StoryPage([], [first], rest)
-        playback = self._playback
-        if playback is None:
+        if self._playback is None:
             return StoryPage([], self._given_lines(), [])
-        if self._task and (verdict := self._build_verdict_page(playback, self._task)):
-            return verdict
-        if grade := self._grade:
-            first, *rest = self._result_lines(grade)
+        if verdict := self._challenge.judge_claim():
+            return StoryPage([], verdict, [self._challenge.state_goal()])
+        if grade := self._challenge.grade:
+            first, *rest = self._challenge.describe_result(grade)
             return StoryPage([], [first], rest)
+        return self._build_script_page(self._playback)
+
+    def _build_script_page(self, playback: Playback) -> StoryPage:
         failed = self._divergence.failed if self._divergence and not playback.passed else []
         if reason := self.withheld:
             return StoryPage([], [], [reason, *map(failure_line, failed)])
@@ -420,27 +335,38 @@ class ScriptNarrator(RulesNarrator):
             return StoryPage([], [*self._given_lines(), self.sheet_hint()], sheet.draw())
         if not playback.done:
             return self._build_opening_page(playback)
-        if self.hints.is_showing:  # it appears beside the task
-            steps = playback.scenario.step[: playback.done]
-            task = next((step for step in reversed(steps) if step.do), steps[0])
-            hint = [*self.current_text(), *question_lines(self), *self._rule_lines()]
-            return StoryPage([], parse_paragraphs(task.say), hint)
-        end = [END_LINE] if self.finished and not (self._task or self.has_more) else []
-        skipped = self._preloaded and not self.concluded
-        earlier = recap(playback.scenario, playback.done) if skipped else []
-        prompt = [*question_lines(self), *self._rule_lines(), *end]
-        given = self._given_lines() if self._task else []
-        return StoryPage(earlier, [*self.current_text(), *given], prompt)
+        if self.hints.is_showing:
+            return self._build_hint_page(playback)
+        return self._build_step_page(playback)
+
+    def _build_hint_page(self, playback: Playback) -> StoryPage:
+        """Keep a challenge's task, the last step with commands, and put the hint below."""
+        steps = playback.scenario.step[: playback.done]
+        task = next((step for step in reversed(steps) if step.do), steps[0])
+        hint = [*self.current_text(), *question_lines(self), *self._challenge.describe_task()]
+        return StoryPage([], parse_paragraphs(task.say), hint)
+
+    def _build_step_page(self, playback: Playback) -> StoryPage:
+        needs_recap = self._preloaded and not self.concluded
+        earlier = recap(playback.scenario, playback.done) if needs_recap else []
+        text = self.current_text()
+        prompt = [*question_lines(self), *self._challenge.describe_task()]
+        if self._challenge.task:
+            text = [*text, *self._given_lines()]
+        elif self.finished and not self.has_more:
+            prompt.append(END_LINE)
+        return StoryPage(earlier, text, prompt)
 
     @property
     def hint(self) -> str:
         """The keys that answer the open question or, at the end, continue the course."""
         if self.open:
             return answer_hint(self, key_of("next"))
-        playback = self._playback
-        over = playback is not None and playback.total > 0 and playback.over and not self.has_more
-        over = (over or self.solved) and self.walked is None
-        return next_part_hint(self._opened.following) if over else ""
+        has_steps = self._playback is not None and self._playback.total > 0
+        is_told = has_steps and self._is_over and not self.has_more
+        if (is_told or self.solved) and self.walked is None:
+            return next_part_hint(self._opened.following)
+        return ""
 
     @cached_property
     def _protocol(self) -> list[Line]:
@@ -467,13 +393,9 @@ def _plan_rules(opened: OpenSession) -> LessonRules | None:
 
 
 def _find_opening(opened: OpenSession) -> int:
+    """Return the position at which the lesson begins. A challenge begins after its first step."""
     script = opened.playback
     if script is None:
         return 0
     opening = find_opening(script.numbering, opened.place)
     return max(opening, min(script.total, 1)) if script.scenario.challenge else opening
-
-
-def _identify_first_violation(state: State) -> tuple[int, str, str] | None:
-    """Return the parts of the first violation's record that no later step adds to."""
-    return next(((each.step, each.property, each.why) for each in state.broken), None)

@@ -1,4 +1,8 @@
-"""An open session, together with the script that it follows and the journal that it writes."""
+"""An open session, together with the script that it follows and the journal that it writes.
+
+Two kinds of step occur here. A step of the *session* is one event. A step of the *script* runs
+commands, and so takes any number of session steps; `done` counts those that have been executed.
+"""
 
 from __future__ import annotations
 
@@ -57,7 +61,7 @@ class OpenSession:
         self.left: int | None = None
         """The step at which the run diverged from the script, if the script then continued."""
         self._title = title
-        self._unscripted: list[Branch] = []
+        self._unscripted: list[Branch] = []  # the branches on which no script is offered
         self._is_example = False
         self._preloaded = 0  # commands that were executed for the user on opening
         self._unreplayed: tuple[Sequence[PastMove], list[int]] = (), []  # with the branches' tips
@@ -257,6 +261,7 @@ class OpenSession:
 
     @property
     def waits_for_script(self) -> bool:
+        """Whether the script has commands left, and has not been continued on a diverged run."""
         return self.has_commands and self.left is None
 
     def why_idle(self) -> str:
@@ -373,11 +378,11 @@ class OpenSession:
     def began(self) -> int:
         """The step after which the last command or scripted step began, even after a resume."""
         here = self.session.state.step
-        script = self.playback.executed if self.playback else []
-        steps = [taken[0] - 1 for taken, _ in script if taken and taken[-1] == here]
-        command = max((end for end in self.session.ends() if end < here), default=0)
+        executed = self.playback.executed if self.playback else []
+        script_starts = [taken[0] - 1 for taken, _ in executed if taken and taken[-1] == here]
+        command_start = max((end for end in self.session.ends() if end < here), default=0)
         # Joined steps are one command; a step that was played on opening is one for each line.
-        return min(max(steps), command) if steps else command
+        return min(max(script_starts), command_start) if script_starts else command_start
 
     def step_start(self, first: int, done: int) -> int:
         """Return the session step after which the script steps since position `done` began.
@@ -398,9 +403,9 @@ class OpenSession:
         if script is not None and script.done and script.left is None and not script.passed:
             self._return_to(script, script.joining.find_previous(script.done))
             return True
-        to = script.before if script is not None and script.total else max(here - 1, 0)
-        if to < here:
-            self.session.do(c.UndoCommand(here - to))
+        target = script.before if script is not None and script.total else max(here - 1, 0)
+        if target < here:
+            self.session.do(c.UndoCommand(here - target))
         elif script is None or not script.done:
             return False
         else:  # the current step had no effect to undo

@@ -21,7 +21,7 @@ class Questions(ABC):
 
     def __init__(self) -> None:
         self._answered: set[int] = set()
-        self._revealed: set[int] = set()  # also before going back in the script
+        self._revealed: set[int] = set()  # unlike `_answered`, kept when a step is repeated
         self._picked: dict[int, int] = {}
         self._votes: dict[int, Counter[int]] = {}
         self._concluded = False
@@ -41,6 +41,12 @@ class Questions(ABC):
     @abstractmethod
     def _question(self) -> tuple[Question | None, int]:
         """Return the current step's question, if any, and the step's number."""
+
+    @property
+    def _question_key(self) -> int:
+        """The number under which the current question's answer and votes are kept."""
+        _, number = self._question()
+        return number
 
     @property
     @abstractmethod
@@ -106,7 +112,7 @@ class Questions(ABC):
     @property
     def picked(self) -> int | None:
         """The choice that the user answered with."""
-        return self._picked.get(self._question()[1])
+        return self._picked.get(self._question_key)
 
     def reveal(self) -> bool:
         """Reveal the answer to the open question. Return False if there is none."""
@@ -120,7 +126,7 @@ class Questions(ABC):
     def adopt(self, here: LecturePlace) -> None:
         """Copy the wave and the state of the current question from the lecturer's screen."""
         self.wave = here.wave
-        self.reset_question(self._question()[1])
+        self.reset_question(self._question_key)
         self.votes = Counter(dict(here.votes))
         if here.told:
             self.reveal()
@@ -135,21 +141,22 @@ class Questions(ABC):
 
     @property
     def question(self) -> Question | None:
-        return None if self.concluded else self._question()[0]
+        question, _ = self._question()
+        return None if self.concluded else question
 
     @property
     def votes(self) -> Counter[int]:
         """The number of votes for each choice, numbered from 1."""
-        return self._votes.setdefault(self._question()[1], Counter())
+        return self._votes.setdefault(self._question_key, Counter())
 
     @votes.setter
     def votes(self, votes: Counter[int]) -> None:
-        self._votes[self._question()[1]] = votes
+        self._votes[self._question_key] = votes
 
     @property
     def answered(self) -> bool:
         """Whether the answer has been revealed."""
-        return self._question()[1] in self._answered
+        return self._question_key in self._answered
 
     @property
     def open(self) -> bool:

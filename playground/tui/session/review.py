@@ -12,6 +12,7 @@ from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line
 from playground.tui.keys.actions import key_of
 from playground.tui.session.answers import AnswerRecord, LessonQuestion
+from playground.tui.session.narration_text import join_pages
 
 
 @dataclass(frozen=True)
@@ -60,7 +61,7 @@ class Review:
         """Return the narration before the question's own, step by step. Raises BadInput."""
         tables = load_script(self.asked.script).step[: self.asked.done - 1]
         told = (parse_paragraphs(table.say) for table in tables if table.say.strip())
-        return [each for paragraphs in told for each in ((), *paragraphs)][1:]
+        return join_pages(told)
 
     def _list_still_missed(self) -> list[int]:
         missed = {(asked.script, asked.done) for asked in AnswerRecord().list_missed()}

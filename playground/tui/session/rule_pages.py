@@ -17,7 +17,7 @@ from playground.text.shell import quote
 from playground.text.styled_text import Line, line, make_visible
 from playground.tui.keys.actions import key_of
 from playground.tui.keys.offers import Upcoming
-from playground.tui.session.narration_text import docstring_lines
+from playground.tui.session.narration_text import docstring_lines, join_pages
 from playground.tui.session.questions import Questions
 from playground.views.lesson_rules import LessonRules
 from playground.views.rules import RuleSheet, collect_sheets
@@ -34,7 +34,7 @@ class RulesNarrator(Questions):
         """`opening` is the position at which the lesson begins."""
         super().__init__()
         self._rules = rules
-        self._due = max(rules.due, opening) if rules else 0
+        self._due = max(rules.due, opening) if rules else 0  # the position that has the pages
         self._is_postponed = bool(rules and rules.due and rules.due >= opening)
         self._turned = 0  # how often `tell_more` has turned a page
 
@@ -67,6 +67,7 @@ class RulesNarrator(Questions):
     @property
     def sheet(self) -> RuleSheet | None:
         """The rules that replace the narration now, if any."""
+        # Postponed pages begin with the first turn, since their step is told before them.
         index = self._turned - 1 if self._is_postponed else self._turned
         if self._is_at_rules and 0 <= index < len(self._sheets) and not self.concluded:
             return self._sheets[index]
@@ -107,8 +108,10 @@ class RulesNarrator(Questions):
         """Return the keys for a page of rules."""
         following = "continues" if self._done or self.turns_page else "starts the script"
         return line(
-            *((f"{key_of('next')} ", "key"), f"{following}. "),
-            *((f"{key_of('rules')} ", "key"), "shows the rules at any time."),
+            (f"{key_of('next')} ", "key"),
+            f"{following}. ",
+            (f"{key_of('rules')} ", "key"),
+            "shows the rules at any time.",
         )
 
     @property
@@ -141,15 +144,17 @@ class RulesNarrator(Questions):
         if sheets and self._rules is not None and self.withholds_rules:
             when = f"This lesson shows the rules after step {self._rules.due_step}"
             return [line(f"{when}, because they would give away an answer.")]
-        pages = [sheet.draw() for sheet in sheets]
+        missing = self._list_without_rules(sheets)
+        if not sheets:
+            return join_pages([_note_missing(each), *docstring_lines(each)] for each in missing)
+        notes = [[_note_missing(each)] for each in missing]
+        return join_pages([*notes, *(sheet.draw() for sheet in sheets)])
+
+    def _list_without_rules(self, sheets: Iterable[RuleSheet]) -> list[ProtocolFile]:
+        """Return the protocols of the run that none of these sheets is about, each once."""
         stated = {sheet.protocol for sheet in sheets}
         protocols = {name_module(each.module): each for each in self._list_protocols()}
-        missing = [each for name, each in protocols.items() if name not in stated]
-        if sheets:
-            pages[:0] = [[_note_missing(each)] for each in missing]
-        else:
-            pages = [[_note_missing(each), *docstring_lines(each)] for each in missing]
-        return [each for page in pages for each in ((), *page)][1:]
+        return [each for name, each in protocols.items() if name not in stated]
 
     def adopt(self, here: LecturePlace) -> None:
         """Also copy the page of rules, which depends on the lecturer's course."""

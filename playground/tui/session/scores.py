@@ -26,7 +26,8 @@ class WeekScore:
         return [asked for asked in self.questions if asked.is_missed]
 
     def count(self, right: bool | None) -> int:
-        return sum(asked.right is right for asked in self.questions)
+        """Count the questions with this result; None stands for those that are unanswered."""
+        return sum(1 for asked in self.questions if asked.right is right)
 
     @property
     def ratio(self) -> str:
@@ -60,7 +61,7 @@ def find_score_page(file: CourseFile, week: int, record: AnswerRecord) -> ScoreP
     if not any(record.has_answers(script) for _, script in lessons):
         return None
     parts = []
-    counted = set()
+    counted = set()  # a lesson may be in several parts, and its questions count for the first
     for place, script in lessons:
         own = [asked for asked in record.grade(script) if _counts(asked, place)]
         new = tuple(asked for asked in own if (asked.script, asked.done) not in counted)

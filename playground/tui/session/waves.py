@@ -1,4 +1,10 @@
-"""Shows a step of a script wave by wave, while its sessions are already in their final states."""
+"""Shows a step of a script wave by wave, while its sessions are already in their final states.
+
+A *wave* is a group of consecutive events that are shown together (see `split_waves`). Only the view
+goes back in time, so any key can end the waves without taking a step. The last wave is the step's
+result, for which the narrator's `wave` is None. In a comparison, a lane with fewer waves stays at
+its result.
+"""
 
 from __future__ import annotations
 
@@ -48,9 +54,7 @@ class WavePlayer:
         timed = not (by_hand or summary) and self._screen.app.animation_level != "none"
         self._ends = []
         if (by_hand or timed) and all(s.state.step - first <= MAX_STEPS for s, first in runs):
-            for session, first in runs:
-                steps = range(first + 1, session.state.step + 1)
-                self._ends.append([first, *(split_waves(session.past(steps)) or [steps.stop - 1])])
+            self._ends = [_list_ends(session, first) for session, first in runs]
         if timed and self._count > MAX_TIMED_WAVES:
             self._ends = []
         if timed and self._count > 1:
@@ -85,14 +89,23 @@ class WavePlayer:
             self._go_to(wave.number + 1)
         return wave is not None
 
+    def _find_steps(self, wave: int) -> tuple[int, ...]:
+        """Return the step that each session has reached after a wave."""
+        return tuple(ends[min(wave, len(ends) - 1)] for ends in self._ends)
+
     def _go_to(self, number: int) -> None:
         if number < self._count:
-            before, after = (
-                tuple(ends[min(n, len(ends) - 1)] for ends in self._ends)
-                for n in (number - 1, number)
-            )
+            before = self._find_steps(number - 1)
+            after = self._find_steps(number)
             self._narrator.wave = Wave(number, self._count, before, after)
         else:
             self._timer.stop()
             self._narrator.wave = None
         self._show()
+
+
+def _list_ends(session: Session, first: int) -> list[int]:
+    """Return `first`, and the last step of each wave since. Without steps, one wave is empty."""
+    last = session.state.step
+    ends = split_waves(session.past(range(first + 1, last + 1)))
+    return [first, *(ends or [last])]

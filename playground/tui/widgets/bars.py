@@ -1,10 +1,10 @@
-"""The one-line bars around the panes: title, verdicts and keys."""
+"""The one-line bars around the panes: titles, buttons and keys."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from itertools import accumulate
-from typing import TYPE_CHECKING, ClassVar
+from typing import ClassVar
 
 from textual import events
 from textual.geometry import Region, Size
@@ -12,30 +12,19 @@ from textual.message import Message
 from textual.screen import Screen
 
 from playground.text.elision import elide_line
-from playground.text.english import capitalise
-from playground.text.property_names import quote_title
 from playground.text.styled_text import (
     Cell,
     Line,
-    clip_line,
     justify,
     line,
     line_width,
-    make_visible,
-    pad,
-    plain_text,
     width,
-    wrap,
 )
 from playground.text.terms import term_of
-from playground.tui.keys.actions import UserAction, available_actions, key_of
+from playground.tui.keys.actions import UserAction, available_actions
 from playground.tui.keys.footer import select_footer_actions
-from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.prose import Prose
-
-if TYPE_CHECKING:
-    from playground.views.view import PropertyRow
 
 MIN_COLUMNS = 60
 MIN_ROWS = 16
@@ -44,8 +33,6 @@ WIDE_COLUMNS = 100
 """The width below which the bars are abbreviated."""
 
 SEPARATOR = "   "
-
-GAP: Cell = ("  ", "")
 
 Hint = tuple[str, str, str]
 """A key, its label and its action."""
@@ -98,6 +85,7 @@ TITLE_TERMS = {
     "assumption": "outside",
     "assumptions": "outside",
 }
+"""The glossary's term for each word that the title bar spells differently."""
 
 
 class Title(SplitBar):
@@ -178,7 +166,8 @@ class Hints(Buttons):
 
     def list_hints(self, columns: int) -> Sequence[Hint]:
         ends = accumulate(width(f"{key} {label}{SEPARATOR}") for key, label, _ in self._hints)
-        return self._hints[: sum(end <= columns + len(SEPARATOR) for end in ends)]
+        room = columns + len(SEPARATOR)  # the last needs no gap after it
+        return [hint for hint, end in zip(self._hints, ends, strict=True) if end <= room]
 
     def draw(self, columns: int) -> Sequence[Line]:
         return [self.row([*map(_draw_hint, self.list_hints(columns))], SEPARATOR, indent=0)]
@@ -218,155 +207,3 @@ class KeyBar(Buttons):
 def _draw_hint(hint: Hint) -> tuple[Sequence[Cell], str]:
     key, label, action = hint
     return ((key, "key"), (f" {label}", "dim")), action
-
-
-class PropertyBar(Bar):
-    """The verdict bar. A violation fills it with its details; a click opens the verdict page.
-
-    Unless it is `complete`, it shows only what has gone wrong, and takes no row otherwise.
-    """
-
-    def __init__(self) -> None:
-        super().__init__(id="verdicts")
-        self._rows: Sequence[PropertyRow] = ()
-        self._outside: Sequence[str] = ()
-        self._valence = ""
-        self._complete = False
-        self._badges: Line = ()
-        self._notes: Sequence[Cell] = ()
-        self._content: object = None
-
-    def set_content(
-        self,
-        rows: Sequence[PropertyRow],
-        outside: Sequence[str],
-        complete: bool = False,
-        valence: str = "",
-        badges: Line = (),
-        notes: Sequence[Cell] = (),
-    ) -> None:
-        """Show verdicts, broken assumptions, the valence, a failure detector's classes, and notes
-        on who is served.
-        """
-        self._rows = rows
-        self._outside = outside
-        self._complete = complete
-        self._valence = valence
-        self._badges = badges
-        self._notes = notes
-        if (content := (rows, outside, complete, valence, badges, notes)) != self._content:
-            self._content = content
-            self.redraw()
-
-    def redraw(self) -> None:
-        """Redraw the bar. Its height is known before layout, since it is as wide as the screen."""
-        self.show(self.draw(self.columns or self.app.size.width))
-        set_height(self, self.count())
-
-    @property
-    def violated(self) -> list[PropertyRow]:
-        """The violated properties. The bar is about the first."""
-        return [row for row in self._rows if row.is_alarm]
-
-    def draw(self, columns: int) -> Sequence[Line]:
-        lines = self._draw_violation(columns) if self.violated else []
-        if self._complete and not lines:
-            cells = (cell for each in self._draw_verdicts(columns - 1) for cell in (*each, GAP))
-            none = (" this protocol declares no properties", "dim")
-            lines = [clip_line(line(" ", *cells) if self._rows else line(none), columns)]
-        trouble = self._list_stuck_goals() if self.violated or not self._complete else []
-        trouble += [(f" {make_visible(text)} ", tag) for text, tag in self._notes]
-        explained = self.violated and not self.violated[0].blame.bug  # it names what was broken
-        if self._outside and not explained:
-            broken = make_visible(", ".join(self._outside))
-            trouble += [(f" ! outside the model: {broken}", "warn")]
-        if not self.violated:
-            trouble += self._list_waived()
-        if trouble or self._badges:
-            badges = self._badges if line_width((*trouble, *self._badges)) < columns else ()
-            lines.append(justify(elide_line(tuple(trouble), columns - 1), badges, columns))
-        return lines
-
-    def _list_waived(self) -> list[Cell]:
-        rows = [row for row in self._rows if row.waived]
-        if not rows:
-            return []
-        verdict, tag = rows[0].verdict
-        names = ", ".join(make_visible(row.caption) for row in rows)
-        return [(f" {rows[0].sign} {verdict}: {names}", tag)]
-
-    def _list_stuck_goals(self) -> list[Cell]:
-        """Name the stuck goals. Those with the same verdict share it."""
-        goals: dict[tuple[str, Cell], list[str]] = {}
-        for row in self._rows:
-            if row.word in ("blocked", "livelock") and row.is_news:
-                goals.setdefault((row.sign, row.verdict), []).append(make_visible(row.caption))
-        return [
-            (f" {sign} {', '.join(names)}: {text} ", tag)
-            for (sign, (text, tag)), names in goals.items()
-        ]
-
-    def on_click(self, event: events.Click) -> None:
-        event.stop()
-        word = self.word_under(event)
-        if word in ("livelock", "blocked", "bivalent") and not self.violated:
-            self.explain(word)
-        else:
-            self.post_message(Buttons.Pressed("properties"))
-
-    def _draw_violation(self, columns: int) -> list[Line]:
-        first = self.violated[0]
-        name = quote_title(make_visible(first.caption))
-        head = f" ✗ {name} is violated at event {first.step}: {make_visible(first.why)}"
-        others = len(self.violated) - 1
-        more = f"{others} more: press {key_of('properties')} " if others else ""
-        verdict = capitalise(first.blame.clause())
-        begun = plain_text(wrap(line(head), columns)[0])
-        rest = head.removeprefix(begun).strip()
-        if not rest:
-            parts = [verdict]
-        elif width(f"   {rest}. {verdict} {more}") <= columns:
-            parts = [f"{rest}. {verdict}"]
-        else:
-            parts = [rest, verdict]
-        *above, last = begun, *(f"   {text}" for text in parts)
-        last = pad(last, columns - len(more)) + more
-        return [((pad(text, columns), "alarm"),) for text in (*above, last)]
-
-    def _draw_verdicts(self, columns: int) -> list[Line]:
-        """Render the verdict bar without violations: goals, then safety properties that fit."""
-        goals = [r for r in self._rows if r.goal]
-        safe = [r for r in self._rows if not (r.goal or r.waived)]
-        for words in ([r.verdict[0] for r in goals], [r.word for r in goals], [""] * len(goals)):
-            right = self._right_cells(goals, words)
-            if _width(right) + (len(f"✓ {len(safe)} properties hold") if safe else 0) <= columns:
-                break
-        used = _width(right)
-        left: list[Line] = []
-        for index, row in enumerate(safe):
-            rest = len(safe) - index - 1
-            size = width(make_visible(row.caption)) + 4
-            reserve = len(f"✓ {rest} more hold  ") if rest else 0
-            if used + size + reserve > columns:
-                more = f"{rest + 1} more hold" if left else f"{rest + 1} properties hold"
-                left.append((("✓ ", "good"), (more, "")))
-                break
-            used += size
-            left.append((("✓ ", "good"), (make_visible(row.caption), "")))
-        return [*left, *right]
-
-    def _right_cells(self, goals: Iterable[PropertyRow], words: Iterable[str]) -> list[Line]:
-        """Return the goals, each with its verdict in `words`, and the valence."""
-        right: list[Line] = []
-        for row, word in zip(goals, words, strict=True):
-            tag = row.verdict[1]
-            title = make_visible(row.caption)
-            named = [(f"{title}: ", ""), (word, tag)] if word else [(title, "")]
-            right.append(((f"{row.sign} ", tag), *named))
-        if self._valence:
-            right.append(((make_visible(self._valence), "strong"),))
-        return right
-
-
-def _width(verdicts: Iterable[Line]) -> int:
-    return sum(line_width(cells) + 2 for cells in verdicts)

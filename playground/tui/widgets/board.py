@@ -1,8 +1,15 @@
-"""All lanes of a comparison: a table of their verdicts above their stages."""
+"""All lanes of a comparison: a table of their verdicts above their stages.
+
+The stages form a *grid*, filled row by row. A lane that is wide enough draws its nodes as cards,
+and a narrower one as a line each. The grid is chosen for the *limit*, the rows that the board
+usually has, and not for the rows that it has now. So a question below the board only shortens the
+last row of lanes, and moves no card, unless that row would become too low.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
+from math import ceil
 from typing import NamedTuple
 
 from textual.app import ComposeResult
@@ -14,7 +21,7 @@ from playground.teaching.compare.lane_table import draw_lane_table, name_lane
 from playground.teaching.compare.lanes import LaneSummary, SideBySide
 from playground.teaching.lecture.place import Wave
 from playground.text.elision import elide_line
-from playground.text.styled_text import Line, line, line_width, make_visible
+from playground.text.styled_text import Cell, Line, line, line_width, make_visible
 from playground.tui.widgets.large_pictures import LargePicture
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.stage_panes import StagePanes
@@ -36,6 +43,13 @@ PICTURE_COLUMNS = 33
 """The width at which most pictures are readable."""
 
 LANE_GAP = 3
+"""The columns between two lanes. The middle one has a vertical rule."""
+
+TABLE_GAP = 1
+"""The blank rows below the table, if the lanes leave any."""
+
+MIN_LANE_ROWS = 2
+"""A lane's name and one row of its stage. A lower lane is hidden."""
 
 
 class LaneGrid(NamedTuple):
@@ -45,20 +59,34 @@ class LaneGrid(NamedTuple):
     down: int
 
 
+SINGLE_LANE = LaneGrid(1, 1)
+
+
 def choose_grid(nodes: Sequence[int], columns: int, rows: int) -> LaneGrid:
     """Arrange lanes with these numbers of nodes; LaneGrid(1, 1) if they do not all fit.
 
     Cards are preferred to lines, and then tall lanes to wide ones.
     """
-    found = {LaneGrid(1, 1): (-1, 0)}
+    ranks: dict[LaneGrid, tuple[int, int]] = {}
     for across in range(1, len(nodes) + 1):
-        grid = LaneGrid(across, -(-len(nodes) // across))
-        each = _lane_columns(columns, across)
-        lined = [count for count in nodes if not _has_cards(count, each)]
-        needed = max(CARD_LANE_ROWS, max(lined, default=0) + LINE_LANE_MARGIN)
-        if needed * grid.down <= rows and (each >= LINE_LANE_COLUMNS or not lined):
-            found[grid] = len(nodes) - len(lined), -grid.down
-    return max(found, key=found.__getitem__)
+        grid = LaneGrid(across, ceil(len(nodes) / across))
+        lane_columns = _lane_columns(columns, across)
+        lined = _list_lined(nodes, lane_columns)
+        is_wide_enough = lane_columns >= LINE_LANE_COLUMNS or not lined
+        if is_wide_enough and _count_lane_rows(lined, CARD_LANE_ROWS) * grid.down <= rows:
+            with_cards = len(nodes) - len(lined)
+            ranks[grid] = with_cards, -grid.down
+    return max(ranks, key=lambda grid: ranks[grid], default=SINGLE_LANE)
+
+
+def _list_lined(nodes: Iterable[int], columns: int) -> list[int]:
+    """Return those numbers of nodes whose lanes are too narrow for cards."""
+    return [count for count in nodes if not _has_cards(count, columns)]
+
+
+def _count_lane_rows(lined: Sequence[int], card_rows: int) -> int:
+    """Return the height that suits a lane with cards, and the `lined` lanes of so many nodes."""
+    return max(card_rows, max(lined, default=0) + LINE_LANE_MARGIN)
 
 
 def _lane_columns(columns: int, across: int) -> int:
@@ -79,7 +107,8 @@ class LanePane(Tiles):
         self.node_count = len(session.world.rules.pids)
         self.panes = StagePanes(session, hues)
         self.panes.stage.look = Look(selecting=False, numbered=True)
-        self._heading, self._picture = Lines(id="name"), LargePicture(self.panes.picture)
+        self._heading = Lines(id="name")
+        self._picture = LargePicture(self.panes.picture)
         self._rule = Lines(id="rule")
 
     def compose(self) -> ComposeResult:
@@ -87,26 +116,31 @@ class LanePane(Tiles):
 
     def show_name(self, name: Line, summary: LaneSummary | None, columns: int) -> None:
         """Draw a rule with the name, and with what the stage may be too small to show."""
-        waiting = summary.partition_status.waiting if summary else ()
+        facts = ((f"  {make_visible(text)}", tag) for text, tag in self._list_facts(summary))
+        cells = elide_line(line(("── ", "wire"), *name, *facts), columns - 1)
+        rule = "─" * (columns - line_width(cells) - 1)
+        self._heading.show([line(*cells, (f" {rule}", "wire"))])
+
+    def _list_facts(self, summary: LaneSummary | None) -> list[Cell]:
+        facts = []
+        if summary and summary.refused:
+            facts.append((f"refused: {summary.refused[0]}", "bad"))
+        if summary and (waiting := summary.partition_status.waiting):
+            verb = "waits" if len(waiting) == 1 else "wait"
+            facts.append((f"… {', '.join(waiting)} {verb}", "warn"))
+        if failure := self._describe_failure(summary):
+            facts.append((f"✗ {failure}", "bad"))
+        if outside := ", ".join(self.session.outside(self.panes.selection.state)):
+            facts.append((f"! outside the model: {outside}", "warn"))
+        return facts
+
+    def _describe_failure(self, summary: LaneSummary | None) -> str:
+        """Return the lane's stale reads, or else its violation, or ""."""
         clients = summary.partition_status.clients if summary else ()
-        stale = ", ".join(f"{each.who} read {each.answer}" for each in clients if each.stale)
-        outside = ", ".join(self.session.outside(self.panes.selection.state))
+        if stale := [f"{each.who} read {each.answer}" for each in clients if each.stale]:
+            return ", ".join(stale)
         violation = find_violation(self.panes.selection.state)
-        reason = f"{violation.caption}: {violation.explain()}" if violation else ""
-        verb = "waits" if len(waiting) == 1 else "wait"
-        facts = (
-            (f"refused: {summary.refused[0]}" if summary and summary.refused else "", "bad"),
-            (f"… {', '.join(waiting)} {verb}" if waiting else "", "warn"),
-            (f"✗ {stale or reason}" if stale or reason else "", "bad"),
-            (f"! outside the model: {outside}" if outside else "", "warn"),
-        )
-        cells = line(
-            ("── ", "wire"),
-            *name,
-            *((f"  {make_visible(text)}", tag) for text, tag in facts if text),
-        )
-        cells = elide_line(cells, columns - 1)
-        self._heading.show([line(*cells, (" " + "─" * (columns - line_width(cells) - 1), "wire"))])
+        return f"{violation.caption}: {violation.explain()}" if violation else ""
 
     def place_panes(self, columns: int, rows: int, limit: int, pictured: bool) -> None:
         """Fill an area that has `limit` rows unless a question takes some."""
@@ -199,57 +233,73 @@ class Board(Tiles):
         """Return how many of `limit` rows the lanes can do without, in the same arrangement."""
         rows = limit - self.table_rows
         grid, _ = self._arrange(columns, rows)
-        each = _lane_columns(columns, grid.across)
-        lined = (lane.node_count for lane in self.lanes if not _has_cards(lane.node_count, each))
-        needed = max(ROOMY_LANE_ROWS, max(lined, default=0) + LINE_LANE_MARGIN)
-        return max(rows - needed * grid.down - 1, 0)
+        nodes = (lane.node_count for lane in self.lanes)
+        lined = _list_lined(nodes, _lane_columns(columns, grid.across))
+        needed = _count_lane_rows(lined, ROOMY_LANE_ROWS) * grid.down + TABLE_GAP
+        return max(rows - needed, 0)
 
     def _arrange(self, columns: int, rows: int) -> tuple[LaneGrid, list[int]]:
         """Return the grid, and the lanes that fill it."""
         every = list(range(len(self.lanes)))
         if self.alone == "picture":
-            down = -(-len(every) // max(columns // PICTURE_COLUMNS, 1))
-            return LaneGrid(-(-len(every) // down), down), every
-        for shown in () if self.alone else (every, sorted(self._list_featured())):
-            grid = choose_grid([self.lanes[index].node_count for index in shown], columns, rows)
-            if grid != (1, 1) and self.chosen in shown:
-                return grid, shown
-        return LaneGrid(1, 1), [self.chosen]
+            most_across = max(columns // PICTURE_COLUMNS, 1)
+            down = ceil(len(every) / most_across)
+            return LaneGrid(ceil(len(every) / down), down), every
+        if not self.alone:
+            for shown in (every, sorted(self._list_featured())):
+                grid = choose_grid([self.lanes[index].node_count for index in shown], columns, rows)
+                if grid != SINGLE_LANE and self.chosen in shown:
+                    return grid, shown
+        return SINGLE_LANE, [self.chosen]
 
     def redraw(self, columns: int, rows: int, limit: int, wave: Wave | None) -> None:
-        """Show the current state, or that after a `wave`, in `rows`.
-
-        The arrangement depends only on `limit`, the usual number of rows, so that a question moves
-        no card: the last row of lanes takes up the difference, as long as it can.
-        """
-        comparison = self._side_by_side
+        """Show the current state, or that after a `wave`, in `rows` of the usual `limit`."""
         if wave is None:  # the table judges the step's result
-            self._table.show(draw_lane_table(comparison, self.chosen, columns))
-        grid, shown = self._arrange(columns, limit - self.table_rows)
-        usual = max((limit - self.table_rows) // grid.down, 2)
-        top = self.table_rows + (limit - self.table_rows > usual * grid.down)
-        cramped = rows - top - usual * (grid.down - 1) < CARD_LANE_ROWS
-        pitch = (rows - top) // grid.down if cramped else usual
-        each = _lane_columns(columns, grid.across)
-        across = each + LANE_GAP
+            self._table.show(draw_lane_table(self._side_by_side, self.chosen, columns))
+        lane_limit = limit - self.table_rows
+        grid, shown = self._arrange(columns, lane_limit)
+        usual_rows = max(lane_limit // grid.down, MIN_LANE_ROWS)
+        has_gap = lane_limit > usual_rows * grid.down
+        top = self.table_rows + TABLE_GAP if has_gap else self.table_rows
+        cells = _list_cells(grid, Region(0, top, columns, rows - top), usual_rows)
+        lane_columns = _lane_columns(columns, grid.across)
         plan = {"table": Region(0, 0, columns, self.table_rows)}
-        names = list(comparison.sessions)
-        for cell, index in enumerate(shown):
-            name = names[index]
-            lane = self.lanes[index]
-            row, column = divmod(cell, grid.across)
-            y = top + row * pitch
-            height = rows - y if row == grid.down - 1 else min(pitch, rows - y)
-            if height > 1:
-                plan[f"lane-{index + 1}"] = Region(
-                    column * across, y, across - 1 if column < grid.across - 1 else each, height
-                )
-                since = self._turns.find_start(name)
-                lane.panes.show_state(since, wave, index)
-                lane.panes.diagram.follow(lane.panes.selection.state.step)  # without undone steps
-                summary = comparison.rows[-1].views[name] if comparison.rows and not wave else None
-                mark = "▶ " if index == self.chosen else ""
-                lane.show_name(name_lane(index, name, mark), summary, each)
-                lane.place_panes(each, height, usual, self.alone == "picture")
+        for index, cell in zip(shown, cells, strict=False):  # the last row may not be full
+            if cell.height >= MIN_LANE_ROWS:
+                plan[f"lane-{index + 1}"] = cell
+                self._show_lane(index, wave, lane_columns)
+                lane = self.lanes[index]
+                lane.place_panes(lane_columns, cell.height, usual_rows, self.alone == "picture")
                 lane.panes.redraw()
         self.place(plan)
+
+    def _show_lane(self, index: int, wave: Wave | None, columns: int) -> None:
+        """Give a lane its state and its heading."""
+        comparison = self._side_by_side
+        name = list(comparison.sessions)[index]
+        lane = self.lanes[index]
+        lane.panes.show_state(self._turns.find_start(name), wave, index)
+        lane.panes.diagram.follow(lane.panes.selection.state.step)  # without undone steps
+        summary = comparison.rows[-1].views[name] if comparison.rows and not wave else None
+        mark = "▶ " if index == self.chosen else ""
+        lane.show_name(name_lane(index, name, mark), summary, columns)
+
+
+def _list_cells(grid: LaneGrid, area: Region, usual_rows: int) -> list[Region]:
+    """Divide an area into the grid's cells, row by row.
+
+    The last row takes what the others leave. If that is too little, all rows share the area evenly.
+    """
+    is_cramped = area.height - usual_rows * (grid.down - 1) < CARD_LANE_ROWS
+    pitch = area.height // grid.down if is_cramped else usual_rows
+    lane_columns = _lane_columns(area.width, grid.across)
+    cells = []
+    for row in range(grid.down):
+        y = area.y + row * pitch
+        rows_left = area.bottom - y
+        height = rows_left if row == grid.down - 1 else min(pitch, rows_left)
+        for column in range(grid.across):
+            has_rule = column < grid.across - 1
+            width = lane_columns + LANE_GAP - 1 if has_rule else lane_columns
+            cells.append(Region(column * (lane_columns + LANE_GAP), y, width, height))
+    return cells

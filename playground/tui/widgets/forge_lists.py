@@ -13,8 +13,26 @@ from playground.search.attacks.rows import FIRST_FIELD, KIND, Draft, Row, items_
 from playground.text.english import add_article
 from playground.text.errors import BadInput
 from playground.text.notation import BracketedItems
-from playground.text.styled_text import Line, clip, clip_line, justify, line, pad, plain_text, width
+from playground.text.styled_text import (
+    Cell,
+    Line,
+    clip,
+    clip_line,
+    justify,
+    line,
+    pad,
+    width,
+)
 from playground.tui.widgets.lines import CursorLines
+
+ATTACK_ROWS = 2
+
+LEFT_ARROW = "< "
+RIGHT_ARROW = " > "
+"""The arrows around the highlighted value, which can be clicked."""
+
+VALUE_MARGINS = 4
+"""The columns beside a value that are kept for its arrows."""
 
 
 class AttackList(CursorLines):
@@ -33,7 +51,7 @@ class AttackList(CursorLines):
     def insert(self, found: list[Attack], highlighted: int) -> None:
         self.attacks[:0] = found
         self.sync()
-        self.place(2 * highlighted)
+        self.place(ATTACK_ROWS * highlighted)
         self.fit_to_size()
 
     def on_key(self, event: events.Key) -> None:
@@ -42,45 +60,50 @@ class AttackList(CursorLines):
 
     @property
     def chosen(self) -> Attack:
-        return self.attacks[self.cursor // 2]
+        return self.attacks[self.cursor // ATTACK_ROWS]
 
     def count(self) -> int:
-        return 2 * len(self.attacks)
+        return ATTACK_ROWS * len(self.attacks)
 
     @property
     def below(self) -> int:
-        return self.rows % 2  # so that an attack's name is never scrolled out above its effect
+        """A spare row, so that an attack's name is never scrolled out above its effect."""
+        return self.rows % ATTACK_ROWS
 
     def head(self) -> Line:
         title = line(("  Attacks", "focus" if self.has_focus else "dim"))
-        place = f"{self.cursor // 2 + 1} of {len(self.attacks)}  "
+        place = f"{self.cursor // ATTACK_ROWS + 1} of {len(self.attacks)}  "
         place = place if self.is_complete else "searching…  "
         return justify(title, line((place, "dim")), self.columns)
 
     def line(self, index: int) -> Line:
-        attack = self.attacks[index // 2]
-        if index % 2:
+        attack = self.attacks[index // ATTACK_ROWS]
+        if index % ATTACK_ROWS:
             return line("  ", *describe_attack(self._forger, attack, self.columns - 4))
         src, dsts = self._forger.endpoints(attack.draft)
         grey = attack.obstacle and attack is not self.attacks[-1]  # the user's own can be changed
-        sign = "▸ " if self.is_highlighted(index) else "⊘ " if grey else "  "
+        sign = "⊘ " if grey else "  "
+        if self.is_highlighted(index):
+            sign = "▸ "
         name = line((sign + attack.name, "dim" if grey else "key"))
         link = clip(f"{src} → {','.join(dsts)}", self.columns // 3)
         return justify(name, line((f"{link}  ", "dim")), self.columns)
 
     def is_highlighted(self, index: int) -> bool:
-        return index // 2 == self.cursor // 2
+        return index // ATTACK_ROWS == self.cursor // ATTACK_ROWS
 
     def action_move(self, by: int) -> None:
         """Move by one attack, around the ends, or by more lines."""
         if abs(by) == 1:
-            self.cursor = (self.cursor + 2 * by) % self.count()
+            self.cursor = (self.cursor + ATTACK_ROWS * by) % self.count()
         else:
             super().action_move(by)
 
     def reveal(self, index: int) -> None:
-        first = index // 2 * 2
-        self.jump(min(max(self.scroll_offset.y, first + 2 - self.rows // 2 * 2), first))
+        """Scroll as little as it takes to show both lines of an attack."""
+        first = index - index % ATTACK_ROWS
+        least_top = first + ATTACK_ROWS - (self.rows - self.below)
+        self.jump(min(max(self.scroll_offset.y, least_top), first))
 
 
 class DraftRows(CursorLines):
@@ -112,13 +135,14 @@ class DraftRows(CursorLines):
         """Show a draft, and highlight the first value in which it differs from the original."""
         self._show_draft(draft)
         leaves = [at for at, row in enumerate(self.parts) if row.tree and not items_of(row.tree)]
-        own = [at for at in leaves if self.parts[at].place[0] >= FIRST_FIELD]
+        fields = [at for at in leaves if self.parts[at].place[0] >= FIRST_FIELD]
         changed = [at for at in leaves if self._note(self.parts[at])]
-        self.place([*changed, *own, 0][0])
-        self.jump(self.cursor + 2 - self.rows)
+        self.place(min(changed or fields, default=0))
+        self.jump(self.cursor + 2 - self.rows)  # the row after it is visible too
 
     def _show_draft(self, draft: Draft) -> None:
-        self.draft, self.parts = draft, self._forger.list_rows(draft)
+        self.parts = self._forger.list_rows(draft)
+        self.draft = draft
         self.typed = None
         self.problem = ""
         self.sync()
@@ -127,9 +151,12 @@ class DraftRows(CursorLines):
         """Say how a value differs from that in the selected message."""
         if not self._original or self.draft.kind is not self._original.kind:
             return ""
-        if (old := self._original.get(row.place)) == row.tree or items_of(row.tree):
+        old = self._original.get(row.place)
+        if old == row.tree or items_of(row.tree):  # the rows of its items have their own notes
             return ""
-        return "new" if old is None else "changed" if items_of(old) else f"was {old}"
+        if old is None:
+            return "new"
+        return "changed" if items_of(old) else f"was {old}"
 
     def count(self) -> int:
         return len(self.parts)
@@ -146,22 +173,39 @@ class DraftRows(CursorLines):
         if row.tree is None:
             return line((f"{start}+ add {add_article(row.name)}", "key"))
         label = pad(start + row.name, self._label_columns)
-        room = self.columns - self._label_columns
         if here and self.typed is not None:
-            typed = (f"  {self.typed[-max(room - 5, 1) :]}▏", "bad" if self.problem else "now")
-            return line(label, typed, (" ✗" if self.problem else "", "bad"))
-        note = self._note(row)
-        value = str(row.tree)
-        if isinstance(row.tree, BracketedItems):
-            more = "…" if here else ""
-            value = row.tree.kind or (more if row.tree.items else "empty")
-        tag = "dim" if isinstance(row.tree, BracketedItems) else "now" if note else "strong"
-        left, right = ("< ", " > ") if here else ("  ", "  ")
-        cells = line((left, "key"), (clip(value, room - 4), tag), (right, "key"), (note, "old"))
-        return line(label, *clip_line(cells, room))
+            return line(label, *self._draw_typed(self.typed))
+        left, right = (LEFT_ARROW, RIGHT_ARROW) if here else ("  ", "  ")
+        value = self._draw_value(row, here)
+        cells = line((left, "key"), value, (right, "key"), (self._note(row), "old"))
+        return line(label, *clip_line(cells, self.columns - self._label_columns))
+
+    def _draw_typed(self, typed: str) -> Line:
+        """Return as much of the end of the typed text as fits, with a caret."""
+        visible = typed[-max(self._value_columns - 1, 1) :]
+        if self.problem:
+            return line((f"  {visible}▏", "bad"), (" ✗", "bad"))
+        return line((f"  {visible}▏", "now"))
+
+    def _draw_value(self, row: Row, here: bool) -> Cell:
+        """Return a row's value. The items of a collection or a record have rows of their own."""
+        if not isinstance(row.tree, BracketedItems):
+            return clip(str(row.tree), self._value_columns), "now" if self._note(row) else "strong"
+        if row.tree.kind:
+            text = row.tree.kind
+        elif row.tree.items:
+            text = "…" if here else ""
+        else:
+            text = "empty"
+        return clip(text, self._value_columns), "dim"
+
+    @property
+    def _value_columns(self) -> int:
+        return self.columns - self._label_columns - VALUE_MARGINS
 
     @property
     def _label_columns(self) -> int:
+        """The width of the longest indented name with its margins, but at most 3/5 of the list."""
         names = (2 * row.depth + width(row.name) for row in self.parts if row.tree)
         return min(max(names) + 3, self.columns * 3 // 5)
 
@@ -198,7 +242,8 @@ class DraftRows(CursorLines):
 
     def _type(self, typed: str) -> None:
         """Apply each version of the text to the draft as it was, and keep the rows in place."""
-        self._before = self.draft if self.typed is None else self._before
+        if self.typed is None:
+            self._before = self.draft
         self.typed = typed
         self.problem = ""
         try:
@@ -235,6 +280,20 @@ class DraftRows(CursorLines):
     def on_instant_scroll_view_chosen(self, event: CursorLines.Chosen) -> None:
         """A click on an arrow changes the value, and one on "+ add" adds an item."""
         event.stop()
-        near = plain_text(self.line(self.cursor))[max(event.column - 1, 0) : event.column + 2]
-        if self.row.tree is None or ">" in near or "<" in near:
-            self.action_turn(-1 if "<" in near else 1)
+        if self.row.tree is None:
+            self.action_turn(1)
+        elif direction := self._find_arrow(event.column):
+            self.action_turn(direction)
+
+    def _find_arrow(self, column: int) -> int:
+        """Return -1 or 1 if the left or the right arrow is at or next to a column, and else 0."""
+        if not self.has_focus or self.typed is not None:  # then there are no arrows
+            return 0
+        left = self._label_columns
+        if abs(column - left) <= 1:
+            return -1
+        value, _ = self._draw_value(self.row, here=True)
+        if width(value) >= self._value_columns:  # the right arrow is cut off
+            return 0
+        right = left + width(LEFT_ARROW + value) + 1
+        return 1 if abs(column - right) <= 1 else 0

@@ -2,6 +2,9 @@
 
 A terminal has only one font size. These letters are 3 or 4 rows high and 2 or 3 columns wide, so
 the narration can be enlarged while the diagram and the panes keep their size.
+
+A letter is a bitmap of *dots*. A paragraph is wrapped and painted on one grid of dots, and each
+square of two by two dots then becomes one character of the terminal.
 """
 
 from __future__ import annotations
@@ -49,6 +52,9 @@ Letter = tuple[str, str]
 
 @cache
 def load_bitmaps(font: Font = LARGE_FONT) -> dict[str, Picture]:
+    """Read a font's file. After its heading, each block has a row of characters, and below each
+    character its bitmap.
+    """
     source = Path(__file__).with_name(f"{font.name}.txt").read_text(encoding="utf-8")
     found = {}
     for block in source.strip().split("\n\n")[1:]:
@@ -108,6 +114,7 @@ def _draw_lines(lines: list[list[Letter]], font: Font) -> list[Line]:
     breadth = max((_width_in_dots(letters, font) for letters in lines), default=0)
     pitch = font.height + LETTER_GAP
     rows = pitch * len(lines) - LETTER_GAP
+    # Both sides of the grid are rounded up to whole characters.
     dots: Dots = [[None] * (breadth + breadth % 2) for _ in range(rows + rows % 2)]
     for number, letters in enumerate(lines):
         _draw_letters(dots, pitch * number, letters, font)

@@ -1,4 +1,10 @@
-"""Enlarges pictures for a lecture hall, drawing each cell as a coloured tile."""
+"""Enlarges pictures for a lecture hall, drawing each cell as a coloured tile.
+
+A picture is first drawn at its normal size. The spare rows are then divided evenly among its lines,
+so that each becomes `height` rows tall: a table's cell becomes a *tile*, in large letters if they
+fit, and a timeline's bar becomes thicker. A network is drawn again in the greater height. Pictures
+that do not fit even at their normal size are abridged.
+"""
 
 from __future__ import annotations
 
@@ -14,6 +20,12 @@ from playground.views.pictures import NEW_MARKER, Drawings, draw_figure, fit_pic
 
 MAX_TILE_COLUMNS = 24
 """The width to which a tile with short text may grow."""
+
+TILE_PADDING = 3
+"""The columns by which a tile with longer text may still grow."""
+
+UNLIMITED_COLUMNS = 1_000
+"""A width at which no cell's text is wrapped."""
 
 
 class LargePicture(Lines, can_focus=False):
@@ -32,19 +44,21 @@ class LargePicture(Lines, can_focus=False):
 def draw_large_pictures(pictures: Drawings, columns: int, rows: int, hues: Hues) -> list[Line]:
     """Draw the pictures centred in `columns`, within `rows`."""
     notes = [note_lines(now, columns) for now, _ in pictures]
-    room = rows - sum(map(len, notes)) - len(pictures) + 1
-    needed = sum(len(draw_figure(*both, columns)) for both in pictures)
+    gaps = len(pictures) - 1
+    room = rows - sum(map(len, notes)) - gaps
+    needed = sum(len(draw_figure(now, then, columns)) for now, then in pictures)
     if needed > room:
         return _centre(_abridge(pictures, columns, rows), columns)
-    height = min(room // max(needed, 1), LARGE_FONT.rows + 1)
+    height = min(room // max(needed, 1), LARGE_FONT.rows + 1)  # a large letter and a gap
     lines: list[Line] = []
-    for both, note in zip(pictures, notes, strict=True):
-        enlarged = _enlarge(*both, columns, height, hues)
+    for (now, then), note in zip(pictures, notes, strict=True):
+        enlarged = _enlarge(now, then, columns, height, hues)
         lines += [(), *_centre(enlarged, columns), *_centre(note, columns)]
     return lines[1:]
 
 
 def _abridge(pictures: Drawings, columns: int, rows: int) -> list[Line]:
+    """Return the lines that fit. If some are left out, the last row counts them."""
     kept, more = fit_pictures(pictures, columns, rows)
     if not more:
         return kept
@@ -72,12 +86,13 @@ def _draw_table(grid: list[list[Cell]], columns: int, height: int, hues: Hues) -
     """Draw a table as tiles, in large letters if its rows are tall enough; [] if it is too wide."""
     texts = [[_draw_cell(cell, height > LARGE_FONT.rows) for cell in row] for row in grid]
     needed = [max(map(_max_width, column)) + 1 for column in zip(*texts, strict=True)]
-    spare = (columns - sum(needed)) // len(needed) - 1
+    spare = (columns - sum(needed)) // len(needed) - 1  # for each tile, without the gap after it
     if spare < 0:
         return []
-    widths = [min(least + spare, max(least + 3, MAX_TILE_COLUMNS)) for least in needed]
+    widths = [min(least + spare, max(least + TILE_PADDING, MAX_TILE_COLUMNS)) for least in needed]
     lines: list[Line] = []
     for y, row in enumerate(grid):
+        # The first row and the first column are headings.
         tags = [_cell_colour(cell, hues, tinted=x > 0 and y > 0) for x, cell in enumerate(row)]
         tiles = [_draw_tile(*each, height) for each in zip(texts[y], tags, widths, strict=True)]
         lines += map(_space_out, zip(*tiles, strict=True))
@@ -92,14 +107,18 @@ def _draw_bars(lane: Line, height: int, hues: Hues) -> list[Line]:
     """Draw one row of a timeline picture, with its bars `height` rows thick."""
     tiles = []
     for cell in lane:
-        colour = _cell_colour(cell, hues, cell[0].startswith("├"))
+        text, _ = cell
+        is_bar = text.startswith("├")  # the other cells are names and gaps
+        colour = _cell_colour(cell, hues, tinted=is_bar)
         tiles.append(_draw_tile([(cell,)], colour, line_width((cell,)), height))
     return [*zip(*tiles, strict=True)]
 
 
 def _draw_cell(cell: Cell, enlarge: bool) -> list[Line]:
+    if not enlarge:
+        return [(cell,)]
     text, tag = cell
-    large = draw_large(((text.removeprefix(NEW_MARKER), tag),), 1_000) if enlarge else None
+    large = draw_large(((text.removeprefix(NEW_MARKER), tag),), UNLIMITED_COLUMNS)
     return large or [(cell,)]
 
 
@@ -118,7 +137,8 @@ def _draw_tile(text: Sequence[Line], tag: str, columns: int, height: int) -> lis
     inner = max(height - 1, 1)
     left = (columns - _max_width(text)) // 2
     above = (inner - len(text)) // 2
-    rows = [*[()] * above, *text, *[()] * (inner - above - len(text))]
+    below = inner - above - len(text)
+    rows = [line()] * above + [*text] + [line()] * below
     filled = [(pad(" " * left + plain_text(row), columns), tag) for row in rows]
     return filled + [(" " * columns, "")] * (height - inner)
 

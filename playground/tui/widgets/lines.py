@@ -4,6 +4,11 @@ Four things keep a step to one short frame (see benchmarks/): nothing triggers a
 share a Strip, only changed lines are refreshed, and changes are detected once per step. The widget
 therefore uses none of Textual's borders, padding or scrollbars. It draws its own frame, whose title
 may change at each step.
+
+A *line* is content, counted from the first one. A *row* is a place on the screen, which holds a
+visible line, the header or an edge of the frame. A change only marks the rows as stale. When the
+widget is idle they are built again, and a row that equals the old one keeps that object. So
+comparing identities finds the rows to refresh.
 """
 
 from __future__ import annotations
@@ -48,6 +53,10 @@ FRAME_COLUMNS = 4
 
 BACKGROUND_PREFIX = "on "
 """A tag prefix that tints the background with the tag's colour."""
+
+COLOURED_TINT = 0.25
+PLAIN_TINT = 0.12
+"""The opacity of such a tint, in a tag's own colour and in that of plain text."""
 
 STYLE_CLASSES = {f"lines--{tag}" for tag in (*TAGS, *FILLS)}
 """The component classes. The app defines them, because defining them per widget is slow."""
@@ -97,7 +106,7 @@ class Lines(InstantScrollView):
         self._plain: tuple[Style, Color] | None = None  # text without a tag, and its background
         self._known: dict[int, Line] = {}  # lines computed since the last change
         self._current: list[_Row] = []  # the rows to show, unless stale
-        self._seen: object = ()  # the viewport; a change invalidates all rows
+        self._viewport: object = ()  # a change invalidates all rows
         self._room = Size()
         self._drawn: tuple[object, list[_Row]] = ((), [])  # the viewport and rows on screen
         self._stale = True
@@ -146,7 +155,7 @@ class Lines(InstantScrollView):
 
     @property
     def rows(self) -> int:
-        return max(self.outer_size.height - self._above - self._edged, 0)
+        return max(self.outer_size.height - self._above - self._edge_rows, 0)
 
     @property
     def still(self) -> int:
@@ -154,12 +163,14 @@ class Lines(InstantScrollView):
         return 0
 
     @property
-    def _edged(self) -> bool:
-        return self.framed and self.EDGED
+    def _edge_rows(self) -> int:
+        """The height of the upper edge, and of the lower one."""
+        return 1 if self.framed and self.EDGED else 0
 
     @property
     def _above(self) -> int:
-        return self._edged + self.HEADED
+        """The number of rows above the first line."""
+        return self._edge_rows + 1 if self.HEADED else self._edge_rows
 
     @property
     def corner(self) -> tuple[int, int]:
@@ -198,8 +209,8 @@ class Lines(InstantScrollView):
             return
         rows = self._current_rows()
         drawn, old = self._drawn
-        self._drawn = self._seen, rows
-        if self._seen != drawn:
+        self._drawn = self._viewport, rows
+        if self._viewport != drawn:
             self.refresh()
         elif rows is not old:
             pairs = enumerate(zip(old, rows, strict=True))
@@ -213,22 +224,23 @@ class Lines(InstantScrollView):
         self._room = self.outer_size
         self._stale = False
         view = self.scroll_x, self._room, self.has_focus
-        if view != self._seen:
-            self._seen, self._current = view, list(self._build_rows())
+        if view != self._viewport:
+            self._current = list(self._build_rows())
+            self._viewport = view
         else:
             pairs = zip(self._current, self._build_rows(), strict=True)
             self._current = [was if was.is_same(now) else now for was, now in pairs]
         return self._current
 
     def _build_rows(self) -> Iterator[_Row]:
-        if self._edged:
+        if self._edge_rows:
             yield _Row(self.edge(upper=True), edge=True)
         if self.HEADED:
             yield _Row(self.head())
         top = self.scroll_offset.y
         for index in range(top, top + self.rows):
             yield _Row(self._cached_line(index), self.is_highlighted(index))
-        if self._edged:
+        if self._edge_rows:
             yield _Row(self.edge(upper=False), edge=True)
 
     def _cached_line(self, index: int) -> Line:
@@ -239,24 +251,33 @@ class Lines(InstantScrollView):
         return known
 
     def edge(self, upper: bool) -> Line:
+        """Return the frame's upper edge with the title, or its lower edge with the remark."""
+        if not self.RULED:
+            return self._draw_blank_edge(upper)
         room = self.columns
         text = self._title if upper else self._remark
         tag = "focus" if self.has_focus else "frame"
-        if not self.RULED:
-            cells = line((text, "focus" if upper and self.has_focus else "dim"))
-            blank = justify(cells, (), room) if upper else justify((), cells, room)
-            return line(self._side, " ", *blank, "  ")
         text = f" {elide(text, room - 2)} " if text and room > 2 else ""
         rule = "─" * (room - width(text))
         if upper:
             return line(("╭─", tag), (text, "title"), (f"{rule}─╮", tag))
         return line((f"╰─{rule}", tag), (text, "dim"), ("─╯", tag))
 
+    def _draw_blank_edge(self, upper: bool) -> Line:
+        if upper:
+            title = line((self._title, "focus" if self.has_focus else "dim"))
+            cells = justify(title, (), self.columns)
+        else:
+            cells = justify((), line((self._remark, "dim")), self.columns)
+        return line(self._side, " ", *cells, "  ")
+
     @property
     def _side(self) -> Cell:
         """The left side of the frame."""
         tag = "focus" if self.has_focus else "frame"
-        return ("│" if self.RULED else "▎" if self.has_focus else " "), tag
+        if self.RULED:
+            return "│", tag
+        return ("▎" if self.has_focus else " "), tag
 
     def laid_out(self, resized: bool) -> None:
         """Detect a resize or reappearance."""
@@ -293,7 +314,7 @@ class Lines(InstantScrollView):
         self._strips.clear()
         self._looks.clear()
         self._plain = None
-        self._seen = ()
+        self._viewport = ()
         self._stale = True
         super().notify_style_update()
 
@@ -310,7 +331,7 @@ class Lines(InstantScrollView):
         return strips
 
     def _cached_strip(self, row: _Row) -> Strip:
-        key = row.cells, row.cursor, row.edge, self._seen
+        key = row.cells, row.cursor, row.edge, self._viewport
         strip = self._strips.get(key)
         if strip is None:
             if len(self._strips) >= MAX_CACHED_STRIPS:
@@ -329,6 +350,7 @@ class Lines(InstantScrollView):
         return getattr(self.screen, "hues", None)
 
     def _draw(self, row: _Row) -> Strip:
+        """Style a row, pad or crop it to the viewport, and add the sides of the frame."""
         hues = self.hues
         cells = hues.paint(row.cells, self.PROSE) if hues else row.cells
         segments = [Segment(make_visible(t), self._tag_style(tag, row.cursor)) for t, tag in cells]
@@ -341,7 +363,7 @@ class Lines(InstantScrollView):
         free = room - strip.cell_length
         if free >= 0 and not left:
             inner = Strip([*segments, Segment(" " * free, background)], room)
-        else:
+        else:  # it is too long, or scrolled sideways behind the columns that stand still
             still = min(self.still, room) if left and self.framed else 0
             rest = strip.crop_extend(left + still, left + room, background)
             inner = Strip.join([strip.crop_extend(0, still, background), rest]) if still else rest
@@ -380,7 +402,7 @@ class Lines(InstantScrollView):
         coloured = styles.has_rule("color")
         if tag.startswith(BACKGROUND_PREFIX):
             tint = styles.color if coloured else self.styles.color
-            background += tint.multiply_alpha(0.25 if coloured else 0.12)
+            background += tint.multiply_alpha(COLOURED_TINT if coloured else PLAIN_TINT)
         elif styles.has_rule("background"):
             background += styles.background
         if coloured:

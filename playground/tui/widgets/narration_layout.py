@@ -1,10 +1,16 @@
-"""Typesets a lecture's narration, with as much of it in large letters as fits."""
+"""Typesets a lecture's narration, with as much of it in large letters as fits.
+
+A *layout* is a list of blocks, one for each paragraph, question or group of choices. The typesetter
+proposes layouts in order of preference, beginning with everything in the largest font. The first
+that fits with blank lines between its blocks is taken, or else the last that fits without them. If
+none fits, all is set in normal letters, and only that result may be taller than the limit.
+"""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
-from itertools import product
+from itertools import pairwise, product
 from typing import TYPE_CHECKING, NamedTuple
 
 from playground.text.blocks import BULLET, LEVEL_COLUMNS, Paragraph, Table, split_tag
@@ -23,6 +29,12 @@ WIDE_TEXT_COLUMNS = 92
 """A comfortable line width, and a wider one that saves rows for large letters."""
 
 MIN_MARGIN = 2
+
+COLUMNS_PER_MARGIN = 25
+"""Beside large letters, each margin has one column for this many of the screen."""
+
+CHOICE_INDENT = 5
+"""The width of a choice's number with its spaces. Continuation lines begin below its text."""
 
 MIN_HEADLINE_WORDS = 3
 """The minimum number of words for setting the start of a paragraph in large letters."""
@@ -47,13 +59,15 @@ def vote_bar(votes: int, most: int) -> str:
 class NarrationText(NamedTuple):
     """A step's paragraphs, its question (`asked`) and the question's choices.
 
-    On a course's `page`, the only paragraph is its title.
+    On a course's `page`, the only paragraph is its title. `barless_choices` are the choices without
+    the bars of their votes, which are left out where that lets them share a line.
     """
 
     paragraphs: Sequence[Line]
     asked: Line = ()
     choices: Sequence[Line] = ()
     page: Sequence[Paragraph | Table] = ()
+    barless_choices: Sequence[Line] = ()
 
 
 class Block(NamedTuple):
@@ -71,36 +85,46 @@ BLANK_BLOCK = Block([()])
 
 def arrange(content: NarrationText, columns: int, most: int, enlarge: bool) -> Block:
     """Return the largest layout within `most` rows, or else one in normal letters."""
-    setter = _Typesetter(columns, max(columns // 25, MIN_MARGIN), WIDE_TEXT_COLUMNS)
-    settings = (
-        setter.question_layouts(content) if content.choices else setter.statement_layouts(content)
-    )
-    tight = None  # without blank lines: the last resort before plain letters
-    for blocks in settings if enlarge and most >= MEDIUM_FONT.rows else ():
-        drawn = [block for block in blocks if block is not None]
-        if len(drawn) < len(blocks):
-            continue
-        if len((whole := _stack_with_gaps(drawn)).lines) <= most:
-            return whole
-        if len((whole := _stack(drawn)).lines) <= most:
-            tight = whole
-    if tight is not None:
-        return tight
-    roomy = _stack_with_gaps(_plain_layouts(content, columns, TEXT_COLUMNS))
+    if enlarge and most >= MEDIUM_FONT.rows and (large := _arrange_large(content, columns, most)):
+        return large
+    roomy = _stack_with_gaps(_set_plain(content, columns, TEXT_COLUMNS))
     if len(roomy.lines) <= most:
         return roomy
-    return _stack(_plain_layouts(content, columns, WIDE_TEXT_COLUMNS))
+    return _stack(_set_plain(content, columns, WIDE_TEXT_COLUMNS))
 
 
-def _plain_layouts(content: NarrationText, columns: int, measure: int) -> list[Block]:
+def _arrange_large(content: NarrationText, columns: int, most: int) -> Block | None:
+    margin = max(columns // COLUMNS_PER_MARGIN, MIN_MARGIN)
+    setter = _Typesetter(columns, margin, WIDE_TEXT_COLUMNS)
+    propose = setter.question_layouts if content.choices else setter.statement_layouts
+    last_tight = None
+    for layout in propose(content):
+        blocks = [block for block in layout if block is not None]
+        if len(blocks) < len(layout):  # the font cannot draw a part of it
+            continue
+        spaced = _stack_with_gaps(blocks)
+        if len(spaced.lines) <= most:
+            return spaced
+        tight = _stack(blocks)
+        if len(tight.lines) <= most:
+            last_tight = tight
+    return last_tight
+
+
+def _set_plain(content: NarrationText, columns: int, measure: int) -> list[Block]:
     setter = _Typesetter(columns, max((columns - measure) // 2, MIN_MARGIN), measure)
-    asked = [_stack([setter.set_small(content.asked), setter.list_choices(content.choices)])]
-    paragraphs = [*map(setter.set_small, content.paragraphs), *setter.set_small_page(content.page)]
-    return [*paragraphs, *(asked if content.choices else ())]
+    blocks = [*map(setter.set_small, content.paragraphs), *setter.set_small_page(content.page)]
+    if content.choices:
+        question = setter.set_small(content.asked)
+        blocks.append(_stack([question, setter.list_choices(content.choices)]))
+    return blocks
 
 
 class _Typesetter(NamedTuple):
-    """Typesets text between two margins.  A block is None if its font can't draw it."""
+    """Typesets text between two margins.  A block is None if its font can't draw it.
+
+    measure  the greatest width of a line in normal letters
+    """
 
     columns: int
     margin: int
@@ -113,8 +137,9 @@ class _Typesetter(NamedTuple):
             page = [self._set_large_block(block, font) for block in content.page]
             yield [*(self.set_large(each, font) for each in paragraphs), *page]
         others = [*map(self.set_small, paragraphs[1:]), *self.set_small_page(content.page)]
-        for font in FONTS if others else ():
-            yield [self.set_large(paragraphs[0], font), *others]
+        if others:
+            for font in FONTS:
+                yield [self.set_large(paragraphs[0], font), *others]
         for head, tail in _split_headlines(paragraphs[0] if paragraphs else ()):
             yield [self.set_large(head, MEDIUM_FONT), self.set_small(tail), *others]
 
@@ -122,29 +147,44 @@ class _Typesetter(NamedTuple):
         """Yield layouts that enlarge the question and choices first, since they are voted on."""
         paragraphs = [*map(self.set_small, content.paragraphs)]
         for font in FONTS:
-            asked = [self.set_large(content.asked, font), self.set_choices(content.choices, font)]
+            asked = [self.set_large(content.asked, font), self.set_choices(content, font)]
             yield [*(self.set_large(each, font) for each in content.paragraphs), *asked]
             yield [*paragraphs, *asked]
         for font in FONTS:
             question = self.set_large(content.asked, font)
             yield [*paragraphs, question, self.list_choices(content.choices)]
 
-    def set_choices(self, choices: Sequence[Line], font: Font) -> Block | None:
+    def set_choices(self, content: NarrationText, font: Font) -> Block | None:
         """Set the choices side by side, without their vote bars if necessary, or else stacked."""
-        bare = [tuple(cell for cell in each if VOTE_BLOCK not in cell[0]) for each in choices]
-        for row, letters in product((choices, bare), (font, MEDIUM_FONT)):
-            begun = [self.set_large(_join_choices(row[: n + 1]), letters) for n in range(len(row))]
-            if begun and (whole := begun[-1]) and len(whole.lines) <= letters.rows:
-                ends = [max(map(line_width, each.lines)) for each in begun if each]
-                spans = map(range, [0, *ends], ends)
-                return Block(whole.lines, [(range(letters.rows), span) for span in spans])
-        blocks = [
-            self._mark_as_choice(block) for each in choices if (block := self.set_large(each, font))
-        ]
-        return _stack(blocks) if len(blocks) == len(choices) else None
+        for choices, letters in product(
+            (content.choices, content.barless_choices), (font, MEDIUM_FONT)
+        ):
+            if row := self._set_side_by_side(choices, letters):
+                return row
+        blocks = []
+        for choice in content.choices:
+            block = self.set_large(choice, font)
+            if block is None:
+                return None
+            blocks.append(self._mark_as_choice(block))
+        return _stack(blocks)
+
+    def _set_side_by_side(self, choices: Sequence[Line], font: Font) -> Block | None:
+        """Set the choices on one line of large letters, if they fit."""
+        whole = self.set_large(_join_choices(choices), font) if choices else None
+        if whole is None or len(whole.lines) > font.rows:
+            return None
+        # A choice ends where the line would end without the later ones.
+        prefixes = (_join_choices(choices[: n + 1]) for n in range(len(choices)))
+        blocks = (self.set_large(prefix, font) for prefix in prefixes)
+        ends = [max(map(line_width, block.lines)) for block in blocks if block]
+        places = [(range(font.rows), range(start, end)) for start, end in pairwise([0, *ends])]
+        return Block(whole.lines, places)
 
     def list_choices(self, choices: Sequence[Line]) -> Block:
-        return _stack([self._mark_as_choice(self.set_small(each, indent=5)) for each in choices])
+        return _stack(
+            [self._mark_as_choice(self.set_small(each, CHOICE_INDENT)) for each in choices]
+        )
 
     def _mark_as_choice(self, block: Block) -> Block:
         return Block(block.lines, [(range(len(block.lines)), range(self.columns))])
@@ -157,8 +197,9 @@ class _Typesetter(NamedTuple):
     def set_small(self, paragraph: Line, indent: int = 0) -> Block:
         """Set a paragraph in normal letters, but bold."""
         bold = _brighten(paragraph)
-        indent = indent or (2 if plain_text(paragraph).startswith(BULLET) else 0)
-        indent = indent or measure_hanging_indent(paragraph)
+        if not indent:
+            is_list_item = plain_text(paragraph).startswith(BULLET)
+            indent = 2 if is_list_item else measure_hanging_indent(paragraph)
         return self._indent(wrap(bold, min(self.measure, self.columns - 2 * self.margin), indent))
 
     def _set_large_block(self, block: Paragraph | Table, font: Font) -> Block | None:

@@ -8,7 +8,7 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.text.styled_text import Line, justify, line, line_width
 from playground.tui.keys.actions import key_of
-from playground.tui.widgets.lines import Lines
+from playground.tui.widgets.lines import FRAME_COLUMNS, Lines
 from playground.views.pictures import (
     Drawings,
     draw_state,
@@ -55,10 +55,12 @@ class PicturePane(Lines):
 
     def measure_size(self, columns: int) -> tuple[int, int]:
         """Return the width and the height of the whole pictures in a pane of at most `columns`."""
-        lines = self._stack(columns - self.corner[0] * 2)
-        return max([len(self._title), *map(line_width, lines)]), len(lines) + bool(lines)
+        lines = self._stack(columns - FRAME_COLUMNS)
+        height = len(lines) + 1 if lines else 0  # with the header
+        return max([len(self._title), *map(line_width, lines)]), height
 
     def _stack(self, columns: int) -> list[Line]:
+        """Return the unabridged pictures, drawing them only if those in the cache do not suit."""
         if self._whole_columns != columns and not self._fits(columns):
             self._whole = stack_pictures(self.drawings, columns)
             self._whole_columns = columns
@@ -81,9 +83,11 @@ class PicturePane(Lines):
             lines = stack_pictures(parts, self.columns)
             hint = f"↓ shows all {len(lines)} rows" if len(lines) > self.rows else ""
         else:
-            tall = len(whole) > self.rows
-            lines = fit_pictures(pictures, self.columns, self.rows)[0] if tall else whole
-            cut = tall or len(parts) > len(pictures) or is_truncated(whole)
+            lines = whole
+            is_too_tall = len(whole) > self.rows
+            if is_too_tall:
+                lines, _ = fit_pictures(pictures, self.columns, self.rows)
+            cut = is_too_tall or len(parts) > len(pictures) or is_truncated(whole)
             hint = f"{key_of('picture')} shows all" if cut else ""
         self.show(lines)
         self.set_title(self._title, hint)

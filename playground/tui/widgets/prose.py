@@ -16,6 +16,9 @@ from playground.tui.widgets.lines import Lines
 
 MAX_LOG_ENTRIES = 5_000
 
+MIN_WRAP_COLUMNS = 8
+"""The width at which text is wrapped in a narrower pane, such as one that has no size yet."""
+
 HANGING_INDENT = 2
 """The extra indent of an indented paragraph's continuation lines."""
 
@@ -58,7 +61,7 @@ class Prose(Lines):
         self.set_title(self._title, self.more)
 
     def _wrap_paragraphs(self, paragraphs: Sequence[Line], columns: int) -> list[Line]:
-        columns = max(columns, 8)
+        columns = max(columns, MIN_WRAP_COLUMNS)
         wrapped = (wrap(p, columns, self._indent or measure_hanging_indent(p)) for p in paragraphs)
         return [*chain.from_iterable(wrapped)]
 
@@ -92,13 +95,15 @@ class NarrationPane(Prose):
         self._clicked_choice = 0
 
     def set_paragraphs(self, paragraphs: Sequence[Line], top: bool = True, about: str = "") -> None:
-        same, self._unlinked = paragraphs == self._unlinked, paragraphs
-        super().set_paragraphs(self._paragraphs if same else link_terms(paragraphs), top, about)
+        linked = self._paragraphs if paragraphs == self._unlinked else link_terms(paragraphs)
+        self._unlinked = paragraphs
+        super().set_paragraphs(linked, top, about)
 
     @property
     def _side(self) -> Cell:
         """A bar marks the narration, and an arrow that it can be scrolled."""
-        return "↕" if self.count() > self.rows else "▎", "focus" if self.has_focus else "wire"
+        sign = "↕" if self.count() > self.rows else "▎"
+        return sign, "focus" if self.has_focus else "wire"
 
     @property
     def terms(self) -> list[str]:
@@ -110,10 +115,9 @@ class NarrationPane(Prose):
         row = y + self.scroll_offset.y
         if not 0 <= y < self.rows or row >= self.count() or x >= line_width(self.line(row)):
             return 0
-        while row >= 0 and plain_text(cells := self.line(row)).startswith(" "):
-            for at, (text, tag) in reversed([*enumerate(cells)]):
-                if tag == "key" and text.isdecimal() and line_width(cells[:at]) <= x:
-                    return int(text)
+        while row >= 0 and plain_text(self.line(row)).startswith(" "):
+            if (number := _find_number_key(self.line(row), x)) is not None:
+                return number
             row -= 1  # a long choice begins on an earlier line
         return 0
 
@@ -128,6 +132,15 @@ class NarrationPane(Prose):
         if event.chain == 1 and term in self.terms:
             event.prevent_default()
             self.explain(term)
+
+
+def _find_number_key(cells: Line, column: int) -> int | None:
+    """Return the last number key of a line that begins at or before a column."""
+    for at in reversed(range(len(cells))):
+        text, tag = cells[at]
+        if tag == "key" and text.isdecimal() and line_width(cells[:at]) <= column:
+            return int(text)
+    return None
 
 
 class Log(Prose):

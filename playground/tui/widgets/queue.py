@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import ClassVar
+from typing import ClassVar, NamedTuple
 
 from playground.text.elision import elide, elide_line
 from playground.text.styled_text import (
@@ -13,16 +13,25 @@ from playground.text.styled_text import (
     line_width,
     make_visible,
     pad,
-    plain_text,
     width,
 )
 from playground.tui.widgets.lines import CursorLines
 from playground.views.selection import Selection
-from playground.views.view import QueueRow, event_text, queue_row, spell_envelope
+from playground.views.view import QueueRow, queue_row, spell_envelope
 
-HEADINGS = ("id", "src > dst", "message", "age")
+LINK_HEADING = "src > dst"
 
 AGE_COLUMNS = 5
+
+FAULT_SYMBOLS = {"forged": "!", "edited": "~", "bad tag": "✗"}
+FLAG_SYMBOLS = {"held": "‖", "copy": "‶", "replay": "‶", **FAULT_SYMBOLS}
+
+
+class _FittedRow(NamedTuple):
+    """A row without its age, and whether it shows the whole message."""
+
+    cells: Line
+    is_whole: bool
 
 
 class Queue(CursorLines):
@@ -33,8 +42,8 @@ class Queue(CursorLines):
     def __init__(self, selection: Selection) -> None:
         super().__init__(id="queue", title="in flight")
         self.selection = selection
-        pids = max(width(pid) for pid in selection.state.world.rules.pids)
-        self._link = max(2 * pids + 3, len(HEADINGS[1]))
+        pid_columns = max(width(pid) for pid in selection.state.world.rules.pids)
+        self._link = max(2 * pid_columns + len(" > "), len(LINK_HEADING))
 
     def show_selection(self) -> None:
         self.place(self.selection.index)
@@ -49,8 +58,7 @@ class Queue(CursorLines):
     def truncated_text(self, columns: int) -> str:
         """Return the current message in full if a row of `columns` truncates it, or else ""."""
         flight = self.selection.flight
-        row = plain_text(self._draw_row(self.selection.index, columns)) if flight else ""
-        if flight is None or event_text(flight.envelope.message) in row:
+        if flight is None or self._fit(self.selection.index, columns).is_whole:
             return ""
         return make_visible(spell_envelope(flight.envelope))
 
@@ -58,9 +66,11 @@ class Queue(CursorLines):
         return len(self.selection.keys)
 
     def line(self, index: int) -> Line:
-        return self._draw_row(index, self.columns)
+        state = self.selection.state
+        age = state.step - state.flights[self.selection.keys[index]].step
+        return (*self._fit(index, self.columns).cells, (f"{age:>{AGE_COLUMNS}}", "dim"))
 
-    def _draw_row(self, index: int, columns: int) -> Line:
+    def _fit(self, index: int, columns: int) -> _FittedRow:
         selection = self.selection
         state = self.selection.state
         flight = state.flights[selection.keys[index]]
@@ -68,13 +78,12 @@ class Queue(CursorLines):
         mark = "▸" if self.is_highlighted(index) else " "
         mark += "*" if flight.key in selection.marks else " "
         row = queue_row(state, flight)
-        drawn = queue_line(row, self._widths(), columns - AGE_COLUMNS, mark, alike)
-        return (*drawn, (f"{state.step - flight.step:>{AGE_COLUMNS}}", "dim"))
+        return _fit_row(row, self._widths(), columns - AGE_COLUMNS, mark, alike)
 
     def head(self) -> Line:
         ids, link = self._widths()
-        left = f"  {pad(HEADINGS[0], ids)} {pad(HEADINGS[1], link)} {HEADINGS[2]}"
-        return justify(line((left, "dim")), line((HEADINGS[3], "dim")), self.columns)
+        left = f"  {pad('id', ids)} {pad(LINK_HEADING, link)} message"
+        return justify(line((left, "dim")), line(("age", "dim")), self.columns)
 
     def _widths(self) -> tuple[int, int]:
         """Return the widths of the id and link columns."""
@@ -85,10 +94,22 @@ def queue_line(
     row: QueueRow, widths: tuple[int, int], columns: int, mark: str = "  ", alike: int = 1
 ) -> Line:
     """Return a row without its age: "▸ m9  p1 > a1  2a Accept (1,p1) A   ‶ copy of m7"."""
-    ids, link = widths
-    stuck = "dim" if row.why or any(flag.kind == "held" for flag in row.flags) else ""
-    route = (pad(f"{row.src} > {row.dst}", link), stuck or "name")
-    head = line((mark, "now"), (pad(row.id, ids), stuck), " ", route, " ")
+    return _fit_row(row, widths, columns, mark, alike).cells
+
+
+def _fit_row(
+    row: QueueRow, widths: tuple[int, int], columns: int, mark: str, alike: int
+) -> _FittedRow:
+    """Fit the message on the left and its flags on the right into exactly `columns`.
+
+    If they are too wide, first the flags become brief, then the message's name in the paper is
+    left out, and then its fields are shortened.
+    """
+    id_columns, link_columns = widths
+    is_stuck = bool(row.why) or any(flag.kind == "held" for flag in row.flags)
+    dimmed = "dim" if is_stuck else ""
+    route = (pad(f"{row.src} > {row.dst}", link_columns), dimmed or "name")
+    head = line((mark, "now"), (pad(row.id, id_columns), dimmed), " ", route, " ")
     alias = f"{row.label} " if row.label else ""
     count = (f" ×{alike}" if alike > 1 else "", "now")
     right = line(*_draw_flags(row, row.why), count)
@@ -96,22 +117,21 @@ def queue_line(
         right = line(*_draw_flags(row, row.brief, brief=True), count)
     room = columns - line_width(head + right)
     if width(alias + row.what) > room:
-        alias = ""  # the fields matter more than the message's name in the paper
-    kind = row.what.partition(" ")[0]
-    rest = elide(row.what[len(kind) + 1 :], room - width(alias + kind) - 1)
-    left = line(
-        *head,
-        (alias, "dim"),
-        (kind, stuck or ("refusal" if row.refusal else "kind")),
-        (f" {rest}".rstrip(), stuck),
-    )
+        alias = ""
+    kind, _, fields = row.what.partition(" ")
+    shown = elide(fields, room - width(alias + kind) - 1)
+    kind_tag = "refusal" if row.refusal else "kind"
+    left = line(*head, (alias, "dim"), (kind, dimmed or kind_tag), (f" {shown}".rstrip(), dimmed))
+    is_whole = shown == fields and line_width(left) <= columns
+    return _FittedRow(_join_ends(left, right, columns), is_whole)
+
+
+def _join_ends(left: Line, right: Line, columns: int) -> Line:
+    """Align both ends within exactly `columns`, shortening the right one first."""
     right = elide_line(right, columns - line_width(left))
-    cells = elide_line(line(*left, " " * (columns - line_width(left + right)), *right), columns)
+    gap = " " * (columns - line_width(left + right))
+    cells = elide_line(line(*left, gap, *right), columns)
     return line(*cells, " " * (columns - line_width(cells)))
-
-
-FAULT_SYMBOLS = {"forged": "!", "edited": "~", "bad tag": "✗"}
-FLAG_SYMBOLS = {"held": "‖", "copy": "‶", "replay": "‶", **FAULT_SYMBOLS}
 
 
 def _draw_flags(row: QueueRow, why: str, brief: bool = False) -> list[Cell]:

@@ -14,6 +14,7 @@ from textual.reactive import reactive
 from playground.tui.textual_internals import HookedScrollView
 
 MAX_DISTANCE = 1_000_000_000
+"""More lines than any list has, so that moving this far reaches an end."""
 
 DOUBLE_CLICK_SECONDS = 1.0
 """The maximum interval in seconds between the clicks of a double click."""
@@ -148,8 +149,9 @@ class InstantScrollView(HookedScrollView, can_focus=True):
         if self.CURSOR:
             self.cursor = index
         column = event.x - left + self.scroll_offset.x
-        (before, when), self._clicked = self._clicked, (index, event.time)
+        last_index, last_time = self._clicked
+        self._clicked = index, event.time
         # A click on another line, or long ago, was one that closed a list.
-        again = before == index and event.time - when < DOUBLE_CLICK_SECONDS
+        again = last_index == index and event.time - last_time < DOUBLE_CLICK_SECONDS
         chain = event.chain if again else 1
         self.post_message(self.Chosen(self, column, event.button, chain, event.ctrl))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from math import ceil
 from typing import ClassVar, NamedTuple
 
 from textual import events
@@ -31,6 +32,12 @@ from playground.views.preview import past_lines
 from playground.views.step_log import DiagramStep, StepLog
 
 MAX_CACHED_ROWS = 1_000
+
+MIN_RULE_COLUMNS = 2
+"""The length of the upper edge's line that must remain between the title and a hint."""
+
+BAR_LEFT = 2
+"""The column at which the bar begins, after the frame's corner."""
 
 
 class _DrawnRow(NamedTuple):
@@ -80,9 +87,9 @@ class SpaceTime(CursorLines):
         self._exact = 0  # the selected step within a zoomed-out row
         self._orders: dict[int, Order] = {}
         self._labels: Labels | None = None
-        self._until: int | None = None
-        self._pointing = False
-        self._sliding = False
+        self._until: int | None = None  # the last step to show, if not all
+        self._pointing = False  # whether a step is marked without the focus
+        self._sliding = False  # whether the mouse is dragging along the bar
         self._fitted = (0, 0, False, 0)
         self._lanes = Lanes.fit(session.history.pids, 80)
         self._cache: dict[int, _DrawnRow] = {}
@@ -102,7 +109,8 @@ class SpaceTime(CursorLines):
         last = len(self.step_log)
         ids = self.ids or self.annotated
         pids = self._session.history.pids
-        if self._fitted != (key := (columns, len(str(last)), ids, len(pids))):
+        key = columns, len(str(last)), ids, len(pids)  # all that the lanes depend on
+        if self._fitted != key:
             self._fitted = key
             self._lanes = Lanes.fit(pids, columns, last, ids)
         return self._lanes
@@ -186,7 +194,7 @@ class SpaceTime(CursorLines):
 
     def count(self) -> int:
         last = len(self.step_log) if self._until is None else self._until
-        return -(-last // self.size_of_row)
+        return ceil(last / self.size_of_row)
 
     def line(self, index: int) -> Line:
         now = self._present
@@ -198,19 +206,30 @@ class SpaceTime(CursorLines):
         clock = self.step_log.clock(step) if self.clocks else None
         order = self._orders.get(step, "none")
         moment = self.step_log.row(step)
-        here = (step > now) - (step < now)
+
         room = self.columns + self.scroll_offset.x
         mark = self.find_mark(step)
         labels = self._find_labels()
         label = labels[moment.payload] if moment.payload else None
-        seen = self.lanes, self.measure(), here, order, clock, room, mark, label
+        # A row depends on the present only through which side of it the step is on.
+        settings = (
+            self.lanes,
+            self.measure(),
+            step < now,
+            step > now,
+            order,
+            clock,
+            room,
+            mark,
+            label,
+        )
         known = self._cache.get(step)
-        if known is None or known.moment is not moment or known.settings != seen:
+        if known is None or known.moment is not moment or known.settings != settings:
             row = diagram_line(self.lanes, moment, now, order, clock, room, mark, labels)
             row = elide_line(row, self.measure())
             if len(self._cache) >= MAX_CACHED_ROWS:
                 self._cache.clear()
-            known = self._cache[step] = _DrawnRow(moment, seen, row)
+            known = self._cache[step] = _DrawnRow(moment, settings, row)
         return known.cells
 
     def _find_labels(self) -> Labels:
@@ -260,9 +279,10 @@ class SpaceTime(CursorLines):
     def go_to_landmark(self, by: int) -> Landmark | None:
         """Select and return the next or previous landmark, if there is one."""
         marks = self.overview.landmarks()
-        ahead = [m for m in marks if m.step > self.step] if by > 0 else []
-        behind = [m for m in marks if 0 < m.step < self.step] if by < 0 else []
-        found = next(iter(ahead or behind[::-1]), None)
+        if by > 0:
+            found = next((mark for mark in marks if mark.step > self.step), None)
+        else:
+            found = next((mark for mark in reversed(marks) if 0 < mark.step < self.step), None)
         if found is not None:
             self.choose(found.step)
         return found
@@ -281,8 +301,9 @@ class SpaceTime(CursorLines):
 
     def measure(self) -> int:
         """Return the visible width plus enough whole lanes to leave a third of it for the notes."""
-        more = self.lanes.columns + self.columns // 3 - self.columns
-        return self.columns + max(-(-more // self.lanes.pitch), 0) * self.lanes.pitch
+        lanes = self.lanes
+        missing = lanes.columns + self.columns // 3 - self.columns
+        return self.columns + max(ceil(missing / lanes.pitch), 0) * lanes.pitch
 
     def is_highlighted(self, index: int) -> bool:
         """Show the cursor only while a step is selected; the current step has its own marker."""
@@ -330,10 +351,14 @@ class SpaceTime(CursorLines):
         *head, (rule, tag) = edge
         last = self.lanes.pids[-1]
         hint = " ^→ more lanes "
-        end = self.lanes.left + self.lanes.x(last) - 1 + max(width(last), 2)
-        if end <= self.columns + self.scroll_offset.x or len(rule) < len(hint) + 4:
+        corner = "─╮"
+        end_of_last_name = self.lanes.left + self.lanes.x(last) - 1 + max(width(last), 2)
+        if end_of_last_name <= self.columns + self.scroll_offset.x:
             return edge
-        return line(*head, (rule[: -len(hint) - 2], tag), (hint, "dim"), ("─╮", tag))
+        kept = len(rule) - len(hint) - len(corner)
+        if kept < MIN_RULE_COLUMNS:
+            return edge
+        return line(*head, (rule[:kept], tag), (hint, "dim"), (corner, tag))
 
     def on_click(self, event: events.Click) -> None:
         if event.y < self.outer_size.height - 1:
@@ -342,7 +367,7 @@ class SpaceTime(CursorLines):
             event.stop()
 
     def on_mouse_down(self, event: events.MouseDown) -> None:
-        on_bar = event.y == self.outer_size.height - 1 and 0 <= event.x - 2 < self._bar
+        on_bar = event.y == self.outer_size.height - 1 and 0 <= event.x - BAR_LEFT < self._bar
         if on_bar and len(self.step_log):
             self._sliding = True
             self.capture_mouse()
@@ -359,7 +384,7 @@ class SpaceTime(CursorLines):
             self.post_message(self.Travel(self._step_at(event)))
 
     def _step_at(self, event: events.MouseEvent) -> int:
-        column = max(0, min(event.x - 2, self._bar - 1))
+        column = max(0, min(event.x - BAR_LEFT, self._bar - 1))
         return step_at(column, len(self.step_log), self._bar)
 
     def on_mouse_scroll_down(self, event: events.MouseScrollDown) -> None:

@@ -35,6 +35,11 @@ CAPTION_ROWS = 2
 
 MAX_MOTION_SECONDS = 0.45
 MIN_MOTION_SECONDS = 0.12
+"""The longest movement of a message, and the shortest that is worth showing."""
+
+MOTION_SHARE = 0.75
+"""The share of the time between two steps that a movement takes, so that it ends in time."""
+
 FRAME_SECONDS = 1 / 30
 
 PAGE_MESSAGES = 10
@@ -71,7 +76,7 @@ class Stage(Lines):
         self.look = Look()
         self.travels = False
         """Whether a click on the history goes to its step."""
-        self.describe_idle: Callable[[], str] = str
+        self.describe_idle: Callable[[], str] = lambda: ""
         """Returns what the nodes are waiting for, while there is nothing to select."""
         self.wave: Sequence[StepRecord] = ()
         """The steps that the caption describes instead of the selection, while a script moves."""
@@ -82,7 +87,7 @@ class Stage(Lines):
         self._layout: StageLayout | None = None
         self._layout_columns = 0
         self.drawing: StageDrawing | None = None
-        self._still: list[Line] = []
+        self._still: list[Line] = []  # the drawing and its caption, without motion
         self._moved_at = 0.0
         self._frames = TimerSlot()
 
@@ -132,7 +137,8 @@ class Stage(Lines):
 
     def show_selection(self, look: Look | None = None) -> None:
         """Take a new selection or look. Call `redraw` afterwards."""
-        self.look, self._layout = look or self.look, None
+        self.look = look or self.look
+        self._layout = None
 
     def redraw(self, wave: Sequence[StepRecord] = ()) -> None:
         """Draw the stage. The messages of the `wave` that led here from the last drawing move."""
@@ -167,8 +173,11 @@ class Stage(Lines):
             return describe_wave(self.wave, columns)
         arrows = "←↑↓→" if self.can_focus else "↑↓"  # in a lecture, left and right take steps
         lines = describe_selection(self._session, self.selection, columns, arrows, self.look.asking)
-        if lines or not (why := self.describe_idle()):
-            return lines or [NOTHING_IN_FLIGHT]
+        if lines:
+            return lines
+        why = self.describe_idle()
+        if not why:
+            return [NOTHING_IN_FLIGHT]
         return wrap(style_prose(f"Nothing is in flight; {make_visible(why)}."), columns)
 
     def _draw_caption(self, columns: int) -> list[Line]:
@@ -191,7 +200,7 @@ class Stage(Lines):
         """
         clock = asyncio.get_running_loop().time
         start = clock()
-        seconds = min(MAX_MOTION_SECONDS, 0.75 * (start - self._moved_at))
+        seconds = min(MAX_MOTION_SECONDS, MOTION_SHARE * (start - self._moved_at))
         self._moved_at = start
         if not motion or seconds < MIN_MOTION_SECONDS or self.app.animation_level == "none":
             return
@@ -264,6 +273,9 @@ class Stage(Lines):
             return
         oldest = self.drawing.past[0].steps
         newest = self.drawing.past[-1].steps
-        if by > 0 or oldest.start > 1:
-            self.past.until = newest.stop if by > 0 else newest.start - 1
+        if by > 0:
+            self.past.until = newest.stop
+            self.redraw()
+        elif oldest.start > 1:  # else the first step is already visible
+            self.past.until = newest.start - 1
             self.redraw()

@@ -1,4 +1,9 @@
-"""The stage with the panes below it. Play, lectures and comparisons all use them."""
+"""The stage with the panes below it. Play, lectures and comparisons all use them.
+
+A screen calls `show_state`, places the panes as `make_plan` says, and then calls `redraw`. The plan
+is one of the three in `stage_plan.py`. The stage's own layout is chosen for a `limit`, the rows
+that the area has without a question or a violation, so that those do not move its cards.
+"""
 
 from __future__ import annotations
 
@@ -61,13 +66,13 @@ class RequestPane(Lines, can_focus=False):
         state = self._selection.state
         listed = request_lines(state, self.columns - 2, self.rows - len(title), key_of("again"))
         lines = [line(" ", *cells) for _, cells in listed]
-        if lines and (hidden := len(state.requests) - len(lines)):
-            more = line(
-                (f"+{hidden}: ", "dim"), (key_of("properties"), "key"), (" lists all ", "dim")
-            )
-            first = elide_line((title or lines)[0], self.columns - line_width(more) - 1)
-            (title or lines)[0] = justify(first, more, self.columns)
-        self.show(title + lines)
+        rows = title + lines
+        if lines and (omitted := len(state.requests) - len(lines)):
+            key = (key_of("properties"), "key")
+            more = line((f"+{omitted}: ", "dim"), key, (" lists all ", "dim"))
+            first = elide_line(rows[0], self.columns - line_width(more) - 1)
+            rows[0] = justify(first, more, self.columns)
+        self.show(rows)
 
 
 class StagePanes:
@@ -91,7 +96,10 @@ class StagePanes:
         Call `redraw` once the panes are placed.
         """
         history = self._session.history
-        since, until = (wave.since[lane], wave.until[lane]) if wave else (since, None)
+        until = None
+        if wave:
+            since = wave.since[lane]
+            until = wave.until[lane]
         state: State = self._session.state if until is None else history.at(until)
         before = history.at(min(since, state.step))
         self.stage.show_state(before, state)
@@ -122,9 +130,10 @@ class StagePanes:
             self.diagram.sync()
 
     def redraw(self) -> None:
-        drawn, self._drawn = self._drawn, self.selection.state.step
-        steps = range(drawn + 1, self._drawn + 1) if self._drawn - drawn <= MAX_MOVING else ()
-        events = [self.diagram.step_log[n].event for n in steps]
+        """Draw all panes. Messages move if the steps since the last drawing are one short wave."""
+        steps = range(self._drawn + 1, self.selection.state.step + 1)
+        self._drawn = self.selection.state.step
+        events = [self.diagram.step_log[n].event for n in steps] if len(steps) <= MAX_MOVING else []
         self.stage.redraw(events if len(split_waves(events)) == 1 else ())
         self.requests.fit_to_size()
         self.picture.fit_to_size()
@@ -144,10 +153,10 @@ class StagePanes:
 
     def count_needed_rows(self, columns: int, limit: int, screen_rows: int) -> int:
         """Return the rows that the stage and the whole picture need."""
-        needs = self.measure_stage(
-            columns, limit, screen_rows, self._count_band_rows(columns, limit, screen_rows)
-        )
-        return needs.wired + self.picture.measure_size(columns)[1]
+        band = self._count_band_rows(columns, limit, screen_rows)
+        needs = self.measure_stage(columns, limit, screen_rows, band)
+        _, picture_rows = self.picture.measure_size(columns)
+        return needs.wired + picture_rows
 
     def make_plan(self, area: Region, limit: int, screen_rows: int, requests: bool) -> Plan:
         """Share an area that has `limit` rows unless a violation or a question takes some."""
@@ -156,19 +165,24 @@ class StagePanes:
         band = self._count_band_rows(area.width, limit, screen_rows)
         needs = self.measure_stage(area.width, limit, screen_rows, band)
         picture = self.picture.measure_size(area.width)
+        _, picture_rows = picture
         self.requests.titled = self.stage.look.history
         if self._session.given and self._has_picture and not self.diagram.annotated:
             # A question about a given state is about its picture, so none of that may be missing.
             self.requests.titled = False
-            return plan_picture_first(area, needs, listed, min(picture[1], MAX_GIVEN_PICTURE_ROWS))
+            return plan_picture_first(
+                area, needs, listed, min(picture_rows, MAX_GIVEN_PICTURE_ROWS)
+            )
         if not self.stage.look.history:
-            picture = (0, 0) if self.diagram.annotated else picture
+            if self.diagram.annotated:  # the user has asked for its notes, which need the room
+                picture = (0, 0)
+            # On a low screen, the diagram stands in for the history.
             lanes = len(state.world.rules.pids) if screen_rows < HISTORY_SCREEN_ROWS else 0
             return plan_without_history(area, needs, listed, picture, lanes)
         if self.stage.look.selecting:
             stage_rows = fix_stage_rows(area.height, limit, band, self._has_picture)
         else:  # there is no preview to keep in place, so the picture takes what it needs
-            stage_rows = area.height - (picture[1] if band else 0)
+            stage_rows = area.height - (picture_rows if band else 0)
         return plan_band(area, max(stage_rows, needs.least), listed, picture)
 
     def _count_band_rows(self, columns: int, limit: int, screen_rows: int) -> int:
@@ -177,5 +191,5 @@ class StagePanes:
             return count_band_rows(screen_rows, self._has_picture)
         # In a small lane the history comes first, and the picture gets the rows that it leaves.
         spare = limit - count_history_rows(len(self.selection.state.world.rules.pids), columns)
-        rows = min(self.picture.measure_size(columns)[1], MIN_PICTURE_ROWS, spare)
-        return rows if spare >= MIN_BAND_ROWS else 0
+        _, picture_rows = self.picture.measure_size(columns)
+        return min(picture_rows, MIN_PICTURE_ROWS, spare) if spare >= MIN_BAND_ROWS else 0

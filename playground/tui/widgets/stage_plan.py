@@ -1,6 +1,19 @@
-"""Divides an area among the stage, the protocol's picture and the requests."""
+"""Divides an area among the stage, the protocol's picture, the requests and the diagram.
+
+The stage is always at the top. There are three plans for the rest:
+
+band             A stage with a history has a set height. The picture and the requests share the
+                 *band* of rows below it.
+picture first    The picture has its full height, and the stage takes what is left.
+without history  The stage keeps the rows for its wires. The picture comes next, and the diagram is
+                 added if there is still room.
+
+The regions of a plan never overlap. A `picture` is given as its width and its height.
+"""
 
 from __future__ import annotations
+
+from math import ceil
 
 from textual.geometry import Region
 
@@ -29,8 +42,9 @@ COLUMN_STEP = 12
 REQUEST_COLUMNS = 44
 """The least width of the requests beside the picture."""
 
-REQUEST_ROWS = range(2, 6)
-"""The rows for requests that are not beside the picture: the fewest and the most."""
+MIN_REQUEST_ROWS = 2
+MAX_REQUEST_ROWS = 5
+"""The rows for requests that are not beside the picture."""
 
 LANE_COLUMNS = 8
 DIAGRAM_MARGINS = 10
@@ -48,8 +62,9 @@ def fix_stage_rows(rows: int, limit: int, band: int, has_picture: bool) -> int:
     It does not depend on the run. Verdicts take their rows from the band. So does a question,
     unless the picture, which it may be about, would become too small.
     """
-    kept = band - VERDICT_ROWS if has_picture else 0
-    return max(min(limit - band, rows - kept), rows - band)
+    least_band = band - VERDICT_ROWS if has_picture else 0
+    usual = min(limit - band, rows - least_band)
+    return max(usual, rows - band)  # the band never grows
 
 
 def plan_band(area: Region, stage_rows: int, requests: int, picture: tuple[int, int]) -> Plan:
@@ -66,19 +81,19 @@ def plan_band(area: Region, stage_rows: int, requests: int, picture: tuple[int, 
         split = min(split, area.width - REQUEST_COLUMNS)
         plan["picture"], plan["requests"] = rest.split_vertical(split)
     else:
-        plan["requests"], plan["picture"] = rest.split_horizontal(REQUEST_ROWS[0])
-    return {name: region for name, region in plan.items() if region}
+        plan["requests"], plan["picture"] = rest.split_horizontal(MIN_REQUEST_ROWS)
+    return drop_empty(plan)
 
 
 def plan_picture_first(area: Region, needs: Needs, requests: int, picture_rows: int) -> Plan:
     """Place a picture at its full height, below a stage that scrolls if it has too few rows."""
     picture_rows = min(picture_rows, max(area.height - MIN_STAGE_ROWS, 0))
     spare = area.height - picture_rows - needs.least
-    request_rows = max(min(requests, spare, REQUEST_ROWS[-1]), 0)
+    request_rows = max(min(requests, spare, MAX_REQUEST_ROWS), 0)
     plan: Plan = {}
     plan["stage"], rest = area.split_horizontal(area.height - picture_rows - request_rows)
     plan["requests"], plan["picture"] = rest.split_horizontal(request_rows)
-    return {name: region for name, region in plan.items() if region}
+    return drop_empty(plan)
 
 
 def plan_without_history(
@@ -89,27 +104,42 @@ def plan_without_history(
     The picture is abridged only when the stage has given up all rows that it does not need for
     its wires. Rows that no other pane can use go to the stage. Without `lanes` it has no diagram.
     """
-    spare = min(area.height - needs.least, area.height // 6)
-    request_rows = min(requests, max(min(spare, REQUEST_ROWS[-1]), REQUEST_ROWS[0]))
+    request_rows = min(requests, _limit_requests(area.height, needs))
     rows = max(area.height - request_rows, 0)
+    free = rows - needs.wired  # the most that the picture and the diagram may take
     picture_columns, picture_rows = picture
-    free = rows - needs.wired
     if picture_rows > free:
         picture_rows = free if free >= MIN_PICTURE_ROWS else 0
+
     split = _round_up(picture_columns)
-    beside = bool(picture_rows) and area.width - split >= DIAGRAM_MARGINS + LANE_COLUMNS * lanes
-    both = max(picture_rows, MIN_DIAGRAM_ROWS) if beside else picture_rows + MIN_DIAGRAM_ROWS
-    has_diagram = lanes > 0 and both <= free
-    lower = max(both, min(rows - needs.usual, free)) if has_diagram else picture_rows
+    beside = picture_rows > 0 and area.width - split >= DIAGRAM_MARGINS + LANE_COLUMNS * lanes
+    rows_of_both = (
+        max(picture_rows, MIN_DIAGRAM_ROWS) if beside else picture_rows + MIN_DIAGRAM_ROWS
+    )
+    has_diagram = lanes > 0 and rows_of_both <= free
+    surplus = min(rows - needs.usual, free)  # beyond the stage's usual height; a diagram takes it
+    lower_rows = max(rows_of_both, surplus) if has_diagram else picture_rows
+
     plan: Plan = {}
-    plan["stage"], rest = area.split_horizontal(rows - lower)
+    plan["stage"], rest = area.split_horizontal(rows - lower_rows)
     plan["requests"], rest = rest.split_horizontal(request_rows)
     if beside and has_diagram:
         plan["picture"], plan["diagram"] = rest.split_vertical(split)
     else:
         plan["picture"], plan["diagram"] = rest.split_horizontal(picture_rows)
+    return drop_empty(plan)
+
+
+def _limit_requests(rows: int, needs: Needs) -> int:
+    """Return the most rows for requests: what the stage can spare, up to a sixth of the area."""
+    spare = min(rows - needs.least, rows // 6)
+    return max(min(spare, MAX_REQUEST_ROWS), MIN_REQUEST_ROWS)
+
+
+def drop_empty(plan: Plan) -> Plan:
     return {name: region for name, region in plan.items() if region}
 
 
 def _round_up(picture_columns: int) -> int:
-    return -(-(picture_columns + FRAME_COLUMNS) // COLUMN_STEP) * COLUMN_STEP
+    """Return the width of a picture's pane beside another pane."""
+    return ceil((picture_columns + FRAME_COLUMNS) / COLUMN_STEP) * COLUMN_STEP
