@@ -434,7 +434,7 @@ class Playground(BaseApp):
         )
         self._close_session()  # before the menu looks for what can be continued
         if isinstance(shown, compare.Compare) and shown.place is None:
-            self.push_screen(menu.Menu(_entry_of(shown)))
+            self.push_screen(menu.Menu(_entry_of(shown)))  # it has no journal, so it stays below
         elif shown is None or shown.place is None or isinstance(shown, course.Contents):
             self.switch_screen(menu.Menu(_entry_of(shown)))
         else:

@@ -83,20 +83,20 @@ class FormScreen(Modal[None]):
         make: FormFactory,
         submit: Submit,
         values: dict[str, str],
-        look: FormPreview | None = None,
+        preview: FormPreview | None = None,
         used: UsedValues | None = None,
         advice: Sequence[Line] = (),
         find_objection: FindObjection = lambda _: "",
     ) -> None:
         """Build the dialog. Raises BadInput if there is nothing to fill in.
 
-        `look` previews the command's effect below the fields. `used` holds recent values and is
+        `preview` describes the command's effect below the fields. `used` holds recent values and is
         updated. `advice` comes before all other notes, except a challenge's objection.
         """
         super().__init__()
         self._make = make
         self._submit = submit
-        self._preview = look
+        self._preview = preview
         self._advice = advice
         self._find_objection = find_objection
         self._used: UsedValues = {} if used is None else used

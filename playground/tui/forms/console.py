@@ -192,7 +192,7 @@ def _list_by_node(heading: str, texts: Texts) -> Line:
 
 
 def describe_strategy(strategy: type[Role]) -> str:
-    if strategy.__name__ == "Silent":
+    if strategy.__name__ == "Silent":  # a generated class, which the protocol does not describe
         return "Stops sending messages."
     return " ".join((strategy.__doc__ or "").split())
 

@@ -38,16 +38,16 @@ class Dialogs(GesturePart):
         self,
         maker: FormMaker,
         values: dict[str, str] | None = None,
-        look: form_screen.FormPreview | None = None,
+        preview: form_screen.FormPreview | None = None,
     ) -> None:
-        """Open a form, with `look` previewing its effect. A live run waits while it is open."""
+        """Open a form, with a `preview` of its effect. A live run waits while it is open."""
         make = partial(maker, self.session)
         narrator = self.play.narrator
         values = (values or {}) | narrator.form_values
         find_objection = self.opened.find_objection
         try:
             screen = form_screen.FormScreen(
-                make, self._execute, values, look, self._used, narrator.exercise, find_objection
+                make, self._execute, values, preview, self._used, narrator.exercise, find_objection
             )
         except BadInput as error:
             self.play.notice(error.sentence)

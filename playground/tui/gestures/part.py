@@ -54,7 +54,7 @@ class PlayView(Protocol):
     def add_to_log(self, *lines: Line) -> None: ...
 
     def notice(self, text: str, wrong: bool = True) -> None:
-        """Show a temporary notification."""
+        """Show a temporary notification: as a warning if something went `wrong`."""
 
 
 class GesturePart:
@@ -67,9 +67,11 @@ class GesturePart:
         self.session = play.opened.session
 
     def report(self, wrong: str | None) -> None:
+        """Show an error message, if there is one."""
         if wrong:
             self.play.notice(wrong)
 
     def run_in_background(self, job: Callable[[], Coroutine[Any, Any, None]]) -> None:
+        """Run a search as a worker of the screen, so that it ends with the screen."""
         work: WorkType[None] = job
         self.screen.run_worker(work, description="search")

@@ -98,7 +98,7 @@ class SearchGestures(GesturePart):
             self.play.notice(SOLVERS_OFF)
         else:
             preview = partial(search_form.search_preview, self.session)
-            self._dialogs.open_form(search_form.search_form, look=preview)
+            self._dialogs.open_form(search_form.search_form, preview=preview)
 
     def action_show(self) -> None:
         protocol = self.session.protocol

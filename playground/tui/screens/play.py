@@ -396,6 +396,7 @@ class Play(QuizScreen, CommandScreen):
     @on(Lines.Chosen, "#queue")
     @on(Stage.Selected)
     def _handle_selection(self, event: Lines.Chosen | Stage.Selected) -> None:
+        """Mark on a click with ctrl, open a menu on a right click, and act on a double click."""
         on_node = self.selection.node is not None
         if event.ctrl and not on_node:
             self.selection.mark()

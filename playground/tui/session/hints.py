@@ -32,7 +32,7 @@ class Hints:
     def is_showing(self) -> bool:
         """Whether the current step is a hint."""
         script = self._challenge
-        if script is None or script.done < 2:
+        if script is None or script.done < 2:  # the first step is never a hint
             return False
         return not script.scenario.step[script.done - 1].do
 

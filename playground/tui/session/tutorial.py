@@ -155,7 +155,8 @@ class TutorialNarrator(ScriptNarrator):
         return self.current_text() if self._active else super().lines()
 
     def max_step_lines(self, columns: int) -> int:
-        pages = [[*parse_paragraphs(each.say), ()] for each in self._exercises]
+        instruction = line()  # stands for the row that names the key
+        pages = [[*parse_paragraphs(each.say), instruction] for each in self._exercises]
         pages.append(self._closing_lines)
         rows = (sum(len(wrap(cells, columns)) for cells in page) for page in pages)
         return max(super().max_step_lines(columns), *rows)

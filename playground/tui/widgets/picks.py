@@ -17,6 +17,8 @@ from textual.widget import Widget
 from playground.text.styled_text import HUES, make_visible, width
 from playground.views.hues import Hues
 
+CHOICE_GAP = "  "
+
 
 class Picks(Widget, can_focus=True):
     """A row of choices. Arrows move and a letter jumps; if `many`, space toggles one and * all."""
@@ -59,7 +61,7 @@ class Picks(Widget, can_focus=True):
                 text.append("\n")
                 row = y
             text.append(self._option_text(index), self._option_style(index))
-            text.append("  ")
+            text.append(CHOICE_GAP)
         return text
 
     def action_move(self, by: int) -> None:
@@ -74,6 +76,7 @@ class Picks(Widget, can_focus=True):
             self._set_chosen([] if self.chosen == self.choices else [*self.choices])
 
     def on_key(self, event: events.Key) -> None:
+        """Move to the next choice that begins with the typed letter, around the end."""
         if event.character and event.character.isalnum():
             order = [*range(self.here + 1, len(self.choices)), *range(self.here + 1)]
             for index in order:
@@ -106,7 +109,8 @@ class Picks(Widget, can_focus=True):
         if not self.many:
             chosen = [choice]
         else:
-            chosen = [c for c in self.choices if c in {*self.chosen} ^ {choice}]
+            toggled = set(self.chosen).symmetric_difference([choice])
+            chosen = [each for each in self.choices if each in toggled]
         self._set_chosen(chosen)
 
     def _set_chosen(self, chosen: list[str]) -> None:
@@ -136,7 +140,7 @@ class Picks(Widget, can_focus=True):
             if x and x + size > columns:
                 x, y = 0, y + 1
             yield index, x, y
-            x += size + 2
+            x += size + len(CHOICE_GAP)
 
 
 class Dial(Picks):
@@ -151,7 +155,9 @@ class Dial(Picks):
         name = make_visible(self.choices[index])
         if index != self.here:
             return name
-        return f"{'▸' if self.has_focus else ' '} {name}".ljust(max(map(len, self.choices)) + 3)
+        pointer = "▸ " if self.has_focus else "  "
+        longest = max(map(len, self.choices))  # so that the others stay in place as it turns
+        return pointer + name.ljust(longest + 1)
 
     def _option_style(self, index: int) -> Style:
         if index != self.here:
@@ -166,7 +172,7 @@ class Dial(Picks):
         x = 0
         for index in (*range(self.here, len(self.choices)), *range(self.here)):
             size = width(self._option_text(index))
-            if x and x + size > columns > 0:
+            if x and columns > 0 and x + size > columns:  # before its layout it has no width
                 return
             yield index, x, 0
-            x += size + 2
+            x += size + len(CHOICE_GAP)

@@ -206,23 +206,12 @@ class SpaceTime(CursorLines):
         clock = self.step_log.clock(step) if self.clocks else None
         order = self._orders.get(step, "none")
         moment = self.step_log.row(step)
-
         room = self.columns + self.scroll_offset.x
         mark = self.find_mark(step)
         labels = self._find_labels()
         label = labels[moment.payload] if moment.payload else None
-        # A row depends on the present only through which side of it the step is on.
-        settings = (
-            self.lanes,
-            self.measure(),
-            step < now,
-            step > now,
-            order,
-            clock,
-            room,
-            mark,
-            label,
-        )
+        side = step < now, step > now  # all that the row needs to know about the present
+        settings = self.lanes, self.measure(), side, order, clock, room, mark, label
         known = self._cache.get(step)
         if known is None or known.moment is not moment or known.settings != settings:
             row = diagram_line(self.lanes, moment, now, order, clock, room, mark, labels)

@@ -14,7 +14,7 @@ from textual.message import Message
 from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.session.state import State
-from playground.text.styled_text import Line, line_width, make_visible, style_prose, wrap
+from playground.text.styled_text import Line, line, line_width, make_visible, style_prose, wrap
 from playground.tui.timers import TimerSlot
 from playground.tui.widgets.ascii_filter import AsciiFilter
 from playground.tui.widgets.lines import Lines
@@ -185,7 +185,8 @@ class Stage(Lines):
             return []
         selected = self.selection.action or self.selection.target is not None
         surface = Surface(columns, CAPTION_ROWS, self._plain_look)
-        for y, cells in enumerate([*self.describe(columns - 2), (), ()]):
+        padding = [line()] * CAPTION_ROWS  # so that every row gets the background
+        for y, cells in enumerate([*self.describe(columns - 2), *padding]):
             blank = " " * (columns - 1 - line_width(cells))
             cells = (" ", ""), *self._hues.paint(cells), (blank, "")
             surface.put(0, y, cells, "target" if selected else "card")

@@ -85,7 +85,7 @@ class StagePanes:
         self.picture = PicturePane(session)
         self.diagram = SpaceTime(session, log)
         self._has_picture = bool(session.protocol.pictures)
-        self._drawn = session.state.step
+        self._drawn = session.state.step  # the step of the last drawing
 
     def compose(self) -> ComposeResult:
         yield from (self.stage, self.requests, self.picture, self.diagram)
