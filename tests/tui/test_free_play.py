@@ -85,7 +85,8 @@ def check_panes_agree(session, scene):
                 assert not marks_leaders or view.leads == name.endswith(LEADS), (picture.name, name)
                 assert not (name.endswith(DOWN) and view.up), (picture.name, name)
     for pid, request in scene.requests.items():
-        sign, text, *_ = request_outcome(request, state)
+        outcome = request_outcome(request, state)
+        sign, text = outcome.sign, outcome.text
         card = [plain_text(entry.cells) for entry in list_extras(scene, views[pid], 500)]
         assert sign == "…" or not any(row.endswith(" waits") for row in card), (text, card)
         for named in re.findall(r"(\w+) is (cut off|down)", text):

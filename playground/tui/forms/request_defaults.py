@@ -19,7 +19,7 @@ from playground.tui.forms.form import FormField
 from playground.values import text
 from playground.views.effect import try_at_node
 from playground.views.hues import PAYLOAD_FIELDS
-from playground.views.partitions import CUT_OFF_LABEL, partition_of
+from playground.views.partitions import partition_of
 from playground.views.view import node_view
 
 
@@ -31,8 +31,8 @@ def default_node(session: Session, able: Sequence[Pid]) -> Pid:
     """
     due = (ask.pid for ask in required_inputs(session.world))
     planned = (pid for pid, *_ in _unused_demo_requests(session))
-    labels = partition_of(session.world).labels
-    connected = [pid for pid in able if labels.get(pid) != CUT_OFF_LABEL]
+    cut_off = partition_of(session.world).cut_off
+    connected = [pid for pid in able if pid not in cut_off]
     leaders = (pid for pid in connected if _leads_replication(session, pid))
     willing = (pid for pid in _order_by_turn(session, connected) if _would_act(session, pid))
     candidates = chain(due, planned, leaders, willing, connected, able)

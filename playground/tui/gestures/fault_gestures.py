@@ -11,7 +11,6 @@ from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.dialogs import Dialogs
 from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.lazy import lazy_import
-from playground.views.partitions import CUT_OFF_LABEL
 from playground.views.view import node_view
 
 if TYPE_CHECKING:
@@ -62,7 +61,7 @@ class FaultGestures(GesturePart):
         state = self.session.state
         up = (pid for pid in state.world.rules.pids if pid not in state.world.down)
         views = (node_view(pid, None, state) for pid in up)
-        leaders = (view.pid for view in views if view.leads and view.cut != CUT_OFF_LABEL)
+        leaders = (view.pid for view in views if view.leads and not view.cut_off)
         return next(leaders, self.node)
 
     def action_ask(self) -> None:

@@ -16,6 +16,7 @@ from playground.protocol import Input
 from playground.session.schedule import enabled_timers, why_not_deliverable
 from playground.session.session import Session
 from playground.session.state import State
+from playground.session.verbs import StepVerb
 from playground.tui.action_ids import ActionId
 from playground.tui.keys.actions import COMPARE_ACTIONS, PLAY_ACTIONS, UserAction
 from playground.tui.keys.enter import name_enter
@@ -83,7 +84,7 @@ class Situation(NamedTuple):
     solvers: bool = True
     taught: tuple[ActionId, ...] | None = None
     edited: bool = False
-    forbidden: frozenset[str] = frozenset()
+    forbidden: frozenset[StepVerb] = frozenset()
     is_foul: bool = False
     midway: bool = False
     upcoming: Upcoming = ""
@@ -195,12 +196,13 @@ def _list_possible(situation: Situation) -> list[UserAction]:
         **_check_script_actions(situation),
         **_check_session_actions(situation, can_move),
     }
+    forbidden = {verb.value for verb in situation.forbidden}
     taught = situation.taught
     return [
         action
         for action in PLAY_ACTIONS
         if possible.get(action.id, True)
-        and action.id not in situation.forbidden
+        and action.id not in forbidden
         and (taught is None or action.id in taught)
     ]
 

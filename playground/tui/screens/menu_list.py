@@ -6,7 +6,7 @@ below it. Matches are never grouped.
 
 from __future__ import annotations
 
-from playground.catalog.entries import INDEX_LABEL, LOCAL_FAMILY, Entry, group_lessons
+from playground.catalog.entries import LOCAL_FAMILY, Entry, group_lessons
 from playground.text.styled_text import Line, clip_line, line, make_visible
 from playground.tui.widgets.lines import CursorLines
 
@@ -155,7 +155,7 @@ class EntryList(CursorLines, can_focus=False):
         return self._describe_lesson(row, title)
 
     def _describe_course(self, row: Entry, title: str) -> Line:
-        kind = "course, " if self._words and row.more != INDEX_LABEL else ""
+        kind = "course, " if self._words and not row.is_index else ""
         deeper = "  go deeper: " if row.week and not self._words else ""
         return line((deeper, "dim"), (title, "strong"), (f"  {kind}{row.more}", "dim"))
 

@@ -15,6 +15,7 @@ from playground.catalog.catalog import ProtocolFile
 from playground.catalog.scenario import Question
 from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import Playback, PlayedStep
+from playground.session.verbs import StepVerb
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible, plain_text
 from playground.tui.action_ids import ActionId
@@ -280,8 +281,8 @@ class ScriptNarrator(RulesNarrator):
         """The values with which a tutorial's exercise starts a form."""
         return {}
 
-    def find_forbidden(self, selected: Envelope | None) -> frozenset[str]:
-        """Return the commands that the rules of an unsolved challenge exclude now."""
+    def find_forbidden(self, selected: Envelope | None) -> frozenset[StepVerb]:
+        """Return the verbs that the rules of an unsolved challenge exclude now."""
         if self._challenge.task is None or self.solved:
             return frozenset()
         return self._challenge.task.find_forbidden(self._opened.session.world, selected)

@@ -16,7 +16,8 @@ from playground.tui.widgets.large import LARGE_FONT, draw_large
 from playground.tui.widgets.lines import BACKGROUND_PREFIX, Lines
 from playground.tui.widgets.picture import PicturePane
 from playground.views.hues import Hues
-from playground.views.pictures import NEW_MARKER, Drawings, draw_figure, fit_pictures, note_lines
+from playground.views.marks import NEW_MARKER
+from playground.views.pictures import Drawings, draw_figure, fit_pictures, note_lines
 
 MAX_TILE_COLUMNS = 24
 """The width to which a tile with short text may grow."""
