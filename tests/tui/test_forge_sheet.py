@@ -174,3 +174,12 @@ async def test_the_sheet_is_drawn_and_takes_keys_before_any_attack_is_tried(name
         best = d.app.screen.query_one(AttackList).attacks[0].draft
         await d.press("escape", "f", "enter")
         assert Draft.of(d.session.state.in_flight()[-1].envelope) == best
+
+
+@on_screen
+async def test_an_angle_bracket_in_a_value_is_no_arrow() -> None:
+    async with playing() as d:
+        await d.press("space", "e", "tab", "end", *'"one<two"', "up", "down")
+        before = d.pane("parts")
+        await d.click("<two")
+        assert d.pane("parts") == before
