@@ -18,8 +18,9 @@ from playground.session.verdicts import run_to_end
 from playground.text.errors import BadInput
 from playground.text.styled_text import plain_text
 from playground.tui.forms import fault_forms, message_forms
+from playground.tui.keys.enter import explain_refusal, name_enter
 from playground.tui.keys.footer import select_footer_actions
-from playground.tui.keys.offers import Situation, explain_refusal, name_enter, offer_actions
+from playground.tui.keys.offers import Situation, offer_actions
 from playground.views.hues import Hues
 from playground.views.message_labels import Labels, Payload, split_label
 from playground.views.pictures import drawing_of
@@ -84,7 +85,8 @@ def check_panes_agree(session, scene):
                 assert not marks_leaders or view.leads == name.endswith(LEADS), (picture.name, name)
                 assert not (name.endswith(DOWN) and view.up), (picture.name, name)
     for pid, request in scene.requests.items():
-        sign, text, *_ = request_outcome(request, state)
+        outcome = request_outcome(request, state)
+        sign, text = outcome.sign, outcome.text
         card = [plain_text(entry.cells) for entry in list_extras(scene, views[pid], 500)]
         assert sign == "…" or not any(row.endswith(" waits") for row in card), (text, card)
         for named in re.findall(r"(\w+) is (cut off|down)", text):
