@@ -33,9 +33,9 @@ from playground.tui.widgets.lines import FRAME_COLUMNS
 from playground.tui.widgets.stage import CAPTION_ROWS
 from playground.tui.widgets.stage_panes import StagePanes
 from playground.tui.widgets.stage_plan import Plan
+from playground.views.grouping import group_by
 from playground.views.message_labels import Labels, Payload
 from playground.views.stage.surface import StageDrawing
-from playground.views.view import group_by
 
 WANTED = {(120, 40): 0.95, (80, 24): 0.85}
 """For each screen, the target share of states in which every deliverable message is visible."""

@@ -18,10 +18,10 @@ from playground.protocol import Map, Pid
 from playground.protocol.execution import can_handle
 from playground.search import Bounds, Faults, Result
 from playground.session import simulate as simulation
-from playground.session.events import spell
 from playground.session.schedule import Odds, enabled_timers
 from playground.session.session import Session
 from playground.session.simulate import Plan, Policy, Summary
+from playground.session.spelling import spell
 from playground.session.verdicts import Status, bugs
 from playground.text.commands import AskCommand, MessageCommand
 from playground.text.errors import BadInput

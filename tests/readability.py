@@ -21,15 +21,17 @@ from playground.session.schedule import RandomSchedule
 from playground.text.styled_text import plain_text
 from playground.tui.widgets.queue import AGE_COLUMNS, queue_line
 from playground.values import parts_of
+from playground.views.event_text import event_text
 from playground.views.hues import Hues
+from playground.views.node_view import node_view
 from playground.views.pictures import drawings, stack_pictures
+from playground.views.queue_rows import queue_row
 from playground.views.requests import request_lines
 from playground.views.selection import Selection
 from playground.views.stage.cards import count_rows, draw_body, draw_header
 from playground.views.stage.chips import ChipMaker
 from playground.views.stage.layout import StageLayout
 from playground.views.stage.scene import Look, Scene
-from playground.views.view import event_text, node_view, queue_row
 from tests.helpers import allowed_faults, with_workload
 
 CARD, CHIP, QUEUE = 21, 23, 68  # at 120x40 with five nodes; a chip has two lines if it needs them

@@ -14,7 +14,7 @@ from random import Random
 from playground.catalog.catalog import load, names
 from playground.protocol import Map
 from playground.protocol.events import dotted
-from playground.session.events import spell_event
+from playground.session.spelling import spell_event
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from playground.values import parts_of, replace, text
@@ -22,7 +22,7 @@ from playground.views.event_trace import EventTrace
 from playground.views.picture_export import as_json
 from playground.views.pictures import drawings, stack_pictures
 from playground.views.stage.captions import describe_selection, describe_step
-from playground.views.view import summarize_step
+from playground.views.step_summary import summarize_step
 from tests.helpers import with_workload
 from tests.readability import card, make_scene, queue_text, random_run, scripted_runs, stage, states
 

@@ -20,7 +20,7 @@ from playground.search.option_table import OPTIONS, screen_defaults
 from playground.text.command_help import NOTATION_HELP, SCREEN_HELP
 from playground.text.grammar import COMMAND_WORDS
 from playground.text.terms import TERMS
-from playground.tui.dialogs.pages import SYMBOL_HELP
+from playground.tui.dialogs.help_pages import SYMBOL_HELP
 from playground.tui.keys.actions import (
     COMPARE_ACTIONS,
     COURSE_ACTIONS,

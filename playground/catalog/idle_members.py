@@ -19,7 +19,7 @@ from typing import Any
 from playground.catalog.changes import Change
 from playground.catalog.modules import warn_at_line
 from playground.protocol import Role
-from playground.protocol.aliases import find_current_name, is_own_member, list_uses
+from playground.protocol.aliases import find_current_name, is_own_member, uses_inherited
 from playground.text.errors import BadInput, Place, nearest_name
 
 _GENERATED = frozenset(vars(type("Empty", (Role,), {})))
@@ -102,7 +102,7 @@ def _calls_through_super(caller: type, name: str) -> bool:
     A call that names a base class instead would pass the change by.
     """
     codes = filter(None, map(_find_code, vars(caller).values()))
-    return any("super" in list_names(code) and f"super.{name}" in list_uses(code) for code in codes)
+    return any("super" in list_names(code) and uses_inherited(code, name) for code in codes)
 
 
 def _is_used(owner: Any, name: str) -> bool:

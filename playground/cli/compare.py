@@ -15,8 +15,9 @@ from playground.cli.play import check_speed
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
-    from playground.teaching.compare.lanes import ComparisonRow, SideBySide
+    from playground.teaching.compare.lanes import SideBySide
     from playground.teaching.compare.partition_status import ClientStatus
+    from playground.teaching.compare.summaries import ComparisonRow
 
 Lanes = Annotated[
     list[str] | None,

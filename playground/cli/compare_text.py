@@ -18,14 +18,16 @@ from playground.cli.out import EXIT_FAILED, EXIT_OK, print_table
 from playground.cli.styled_out import StyledPrinter
 from playground.cli.trace_text import pause
 from playground.session.playback.expectations import Expectation
-from playground.teaching.compare.lanes import GOAL_PHRASES, ComparisonRow, LaneSummary, SideBySide
+from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.partition_status import PartitionStatus, phases
+from playground.teaching.compare.summaries import GOAL_PHRASES, ComparisonRow, LaneSummary
 from playground.text.english import add_full_stop, join_words
 from playground.text.styled_text import Line, line, make_visible, width
 from playground.views.event_trace import VIOLATION_MARK
+from playground.views.grouping import group_by_fact
 from playground.views.hues import Hues
 from playground.views.lesson_rules import LessonRules
-from playground.views.view import WAIVED_VERDICT, group_by_fact
+from playground.views.property_rows import WAIVED_VERDICT
 
 MAX_LANE_COLUMNS = 26
 """The widest that the column of lane names gets. A longer name shifts the rest of its own line."""

@@ -28,12 +28,13 @@ from playground.text.english import add_full_stop, capitalise, join_words
 from playground.text.property_names import full_titles
 from playground.text.shell import quote
 from playground.text.styled_text import line, make_visible, plain_text
+from playground.views.event_text import event_text
 from playground.views.event_trace import VIOLATION_MARK
 from playground.views.hues import Hues
 from playground.views.lesson_rules import LessonRules
 from playground.views.narration import narrate
 from playground.views.picture_export import picture_lines
-from playground.views.view import WAIVED_VERDICT, event_text, property_rows
+from playground.views.property_rows import WAIVED_VERDICT, property_rows
 from playground.why.analysis import MAX_STEPS
 
 

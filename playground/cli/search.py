@@ -197,7 +197,7 @@ def _spell_reported_search(ctx: typer.Context, found: SearchOutcome, kept: set[s
         words += ["--property", broken.property.name]
     if has_own_inputs:
         for ask in found.options.asks:
-            words += ["--ask", spell_input(found.session, ask)]
+            words += ["--ask", spell_input(ask)]
     return words
 
 

@@ -37,9 +37,7 @@ from playground.core.choices import require_decided, resolve_choice
 from playground.core.client_programs import record_ask
 from playground.core.clocks import start_clocks
 from playground.core.crash_bounds import is_refined_by_groups, resolve_groups
-from playground.core.effects import apply_effects
-from playground.core.effects import observe as observe  # TEMPORARY
-from playground.core.effects import sent_signatures as sent_signatures  # TEMPORARY
+from playground.core.effects import apply_effects, observe
 from playground.core.errors import DiscardedStep, HandlerFailed, NotEnabled
 from playground.core.faults import (
     crash_node,

@@ -23,7 +23,8 @@ from playground.protocol.membership import NewView
 from playground.protocol.replies import payload_field
 from playground.protocol.services import OBJECTS, Call, Client, reads, understood
 from playground.session.session import Session
-from playground.text.notation import fields_of, types_in
+from playground.text.notation import fields_of
+from playground.text.value_types import types_in
 from playground.values import fixed
 
 VALUE_NAMES = [f"{letter}{suffix}" for suffix in ("", 2, 3) for letter in ascii_uppercase]

@@ -15,8 +15,8 @@ from playground.catalog.catalog import ProtocolFile
 from playground.core.client_programs import start_client
 from playground.library.protocols import refuse_argument
 from playground.protocol import Ask, Input, Property
-from playground.session.events import spell_event
 from playground.session.resolve import Resolver
+from playground.session.spelling import spell_event
 from playground.text.commands import AskCommand
 from playground.text.errors import BadInput
 from playground.text.grammar import parse

@@ -16,7 +16,7 @@ from typing import Any, ClassVar, NoReturn, cast
 
 from playground.protocol import Map, Message, Pid
 from playground.protocol.display import describe, label_as, phrase
-from playground.text.notation import MAX_DEPTH
+from playground.text.syntax_trees import MAX_DEPTH
 
 Body = dict[str, Any]
 

@@ -130,7 +130,7 @@ class KnownBounds:
 
     def _summarize(self, hint: Hint, found: SearchOutcome) -> AutoAttempt:
         asks = found.options.asks
-        lines = [spell_input(self._session, ask) for ask in asks]
+        lines = [spell_input(ask) for ask in asks]
         own_inputs = tuple(lines) if asks != self._options.asks else ()
         result = found.result
         return AutoAttempt(

@@ -23,13 +23,13 @@ from playground.core import (
 from playground.core import step as core_step
 from playground.protocol import Pid, Role
 from playground.protocol.roles import stack
-from playground.session.events import spell, spell_event
 from playground.session.playback.save import script_lines
 from playground.session.session import Session
+from playground.session.spelling import spell, spell_event
 from playground.session.state import InFlightMessage
 from playground.session.transitions import Verb
 from playground.text.errors import BadInput
-from playground.text.notation import name_text
+from playground.text.node_names import name_text
 from playground.values import text
 from playground.views.narration import narrate
 
@@ -129,7 +129,7 @@ def spell_action(session: Session, action: Action) -> str:
     return spell(session.state, action)  # mypy checks that the other kinds are session actions
 
 
-def spell_input(session: Session, ask: Ask) -> str:
+def spell_input(ask: Ask) -> str:
     """Format an input as `--ask` takes it, as in "p1 Propose value=A". That option does not know
     the commands for an oracle's reports, such as `leader`, so these are written as inputs too.
     """

@@ -31,7 +31,7 @@ from playground.session.simulate import workload
 from playground.text.commands import AskCommand, Command, FinishCommand, RunCommand
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
-from playground.text.notation import has_fields, types_in
+from playground.text.value_types import has_fields, types_in
 from playground.values import naturally, replace
 
 MAX_VALUES = 4

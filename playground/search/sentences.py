@@ -374,7 +374,7 @@ def name_inputs(found: SearchOutcome) -> str:
     asks = found.options.asks
     if not asks:
         return "runs without further inputs" if _has_past(found) else "runs without inputs"
-    lines = [spell_input(found.session, ask) for ask in asks]
+    lines = [spell_input(ask) for ask in asks]
     return f"{_quote_inputs(lines)} alone"
 
 

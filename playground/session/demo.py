@@ -13,7 +13,7 @@ from playground.session.transcript import Entry
 from playground.session.transitions import MessageAction, SessionAction
 from playground.text import commands as c
 from playground.text.grammar import parse
-from playground.text.notation import name_text
+from playground.text.node_names import name_text
 
 
 def demo_of(session: Session) -> Demo:

@@ -30,10 +30,6 @@ from playground.protocol.crypto import unproved
 from playground.protocol.events import Emit
 from playground.protocol.roles import variables
 from playground.session import spelling
-from playground.session.spelling import partition_sides as partition_sides  # TEMPORARY
-from playground.session.spelling import spell as spell  # TEMPORARY
-from playground.session.spelling import spell_event as spell_event  # TEMPORARY
-from playground.session.spelling import spell_links as spell_links  # TEMPORARY
 from playground.session.state import BrokenProperty, InFlightMessage, Outside, State
 from playground.session.transitions import (
     CrashInStep,

@@ -8,7 +8,7 @@ from typing import Any
 from playground.catalog.catalog import ProtocolFile
 from playground.catalog.given_settings import list_stated, report_refusals
 from playground.core import World
-from playground.core.step import observe
+from playground.core.effects import observe
 from playground.protocol import Event, Input, Message, Nodes, Output, Pid, Property, Role, Timer
 from playground.protocol.events import Emit, Send, SetTimer
 from playground.protocol.execution import reset_all

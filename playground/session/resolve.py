@@ -22,7 +22,9 @@ from playground.session.transitions import EditInFlight
 from playground.text import commands as c
 from playground.text import notation
 from playground.text.errors import BadInput, describe_unknown
-from playground.text.notation import ANY_NODE, TypeMismatch, conform, describe_type, fields_of
+from playground.text.node_names import ANY_NODE, link_text
+from playground.text.notation import TypeMismatch, conform, fields_of
+from playground.text.value_types import describe_type
 from playground.values import naturally, replace, text
 
 E = TypeVar("E", bound=Event)
@@ -63,7 +65,7 @@ class Resolver:
         links = self._links(*named)
         if between := [(src, dst) for src, dst in dict.fromkeys(links) if src != dst]:
             return between
-        link = notation.link_text(*links[0])
+        link = link_text(*links[0])
         raise BadInput(f"{link} is not a link: a node's messages to itself always arrive")
 
     def check(self, command: c.Command) -> None:
@@ -239,7 +241,7 @@ class Resolver:
         links = self._network_links(command.links)
         for link in links:
             if link not in state.world.cuts:
-                raise NothingMatches(f"the link {notation.link_text(*link)} is not cut")
+                raise NothingMatches(f"the link {link_text(*link)} is not cut")
         return [Heal(frozenset({link})) for link in links]
 
     def clock(self, command: c.ClockCommand) -> list[SetClock]:

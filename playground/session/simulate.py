@@ -35,7 +35,7 @@ from playground.session.waiting import Unanswered, list_unanswered
 from playground.text import commands as c
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.native import to_json
-from playground.text.notation import name_text
+from playground.text.node_names import name_text
 
 Policy = Literal["fifo", "live", "random", "rounds"]
 

@@ -8,7 +8,7 @@ from typing import Literal, get_args, get_origin, get_type_hints
 from playground.catalog.catalog import ProtocolFile
 from playground.session.simulate import Plan
 from playground.text.errors import BadInput, describe_unknown
-from playground.text.notation import split_items
+from playground.text.syntax_trees import split_items
 
 
 def variations(plan: Plan, vary: str) -> dict[str, Plan]:

@@ -37,7 +37,8 @@ from playground.session.transitions import (
 )
 from playground.session.verbs import ORACLE_VERBS, find_verb
 from playground.text import commands as c
-from playground.text.notation import groups_text, link_text, name_text, to_snake_case
+from playground.text.node_names import groups_text, link_text, name_text
+from playground.text.notation import to_snake_case
 from playground.values import naturally, text
 
 

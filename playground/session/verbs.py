@@ -161,7 +161,7 @@ def inflect(verb: StepVerb) -> VerbForms:
         case StepVerb.RECOVER:
             return VerbForms("recovers", "recovered", "recovered")
         case StepVerb.CORRUPT:
-            return VerbForms("becomes Byzantine", "became Byzantine", "corrupted")
+            return VerbForms("turns traitor", "turned traitor", "corrupted")
         case StepVerb.CUT:
             return VerbForms("is partitioned", "was partitioned", "cut")
         case StepVerb.HEAL:

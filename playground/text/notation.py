@@ -24,29 +24,15 @@ from typing import get_type_hints as _get_type_hints
 from playground.protocol import Event, Map, Signed, Tagged
 from playground.protocol.typed_values import fields_of as fields_of
 from playground.text.errors import BadInput, describe_unknown, nearest_name
-from playground.text.node_names import ANY_NODE as ANY_NODE  # TEMPORARY
-from playground.text.node_names import NAME_PATTERN as NAME_PATTERN  # TEMPORARY
-from playground.text.node_names import groups_text as groups_text  # TEMPORARY
-from playground.text.node_names import link_text as link_text  # TEMPORARY
-from playground.text.node_names import links_text as links_text  # TEMPORARY
-from playground.text.node_names import name_text as name_text  # TEMPORARY
-from playground.text.node_names import parse_name as parse_name  # TEMPORARY
 from playground.text.numbers import MAX_LENGTH
-from playground.text.quotes import QUOTED_PATTERN as QUOTED_PATTERN  # TEMPORARY
-from playground.text.syntax_trees import MAX_DEPTH as MAX_DEPTH  # TEMPORARY
-from playground.text.syntax_trees import BareWord as BareWord  # TEMPORARY
-from playground.text.syntax_trees import BracketedItems as BracketedItems  # TEMPORARY
-from playground.text.syntax_trees import QuotedString as QuotedString  # TEMPORARY
-from playground.text.syntax_trees import Reader as Reader  # TEMPORARY
-from playground.text.syntax_trees import Tree as Tree  # TEMPORARY
-from playground.text.syntax_trees import read as read  # TEMPORARY
-from playground.text.syntax_trees import split_at_word as split_at_word  # TEMPORARY
-from playground.text.syntax_trees import split_items as split_items  # TEMPORARY
-from playground.text.value_types import TYPE_NAMES
-from playground.text.value_types import classes_in as classes_in  # TEMPORARY
-from playground.text.value_types import describe_type as describe_type  # TEMPORARY
-from playground.text.value_types import has_fields as has_fields  # TEMPORARY
-from playground.text.value_types import types_in as types_in  # TEMPORARY
+from playground.text.syntax_trees import (
+    BareWord,
+    BracketedItems,
+    QuotedString,
+    Tree,
+    read,
+)
+from playground.text.value_types import TYPE_NAMES, describe_type, has_fields
 
 Classes = Mapping[str, type[Any]]
 """The event and record classes, by name, that may appear in a field of type Any."""

@@ -5,7 +5,8 @@ from __future__ import annotations
 from playground.core import Envelope
 from playground.protocol import Event as ProtocolEvent
 from playground.protocol.display import describe
-from playground.text.notation import link_text, to_snake_case
+from playground.text.node_names import link_text
+from playground.text.notation import to_snake_case
 from playground.text.signatures import format_compact
 from playground.text.styled_text import format_short, make_visible
 

@@ -25,7 +25,8 @@ from playground.core import (
 from playground.core.network import Link
 from playground.protocol import Event as ProtocolEvent
 from playground.protocol.detector import Oracle
-from playground.session.events import StepRecord, VariableChange, partition_sides
+from playground.session.events import StepRecord, VariableChange
+from playground.session.spelling import partition_sides
 from playground.session.state import InFlightMessage
 from playground.session.transitions import (
     CrashInStep,

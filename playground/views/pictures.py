@@ -20,8 +20,7 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.text.styled_text import Line, line, plain_text, wrap
 from playground.values import replace
-from playground.views.marks import NEW_MARKER as NEW_MARKER
-from playground.views.marks import add_symbol, mark_of, text_of
+from playground.views.marks import NEW_MARKER, add_symbol, mark_of, text_of
 from playground.views.tables import split_table, table_lines
 
 MIN_SHARED_ROWS = 3

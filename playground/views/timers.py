@@ -8,7 +8,7 @@ from playground.core import Fire
 from playground.protocol import Instant, Pid, Timer
 from playground.protocol.display import describe
 from playground.protocol.events import dotted
-from playground.session.events import spell
+from playground.session.spelling import spell
 from playground.session.state import State
 from playground.text.styled_text import format_short, make_visible
 from playground.values import Record, naturally

@@ -26,7 +26,7 @@ from playground.text.styled_text import plain_text
 from playground.tui.dialogs.pages import verdict_page
 from playground.views.explain import page
 from playground.views.explain.page_text import render_markdown
-from playground.views.view import property_rows
+from playground.views.property_rows import property_rows
 
 DOCS = Path(__file__).parents[2] / "docs"
 PROSE_KEYS = {"title", "lesson", "say", "notes", "question", "choices", "why", "hints"}

@@ -14,7 +14,7 @@ from playground.search.snapshot import SessionSnapshot
 from playground.session.session import Session
 from playground.testing import Faults, fuzz, load, search, simulate
 from playground.text.errors import BadInput
-from playground.views.view import describe_assumptions
+from playground.views.assumptions import describe_assumptions
 from tests.cli.fault_models import CLUSTER, write
 
 MODELS = [

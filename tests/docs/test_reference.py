@@ -20,7 +20,7 @@ from playground.search import request as search_request
 from playground.session.playback import conditions
 from playground.text.command_help import NOTATION_HELP, SCREEN_HELP
 from playground.text.grammar import parse
-from playground.tui.dialogs.pages import SYMBOL_HELP
+from playground.tui.dialogs.help_pages import SYMBOL_HELP
 from playground.tui.keys.actions import COMPARE_ACTIONS, LECTURE_ACTIONS, MENU_ACTIONS, PLAY_ACTIONS
 from playground.tui.keys.keymap import NAVIGATION_KEYS
 from playground.tui.keys.keynames import format_key

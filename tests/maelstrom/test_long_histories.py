@@ -15,7 +15,7 @@ from playground.maelstrom.workloads.base import Undecided
 from playground.maelstrom.workloads.echo import Echo
 from playground.maelstrom.workloads.transactions import Txn
 from playground.protocol import Map
-from playground.protocol.consistency import frontier
+from playground.protocol.consistency import step_table
 
 TXN = "txn-rw-register"
 
@@ -163,7 +163,7 @@ def test_a_counter_may_include_exactly_the_subsets_of_its_unanswered_adds():
 
 
 def test_a_checker_that_gives_up_does_not_pass(monkeypatch):
-    monkeypatch.setattr(frontier, "MAX_BYTES", 0)
+    monkeypatch.setattr(step_table, "MAX_BYTES", 0)
     with pytest.raises(Undecided, match="linearizable could not be checked"):
         violated("lin-kv", simulate("lin-kv", 600))
 

@@ -15,7 +15,7 @@ from playground.formats.export.states import as_itf, as_tla
 from playground.session.playback.playback import Playback
 from playground.session.playback.save import save_in_slices, script_lines
 from playground.session.session import Session
-from playground.text.notation import name_text
+from playground.text.node_names import name_text
 from playground.tui.forms.suggest import possible_commands
 from playground.tui.forms.templates import templates
 from tests.helpers import played

@@ -20,7 +20,7 @@ from playground.session.playback.save import script_lines
 from playground.session.simulate import Plan, simulate
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
-from playground.views.view import node_view
+from playground.views.node_view import node_view
 from tests.helpers import played, session
 from tests.model_checker.plain import explore
 from tests.protocols.searches import search

@@ -19,7 +19,7 @@ from playground.session.session import Session
 from playground.session.simulate import Plan, simulate
 from playground.text.errors import BadInput
 from playground.values import replace
-from playground.views.view import queue_row
+from playground.views.queue_rows import queue_row
 from protocols.consensus import synod_ofcons
 from tests.helpers import played, session
 from tests.model_checker.plain import explore

@@ -11,9 +11,9 @@ import pytest
 
 from playground.catalog.catalog import load, names
 from playground.core import Fire
-from playground.session.events import spell
 from playground.session.schedule import FairSchedule
 from playground.session.session import Session
+from playground.session.spelling import spell
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from playground.values import naturally

@@ -12,7 +12,7 @@ import pytest
 from playground.catalog import scenarios
 from playground.catalog.catalog import load, names
 from playground.core import World
-from playground.core.step import observe
+from playground.core.effects import observe
 from playground.protocol import Event, Input, Output
 from playground.protocol.consensus import Decided
 from playground.protocol.events import Emit, Send

@@ -8,7 +8,8 @@ from typing import Any, Literal, get_args, get_origin
 
 from playground.core import Ask, World
 from playground.core.client_programs import start_client
-from playground.core.step import Step, observe
+from playground.core.effects import observe
+from playground.core.step import Step
 from playground.protocol import Decision, Instant, Map, Output, Property
 from playground.protocol.events import Emit
 from playground.protocol.replies import reply_rule

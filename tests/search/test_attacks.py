@@ -9,8 +9,9 @@ import pytest
 from playground.catalog.catalog import load, names
 from playground.protocol import Message, attack, name_fields
 from playground.search.attacks.forger import Forger
-from playground.search.attacks.ready import MAX_TRIALS, Attack, describe_attack, search_attacks
+from playground.search.attacks.ready import MAX_TRIALS, search_attacks
 from playground.search.attacks.rows import Draft
+from playground.search.attacks.trials import Attack, describe_attack
 from playground.session.long_run import LongTask
 from playground.session.session import Session
 from playground.session.simulate import workload

@@ -6,8 +6,8 @@ import pytest
 
 from playground.catalog.catalog import load, names
 from playground.search.attacks.forger import Forger
-from playground.search.attacks.ready import describe_draft
 from playground.search.attacks.rows import Draft, Row
+from playground.search.attacks.trials import describe_draft
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.text.grammar import parse

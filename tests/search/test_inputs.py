@@ -19,4 +19,4 @@ from tests.helpers import session
 def test_an_input_is_spelt_as_ask_takes_it(name: str, line: str) -> None:
     run = session(name)
     [ask] = parse_inputs(run, [line])
-    assert spell_input(run, ask) == line
+    assert spell_input(ask) == line

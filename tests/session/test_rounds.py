@@ -21,7 +21,7 @@ from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
-from playground.views.view import describe_assumptions
+from playground.views.assumptions import describe_assumptions
 from protocols.byzantine.pbft import Prepare
 from tests.helpers import played, session
 

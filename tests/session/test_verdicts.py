@@ -16,7 +16,7 @@ from playground.search.options import SearchOptions
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.verdicts import bugs
-from playground.views.view import property_rows
+from playground.views.property_rows import property_rows
 from tests.helpers import playback, played, session
 
 GENERALS = """

@@ -5,7 +5,7 @@ import pytest
 from playground.protocol import Map, Record, Signed
 from playground.protocol.display import label_as
 from playground.text.delta import change_label, format_delta
-from playground.views.view import summarize_step
+from playground.views.step_summary import summarize_step
 from tests.helpers import played
 
 VALUES = tuple(f"value{n}" for n in range(6))

@@ -17,14 +17,13 @@ from playground.text import commands as c
 from playground.text.command_help import NOTATION_HELP
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
-from playground.text.notation import (
-    ANY_NODE,
+from playground.text.node_names import ANY_NODE
+from playground.text.notation import TypeMismatch, parse_value
+from playground.text.syntax_trees import (
     BareWord,
     BracketedItems,
     QuotedString,
     Tree,
-    TypeMismatch,
-    parse_value,
     read,
     split_at_word,
 )

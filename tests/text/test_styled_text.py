@@ -3,7 +3,6 @@
 from hypothesis import given
 from hypothesis import strategies as st
 
-from playground.text.notation import read
 from playground.text.styled_text import (
     Line,
     clip,
@@ -19,6 +18,7 @@ from playground.text.styled_text import (
     width,
     wrap,
 )
+from playground.text.syntax_trees import read
 from playground.values import Map
 
 texts = st.text(st.characters(codec="utf-8"), max_size=60).map(make_visible)

@@ -11,9 +11,9 @@ import pytest
 from playground.catalog import catalog, scenarios
 from playground.protocol.labels import SEPARATOR
 from playground.protocol.pictures import DOWN, LEADS, Table
-from playground.session.events import spell
 from playground.session.live import LiveSchedule
 from playground.session.outlook import foresee
+from playground.session.spelling import spell
 from playground.session.verdicts import run_to_end
 from playground.text.errors import BadInput
 from playground.text.styled_text import plain_text
@@ -23,13 +23,13 @@ from playground.tui.keys.footer import select_footer_actions
 from playground.tui.keys.offers import Situation, offer_actions
 from playground.views.hues import Hues
 from playground.views.message_labels import Labels, Payload, split_label
+from playground.views.node_view import node_view
 from playground.views.pictures import drawing_of
 from playground.views.progress import describe_service, list_cut_off, list_notes, list_unanswerable
 from playground.views.requests import request_outcome
 from playground.views.selection import Selection
 from playground.views.stage.cards import list_extras
 from playground.views.stage.scene import Look, Scene
-from playground.views.view import node_view
 from tests.helpers import playback, with_workload
 
 FORMS = {

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from playground.text.styled_text import plain_text
 from playground.tui.widgets.queue import Queue, queue_line
-from playground.views.view import Flag, QueueRow
+from playground.views.queue_rows import Flag, QueueRow
 from tests.tui.driver import Driver, on_screen, playing
 
 

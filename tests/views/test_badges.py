@@ -14,7 +14,7 @@ from playground.session.oracle import DetectorChecker, scenes
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.text.styled_text import plain_text
-from playground.views.view import detector_badges
+from playground.views.property_rows import detector_badges
 from tests.helpers import played
 
 LINES = (

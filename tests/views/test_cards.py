@@ -6,9 +6,9 @@ from playground.core import Fire
 from playground.protocol.display import as_log
 from playground.text.styled_text import plain_text, width
 from playground.views.node_rows import VariableRow
+from playground.views.node_view import NodeView
 from playground.views.stage.cards import Overflow, draw_body
 from playground.views.timers import TimerView
-from playground.views.view import NodeView
 from tests.helpers import played
 from tests.readability import card, make_scene
 

@@ -16,7 +16,7 @@ from playground.values import replace, text
 from playground.views.hues import Hues
 from playground.views.marks import text_of
 from playground.views.node_rows import headline_rows, pane_error
-from playground.views.view import node_view
+from playground.views.node_view import node_view
 from tests.readability import card, make_scene, problems, random_run, stage
 
 

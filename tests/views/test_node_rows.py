@@ -9,7 +9,7 @@ from playground.session.simulate import workload
 from playground.text.styled_text import width
 from playground.values import Map
 from playground.views.node_rows import fit_value, headline_rows
-from playground.views.view import node_view
+from playground.views.node_view import node_view
 
 
 def fit(old, new, columns):

@@ -8,9 +8,9 @@ from playground.text.property_names import full_title
 from playground.text.styled_text import plain_text
 from playground.tui.dialogs.pages import verdict_page
 from playground.tui.forms.search_form import search_form, search_preview
-from playground.tui.widgets.bars import PropertyBar
+from playground.tui.widgets.property_bar import PropertyBar
 from playground.values import replace
-from playground.views.view import PropertyRow, property_rows
+from playground.views.property_rows import PropertyRow, property_rows
 from tests.helpers import played
 
 COMPLETE = PropertyRow("has_all", (), False, "holds", "", label="Leader Completeness")

@@ -15,7 +15,7 @@ from playground.views.moments import compare_steps
 from playground.views.preview import preview
 from playground.views.selection import Selection
 from playground.views.stage.captions import describe_selection, describe_step
-from playground.views.view import summarize_step
+from playground.views.step_summary import summarize_step
 from tests.helpers import played
 from tests.readability import random_run, scripted_runs, states, visible_lines
 

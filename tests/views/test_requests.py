@@ -9,8 +9,8 @@ from playground.protocol.replies import reply_rule
 from playground.session.session import Session
 from playground.session.simulate import repeat_workload, workload
 from playground.tui.gestures.valence import describe_decided
+from playground.views.event_text import spell_event
 from playground.views.requests import request_outcome
-from playground.views.view import spell_event
 from tests.helpers import played
 
 BEGIN, PROPOSE, RUN = "ask c Begin", "ask p1 Propose value=A", "run live 150"

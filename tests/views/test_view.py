@@ -15,16 +15,12 @@ from playground.tui.forms import fault_forms
 from playground.tui.forms.suggest import completions, possible_commands
 from playground.views.canvas import Lanes
 from playground.views.diagram import diagram_line
+from playground.views.node_view import crash_step, node_view
 from playground.views.preview import preview, preview_lines
+from playground.views.property_rows import property_rows
+from playground.views.queue_rows import Flag, queue_row
 from playground.views.step_log import StepLog
-from playground.views.view import (
-    Flag,
-    crash_step,
-    node_view,
-    property_rows,
-    queue_row,
-    summarize_step,
-)
+from playground.views.step_summary import summarize_step
 from tests.helpers import find_run_until, played
 
 

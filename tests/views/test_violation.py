@@ -14,13 +14,14 @@ from playground.session.playback.playback import Playback
 from playground.session.verdicts import quick_verdicts
 from playground.text.styled_text import line_width, plain_text
 from playground.values import replace
+from playground.views.event_text import event_text
 from playground.views.marks import text_of
 from playground.views.pictures import drawing_of
+from playground.views.property_rows import property_rows
 from playground.views.requests import request_outcome
 from playground.views.stage.captions import describe_step, draw_headline
 from playground.views.stage.results import draw_result
 from playground.views.step_log import StepLog
-from playground.views.view import event_text, property_rows
 from playground.views.violation import find_violation, lead_with_violation
 from tests.helpers import played
 from tests.readability import make_scene, random_run, scripted_runs, states

@@ -19,8 +19,8 @@ from typing import Any
 from playground.formats.export.identifiers import assign_identifiers
 from playground.protocol import Map
 from playground.protocol.roles import variables
-from playground.session.events import spell
 from playground.session.session import Session
+from playground.session.spelling import spell
 from playground.session.state import InFlightMessage, State
 from playground.text.errors import BadInput
 from playground.values import naturally, parts_of, text

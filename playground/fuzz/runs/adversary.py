@@ -33,7 +33,7 @@ from playground.fuzz.runs.policy import Policy
 from playground.fuzz.runs.rates import Rates
 from playground.fuzz.runs.traitors import derive_forgery
 from playground.model_checker.errors import Raised
-from playground.model_checker.packed.behaviour import Body
+from playground.model_checker.packed.body import Body
 from playground.model_checker.walks.runner import Run, Runner, node_of
 from playground.model_checker.walks.safety import Checker
 from playground.protocol import Input, Instant, Map, Pid

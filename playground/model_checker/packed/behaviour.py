@@ -36,7 +36,7 @@ from playground.core.layers import RECOVER, LayerCall, call_for
 from playground.core.network import Network
 from playground.core.world import Rules
 from playground.model_checker.errors import Raised, SearchError
-from playground.model_checker.packed.body import Body as Body  # TEMPORARY
+from playground.model_checker.packed.body import Body
 from playground.model_checker.packed.fields import SIGNATURES, Facts
 from playground.model_checker.packed.identity import Collisions, Numbering
 from playground.model_checker.packed.networks import Traces

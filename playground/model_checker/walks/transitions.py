@@ -14,10 +14,10 @@ from operator import attrgetter, is_
 from typing import Any
 
 from playground.core import Action, CannotStep, Crash, Envelope, Fire, World
+from playground.core.effects import sent_signatures
 from playground.core.errors import nondeterminism_message
 from playground.core.handling import run_handlers
 from playground.core.network import sort_envelopes
-from playground.core.step import sent_signatures
 from playground.model_checker.errors import SearchError
 from playground.model_checker.packed.behaviour import SAMPLE_INTERVAL, Behaviour, Reaction
 from playground.model_checker.packed.body import Body

@@ -14,7 +14,6 @@ from typing import Any, TypeVar, cast
 
 from playground.protocol.aliases.history import declare
 from playground.protocol.aliases.history import find_current_name as find_current_name
-from playground.protocol.aliases.inspection import find_uses
 from playground.protocol.aliases.inspection import uses_inherited as uses_inherited
 from playground.protocol.aliases.linking import find_handler_name as find_handler_name
 from playground.protocol.aliases.linking import is_own_member as is_own_member
@@ -25,10 +24,6 @@ __all__ = ["former_names"]
 
 C = TypeVar("C", bound=Callable[..., Any])
 R = TypeVar("R", bound=type)
-
-
-def list_uses(member: Any) -> list[str]:  # TEMPORARY
-    return [f"super.{use.name}" if use.is_through_base else use.name for use in find_uses(member)]
 
 
 def keyword_alias(old: str, new: str) -> Callable[[C], C]:

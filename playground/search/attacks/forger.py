@@ -45,7 +45,9 @@ from playground.text.commands import EditCommand, ForgeCommand
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.examples import example_value, list_choices
 from playground.text.grammar import parse
-from playground.text.notation import BareWord, BracketedItems, Tree, fields_of, link_text, read
+from playground.text.node_names import link_text
+from playground.text.notation import fields_of
+from playground.text.syntax_trees import BareWord, BracketedItems, Tree, read
 from playground.values import naturally, text
 
 INVENTED_VALUES = "X", "Y"

@@ -15,7 +15,8 @@ from types import ModuleType
 from typing import Annotated, Any, get_args, get_origin
 
 from playground.protocol.accidents.sources import parse_python
-from playground.text.notation import has_fields, to_snake_case
+from playground.text.notation import to_snake_case
+from playground.text.value_types import has_fields
 
 MAX_CRYPTIC_LENGTH = 2
 """The length up to which a field is named after its type instead."""

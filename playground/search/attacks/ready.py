@@ -27,12 +27,13 @@ from playground.protocol.roles import stack
 from playground.search.attacks.forger import Forger, is_invented
 from playground.search.attacks.rows import Draft
 from playground.search.attacks.samples import strip
-from playground.search.attacks.trials import NO_OUTCOME, Outcome, find_outcome
-from playground.search.attacks.trials import Attack as Attack  # TEMPORARY
-from playground.search.attacks.trials import describe_attack as describe_attack  # TEMPORARY
-from playground.search.attacks.trials import describe_draft as describe_draft  # TEMPORARY
-from playground.search.attacks.trials import find_failed_check as find_failed_check  # TEMPORARY
-from playground.search.attacks.trials import try_attack as try_attack  # TEMPORARY
+from playground.search.attacks.trials import (
+    NO_OUTCOME,
+    Attack,
+    Outcome,
+    find_outcome,
+    try_attack,
+)
 from playground.search.attacks.variants import (
     Variant,
     declare_variants,
@@ -45,7 +46,7 @@ from playground.session.state import State
 from playground.text.errors import BadInput
 from playground.values import replace
 from playground.views.effect import TriedStep, try_delivery
-from playground.views.view import event_text, is_refusal
+from playground.views.event_text import event_text, is_refusal
 
 MAX_TRIALS = 240
 MIN_TRIALS = 30

@@ -21,7 +21,8 @@ from playground.protocol import Map, Message, Pid, Signed, Tagged
 from playground.protocol.events import Path
 from playground.search.attacks.names import ITEM_NAME, Names, to_singular
 from playground.text.errors import BadInput
-from playground.text.notation import BracketedItems, Classes, Tree, conform, fields_of, read
+from playground.text.notation import Classes, conform, fields_of
+from playground.text.syntax_trees import BracketedItems, Tree, read
 from playground.values import Record, replace, text
 
 Place = tuple[int, ...]

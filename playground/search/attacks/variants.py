@@ -37,7 +37,7 @@ from playground.search.attacks.rows import (
     items_of,
 )
 from playground.text.english import add_article
-from playground.text.notation import BracketedItems, Tree
+from playground.text.syntax_trees import BracketedItems, Tree
 
 T = TypeVar("T")
 

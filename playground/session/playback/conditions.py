@@ -30,15 +30,11 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verdicts import quick_verdicts
 from playground.text.errors import BadInput, describe_unknown
-from playground.text.notation import (
-    NAME_PATTERN,
-    QUOTED_PATTERN,
-    name_text,
-    parse_name,
-    split_at_word,
-)
+from playground.text.node_names import NAME_PATTERN, name_text, parse_name
 from playground.text.property_names import caption, describe_unmet, find_property, quote_title
+from playground.text.quotes import QUOTED_PATTERN
 from playground.text.styled_text import format_short
+from playground.text.syntax_trees import split_at_word
 
 UNSEARCHABLE_REASON = "it sees when a message is sent, not how long it stays in flight"
 

@@ -29,7 +29,8 @@ from playground.protocol.roles import Role, stack
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.errors import BadInput, describe_unknown, nearest_name
-from playground.text.notation import NAME_PATTERN, TypeMismatch, fields_of, parse_name, parse_value
+from playground.text.node_names import NAME_PATTERN, parse_name
+from playground.text.notation import TypeMismatch, fields_of, parse_value
 from playground.values import text
 
 ANY_WORD = "*"

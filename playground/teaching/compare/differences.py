@@ -7,7 +7,8 @@ from collections.abc import Iterator, Sequence
 from playground.teaching.compare.summaries import ComparisonRow, LaneSummary
 from playground.teaching.compare.verdict_table import VERDICT_TAGS
 from playground.text.styled_text import Cell, Line, line, make_visible
-from playground.views.view import WAIVED_VERDICT, group_by_fact
+from playground.views.grouping import group_by_fact
+from playground.views.property_rows import WAIVED_VERDICT
 
 
 def describe_differences(row: ComparisonRow) -> list[Line]:

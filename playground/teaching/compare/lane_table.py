@@ -22,7 +22,7 @@ from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, line, line_width, make_visible
 from playground.views.partitions import node_list
 from playground.views.progress import list_cut_off, list_unanswerable, qualify_rows
-from playground.views.view import VERDICT_SYMBOLS, property_rows
+from playground.views.property_rows import VERDICT_SYMBOLS, property_rows
 from playground.views.violation import find_violation
 
 Column = list[Line]

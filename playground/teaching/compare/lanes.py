@@ -16,10 +16,11 @@ from playground.session.playback.expectations import Expectation, flatten
 from playground.session.playback.waivers import find_waived
 from playground.session.session import Session
 from playground.teaching.compare.lane_command import Turn, take_turn
-from playground.teaching.compare.summaries import GOAL_PHRASES as GOAL_PHRASES  # TEMPORARY
-from playground.teaching.compare.summaries import ComparisonRow as ComparisonRow  # TEMPORARY
-from playground.teaching.compare.summaries import LaneSummary as LaneSummary  # TEMPORARY
-from playground.teaching.compare.summaries import summarize
+from playground.teaching.compare.summaries import (
+    ComparisonRow,
+    LaneSummary,
+    summarize,
+)
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.grammar import parse
 

@@ -23,8 +23,8 @@ from playground.protocol.roles import variables
 from playground.session.session import Session
 from playground.session.transitions import CrashInStep
 from playground.values import text
+from playground.views.event_text import format_positional
 from playground.views.partitions import partition_of
-from playground.views.view import format_positional
 
 Events = tuple[tuple[Pid, Event], ...]
 

@@ -13,7 +13,7 @@ from playground.session.verdicts import Status
 from playground.teaching.compare.partition_status import PartitionStatus, partition_status
 from playground.text.property_names import caption, full_title
 from playground.values import Map, text
-from playground.views.view import event_text
+from playground.views.event_text import event_text
 
 GOAL_PHRASES = {"open": "not reached yet"}
 """The verdicts on a goal that are unclear as a single word."""

@@ -11,7 +11,7 @@ from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.partition_status import phases
 from playground.text.property_names import short_titles
 from playground.text.styled_text import Line, line
-from playground.views.view import VERDICT_SYMBOLS
+from playground.views.property_rows import VERDICT_SYMBOLS
 
 VERDICT_TAGS = {"reached": "good", "holds": "good", "open": "warn"}
 

@@ -18,7 +18,7 @@ from playground.model_checker.result import Result
 from playground.search.request import Limits, SearchRequest
 from playground.session.session import Session
 from playground.text.errors import BadInput
-from playground.text.notation import split_at_word
+from playground.text.syntax_trees import split_at_word
 
 BOUND_OF_STOP = {"seconds": "time", "states": "states", "depth": "depth", "memory": "memory"}
 """The bound in a goal that lifts each limit at which a search may stop."""

@@ -12,7 +12,7 @@ from playground.session.session import Session
 from playground.text.commands import AskCommand, format_input
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
-from playground.text.notation import ANY_NODE, name_text
+from playground.text.node_names import ANY_NODE, name_text
 from playground.values import replace
 
 

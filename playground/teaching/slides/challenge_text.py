@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from playground.teaching.grading.challenge import Task
 from playground.text.english import format_count, join_words
-from playground.text.notation import ANY_NODE
+from playground.text.node_names import ANY_NODE
 from playground.text.styled_text import Line, line
 
 FAULT_MOVES = {

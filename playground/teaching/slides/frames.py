@@ -23,8 +23,8 @@ from playground.text.blocks import Paragraph
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.styled_text import Line, line, plain_text
 from playground.views.hues import Hues
+from playground.views.property_rows import PropertyRow
 from playground.views.stage.captions import describe_step
-from playground.views.view import PropertyRow
 from playground.why import Explanation, explain
 
 MAX_UNNARRATED_STEPS = 300

@@ -12,8 +12,8 @@ from collections.abc import Iterable
 
 from playground.protocol import Event
 from playground.protocol.labels import SEPARATOR, describe
+from playground.views.event_text import event_text
 from playground.views.node_rows import VariableRow
-from playground.views.view import event_text
 
 NO_VALUE = describe(None)
 EMPTY_VALUES = ("", NO_VALUE, "{}", "()")

@@ -35,10 +35,11 @@ from playground.teaching.slides.lane_standing import LaneStanding
 from playground.teaching.slides.snapshots import Snapshot
 from playground.text.styled_text import Cell, Line, line
 from playground.values import naturally
+from playground.views.event_text import event_text
+from playground.views.grouping import group_by
 from playground.views.hues import Hues
 from playground.views.partitions import partition_of
 from playground.views.requests import is_refused
-from playground.views.view import event_text, group_by
 
 MAX_OUTPUTS = 5
 """The most outputs of a node in one line, which is enough to show an order of delivery."""

@@ -18,7 +18,7 @@ from playground.teaching.slides.lane_rows import SideBox
 from playground.teaching.slides.prose import LINE_SPACING, abridge, measure, shorten
 from playground.teaching.slides.slide import MIN_SIZE, Element, Figure, Shape, Text
 from playground.text.styled_text import Line, line
-from playground.views.view import group_by
+from playground.views.grouping import group_by
 
 SIZES = (44, 40, 36, 34, 32, MIN_SIZE)
 

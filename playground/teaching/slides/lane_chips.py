@@ -21,9 +21,10 @@ from playground.teaching.slides.lane_standing import LaneStanding, Standing
 from playground.teaching.slides.lane_store import Contents
 from playground.text.styled_text import Line, line, make_visible
 from playground.values import naturally
+from playground.views.grouping import group_by
 from playground.views.node_rows import VariableRow
+from playground.views.node_view import NodeView, node_view
 from playground.views.partitions import list_servers, node_list
-from playground.views.view import NodeView, group_by, node_view
 
 MAX_CIRCLE_LETTERS = 3
 MAX_CIRCLES = 7

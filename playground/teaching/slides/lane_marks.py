@@ -16,8 +16,9 @@ from playground.teaching.slides.lane_answers import Answer, list_stale_reads
 from playground.teaching.slides.lane_standing import LaneStanding, Standing
 from playground.text.english import format_count
 from playground.text.styled_text import Line, line
+from playground.views.grouping import group_by
 from playground.views.partitions import node_list, partition_of
-from playground.views.view import VERDICT_SYMBOLS, group_by
+from playground.views.property_rows import VERDICT_SYMBOLS
 
 COST_NOUNS = {"total": "message", "delays": "delay"}
 

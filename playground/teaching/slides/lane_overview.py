@@ -23,7 +23,7 @@ from playground.teaching.slides.slide import (
     Text,
 )
 from playground.text.styled_text import Line, line, make_visible, plain_text
-from playground.views.view import group_by
+from playground.views.grouping import group_by
 
 MAX_LANES = 5
 """The most rows on a slide, which leaves each three lines of the smallest text."""

@@ -25,8 +25,8 @@ from playground.protocol import Pid, Role
 from playground.protocol.consistency.history import History
 from playground.protocol.roles import variables
 from playground.values import parts_of
+from playground.views.grouping import group_by
 from playground.views.partitions import list_servers
-from playground.views.view import group_by
 
 Contents = frozenset[tuple[Hashable, Any]]
 """Pairs of a key and a value. A register's only key is None."""

@@ -27,8 +27,10 @@ from playground.teaching.slides.diagram.events import Step
 from playground.teaching.slides.diagram.pages import Diagram, order_lanes
 from playground.teaching.slides.diagram.record import Move, record_run
 from playground.teaching.slides.diagram.summary import Beat, list_words
+from playground.views.event_text import event_text
 from playground.views.hues import Hues
-from playground.views.view import PropertyRow, event_text, node_view, property_rows
+from playground.views.node_view import node_view
+from playground.views.property_rows import PropertyRow, property_rows
 
 ScriptStep = ScenarioStep | ComparisonStep
 

@@ -28,7 +28,7 @@ from playground.text.english import format_count, join_words
 from playground.text.styled_text import Line, line
 from playground.values import naturally
 from playground.views.node_rows import VariableRow, fit_value
-from playground.views.view import NodeView, node_view
+from playground.views.node_view import NodeView, node_view
 
 MAX_COLUMNS = 4
 

@@ -12,7 +12,7 @@ from playground.teaching.slides.snapshots import Snapshot
 from playground.text.english import join_words
 from playground.text.property_names import quote_title
 from playground.text.styled_text import Line, line
-from playground.views.view import VERDICT_SYMBOLS, PropertyRow
+from playground.views.property_rows import VERDICT_SYMBOLS, PropertyRow
 from playground.why.summary import describe_stuck, is_noun, name_assumptions
 
 VERDICT_SPACING = 5

@@ -33,7 +33,7 @@ from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.svg import render_figure
 from playground.teaching.slides.verdicts import VERDICT_SPACING, describe_alarms
 from playground.text.styled_text import Line, line
-from playground.views.view import property_rows
+from playground.views.property_rows import property_rows
 
 TITLE_SIZE = 40
 SPACING = 16

@@ -15,8 +15,9 @@ from playground.catalog.program_names import is_program
 from playground.core import Envelope
 from playground.protocol import Message
 from playground.search.attacks.forger import Forger
-from playground.search.attacks.ready import Attack, describe_draft, search_attacks, try_attack
+from playground.search.attacks.ready import search_attacks
 from playground.search.attacks.rows import Draft
+from playground.search.attacks.trials import Attack, describe_draft, try_attack
 from playground.session.session import Session
 from playground.session.state import InFlightMessage
 from playground.text.errors import BadInput

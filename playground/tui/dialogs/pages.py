@@ -13,16 +13,18 @@ from playground.text.property_names import literature_ids
 from playground.text.signatures import drop_lone_commas
 from playground.text.styled_text import line, make_visible, style_prose, width
 from playground.text.terms import TERMS
-from playground.tui.dialogs.help_pages import SYMBOL_HELP as SYMBOL_HELP  # TEMPORARY
 from playground.tui.dialogs.help_pages import list_glossary
 from playground.tui.dialogs.pick_screen import Item
 from playground.tui.forms.objections import OBJECTION_MARK, FindObjection
 from playground.values import replace
+from playground.views.assumptions import describe_assumptions
+from playground.views.event_text import event_text
 from playground.views.moments import branch_lines, compare_steps
 from playground.views.node_rows import VariableRow, pane_error
+from playground.views.node_view import NodeView, node_view
+from playground.views.property_rows import PropertyRow
 from playground.views.requests import request_lines
 from playground.views.tree import format_named, summary, tree_lines
-from playground.views.view import NodeView, PropertyRow, describe_assumptions, event_text, node_view
 
 REQUEST_COLUMNS = 200
 """The length at which a request is cut. A page wraps what is wider than itself."""

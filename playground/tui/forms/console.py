@@ -14,9 +14,9 @@ from playground.search.attacks.forger import Forger
 from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.session.verbs import StepVerb
-from playground.text.notation import types_in
 from playground.text.signatures import format_labelled
 from playground.text.styled_text import Line, line
+from playground.text.value_types import types_in
 from playground.tui.forms.form import (
     Form,
     FormField,

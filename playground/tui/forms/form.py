@@ -14,7 +14,9 @@ from playground.protocol import Event, Map, Pid
 from playground.session.session import Session
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.examples import example_value, list_choices
-from playground.text.notation import Classes, conform, describe_type, fields_of, read
+from playground.text.notation import Classes, conform, fields_of
+from playground.text.syntax_trees import read
+from playground.text.value_types import describe_type
 from playground.values import text
 
 Values = Mapping[str, str]

@@ -8,7 +8,7 @@ from playground.protocol import Event, Input, Pid
 from playground.session.session import Session
 from playground.text.commands import ReplayCommand
 from playground.text.errors import BadInput
-from playground.text.notation import name_text
+from playground.text.node_names import name_text
 from playground.tui.forms.form import (
     Form,
     Values,

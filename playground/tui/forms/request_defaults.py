@@ -19,8 +19,8 @@ from playground.tui.forms.form import FormField
 from playground.values import text
 from playground.views.effect import try_at_node
 from playground.views.hues import PAYLOAD_FIELDS
+from playground.views.node_view import node_view
 from playground.views.partitions import partition_of
-from playground.views.view import node_view
 
 
 def default_node(session: Session, able: Sequence[Pid]) -> Pid:

@@ -10,19 +10,19 @@ from playground.core import Fire, World
 from playground.core.network import Link
 from playground.protocol import Input
 from playground.search.request import VERBS
-from playground.session.events import spell
 from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
+from playground.session.spelling import spell
 from playground.session.state import InFlightMessage
 from playground.session.transitions import is_choice
 from playground.teaching.compare.lanes import HISTORY_COMMANDS, SideBySide
 from playground.text.errors import BadInput
 from playground.text.grammar import COMMAND_WORDS
-from playground.text.notation import ANY_NODE, link_text, name_text
+from playground.text.node_names import ANY_NODE, link_text, name_text
 from playground.tui.forms.message_forms import ask_form
 from playground.tui.forms.templates import templates
 from playground.values import naturally
-from playground.views.view import event_text
+from playground.views.event_text import event_text
 
 MAX_MESSAGES = 200
 """The maximum number of messages in flight to suggest."""

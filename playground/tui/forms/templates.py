@@ -15,12 +15,13 @@ from playground.search.attacks.rows import RECEIVERS, SENDER
 from playground.session.session import Session
 from playground.text.commands import CorruptCommand, CrashCommand, RecoverCommand
 from playground.text.errors import BadInput
-from playground.text.notation import groups_text, link_text, name_text, read
+from playground.text.node_names import groups_text, link_text, name_text
+from playground.text.syntax_trees import read
 from playground.tui.forms import fault_forms as faults
 from playground.tui.forms.form import Form
 from playground.tui.forms.message_forms import event_kinds
 from playground.values import naturally, text
-from playground.views.view import spell_envelope
+from playground.views.event_text import spell_envelope
 
 MAX_MESSAGES = 50
 """The maximum number of messages in flight to use as examples."""

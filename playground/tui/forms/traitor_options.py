@@ -12,16 +12,16 @@ from playground.protocol import Message, Pid, Role
 from playground.protocol.crypto import seal
 from playground.search.attacks.equivocation import name_messages, suggest_lies
 from playground.search.attacks.forger import Forger
-from playground.search.attacks.ready import Attack, describe_attack, find_failed_check, try_attack
 from playground.search.attacks.rows import Draft
-from playground.session.events import spell
+from playground.search.attacks.trials import Attack, describe_attack, find_failed_check, try_attack
 from playground.session.session import Session
+from playground.session.spelling import spell
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import EditInFlight, advance
 from playground.text.commands import CorruptCommand, ReplayCommand
 from playground.text.notation import to_snake_case
 from playground.text.styled_text import plain_text
-from playground.views.view import event_text
+from playground.views.event_text import event_text
 
 NOTHING_LABEL = "nothing"
 NO_MORE_LABEL = "nothing more"

@@ -11,7 +11,7 @@ from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.dialogs import Dialogs
 from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.lazy import lazy_import
-from playground.views.view import node_view
+from playground.views.node_view import node_view
 
 if TYPE_CHECKING:
     from playground.tui.forms import console

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from playground.session.events import StepRecord, spell
+from playground.session.events import StepRecord
+from playground.session.spelling import spell
 from playground.session.state import InFlightMessage
 from playground.text.commands import Verb
 from playground.tui.gestures.commands import Commands

@@ -18,7 +18,7 @@ from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
 from playground.tui.session.open_session import SOLVERS_OFF
-from playground.views.view import PropertyRow
+from playground.views.property_rows import PropertyRow
 from playground.views.violation import Violation, find_violation
 
 if TYPE_CHECKING:

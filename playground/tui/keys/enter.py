@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from playground.core import Ask, Elapse, Fire, Tick, World, why_undeliverable
 from playground.core.enabled import why_link_full
-from playground.session.events import spell
+from playground.session.spelling import spell
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import is_choice
 from playground.text.styled_text import format_short, make_visible

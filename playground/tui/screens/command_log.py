@@ -8,7 +8,7 @@ from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.prose import Log
 from playground.views.step_log import StepLog
-from playground.views.view import summarize_step
+from playground.views.step_summary import summarize_step
 
 MAX_LISTED_STEPS = 8
 """The most steps of one command that the log lists individually."""

@@ -13,7 +13,8 @@ from playground.text.english import format_count
 from playground.text.errors import BadInput
 from playground.text.styled_text import Cell, Line, line, make_visible, pad
 from playground.tui.dialogs.long_run_screen import run_briefly
-from playground.views.view import NodeView, event_text, node_view
+from playground.views.event_text import event_text
+from playground.views.node_view import NodeView, node_view
 
 MAX_NODES = 9
 MAX_MESSAGES = 6

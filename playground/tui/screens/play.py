@@ -36,8 +36,9 @@ from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.spacetime import SpaceTime
 from playground.tui.widgets.stage import Stage
 from playground.tui.widgets.stage_panes import StagePanes
+from playground.views.property_rows import detector_badges
 from playground.views.stage.captions import draw_headline
-from playground.views.view import detector_badges, summarize_step
+from playground.views.step_summary import summarize_step
 
 if TYPE_CHECKING:
     from textual.widgets import Input

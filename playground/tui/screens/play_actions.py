@@ -6,9 +6,10 @@ from typing import TYPE_CHECKING
 
 from playground.protocol import Pid
 from playground.tui.lazy import lazy_import
+from playground.views.event_text import spell_envelope
+from playground.views.node_view import node_view
 from playground.views.preview import preview, preview_lines
 from playground.views.step_log import MAX_CLOCKED_STEPS
-from playground.views.view import node_view, spell_envelope
 
 if TYPE_CHECKING:
     from playground.tui.dialogs import jump, pages, pick_screen

@@ -10,8 +10,9 @@ from playground.session.state import State
 from playground.text.elision import elide_line
 from playground.text.english import format_count
 from playground.text.styled_text import Cell, Line, line, line_width, make_visible
+from playground.views.assumptions import describe_assumptions, status_texts
 from playground.views.partitions import fault_summaries
-from playground.views.view import PropertyRow, describe_assumptions, status_texts
+from playground.views.property_rows import PropertyRow
 
 MIN_TITLE_COLUMNS = 24
 """The minimum width of the title when the title bar also lists faults."""

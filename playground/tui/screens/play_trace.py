@@ -10,7 +10,7 @@ from playground.tui.widgets.lines import FRAME_COLUMNS
 from playground.tui.widgets.stage_panes import StagePanes
 from playground.tui.widgets.stage_plan import Plan
 from playground.views.preview import preview, preview_lines
-from playground.views.view import describe_origin
+from playground.views.queue_rows import describe_origin
 
 
 class TracePane:

@@ -20,7 +20,7 @@ from playground.text.styled_text import Cell
 from playground.tui.session.open_session import OpenSession
 from playground.tui.timers import TimerSlot
 from playground.views.progress import list_cut_off, list_notes, qualify_rows
-from playground.views.view import PropertyRow, property_rows
+from playground.views.property_rows import PropertyRow, property_rows
 from playground.views.violation import lead_with_violation
 
 IDLE_SECONDS = 0.15

@@ -18,7 +18,8 @@ from textual.geometry import Offset, Region
 from playground.session.session import Session
 from playground.teaching.compare.joined_turns import JoinedTurns
 from playground.teaching.compare.lane_table import draw_lane_table, name_lane
-from playground.teaching.compare.lanes import LaneSummary, SideBySide
+from playground.teaching.compare.lanes import SideBySide
+from playground.teaching.compare.summaries import LaneSummary
 from playground.teaching.lecture.place import Wave
 from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, line, line_width, make_visible

@@ -8,11 +8,10 @@ from textual import events
 from textual.message import Message
 
 from playground.search.attacks.forger import Forger
-from playground.search.attacks.ready import Attack, describe_attack
 from playground.search.attacks.rows import FIRST_FIELD, KIND, Draft, Row, items_of
+from playground.search.attacks.trials import Attack, describe_attack
 from playground.text.english import add_article
 from playground.text.errors import BadInput
-from playground.text.notation import BracketedItems
 from playground.text.styled_text import (
     Cell,
     Line,
@@ -23,6 +22,7 @@ from playground.text.styled_text import (
     pad,
     width,
 )
+from playground.text.syntax_trees import BracketedItems
 from playground.tui.widgets.lines import CursorLines
 
 ATTACK_ROWS = 2

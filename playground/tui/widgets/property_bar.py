@@ -33,7 +33,7 @@ from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import Bar, Buttons
 
 if TYPE_CHECKING:
-    from playground.views.view import PropertyRow
+    from playground.views.property_rows import PropertyRow
 
 GAP: Cell = ("  ", "")
 

@@ -16,8 +16,9 @@ from playground.text.styled_text import (
     width,
 )
 from playground.tui.widgets.lines import CursorLines
+from playground.views.event_text import spell_envelope
+from playground.views.queue_rows import QueueRow, queue_row
 from playground.views.selection import Selection
-from playground.views.view import QueueRow, queue_row, spell_envelope
 
 LINK_HEADING = "src > dst"
 

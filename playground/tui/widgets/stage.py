@@ -20,6 +20,7 @@ from playground.tui.widgets.ascii_filter import AsciiFilter
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.spacetime import SpaceTime
 from playground.views.hues import Hues
+from playground.views.node_view import NodeViews
 from playground.views.selection import Selection
 from playground.views.stage.captions import NOTHING_IN_FLIGHT, describe_selection, describe_wave
 from playground.views.stage.card_row import arrange_cards
@@ -29,7 +30,6 @@ from playground.views.stage.motion import Motion
 from playground.views.stage.past import Past
 from playground.views.stage.scene import Look, Scene
 from playground.views.stage.surface import StageDrawing, Surface
-from playground.views.view import NodeViews
 
 CAPTION_ROWS = 2
 

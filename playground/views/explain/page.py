@@ -24,8 +24,9 @@ from playground.session.session import Session
 from playground.session.simulate import Plan, run
 from playground.text.errors import BadInput
 from playground.text.native import to_json
-from playground.text.notation import describe_type, fields_of
+from playground.text.notation import fields_of
 from playground.text.property_names import short_titles
+from playground.text.value_types import describe_type
 from playground.values import text
 from playground.views.explain.model_text import name_group
 

@@ -22,8 +22,9 @@ from playground.nouns import format_count
 from playground.protocol import Pid
 from playground.protocol.detector import Oracle
 from playground.protocol.labels import SEPARATOR
-from playground.session.events import StepRecord, spell, spell_links
+from playground.session.events import StepRecord
 from playground.session.session import Session
+from playground.session.spelling import spell, spell_links
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import (
     CrashInStep,

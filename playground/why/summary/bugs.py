@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from playground.protocol import Event, Pid
 from playground.protocol.events import Emit, Send
 from playground.session.transitions import Transition
-from playground.views.view import node_view
+from playground.views.node_view import node_view
 from playground.why.known_bug import Decisive
 from playground.why.phrases import name_nodes
 from playground.why.run import Move

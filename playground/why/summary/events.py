@@ -10,8 +10,8 @@ from playground.protocol import Event, Pid
 from playground.protocol.detector import Oracle
 from playground.protocol.labels import SEPARATOR
 from playground.session.verbs import StepVerb, inflect
+from playground.views.event_text import event_text
 from playground.views.partitions import partition_of
-from playground.views.view import event_text
 from playground.why import phrases
 from playground.why.faults import Fault
 from playground.why.phrases import name_nodes

@@ -16,7 +16,7 @@ from playground.session.verbs import StepVerb, inflect
 from playground.text.elision import elide
 from playground.text.english import join_words
 from playground.values import naturally
-from playground.views.view import node_view
+from playground.views.node_view import node_view
 from playground.why.phrases import format_value, name_nodes
 from playground.why.rows import MAX_FACTS, MAX_NODES, Row, cite, limit_rows, make_heading
 from playground.why.waiting.deadlock import Deadlock

@@ -10,13 +10,13 @@ from playground.catalog import catalog
 from playground.session.session import Session
 from playground.text.styled_text import line_width, plain_text
 from playground.views.hues import Hues
+from playground.views.node_view import node_view
 from playground.views.selection import Selection
 from playground.views.stage.layout import FLIGHT_ROWS, MIN_PAST_ROWS, StageLayout
 from playground.views.stage.motion import Motion
 from playground.views.stage.past import Past
 from playground.views.stage.scene import Look, Scene
 from playground.views.step_log import StepLog
-from playground.views.view import node_view
 
 ROWS = 27
 PROPOSE = "ask p1 Propose value=A"

@@ -7,12 +7,12 @@ import pytest
 
 from playground.catalog.catalog import names
 from playground.text.styled_text import line_width, plain_text
+from playground.views.grouping import group_by
 from playground.views.stage.cards import Overflow, draw_body, draw_header, draw_status, list_extras
 from playground.views.stage.inboxes import InboxLayout
 from playground.views.stage.line_cards import PeerTable
 from playground.views.stage.peers import list_field_names
 from playground.views.stage.surface import Surface
-from playground.views.view import group_by
 from tests.helpers import played
 from tests.readability import make_scene, random_run, states
 

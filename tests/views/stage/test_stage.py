@@ -14,12 +14,12 @@ from playground.text.styled_text import line, line_width, plain_text
 from playground.tui.widgets.stage_plan import plan_without_history
 from playground.views.effect import describe_effect
 from playground.views.hues import Hues
+from playground.views.node_view import node_view
 from playground.views.selection import Selection
 from playground.views.stage.layout import Needs, StageLayout
 from playground.views.stage.motion import Motion
 from playground.views.stage.scene import Look, Scene
 from playground.views.stage.surface import Surface
-from playground.views.view import node_view
 
 
 def play(name, *commands, **setup):

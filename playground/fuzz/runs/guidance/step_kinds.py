@@ -10,7 +10,7 @@ from collections.abc import Hashable, Mapping
 from typing import Any, Literal
 
 from playground.core import Action, Deliver, Fire
-from playground.model_checker.packed.behaviour import Body
+from playground.model_checker.packed.body import Body
 from playground.protocol import Role
 from playground.protocol.roles import stack
 

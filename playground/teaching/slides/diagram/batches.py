@@ -15,7 +15,7 @@ from collections.abc import Hashable, Mapping, Sequence
 
 from playground.teaching.slides.diagram.events import Event, Message
 from playground.teaching.slides.diagram.wording import Rows
-from playground.views.view import group_by
+from playground.views.grouping import group_by
 
 
 def list_batches(

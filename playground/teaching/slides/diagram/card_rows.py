@@ -25,8 +25,9 @@ from playground.teaching.slides.diagram.wording import SIZE, Wording
 from playground.teaching.slides.label_text import is_blank, repeats
 from playground.teaching.slides.prose import shorten
 from playground.text.styled_text import Line, line
+from playground.views.event_text import event_text
 from playground.views.node_rows import VariableRow
-from playground.views.view import NodeView, event_text, node_view
+from playground.views.node_view import NodeView, node_view
 
 MAX_ROW_WIDTH = 460
 

@@ -15,7 +15,8 @@ from playground.teaching.slides.geometry import trace_box
 from playground.teaching.slides.prose import measure, shorten
 from playground.teaching.slides.slide import MARGIN, WIDTH, Element, Figure, Shape, Text
 from playground.text.styled_text import Line, line, make_visible
-from playground.views.view import NodeView, group_by
+from playground.views.grouping import group_by
+from playground.views.node_view import NodeView
 
 MAX_STATE_ROWS = 2
 

@@ -12,7 +12,7 @@ from playground.teaching.slides.geometry import trace_box
 from playground.teaching.slides.prose import measure, shorten
 from playground.teaching.slides.slide import Element, Shape, Text
 from playground.text.styled_text import Line, line, make_visible
-from playground.views.view import NodeView
+from playground.views.node_view import NodeView
 
 NAME_SIZE = 34
 MAX_NAME_WIDTH = 230

@@ -17,7 +17,8 @@ from playground.session.events import Mishap, StepRecord
 from playground.session.state import Made, State
 from playground.session.verbs import StepVerb
 from playground.teaching.slides.diagram.step_looks import Fate, MomentVerb, find_look
-from playground.views.view import REFUSAL_WORDS, NodeView, event_text, is_refusal
+from playground.views.event_text import REFUSAL_WORDS, event_text, is_refusal
+from playground.views.node_view import NodeView
 
 Mode = Literal["up", "down", "traitor", "leads", "waits"]
 

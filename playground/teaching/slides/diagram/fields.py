@@ -14,9 +14,10 @@ from playground.session.state import State
 from playground.session.verbs import StepVerb
 from playground.teaching.slides.diagram.events import Event, Step, find_operation
 from playground.teaching.slides.label_text import is_zero_tally, repeats
+from playground.views.event_text import event_text
 from playground.views.hues import Hues
 from playground.views.node_rows import VariableRow
-from playground.views.view import NodeView, event_text
+from playground.views.node_view import NodeView
 
 EXPECTED_POINTS = 4
 VALUE_POINTS = 2

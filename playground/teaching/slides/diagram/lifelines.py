@@ -18,7 +18,7 @@ from playground.teaching.slides.diagram.positions import BREAK_WIDTH
 from playground.teaching.slides.diagram.wording import ROW_HEIGHT
 from playground.teaching.slides.geometry import TOOTH_LENGTH, trace_box, trace_line, trace_zigzag
 from playground.teaching.slides.slide import Shape
-from playground.views.view import node_view
+from playground.views.node_view import node_view
 
 MAX_GAP = 300
 

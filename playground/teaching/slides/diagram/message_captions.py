@@ -23,7 +23,7 @@ from playground.teaching.slides.diagram.traffic import Traffic
 from playground.teaching.slides.diagram.wording import Rows, Wording, list_named_fields
 from playground.teaching.slides.prose import space_out
 from playground.text.styled_text import line
-from playground.views.view import REFUSAL_WORDS
+from playground.views.event_text import REFUSAL_WORDS
 
 MAX_DETAILED_FORGERIES = 4
 """An overview with more gives only their kinds. Their colours still tell their values apart."""

@@ -41,8 +41,8 @@ from playground.teaching.slides.diagram.wording import Wording
 from playground.teaching.slides.slide import MARGIN, TEXT_WIDTH, WIDTH, Figure
 from playground.text.english import format_count
 from playground.views.hues import Hues
+from playground.views.node_view import NodeView, node_view
 from playground.views.partitions import partition_of
-from playground.views.view import NodeView, node_view
 
 MAX_STEPS_WITH_CARDS = 30
 """The overview of a longer run needs the cards' room."""

@@ -32,7 +32,8 @@ from playground.protocol import Input, Pid
 from playground.protocol.detector import Oracle
 from playground.protocol.events import Emit
 from playground.protocol.labels import SEPARATOR
-from playground.session.events import Mishap, StepRecord, spell_event, step_record
+from playground.session.events import Mishap, StepRecord, step_record
+from playground.session.spelling import spell_event
 from playground.session.state import Made, State
 from playground.session.transitions import (
     CrashInStep,
@@ -45,10 +46,11 @@ from playground.session.transitions import (
 from playground.session.verbs import ORACLE_VERBS, StepVerb, inflect
 from playground.teaching.slides.diagram.events import Event, Message, Step, find_mode
 from playground.teaching.slides.diagram.step_looks import Fate, find_look
-from playground.text.notation import name_text
+from playground.text.node_names import name_text
 from playground.values import text
+from playground.views.event_text import event_text
+from playground.views.node_view import NodeView, node_view
 from playground.views.partitions import node_list
-from playground.views.view import NodeView, event_text, node_view
 
 Move = tuple[SessionAction, Transition]
 

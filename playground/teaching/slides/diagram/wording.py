@@ -33,9 +33,10 @@ from playground.teaching.slides.prose import abridge, measure, shorten
 from playground.teaching.slides.slide import MIN_SIZE
 from playground.text.styled_text import Line, line
 from playground.values import text
+from playground.views.grouping import group_by
 from playground.views.hues import Hues
 from playground.views.node_rows import VariableRow, fit_value
-from playground.views.view import NodeView, group_by, node_view
+from playground.views.node_view import NodeView, node_view
 
 SIZE = MIN_SIZE
 ROW_HEIGHT = 34
