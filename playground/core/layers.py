@@ -112,6 +112,7 @@ def run_call(node: Role, call: LayerCall, clock: Instant | None) -> tuple[Role, 
 
 
 def _run_in_role(node: Role, call: LayerCall, clock: Instant | None) -> tuple[Role, list[Effect]]:
+    """Run the role's own handler, and leave its requests to lower layers among the effects."""
     if call.handler is not TICK:
         return run_handler(node, call.handler, call.args, clock, call.original)
     tick = node.handlers.get(Tick)
@@ -148,7 +149,7 @@ def route_effects(
     """Process the effects that pass between a role and its direct sublayers: run the handlers for
     requests going down and for outputs coming up. Return the new node and all effects.
 
-    Effects with a dotted layer name belong to deeper layers, which have already processed them.
+    A request or output of a deeper layer, such as "mid.low", has been processed further down.
     """
     done: list[Effect] = []
     todo = [iter(effects)]  # the effects of each handler in the present chain
@@ -159,9 +160,9 @@ def route_effects(
             continue
         done.append(effect)
         more: list[Effect] = []
-        if type(effect) is Request and "." not in effect.layer:
+        if type(effect) is Request and effect.layer in node.layers:
             node, more = _pass_down(node, effect, clock)
-        elif type(effect) is Indicate and "." not in effect.layer:
+        elif type(effect) is Indicate and effect.layer in node.layers:
             if carried := _unwrap_arrival(node, effect):
                 node, more = _deliver_carried(node, *carried, clock)
             elif call := _output_handler(node, effect):
@@ -177,6 +178,7 @@ def route_effects(
 
 
 def _pass_down(node: Role, asked: Request, clock: Instant | None) -> tuple[Role, list[Effect]]:
+    """Let a sublayer, or the highest layer below it that can, handle a request."""
     place = (asked.layer, *asked.key)
     layer = part_of(node, place)
     path = find_handling_layer(layer, type(asked.input))
@@ -189,7 +191,7 @@ def _pass_down(node: Role, asked: Request, clock: Instant | None) -> tuple[Role,
 def _output_handler(node: Role, indication: Indicate) -> LayerCall | None:
     """Return the role's handler call for a layer's output, or None if it has no handler."""
     kind = type(indication.output)
-    if name := node._hears.get((indication.layer, kind)):
+    if name := node._hears.get((indication.layer, kind)):  # declared with `@upon(..., of=layer)`
         return LayerCall(name, (*indication.key, *indication.output))
     name = node.handlers.get(kind)
     return LayerCall(name, tuple(indication.output)) if name else None

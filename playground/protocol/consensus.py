@@ -126,8 +126,9 @@ def ballot_table(
     cells = dict(answers)
     for ballot, status in statuses.items():
         cells[ballot, "status"] = status
+    chosen_ballots = {ballot for ballot, _ in chosen}
     for ballot, proposed in values.items():
-        cells[ballot, "value"] = _make_value_cell(proposed, statuses.get(ballot) == CHOSEN)
+        cells[ballot, "value"] = _make_value_cell(proposed, agreed and ballot in chosen_ballots)
     cells |= _make_vote_cells(cast, values)
     ballots = sorted({ballot for ballot, _ in cells})
     note = "" if agreed else _describe_majorities(chosen)

@@ -73,7 +73,8 @@ def bounded(run: Callable[[], T], inputs: object = None) -> T:
     outer = sys.gettrace()
     if outer is None:
         return _run_with_limit(run, inputs)
-    if inputs is None and getattr(outer, "__module__", None) == __name__:
+    is_already_bounded = getattr(outer, "__module__", None) == __name__
+    if is_already_bounded and inputs is None:
         try:
             return run()  # a property calls another, within its own limit
         finally:
@@ -179,8 +180,12 @@ def describe_exception(error: BaseException, circumstances: str = "") -> str:
 
 def in_plain_words(error: BaseException) -> str:
     """Describe an exception for users who do not read Python, with its line for authors."""
-    where = re.split(r"[/\\]", location(error))[-1]
-    return f"{_describe_error(error)} ({where})" if where else _describe_error(error)
+    problem = _describe_error(error)
+    file, line = find_line(error)
+    if not file:
+        return problem
+    file_name = re.split(r"[/\\]", file)[-1]
+    return f"{problem} ({file_name}:{line})"
 
 
 def _describe_error(error: BaseException) -> str:
@@ -205,4 +210,5 @@ def _describe_error(error: BaseException) -> str:
             return "it would take too long"
         case RecursionError():
             return "it would never finish"
-    return problem.partition("; ")[0] or "an assumption of the code does not hold"
+    without_advice, _, _ = problem.partition("; ")  # advice is for the protocol's author
+    return without_advice or "an assumption of the code does not hold"
