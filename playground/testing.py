@@ -136,8 +136,11 @@ def replay(
 
 
 def _add_new_steps(session: Session, line: str, named: set[str]) -> None:
-    """While a line's message is missing, deliver and fire the kinds that the run does not name,
-    since the protocol may have gained them. A timer that does not help is taken back.
+    """Try to bring about the message that a line needs, if it is not in flight.
+
+    The protocol may have gained a phase since the run was saved. So this delivers the kinds of
+    message, and fires the kinds of timer, that are not among the words `named` in the run. A timer
+    that does not help is taken back.
     """
     if not isinstance(command := parse(line), MessageCommand) or command.which.id:
         return
@@ -182,4 +185,5 @@ def _is_impossible_now(session: Session, line: str, error: BadInput) -> bool:
         if not can_handle(session.world.nodes[ask.pid], type(ask.input)):
             return False
     cause = error.__cause__
-    return isinstance(cause, NotEnabled) or not isinstance(cause, CannotStep)
+    has_code_failed = isinstance(cause, CannotStep) and not isinstance(cause, NotEnabled)
+    return not has_code_failed

@@ -98,10 +98,12 @@ def binding_groups(world: World, crashes: Crashes) -> list[CrashGroup]:
     """
     if not (isinstance(crashes, int) and crashes):
         return []
+    most_down = crashes + len(world.down)
     return [
         group
         for group in _outage_limits(world)
-        if 0 < group.crashes < min(len(group.members), crashes + len(world.down))
+        # A group with the bound 0 needs no check, since `budget_of` lets none of its nodes crash.
+        if 0 < group.crashes < min(len(group.members), most_down)
     ]
 
 
@@ -224,6 +226,8 @@ def crash_groups(world: World) -> list[CrashGroup]:
 
 
 def is_refined_by_groups(start: World) -> bool:
-    """Return whether the model's `crashes` is the bound of its groups, and was not overridden."""
+    """Return whether the model's `groups` function decides how many nodes may be down. It does if
+    `crashes` equals its lowest bound at the start; any other number overrides the groups.
+    """
     lowest = min((group.crashes for group in crash_groups(start)), default=None)
     return lowest == start.rules.model.crashes

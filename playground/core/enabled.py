@@ -54,7 +54,7 @@ def time_until_due(world: World) -> Instant | None:
     due = [when for when in map(time.when, time.due) if when is not None]
     if delay is None:
         return min((when - time.now for when in due if when > time.now), default=None)
-    due = [max(when, time.now) for when in due]
+    due = [max(when, time.now) for when in due]  # an overdue timer still blocks time
     due += [e.at + delay for e in world.network if e.at is not None and e.dst not in world.down]
     return min((when - time.now for when in due if when >= time.now), default=None)
 

@@ -1,6 +1,6 @@
 """The step function: `step(world, action)` defines the semantics of every action.
 
-A fault only edits the world. An event at a node (a message, timer or input) takes two phases:
+Most faults only edit the world. An event at a node (a message, timer or input) takes two phases:
 `run_handlers` computes the node's new state and a list of effects, and `apply_effects` applies
 those to the network, the timers and the observations. Worlds are immutable, so a step that raises
 in either phase changes nothing.

@@ -143,6 +143,9 @@ def _default_pane(role: Role, clock: Instant | None) -> Pane:
 
 
 def _with_disk_marks(role: Role, pane: Pane) -> Pane:
+    """Wrap in `OnDisk` exactly the rows that show stable storage: those whose field is stable, and
+    those that the role has wrapped without naming a field. By default a row's field is its name.
+    """
     for name, value in pane.rows.items():
         row = value if isinstance(value, OnDisk) else OnDisk(value, name)
         stable = not row.field or row.field in role.stable_fields

@@ -32,6 +32,7 @@ MUTABLE_TYPES: dict[type[Any], str] = {
     set: "a frozenset",
     bytearray: "bytes",
 }
+"""The types that a field must not hold, each with the immutable one that an error suggests."""
 
 
 OVERRIDABLE_NAMES = frozenset({"blank", "choose", "original", "restart_timer", "volatile_fields"})
@@ -50,8 +51,9 @@ class RoleBase:
     _hash: int
 
     def __init_subclass__(cls) -> None:
+        # `dataclass` would take Role's method for the default of a field of the same name.
         for name in OVERRIDABLE_NAMES.intersection(cls.__annotations__).difference(vars(cls)):
-            setattr(cls, name, field())  # else the method would be its default
+            setattr(cls, name, field())
         check_defaults(cls)
         with link_members(cls):
             dataclass(eq=True, unsafe_hash=True)(cls)
@@ -72,6 +74,7 @@ def make_mutable_field_error(node: Role, name: str, value: object) -> TypeError:
 
 
 def hash_role(self: Role) -> int:
+    """Return the hash of a node's class and fields, which is computed only once."""
     try:
         return self._hash
     except AttributeError:

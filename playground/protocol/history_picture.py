@@ -17,7 +17,7 @@ RECENT = 4
 """The number of operations listed in the note about a possible linearization."""
 
 FETCHES = frozenset({"read", "r", "get", "pop", "dequeue"})
-"""The operations whose result None means that there was no value. The others just return none."""
+"""The operations whose result None means that there was no value. For others it means no result."""
 
 
 def over_time(history: History, judge: Judge, excused: Container[int] = ()) -> Timeline:
@@ -43,7 +43,7 @@ def _build_lanes(history: History, marks: dict[int, Mark]) -> list[tuple[str, li
     lanes: dict[str, list[Bar]] = {}
     for op in sorted(history, key=lambda op: op.invoked):
         bars = lanes.setdefault(str(op.process), [])
-        if bars and bars[-1].end is None:
+        if bars and bars[-1].end is None:  # the client has abandoned its previous operation
             bars[-1] = Bar(bars[-1].start, op.invoked, f"{bars[-1].text}, no answer", "dim")
         bars.append(Bar(op.invoked, op.responded, _format_briefly(op), marks.get(op.invoked, "")))
     return [*lanes.items()]

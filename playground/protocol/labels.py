@@ -42,7 +42,9 @@ _PHRASE_SEPARATOR = ", "
 """The separator of entries that contain spaces themselves."""
 
 _EMPTY_PART = re.compile(r"(?<= )-(?= ·|$)")
-"""The notation's dash for a missing value, at the end of a part of a label."""
+"""The notation's dash for a missing value, at the end of a part of a label. An event's label reads
+"none" there, whether it comes from its fields, or from a template or function of the protocol.
+"""
 
 
 @dataclass(frozen=True)
@@ -100,6 +102,7 @@ def label_as(kind: type[T], label: str | Callable[[T], str]) -> None:
         raise TypeError(f"label_as() needs a message or record class, not {kind!r}")
     if isinstance(label, str):
         for _, used, _, _ in _TEMPLATES.parse(label):
+            # A placeholder such as {entry.term} or {log[0]} begins with the name of a field.
             if used is not None and re.split(r"[.\[]", used)[0] not in names:
                 choices = f"choose from {', '.join(names)}" if names else "it has no fields"
                 raise TypeError(f"{kind.__name__} has no field {used!r}; {choices}")
@@ -293,6 +296,9 @@ def _describe_collection(value: Any, depth: int) -> str:
 
 
 def _describe_record(value: Any, fields: dict[str, Any], depth: int) -> str:
+    """Format a record by its declared label, or else as "Accept ballot 1 · value A" at the top,
+    "Accept 1 A" further down, and "Accept" beyond MAX_DEPTH.
+    """
     name = type(value).__name__
     with suppress(Exception):  # a forged value may be one that its label cannot format
         if (label := declared_label(value)) is not None:

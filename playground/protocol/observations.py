@@ -193,7 +193,8 @@ class _Ever(Observation[F]):
             (node_step.pid, read(now))
             for was, now in pair_layers(node_step.before, node_step.after)
             if isinstance(now, self.kind) and read(now) != read(was)
-            # A crash leaves new values on disk beside old ones in memory, which never met.
+            # A step that a crash cut short has new stable fields but old volatile ones, and the
+            # node never held that mixture.
             if not node_step.interrupted or set(self.fields).issubset(now.stable_fields)
         ]
 

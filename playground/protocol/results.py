@@ -43,9 +43,13 @@ class _WrongResults(OfOutputs[Any]):
         return Property(self.check.__name__, "always", self.check).run_check(node, output)
 
     def __getstate__(self) -> dict[str, Any]:
-        """Pickle finds a function by its name, which the decorator has given to the property."""
+        """Replace the check by its module and name, from which `_find_check` recovers it. Pickle
+        cannot do that itself, because the decorator has given the name to the property.
+        """
         place = self.check.__module__, self.check.__qualname__
-        return vars(self) | {"check": place} if _find_check(*place) is self.check else vars(self)
+        if _find_check(*place) is not self.check:
+            return vars(self)
+        return vars(self) | {"check": place}
 
     def __setstate__(self, state: dict[str, Any]) -> None:
         check = state["check"]

@@ -1,4 +1,13 @@
-"""Composition of protocols: builds layered nodes and combines their models."""
+"""Composition of protocols: builds layered nodes and combines their models.
+
+A protocol may use another as a layer, as consensus uses a failure detector. `with_layers` sets up
+the lower protocol's nodes and hands them to the upper setup(), which stores them in fields of its
+own nodes. `assumed` goes the other way: it finds the roles in these fields, asks the module of each
+for its model, and merges all models with `Model.over`.
+
+A field declared with `layers()` starts empty. Its instances are usually made from a *template*, a
+role that the node holds in an ordinary field, so the template's protocol supplies their model.
+"""
 
 from __future__ import annotations
 
@@ -70,6 +79,7 @@ def assumed(module: ModuleType, nodes: Nodes) -> Model:
         if name in transports:
             # A transport without a model of its own belongs to this protocol.
             lower = lower.carried(lower_models.get(transports[name]) or model)
+        # A layer that only the counted nodes have counts its faults among the same nodes.
         if lower.among is None and _is_only_in(nodes, name, model.among):
             lower = replace(lower, among=model.among)
         # A model that lets all its nodes crash has no bound. `over` would take the number for one,
@@ -124,7 +134,7 @@ def _sibling_layers(parts: list[Role], layers: Mapping[str, list[Role]]) -> list
 
 def _defining_module(layer: Role) -> ModuleType | None:
     """Return the module that defines the layer's model."""
-    role = getattr(layer, "_unchanged", type(layer))  # a change keeps the layer's model
+    role = getattr(layer, "_unchanged", type(layer))  # the role before a user's change to it
     homes = (sys.modules[base.__module__] for base in role.__mro__)
     return next((home for home in homes if callable(getattr(home, "model", None))), None)
 

@@ -36,7 +36,8 @@ def fields_of(kind: type[Any]) -> Mapping[str, Any]:
 def _fields_of(kind: Any) -> Mapping[str, Any]:
     names = kind.names() if issubclass(kind, Role) else names_of(kind)
     hints = get_type_hints(kind, include_extras=True) if names else {}
-    return {name: Any if isinstance(hints[name], TypeVar) else hints[name] for name in names or ()}
+    declared = {name: hints[name] for name in names or ()}
+    return {name: Any if isinstance(hint, TypeVar) else hint for name, hint in declared.items()}
 
 
 def has_type(value: Any, kind: Any) -> bool:

@@ -70,7 +70,7 @@ class _Flow:
                 yield from self._follow_parameters(self.parents[parent], parent.args)
             case ast.For() | ast.comprehension():
                 yield from self.follow_store(parent.target)
-                yield from getattr(parent, "body", [parent])
+                yield from parent.body if isinstance(parent, ast.For) else [parent]
             case ast.If() | ast.While() | ast.Match() | ast.match_case():
                 yield from self._list_branches(parent)
                 yield from self._follow_captures(parent)
@@ -116,14 +116,14 @@ class _Flow:
                 yield from self._list_skipped(statement, _Function)
             case ast.Break() | ast.Continue():
                 yield from self._list_skipped(statement, ast.For | ast.While)
-            case _:
+            case _:  # a compound statement takes all those inside it along
                 yield from (part for part in ast.walk(statement) if isinstance(part, ast.stmt))
 
     def _list_skipped(self, jump: ast.stmt, kind: type | UnionType) -> list[ast.stmt]:
         """Return the statements that a jump out of a function or loop may skip."""
         block = self._find_enclosing(jump, kind)
         inside = [part for part in ast.walk(block or jump) if isinstance(part, ast.stmt)]
-        is_loop = isinstance(block, ast.For | ast.While)
+        is_loop = isinstance(block, ast.For | ast.While)  # its earlier lines might have run again
         return [part for part in inside if is_loop or part.lineno > jump.lineno]
 
     def _follow_effect(self, call: ast.AST) -> Iterator[ast.AST]:
@@ -135,6 +135,7 @@ class _Flow:
                 yield from self._follow_foreign_call(call)
 
     def _follow_argument(self, call: ast.Call, argument: ast.AST) -> Iterator[ast.AST]:
+        """Follow an argument into each function that the call may mean."""
         functions = self._find_functions(call)
         for function in functions:
             parameters = _match_parameters(function, call, argument)
@@ -145,7 +146,7 @@ class _Flow:
     def _follow_foreign_call(self, call: ast.Call) -> Iterator[ast.AST]:
         """Follow a call of a function whose source is not among the files."""
         receiver = call.func.value if isinstance(call.func, ast.Attribute) else None
-        if receiver and self._is_role(receiver):
+        if receiver and self._is_role(receiver):  # an inherited method, such as `self.send`
             self.is_node_affected = True
         elif name_callee(call) not in _PRINTERS:
             yield call
@@ -153,6 +154,7 @@ class _Flow:
                 yield from self.follow_store(receiver)
 
     def _follow_parameters(self, function: ast.AST, given: list[ast.arg]) -> Iterator[ast.AST]:
+        """Follow some parameters of a function to the places where it reads them."""
         names = {parameter.arg for parameter in given} - {"self"}
         return (node for node in ast.walk(function) if _name_read(node) in names)
 
@@ -180,6 +182,7 @@ class _Flow:
                 is_member = isinstance(self._find_enclosing(target, _Definition), ast.ClassDef)
                 yield from (read for read in reads if is_member or not _is_own_attribute(read))
             case ast.Attribute(value=owner) if self._is_role(owner):
+                # Fields hold immutable values, so only an assignment changes one.
                 self.is_node_affected |= isinstance(target.ctx, ast.Store)
             case ast.Attribute(attr=name):
                 yield from self._list_reads(name)

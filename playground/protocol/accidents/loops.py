@@ -51,8 +51,10 @@ def find_loop(tree: ast.Module, first_line: int, line: int) -> Loop | None:
     """Return the loop around a line of the function that starts at `first_line`: the outermost
     suspect one, or else the outermost.
     """
-    around = [x for x in _list_loops(tree) if line in x.lines and x.lines.start >= first_line]
-    return max(around, key=lambda loop: loop.is_suspect, default=None)
+    in_function = (loop for loop in _list_loops(tree) if loop.lines.start >= first_line)
+    around = [loop for loop in in_function if line in loop.lines]  # outermost first
+    suspects = [loop for loop in around if loop.is_suspect]
+    return next(iter(suspects or around), None)
 
 
 @lru_cache(maxsize=64)
@@ -61,7 +63,9 @@ def _list_loops(tree: ast.Module) -> list[Loop]:
 
 
 def _find_loops(node: ast.AST, counters: tuple[str, ...], endless: set[str]) -> Iterator[Loop]:
-    """Yield the loops in a node, outer ones first."""
+    """Yield the loops in a node, outer ones first. `counters` are the variables of the `for` loops
+    around the node, and `endless` the names of endless iterators.
+    """
     inner_counters = counters
     if isinstance(node, ast.For):
         inner_counters += tuple(n.id for n in ast.walk(node.target) if isinstance(n, ast.Name))
@@ -99,6 +103,7 @@ def _name_endless(tree: ast.Module) -> set[str]:
 
 
 def _name_imported_sources(tree: ast.Module) -> Iterator[str]:
+    """Yield the names under which a file has imported `_SOURCES`, such as "itertools.count"."""
     for node in ast.walk(tree):
         if isinstance(node, ast.Import):
             modules = [each.asname or each.name for each in node.names if each.name == "itertools"]

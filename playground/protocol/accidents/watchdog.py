@@ -7,6 +7,9 @@ looks, unless that loop nears its end (see `loops`) or has only waited for one l
 limit, the watchdog raises an exception in the function's thread. A bare `except` inside the loop
 swallows that, so the next one also installs a tracer, which raises it again at the `except` line.
 
+Each execution of a loop has an *account* of the time charged to it. A loop is *suspect* if its form
+allows it to be endless, as that of a `while` does. Other loops get a higher limit.
+
 Searches replay and shrink a failing step many times, and the screen previews it. So a loop that
 was stopped once gets only a moment from then on.
 
@@ -56,18 +59,23 @@ ALERT_SECONDS = 1.0
 """How long the close looks go on after a loop was stopped, since its replays follow."""
 
 _stopped: dict[tuple[CodeType, int], str] = {}
-"""The loops that have been stopped, each with the reason."""
+"""The loops that have been stopped, by function and first line, each with the reason."""
 
 
 class _Interrupt(BaseException):
-    """Unwinds the stack to `caller`. It is no Exception, which the loop might catch."""
+    """Unwinds the stack to `caller`, a frame of `call_watched`, which then raises `error`. It is no
+    Exception, which the loop might catch.
+    """
 
     caller: FrameType
     error: Exception
 
 
 class _FirmInterrupt(_Interrupt):
-    """Is raised again at the next line of `target`. Python creates it in the thread that loops."""
+    """An interrupt for a loop that has swallowed one. It is raised again at the next line of
+    `target`, the loop's frame. Python creates it in the thread that loops, so its constructor can
+    install the tracer there.
+    """
 
     target: FrameType
 
@@ -113,21 +121,21 @@ class Place(NamedTuple):
 
 
 class _Running(NamedTuple):
-    """A running function of a protocol, the call of `call_watched` above it, and what it calls."""
+    """A running function of a protocol."""
 
     frame: FrameType
-    caller: FrameType | None
-    callee: FrameType | None
+    caller: FrameType | None  # the nearest call of `call_watched` that it runs in, if any
+    callee: FrameType | None  # the function that it is calling just now, if any
 
 
 @dataclass
 class _Account:
     """The time charged to one execution of a loop, and what was seen at the last look."""
 
-    identity: tuple[int, ...]
-    first_bytes: int
+    identity: tuple[int, ...]  # the loop's line, and the current round of each `for` around it
+    first_bytes: int  # the peak size of the process when the account was opened
     callee: FrameType | None
-    distance: int | None
+    distance: int | None  # how far the loop was from its end when the account was opened
     seconds: float = 0.0
     was_interrupted: bool = False
 
@@ -137,13 +145,13 @@ class _Watch:
 
     def __init__(self, thread: int, outermost: FrameType) -> None:
         self.outermost = outermost
-        self.is_suspect = False
+        self.is_suspect = False  # whether the last look has charged a suspect loop
         self.began = monotonic()
         self.place: Place | None = None
         self._thread = thread
         self._accounts: dict[FrameType, _Account] = {}
-        self._looked = monotonic()
-        self._used = process_time()
+        self._looked = monotonic()  # the wall-clock time of the last look
+        self._used = process_time()  # the processor time of the last look
 
     def look(self, stack: list[_Running]) -> bool:
         """Charge the loops on the stack, and return whether one was stopped."""
@@ -155,19 +163,21 @@ class _Watch:
         self.place = _locate(stack[-1].frame)
         is_asleep = "sleep(" in linecache.getline(self.place.file, self.place.line)
         seconds = waited if is_asleep else min(used, waited)  # a sleep uses no processor time
-        for running in reversed(stack):
+        for running in reversed(stack):  # innermost first
             code = running.frame.f_code
             tree = sources.parse_file(code.co_filename)
             loop = find_loop(tree, code.co_firstlineno, running.frame.f_lineno or 0)
             if loop is None:
                 continue
             account = self._charge(running, loop, seconds)
-            if error := _judge(running, loop, account):
+            if error := _check_limits(running, loop, account):
                 return self._stop(running, error, account)
         return False
 
     def _charge(self, running: _Running, loop: Loop, seconds: float) -> _Account:
-        """Add the time to a loop's account. A loop that has begun anew or advanced starts at 0."""
+        """Add the time to a loop's account. A loop that has begun anew or advanced starts at 0. One
+        that is still in the same call as at the last look is not to blame, and is not charged.
+        """
         frame = running.frame
         names = ChainMap(dict(frame.f_locals), frame.f_globals)
         identity = (loop.lines.start, *(id(names.get(name)) for name in loop.counters))
@@ -214,25 +224,31 @@ def _has_grown(account: _Account) -> bool:
     return account.seconds > 0 and measure_peak_memory() - account.first_bytes > LOOP_BYTES
 
 
-def _judge(running: _Running, loop: Loop, account: _Account) -> Exception | None:
+def _check_limits(running: _Running, loop: Loop, account: _Account) -> Exception | None:
     """Return the error with which to stop a loop, if it has reached a limit."""
-    code = running.frame.f_code
-    key = (code, loop.lines.start)
-    limit = _read_limit() * (1 if loop.is_suspect else UNSUSPECTED_FACTOR)
-    share = running.caller.f_locals["share"] if running.caller else 1
+    share = running.caller.f_locals["share"] if running.caller else 1  # see `call_watched`
     if share > 1:
         return None
+    code = running.frame.f_code
+    key = (code, loop.lines.start)
     if key in _stopped:
-        if account.seconds < REPEAT_SECONDS:
-            return None
-    elif loop.is_suspect and _has_grown(account):
-        _stopped[key] = f"took {LOOP_BYTES // 10**6} MB of memory without ending"
-    elif account.seconds >= limit and share == 1:
-        _stopped[key] = f"did not end within {limit:g} s ({LIMIT_VARIABLE} sets the limit)"
+        return _make_error(code, loop, _stopped[key]) if account.seconds >= REPEAT_SECONDS else None
+    limit = _read_limit() * (1 if loop.is_suspect else UNSUSPECTED_FACTOR)
+    if loop.is_suspect and _has_grown(account):
+        reason = f"took {LOOP_BYTES // 10**6} MB of memory without ending"
+    elif account.seconds < share * limit:
+        return None
+    elif share < 1:
+        return ShareUsed()
     else:
-        return ShareUsed() if account.seconds >= share * limit else None
+        reason = f"did not end within {limit:g} s ({LIMIT_VARIABLE} sets the limit)"
+    _stopped[key] = reason
+    return _make_error(code, loop, reason)
+
+
+def _make_error(code: CodeType, loop: Loop, reason: str) -> EndlessLoop:
     which = "a loop, or one inside it," if loop.is_nested else "a loop"
-    problem = f"{which} in {code.co_name} {_stopped[key]}"
+    problem = f"{which} in {code.co_name} {reason}"
     return EndlessLoop.locate(problem, code.co_filename, loop.lines.start)
 
 
@@ -248,15 +264,15 @@ def _list_running(top: FrameType | None) -> list[_Running]:
     frames = list(_walk_stack(top))[::-1]
     found: list[_Running] = []
     caller = None
-    is_called = False
+    is_inside_playground = False  # frames outside it are the user's own program or tests
     for frame, callee in zip(frames, [*frames[1:], None], strict=False):
         module = str(frame.f_globals.get("__name__"))
         if frame.f_code is call_watched.__code__:
             caller = frame
         if module.startswith("playground."):
-            is_called = True
+            is_inside_playground = True
         is_known = caller or frame.f_code.co_filename in sources.texts
-        if is_called and is_known and is_protocol_module(module):
+        if is_inside_playground and is_known and is_protocol_module(module):
             found.append(_Running(frame, caller, callee))
     return found
 
@@ -295,7 +311,7 @@ class _Watchdog:
 
     def start(self) -> None:
         """Start the thread, unless this process has one or can't have any."""
-        if self._process != os.getpid():
+        if self._process != os.getpid():  # a forked process has not inherited the thread
             self._process = os.getpid()
             with suppress(RuntimeError):
                 threading.Thread(target=self._run, name="watchdog", daemon=True).start()
@@ -318,10 +334,12 @@ class _Watchdog:
                     listener()
 
     def _is_busy(self) -> bool:
+        """Return whether a loop calls for close looks."""
         is_suspect = any(watch.is_suspect for watch in self._watches.values())
         return is_suspect or monotonic() < self._alert_until
 
     def _look(self) -> None:
+        """Look at each thread that runs protocol code. A new call is only noted, not charged."""
         watches: dict[int, _Watch] = {}
         for thread, top in sys._current_frames().items():
             if not (stack := _list_running(top)):

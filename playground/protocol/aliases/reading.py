@@ -38,7 +38,9 @@ from playground.protocol.aliases.inspection import (
 from playground.protocol.fields import assigned_in
 
 _RENAMING_RELEASE = 3
-"""The release that renamed methods. It refused a class that calls its method of a new name."""
+"""The number of the release that renamed methods. It refused to load a class that defines and calls
+a method with a new name, so such a class last ran when that method could only be its own.
+"""
 
 UNREACHED_NAME = "__unreached_classes__"
 """The global that names the classes of a protocol file that its `setup` does not create. No earlier
@@ -67,13 +69,16 @@ class Reading:
         self.evident = {name: self._judge_alone(name) for name in self._members if name in names}
         """The verdicts of step 1."""
 
-        # The author knew the inherited members that the class uses, or evidently overrides.
         self._borrowed = (self._used - defined) & names.keys()
+        """The inherited names that the class uses without defining them."""
+
+        # The author knew the inherited members that the class uses, or evidently overrides.
         known = self._borrowed | self._select_evident(False)
         self._latest_release = self._find_latest_release(known, first)
         # A member that the class never calls would be pointless unless it overrides.
         uncalled = self._select_evident(None) - self._used
         self._known_former = {name for name in known | uncalled if names[name].is_former}
+        """The former names that the author knew, which suggest an early release."""
 
     def _select_evident(self, verdict: bool | None) -> set[str]:
         return {name for name, each in self.evident.items() if each is verdict}
@@ -122,6 +127,7 @@ class Reading:
     # ---- step 2: the rest of the class
 
     def _judge_former_name(self, name: str) -> bool | None:
+        """Judge a member such as `win`, which an author of a later release may have made up."""
         if self.evident.get(self._names[name].twin) is False:  # the class has its override already
             return True
         if self._seems_older(name) or self._is_handler(name):
@@ -131,6 +137,7 @@ class Reading:
         return None
 
     def _judge_new_name(self, name: str) -> bool | None:
+        """Judge a member such as `become_leader`, which an earlier author may have made up."""
         twin = self._names[name].twin
         # An author who calls or overrides the method by its former name means another by this one.
         if twin in self._borrowed or (twin in self.evident and not self.is_own(twin)):
@@ -155,6 +162,9 @@ class Reading:
     # ---- step 3: a guess
 
     def _guess_new_name(self, name: str) -> bool:
+        """Guess that a member is the user's own only if it is a field that the class assigns, or a
+        method that it calls and that `_RENAMING_RELEASE` refused.
+        """
         inherited = self._get_inherited(name)
         if isinstance(inherited, Field):
             # To declare an inherited field again with the same storage would be pointless.

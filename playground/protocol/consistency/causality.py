@@ -79,7 +79,7 @@ def causal(
             return CheckResult(None, clash, exhausted=True)
         if deadline is not None and monotonic() > deadline:
             return CheckResult(None, f"no answer within {seconds:g} seconds", exhausted=True)
-        if result:
+        if result:  # no violation so far, so try each write for the next unmatched read
             read = reads[len(order.sources)]
             stack += [
                 order.add_reads_from(read, write)
@@ -206,6 +206,7 @@ class _CausalOrder:
         return replace(self, sources=sources, pasts=tuple(pasts))
 
     def has_in_past(self, one: int, other: int) -> bool:
+        """Return whether `other` causally precedes `one`."""
         return bool(self.pasts[one] >> other & 1)
 
     def is_older(self, one: int | None, other: int) -> bool:

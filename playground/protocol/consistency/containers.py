@@ -1,4 +1,10 @@
-"""Sequential specifications of sets, counters and queues, with their `lookahead` pruning."""
+"""Sequential specifications of sets, counters and queues, with their `lookahead` pruning.
+
+An object's `outlook` reads all results of a history in advance, and returns a function `rules_out`
+for the linearizability search. Given a step from `state` to `after`, that returns the position at
+which the last operation was invoked whose result the step makes impossible, or NO_POSITION. If a
+read at position 9 lacks the element x, then adding x rules out 9, and the search postpones that.
+"""
 
 from __future__ import annotations
 

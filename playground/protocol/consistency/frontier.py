@@ -10,6 +10,10 @@ been linearized early. That is a *configuration*, and none is expanded twice. If
 overlap and a later read returns 1, a search without pruning may try the order 1, 2 first. It then
 finds no way past the read's stage, and backtracks to 2, 1.
 
+An operation is *pending* between its invocation and its response, and a *position* is the time of
+such an event. Sets of operations are bit sets, and states are their numbers in a `StepTable`, whose
+`take(state, kind)` gives the next state.
+
 An *indeterminate* operation has an unknown outcome: it may take effect at any time after its
 invocation, or never. These reductions keep the search small:
 
@@ -66,8 +70,10 @@ _Visits = dict[tuple[int, int], list[int]]
 
 
 class Configuration(NamedTuple):
-    """A node of the search. States are numbers in the step table.
+    """A node of the search.
 
+    stage   the index of the next response to get past
+    state   the object's state after the operations in `path`
     done    the pending operations that are linearized, as a bit set
     spent   the indeterminate operations that are linearized, as a bit set
     before  the state before the last indeterminate operation, if nothing has depended on that
@@ -210,7 +216,7 @@ class Frontier:
         stages = self.stages
         while stage < len(stages):
             responding_bit, _, reads, hidden, _ = stages[stage]
-            if state == self.steps.unshown:
+            if state == self.steps.unshown:  # hidden operations lead back to this very state
                 done, path = _linearize_all(hidden, done, path)
             for read in reads:
                 if not done & read.bit and take(state, read.kind).after != NO_STATE:
@@ -225,17 +231,20 @@ class Frontier:
         return Configuration(stage, state, done, spent, path, before)
 
     def _successors(self, node: Configuration) -> Iterator[Configuration]:
-        """Yield the configurations with one more operation linearized, most promising first."""
+        """Yield the configurations with one more operation linearized, most promising first: the
+        pending updates in the order of their responses, and then the indeterminate operations.
+        """
         stage, state, done, spent, path, before = node
         take = self.steps.take
         now = self.stages[stage].op.responded or 0
         hidden = [each for each in self.stages[stage].hidden if not done & each.bit]
+        # All hidden operations lead to the same, unobserved state.
         state_after_hidden = take(state, hidden[0].kind).after if hidden else NO_STATE
         tried_kinds = set()
         taken_calls = set()
         for update in self.stages[stage].changers:
             if done & update.bit or update.kind in tried_kinds:
-                continue
+                continue  # it is linearized, or an identical operation responds sooner
             tried_kinds.add(update.kind)
             after, rules_out = take(state, update.kind)
             if before != NO_STATE and take(before, update.kind).after == after:
@@ -264,7 +273,7 @@ class Frontier:
         take = self.steps.take
         for group in self.indeterminate:
             if group.call in taken_calls:
-                continue
+                continue  # that operation must take effect anyway, so it goes first
             for bit, first_stage, op in group.members:
                 if spent & bit:
                     continue
@@ -309,8 +318,9 @@ def _record_visit(spent_earlier: list[int], spent: int) -> bool:
     A visit dominates another if it has spent a subset of the other's indeterminate operations.
     `spent_earlier` holds the bit sets of the visits that none dominates.
     """
-    if any(earlier & ~spent == 0 for earlier in spent_earlier):
+    if any(earlier & ~spent == 0 for earlier in spent_earlier):  # `earlier` is a subset of `spent`
         return False
+    # This visit replaces those that it dominates.
     spent_earlier[:] = [earlier for earlier in spent_earlier if spent & ~earlier]
     spent_earlier.append(spent)
     return True

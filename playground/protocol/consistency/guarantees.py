@@ -16,10 +16,10 @@ from playground.protocol.consistency.objects import Keyed, Sequential
 Checker = Callable[[History, Sequential[Any], float], CheckResult]
 
 SMALL_HISTORY = 2_000
-"""The most operations for a checker whose time grows quadratically or worse."""
+"""The most operations for a checker that compares all pairs of operations, or tries orders."""
 
 LARGE_HISTORY = 1_000_000
-"""The most operations for the other checkers."""
+"""The most operations for a checker that scales to long histories."""
 
 MIN_SECONDS = 0.001
 """The time that a checker gets if the attempt at linearizability has used up all of it."""

@@ -111,7 +111,7 @@ def linearizable(
                 has_timed_out = True
                 continue
             tried += found.tried
-            if found.possible:
+            if found.possible:  # this part is linearizable
                 order += unwind(found.path)
             else:
                 # The whole part is the answer if Ctrl-C ends the search for a shorter prefix.
@@ -158,11 +158,13 @@ class _Prefix:
 def _decide(history: History, obj: Sequential[Any], deadline: float | None) -> Ordering:
     """Decide whether the history is linearizable. Raises OutOfTime.
 
-    Operations of unknown outcome make refutation expensive, so after a bounded attempt this tries
-    to refute the over-approximation in which they may take effect repeatedly.
+    Operations of unknown outcome make refutation expensive, since each subset of them may have
+    taken effect. So after a bounded attempt, this lets each take effect any number of times, which
+    is cheap to search and only allows more. If even that fails, the history is refuted. Otherwise
+    the exact search must run to its end.
     """
     outlook = obj.outlook(history)
-    if outlook.unexplained != NO_POSITION:
+    if outlook.unexplained != NO_POSITION:  # a result that nobody wrote needs no search
         return Ordering(False, reached=outlook.unexplained, certain=False)
     exact = Frontier(history, obj, deadline, outlook)
     if not exact.indeterminate:
@@ -183,7 +185,8 @@ def _find_shortest_prefix(
 
     Every extension of such a prefix is non-linearizable too, so bisection applies. The response at
     which a search got stuck is usually close, so this starts there. It gallops forwards, with
-    doubling strides, until a prefix fails, and only then bisects.
+    doubling strides, until a prefix fails, and only then bisects. `found` is the failed search of
+    the whole history.
     """
     ends = sorted({op.responded for op in history if op.responded is not None})
     best = _Prefix(obj, tuple(history), ends[-1])
@@ -233,6 +236,7 @@ def _search_within(frontier: Frontier, extra_effort: int) -> Ordering | None:
 
 
 def _build_refutation(prefix: _Prefix, tried: int, deadline: float | None) -> LinearizabilityResult:
+    """Return the false verdict for a prefix, with the possible states if they are found in time."""
     offender = prefix.offender
     try:
         found = _try_candidate_reads(prefix, deadline) or _find_possible_states(prefix, deadline)
@@ -291,6 +295,7 @@ def _find_possible_states(prefix: _Prefix, deadline: float | None) -> Ordering |
         or search(lookahead_of_others, PRUNED_EXPLANATION_EFFORT)
         or search(Lookahead(), EXPLANATION_EFFORT, reuse=True)
     )
+    # A search that got stuck at another response has the states of the wrong moment.
     return found if found and found.reached == prefix.end else None
 
 

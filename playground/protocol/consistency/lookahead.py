@@ -131,13 +131,32 @@ class ReadResult(NamedTuple):
 
 
 def string_lookahead(history: History, initial: Hashable) -> Lookahead:
-    """Derive a string's lookahead. A string is observable if it is a prefix of a read result."""
+    """Derive the lookahead of a string that `put` replaces and `append` extends.
+
+    A string is observable if it is a prefix of a read's result. A result also reveals an order: if
+    "a" and "b" are each appended once, and a read returned "ab", then "b" must directly follow "a".
+    """
     reads = list(answered_ops(history, "get"))
     write_counts = Counter(
         str(op.value) for op in history if op.outcome != "fail" and op.f in ("put", "append")
     )
     results = _decompose_results(reads, frozenset(write_counts) - {""}, str(initial))
-    texts = [result.text for result in results]
+    shown, hidden = _make_visibility_rules([result.text for result in results])
+    impossible = {result.text for result in results if result.ways == 0}
+    unexplained = (read.responded or 0 for read in reads if str(read.result) in impossible)
+    first_unexplained = min(unexplained, default=NO_POSITION)
+    if any(op.f == "put" and op.value == "" for op in history):
+        # The string may start again from nothing, so no step is taken to rule out a result.
+        return Lookahead(shown, hidden, unexplained=first_unexplained)
+    write_counts[str(initial)] += 1
+    unambiguous = [result for result in results if result.ways == 1]
+    return Lookahead(shown, hidden, _make_prefix_rule(write_counts, unambiguous), first_unexplained)
+
+
+def _make_visibility_rules(
+    texts: list[str],
+) -> tuple[Callable[[Any], bool], Callable[[Invocation], bool]]:
+    """Build `Lookahead.shown` and `Lookahead.hidden` for a string, from the sorted read results."""
     all_read_text = _join_longest(texts)
 
     def shown(state: Any) -> bool:
@@ -149,15 +168,7 @@ def string_lookahead(history: History, initial: Hashable) -> Lookahead:
             return str(call.value) not in all_read_text
         return call.f == "put" and not shown(call.value)
 
-    impossible = {result.text for result in results if result.ways == 0}
-    unexplained = (read.responded or 0 for read in reads if str(read.result) in impossible)
-    first_unexplained = min(unexplained, default=NO_POSITION)
-    if any(op.f == "put" and op.value == "" for op in history):
-        # The string may start again from nothing, so no step is taken to rule out a result.
-        return Lookahead(shown, hidden, unexplained=first_unexplained)
-    write_counts[str(initial)] += 1
-    unambiguous = [result for result in results if result.ways == 1]
-    return Lookahead(shown, hidden, _make_prefix_rule(write_counts, unambiguous), first_unexplained)
+    return shown, hidden
 
 
 def _decompose_results(reads: History, pieces: frozenset[str], initial: str) -> list[ReadResult]:
@@ -206,12 +217,16 @@ def _make_prefix_rule(
         return by_state[state]
 
     def is_only_way(prefix: str, result: ReadResult) -> bool:
+        """Return whether a result must grow from this prefix of it, once the string holds that. It
+        must if its first piece cannot be written again, and the prefix ends between two pieces.
+        """
         if not prefix:  # no operation empties the string again
             return not result.text
         cannot_restart = write_counts[result.pieces[0]] == 1
         return cannot_restart and len(prefix) in result.ends
 
     def rules_out(state: Any, call: Invocation, after: Any) -> int:
+        """Return the position of the last read whose result depends on this step, but is lost."""
         piece = str(call.value)
         is_only_write = write_counts[piece] == 1 and call.f != "get"
         with_piece = by_piece[piece] if is_only_write else []
