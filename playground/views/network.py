@@ -22,7 +22,7 @@ from typing import NamedTuple
 
 from playground.protocol.pictures import Arrow, Network
 from playground.text.styled_text import Line, line, line_width, pad, width, wrap
-from playground.views.marks import add_symbol, tag_of, text_of
+from playground.views.marks import FigureRow, add_symbol, tag_of, text_of
 
 MAX_DRAWN_NODES = 40
 """The node count above which a graph is always listed instead of drawn."""
@@ -68,14 +68,14 @@ BOX_COLUMNS = len("│  │")
 
 def network_lines(
     now: Network, then: Network, columns: int, rows: float = inf, large: bool = False
-) -> list[Line]:
-    """Draw the graph within `columns`. Only the list fallback may exceed `rows`."""
+) -> list[FigureRow]:
+    """Draw the graph within `columns`. Only the list of neighbours may exceed `rows`."""
     graph = _Graph(now, then)
     for canvas in _layouts(graph, LARGE_SCALES + SMALL_SCALES if large else SMALL_SCALES, columns):
         lines = canvas.lines()
         if lines and len(lines) <= rows and max(map(line_width, lines)) <= columns:
-            return lines
-    return [part for row in _list_nodes(graph) for part in wrap(row, columns, indent=4)]
+            return [*map(FigureRow, lines)]  # it fits, so its rows need not be ranked
+    return [*_list_nodes(graph, columns)]
 
 
 class Connector(NamedTuple):
@@ -408,8 +408,8 @@ def _labels(graph: _Graph, grid: Grid) -> Iterator[tuple[Place, Line]]:
 # ---- any other graph
 
 
-def _list_nodes(graph: _Graph) -> Iterator[Line]:
-    """Yield a line for each node with its outgoing arrows."""
+def _list_nodes(graph: _Graph, columns: int) -> Iterator[FigureRow]:
+    """Yield a line for each node with its outgoing arrows, wrapped to `columns`."""
     leaving: dict[str, list[tuple[str, str]]] = {name: [] for name in graph.names}
     for arrow in graph.arrows.values():
         cells = leaving[arrow.src]
@@ -418,4 +418,18 @@ def _list_nodes(graph: _Graph) -> Iterator[Line]:
     widest = max(line_width(graph.label(name)) for name in graph.names)
     for name, cells in leaving.items():
         label = graph.label(name)
-        yield line(*label, pad("", widest - line_width(label)), *cells)
+        whole = line(*label, pad("", widest - line_width(label)), *cells)
+        first, *continued = wrap(whole, columns, indent=4)
+        yield _make_listed_row(first, arrows=first[len(label) :])
+        yield from (_make_listed_row(part, arrows=part) for part in continued)
+
+
+def _make_listed_row(cells: Line, arrows: Line) -> FigureRow:
+    """Only `arrows`, the cells after a node's label, show violations. A bad node may be down."""
+    tags = [tag for text, tag in cells if text.strip()]
+    return FigureRow(
+        cells,
+        is_bad="warn" in tags or any(tag == "bad" for _, tag in arrows),
+        is_new="now" in tags,
+        has_content=len(tags) > 1,
+    )

@@ -7,7 +7,6 @@ ones get what it leaves. A picture that is still too tall keeps its most notable
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Sequence
 from math import inf
 
@@ -18,9 +17,9 @@ from playground.protocol.pictures import Cell as Marked
 from playground.protocol.pictures import Drawing, Network, Picture, Table, Timeline
 from playground.session.session import Session
 from playground.session.state import State
-from playground.text.styled_text import Line, line, plain_text, wrap
+from playground.text.styled_text import Line, line, wrap
 from playground.values import replace
-from playground.views.marks import NEW_MARKER, add_symbol, mark_of, text_of
+from playground.views.marks import FigureRow, add_symbol, mark_of, text_of
 from playground.views.tables import split_table, table_lines
 
 MIN_SHARED_ROWS = 3
@@ -68,17 +67,17 @@ def drawing_of(picture: Picture, world: World) -> Drawing:
 
 def stack_pictures(pictures: Drawings, columns: int) -> list[Line]:
     """Draw the pictures one below the other."""
-    return _stack(draw_picture(now, then, columns) for now, then in pictures)
+    return [row.cells for row in stack_rows(pictures, columns)]
 
 
-def _stack(parts: Iterable[Sequence[Line]]) -> list[Line]:
-    """Join blocks of lines, with a blank line between them."""
-    return [row for part in parts for row in ((), *part)][1:]
+def stack_rows(pictures: Drawings, columns: int) -> list[FigureRow]:
+    """Draw the pictures one below the other, and keep the facts about each line."""
+    return _stack(_draw_picture(now, then, columns) for now, then in pictures)
 
 
-def is_truncated(lines: Iterable[Line]) -> bool:
-    """Return whether words or columns were omitted. A pending operation's ellipsis is ignored."""
-    return any(re.search(r"\w…|… \d", plain_text(row)) for row in lines)
+def _stack(parts: Iterable[Sequence[FigureRow]]) -> list[FigureRow]:
+    """Join blocks of rows, with a blank one between them."""
+    return [row for part in parts for row in (FigureRow(()), *part)][1:]
 
 
 def split_wide_tables(pictures: Drawings, columns: int) -> Drawings:
@@ -97,7 +96,7 @@ def fit_pictures(pictures: Drawings, columns: int, rows: int) -> tuple[list[Line
 
     The last pictures are left out if the others would otherwise be too small to read.
     """
-    parts = [draw_picture(now, then, columns) for now, then in pictures]
+    parts = [_draw_picture(now, then, columns) for now, then in pictures]
     omitted = 0
     while len(parts) > 1 and len(_stack(part[:MIN_SHARED_ROWS] for part in parts)) > rows:
         omitted += len(parts.pop())
@@ -110,45 +109,43 @@ def fit_pictures(pictures: Drawings, columns: int, rows: int) -> tuple[list[Line
             parts[n], more = _fit_drawing(*pictures[n], columns, share)
             omitted += more
         room -= len(parts[n])
-    return _stack(part for part in parts if part), omitted
+    stacked = _stack(part for part in parts if part)
+    return [row.cells for row in stacked], omitted
 
 
-def _fit_drawing(now: Drawing, then: Drawing, columns: int, rows: int) -> tuple[list[Line], int]:
-    """Fit a drawing into `rows`, and return its lines and the number of omitted ones.
+def _fit_drawing(
+    now: Drawing, then: Drawing, columns: int, rows: int
+) -> tuple[list[FigureRow], int]:
+    """Fit a drawing into `rows`, and return its rows and the number of omitted ones.
 
     The note below the drawing is shown only if it is highlighted and fits in a third of the rows.
     """
     below = note_lines(now, columns) if mark_of(now.note) else []
     if 3 * len(below) > rows:
         below = []
-    lines = draw_figure(now, then, columns, rows - len(below))
-    kept = _abridge(lines, rows - len(below), headed=isinstance(now, Table))
-    return [*kept, *below], len(lines) - len(kept)
+    figure = draw_figure(now, then, columns, rows - len(below))
+    kept = _abridge(figure, rows - len(below), headed=isinstance(now, Table))
+    return [*kept, *map(FigureRow, below)], len(figure) - len(kept)
 
 
-def _abridge(lines: Sequence[Line], rows: int, headed: bool) -> list[Line]:
+def _abridge(figure: Sequence[FigureRow], rows: int, headed: bool) -> list[FigureRow]:
     """Keep the most important rows: the header, bad rows, new rows, then the last non-empty ones.
 
-    The last rows come before the first because ballots and rounds grow at the end. Rows are ranked
-    by what the reader would see in them, because a protocol may write a cross into its own cells.
+    The last rows come before the first because ballots and rounds grow at the end.
     """
 
     def weight(index: int) -> tuple[int, ...]:
-        tags = [tag for text, tag in lines[index] if text.strip(" …")]
-        visible = plain_text(lines[index])
+        row = figure[index]
         is_header = headed and index == 0
-        is_bad = "✗" in visible or ("warn" in tags and not headed)
-        is_new = "now" in tags or NEW_MARKER in visible
-        has_content = len(tags) > 1  # more than the row's name
-        return is_header, is_bad, is_new, has_content, index
+        return is_header, row.is_bad, row.is_new, row.has_content, index
 
-    kept = sorted(range(len(lines)), key=weight, reverse=True)[:rows]
-    return [lines[index] for index in sorted(kept)]
+    kept = sorted(range(len(figure)), key=weight, reverse=True)[:rows]
+    return [figure[index] for index in sorted(kept)]
 
 
-def draw_picture(now: Drawing, then: Drawing, columns: int) -> list[Line]:
+def _draw_picture(now: Drawing, then: Drawing, columns: int) -> list[FigureRow]:
     """Render a drawing with its note, marking differences from the earlier drawing."""
-    return [*draw_figure(now, then, columns), *note_lines(now, columns)]
+    return [*draw_figure(now, then, columns), *map(FigureRow, note_lines(now, columns))]
 
 
 def note_lines(drawing: Drawing, columns: int) -> list[Line]:
@@ -159,7 +156,7 @@ def note_lines(drawing: Drawing, columns: int) -> list[Line]:
 
 def draw_figure(
     now: Drawing, then: Drawing, columns: int, rows: float = inf, large: bool = False
-) -> list[Line]:
+) -> list[FigureRow]:
     """Render a drawing without its note. A graph shrinks to fit `rows`, and grows if `large`."""
     if isinstance(now, Table) and now.rows:
         return [*table_lines(now, then if isinstance(then, Table) else Table((), ()), columns)]
@@ -172,4 +169,4 @@ def draw_figure(
 
         earlier = then if isinstance(then, Network) else Network({}, ())
         return network_lines(now, earlier, columns, rows, large)
-    return [line(("nothing so far", "dim"))]
+    return [FigureRow(line(("nothing so far", "dim")))]

@@ -15,8 +15,8 @@ from itertools import accumulate, zip_longest
 from typing import Any, NamedTuple
 
 from playground.protocol.pictures import DOWN, LEADS, Table
-from playground.text.styled_text import Line, line, pad, width
-from playground.views.marks import NEW_MARKER, tag_of, text_of
+from playground.text.styled_text import line, pad, width
+from playground.views.marks import CROSS, NEW_MARKER, FigureRow, tag_of, text_of
 
 MIN_CELL_COLUMNS = 4
 """The minimum width of a table column."""
@@ -62,7 +62,7 @@ def split_table(table: Table, columns: int) -> list[Table]:
     return parts
 
 
-def table_lines(now: Table, then: Table, columns: int) -> Iterator[Line]:
+def table_lines(now: Table, then: Table, columns: int) -> Iterator[FigureRow]:
     """Yield the heading and the rows of a table, with its changes since `then` marked."""
     grid = _list_cells(now, then)
     extras = [now.head.index(name) for name in now.extras if name in now.head[1:]]
@@ -72,7 +72,16 @@ def table_lines(now: Table, then: Table, columns: int) -> Iterator[Line]:
         if omitted and y == 0:
             last_heading, _ = cells[-1]
             cells[-1] = f"{last_heading.rstrip()}  … {omitted} more", "dim"
-        yield line(*cells)
+        shown = [row[x] for x in widths]
+        yield FigureRow(
+            line(*cells),
+            # The mark "bad" would not do, because refusals have it too. Only the cross that a
+            # protocol writes into a cell says that a property is violated.
+            is_bad=any(CROSS in text for text, _ in cells),
+            is_new=any(cell.is_marked or cell.tag == "now" for cell in shown),
+            has_content=sum(1 for cell in shown if cell.text.strip()) > 1,
+            is_cut=omitted > 0 or any(width(row[x].text) > size for x, size in widths.items()),
+        )
 
 
 def _list_cells(now: Table, then: Table) -> list[list[_TableCell]]:

@@ -16,8 +16,8 @@ from math import inf
 from typing import NamedTuple
 
 from playground.protocol.pictures import Bar, Timeline
-from playground.text.styled_text import Cell, Line, clip, clip_line, line, pad, width
-from playground.views.marks import add_symbol
+from playground.text.styled_text import Cell, clip, clip_line, line_width, pad, width
+from playground.views.marks import FigureRow, add_symbol
 
 Point = tuple[float, int]
 """An event index and a tie-breaker, so that one bar ends before the next begins."""
@@ -42,12 +42,14 @@ class PlacedBar(NamedTuple):
     end: Point
     text: str = ""
     bar: Bar | None = None
+    is_clipped: bool = False
 
 
 Lanes = Sequence[Sequence[Bar]]
 
 
-def timeline_lines(now: Timeline, then: Timeline, columns: int) -> Iterator[Line]:
+def timeline_lines(now: Timeline, then: Timeline, columns: int) -> Iterator[FigureRow]:
+    """Yield the rows of all lanes. Bars that are not in `then` are marked as new."""
     names = max(width(name) for name, _ in now.lanes)
     lanes = [sorted(bars, key=lambda bar: bar.start) for _, bars in now.lanes]
     shown = _select_bars(lanes, columns - names - 1)
@@ -56,9 +58,7 @@ def timeline_lines(now: Timeline, then: Timeline, columns: int) -> Iterator[Line
     for (name, _), spans in zip(now.lanes, shown, strict=True):
         old = known.get(name, ())
         for row in _assign_rows(spans):
-            new = any(span.bar and span.bar not in old for span in row)
-            label = f"{pad(name, names)} ", "now" if new else "name"
-            yield clip_line(line(label, *_draw_row(row, old, places)), columns)
+            yield _draw_row(pad(name, names), row, old, places, columns)
 
 
 def _select_bars(lanes: Lanes, columns: int) -> list[list[PlacedBar]]:
@@ -106,8 +106,9 @@ def _lane_spans(lane: Sequence[Bar], kept: Sequence[int], longest: int) -> Itera
         if n < len(lane):
             bar = lane[n]
             end = END_POINT if bar.end is None else max((bar.end, ENDS), (bar.start, ENDS_AT_ONCE))
-            text = clip(add_symbol(bar.text, bar.mark), longest)
-            yield PlacedBar((bar.start, BEGINS), end, text, bar)
+            label = add_symbol(bar.text, bar.mark)
+            is_clipped = width(label) > longest
+            yield PlacedBar((bar.start, BEGINS), end, clip(label, longest), bar, is_clipped)
         following = n + 1
 
 
@@ -146,15 +147,37 @@ def _assign_rows(spans: Sequence[PlacedBar]) -> list[list[PlacedBar]]:
 
 
 def _draw_row(
-    row: Sequence[PlacedBar], old: Sequence[Bar], places: dict[Point, int]
-) -> Iterator[Cell]:
+    name: str, row: Sequence[PlacedBar], old: Sequence[Bar], places: dict[Point, int], columns: int
+) -> FigureRow:
+    """Draw a lane's name and one row of its bars. `old` are the lane's earlier bars."""
+    bars = [span.bar for span in row if span.bar]
+    is_new = any(bar not in old for bar in bars)
+    cells: list[Cell] = [(f"{name} ", "now" if is_new else "name")]
+    bar_indices = set()
     column = 0
-    for start, end, text, bar in row:
-        yield " " * (places[start] - column), ""
-        column = places[end] + 1
-        if bar is None:
-            yield "…", "dim"
-        else:
-            rest = "─" * (places[end] - places[start] - width(text) - BAR_FRAME)
-            tag = "now" if bar.mark in ("", "dim") and bar not in old else bar.mark
-            yield f"├ {text} {rest}{'…' if bar.end is None else '┤'}", tag
+    for span in row:
+        if gap := " " * (places[span.start] - column):
+            cells.append((gap, ""))
+        if span.bar:
+            bar_indices.add(len(cells))
+        cells.append(_draw_span(span, old, places))
+        column = places[span.end] + 1
+    whole = tuple(cells)
+    return FigureRow(
+        clip_line(whole, columns),
+        is_bad=any(bar.mark in ("bad", "warn") for bar in bars),
+        is_new=is_new,
+        has_content=bool(bars),
+        is_cut=any(span.is_clipped for span in row) or line_width(whole) > columns,
+        bars=frozenset(bar_indices),
+    )
+
+
+def _draw_span(span: PlacedBar, old: Sequence[Bar], places: dict[Point, int]) -> Cell:
+    bar = span.bar
+    if bar is None:
+        return "…", "dim"
+    rule = "─" * (places[span.end] - places[span.start] - width(span.text) - BAR_FRAME)
+    ending = "…" if bar.end is None else "┤"
+    tag = "now" if bar.mark in ("", "dim") and bar not in old else bar.mark
+    return f"├ {span.text} {rule}{ending}", tag

@@ -26,7 +26,8 @@ def shaped(shape: Shape, n: int) -> Network:
 
 
 def text(graph: Network, columns: int, rows: int = 99, large: bool = False) -> str:
-    return "\n".join(map(plain_text, network_lines(graph, graph, columns, rows, large)))
+    drawn = network_lines(graph, graph, columns, rows, large)
+    return "\n".join(plain_text(row.cells) for row in drawn)
 
 
 def test_a_deadlock_is_a_marked_cycle_of_full_buffers() -> None:
@@ -68,7 +69,7 @@ def test_a_ring_is_flattened_to_fit_its_rows() -> None:
 def test_what_is_new_on_a_link_or_beside_a_node_is_marked() -> None:
     then = Network({"a": 1, "b": 1}, [Arrow("a", "b")])
     [row] = network_lines(Network({"a": 1, "b": 2}, [Arrow("a", "b", "x")]), then, 80)
-    assert [cell.strip(" ─▶") for cell, tag in row if tag == "now"] == ["x", "2"]
+    assert [cell.strip(" ─▶") for cell, tag in row.cells if tag == "now"] == ["x", "2"]
 
 
 NAMES = st.sampled_from(["a", "b", "c", "d", "節点", "a_long_name"])
@@ -81,7 +82,7 @@ def test_any_graph_fits_and_loses_no_label(
     ends: list[tuple[str, str]], columns: int, large: bool
 ) -> None:
     graph = Network({}, [Arrow(a, b, f"<{n}>") for n, (a, b) in enumerate(ends)])
-    lines = network_lines(graph, graph, columns, large=large)
+    lines = [row.cells for row in network_lines(graph, graph, columns, large=large)]
     assert max(map(line_width, lines)) <= columns
     assert all(arrow.text in "".join(map(plain_text, lines)) for arrow in graph.arrows)
 

@@ -14,7 +14,7 @@ from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.text.styled_text import line_width, plain_text
 from playground.views.picture_export import as_json, picture_lines
-from playground.views.pictures import draw_picture, drawings, fit_pictures, stack_pictures
+from playground.views.pictures import drawings, fit_pictures, stack_pictures, stack_rows
 from tests.helpers import played, session
 
 NOTHING = Timeline([])
@@ -123,12 +123,12 @@ def test_the_culprit_pair_stays_visible_however_much_follows(columns: int) -> No
 def test_a_long_log_shows_where_it_diverges_and_its_end() -> None:
     log = ["p1", Cell("x ✗", "bad"), *["y ✓"] * 49]
     table = Table(["slot", *map(str, range(1, 51))], [log])
-    assert plain_text(draw_picture(table, table, 32)[0]) == "slot  1    49   50  … 47 more"
+    assert plain_text(stack_pictures([(table, table)], 32)[0]) == "slot  1    49   50  … 47 more"
 
 
 def test_bars_that_overlap_in_one_lane_stand_below_each_other() -> None:
     both = Timeline([("p", [Bar(0, 2, "a"), Bar(1, 3, "b")])])
-    assert [*map(plain_text, draw_picture(both, both, 80))] == ["p ├ a ┤", "p   ├ b ┤"]
+    assert [*map(plain_text, stack_pictures([(both, both)], 80))] == ["p ├ a ┤", "p   ├ b ┤"]
 
 
 @pytest.mark.parametrize("name", protocol_index.bundled_files())
@@ -152,21 +152,22 @@ def test_every_picture_can_be_drawn_and_fits(name: str) -> None:
 def test_what_was_not_there_before_is_marked() -> None:
     before = Table(["", "a", "b"], [["x", 1, ""]])
     now = Table(["", "a", "b"], [["x", 1, 2], ["y", Cell("no", "bad"), None]])
-    tags = [{word.strip(): tag for word, tag in row} for row in draw_picture(now, before, 80)[1:]]
+    _, *rows = stack_pictures([(now, before)], 80)
+    tags = [{word.strip(): tag for word, tag in row} for row in rows]
     assert tags == [{"x": "", "1": "", "▸2": "now"}, {"y": "now", "▸no": "bad", "▸-": "now"}]
+
+
+@pytest.mark.parametrize(
+    ("label", "is_cut"), [("wait…", False), ("write y = 2 and then more", True)]
+)
+def test_a_row_is_cut_only_if_its_label_does_not_fit(label: str, is_cut: bool) -> None:
+    [row] = stack_rows([(Timeline([("p", [Bar(0, None, label)])]), NOTHING)], 19)
+    assert row.is_cut == is_cut
 
 
 def test_a_long_timeline_shows_its_end() -> None:
     bars = [Bar(2 * n, 2 * n + 1, f"write {n}") for n in range(20)]
-    [row] = draw_picture(
-        Timeline(
-            [
-                ("w1", bars),
-            ]
-        ),
-        NOTHING,
-        60,
-    )
+    [row] = stack_pictures([(Timeline([("w1", bars)]), NOTHING)], 60)
     assert line_width(row) <= 60 and plain_text(row).endswith("├ write 18 ┤ ├ write 19 ┤")
     assert "write 1 " not in plain_text(row)
 

@@ -16,7 +16,7 @@ from playground.tui.widgets.large import LARGE_FONT, draw_large
 from playground.tui.widgets.lines import BACKGROUND_PREFIX, Lines
 from playground.tui.widgets.picture import PicturePane
 from playground.views.hues import Hues
-from playground.views.marks import NEW_MARKER
+from playground.views.marks import NEW_MARKER, FigureRow
 from playground.views.pictures import Drawings, draw_figure, fit_pictures, note_lines
 
 MAX_TILE_COLUMNS = 24
@@ -69,12 +69,14 @@ def _abridge(pictures: Drawings, columns: int, rows: int) -> list[Line]:
 
 def _enlarge(now: Drawing, then: Drawing, columns: int, height: int, hues: Hues) -> list[Line]:
     """Draw one picture with each of its lines `height` rows tall."""
-    lines = draw_figure(now, then, columns)
+    figure = draw_figure(now, then, columns)
     if isinstance(now, Network):
-        return draw_figure(now, then, columns, height * len(lines), large=True)
+        redrawn = draw_figure(now, then, columns, height * len(figure), large=True)
+        return [row.cells for row in redrawn]
     if not isinstance(now, Table):
         thickness = min(height, LARGE_FONT.rows)
-        return [part for lane in lines for part in _draw_bars(lane, thickness, hues)]
+        return [part for lane in figure for part in _draw_bars(lane, thickness, hues)]
+    lines = [row.cells for row in figure]
     if not now.rows or len(lines[-1]) < len(lines[0]):  # not even small letters fit
         return lines
     grid = [[(text.strip(), tag) for text, tag in row] for row in lines]
@@ -104,18 +106,17 @@ def _space_out(cells: Line) -> Line:
     return tuple(part for cell in cells for part in (cell, (" ", "")))
 
 
-def _draw_bars(lane: Line, height: int, hues: Hues) -> list[Line]:
+def _draw_bars(lane: FigureRow, height: int, hues: Hues) -> list[Line]:
     """Draw one row of a timeline picture, with its bars `height` rows thick."""
     tiles = []
-    for cell in lane:
-        text, _ = cell
-        is_bar = text.startswith("├")  # the other cells are names and gaps
-        colour = _cell_colour(cell, hues, tinted=is_bar)
+    for index, cell in enumerate(lane.cells):
+        colour = _cell_colour(cell, hues, tinted=index in lane.bars)  # not the name or a gap
         tiles.append(_draw_tile([(cell,)], colour, line_width((cell,)), height))
     return [*zip(*tiles, strict=True)]
 
 
 def _draw_cell(cell: Cell, enlarge: bool) -> list[Line]:
+    """Return a cell's text, if possible in large letters, which leave out the sign of a change."""
     if not enlarge:
         return [(cell,)]
     text, tag = cell

@@ -13,9 +13,9 @@ from playground.views.pictures import (
     Drawings,
     draw_state,
     fit_pictures,
-    is_truncated,
     split_wide_tables,
     stack_pictures,
+    stack_rows,
 )
 
 
@@ -36,6 +36,7 @@ class PicturePane(Lines):
         self._state: State | None = None
         self.drawings: Drawings = ()
         self._whole: list[Line] = []
+        self._is_whole_cut = False  # whether a text or a column did not fit into those lines
         self._whole_columns = 0
 
     def draw(self, before: State, state: State) -> None:
@@ -62,7 +63,9 @@ class PicturePane(Lines):
     def _stack(self, columns: int) -> list[Line]:
         """Return the unabridged pictures, drawing them only if those in the cache do not suit."""
         if self._whole_columns != columns and not self._fits(columns):
-            self._whole = stack_pictures(self.drawings, columns)
+            rows = stack_rows(self.drawings, columns)
+            self._whole = [row.cells for row in rows]
+            self._is_whole_cut = any(row.is_cut for row in rows)
             self._whole_columns = columns
         return self._whole
 
@@ -87,7 +90,7 @@ class PicturePane(Lines):
             is_too_tall = len(whole) > self.rows
             if is_too_tall:
                 lines, _ = fit_pictures(pictures, self.columns, self.rows)
-            cut = is_too_tall or len(parts) > len(pictures) or is_truncated(whole)
+            cut = is_too_tall or len(parts) > len(pictures) or self._is_whole_cut
             hint = f"{key_of('picture')} shows all" if cut else ""
         self.show(lines)
         self.set_title(self._title, hint)
