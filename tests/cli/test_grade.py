@@ -55,6 +55,48 @@ def test_a_solution_is_replayed_and_must_keep_to_the_rules(lines, why):
     assert Task(load(scenarios.find("one_forged_yes"))).grade(lines).wrong == why
 
 
+OWN_REPORT = '''"""A node that takes a report of its own kind."""
+
+from playground.protocol import Model, Pid, Role, upon
+from playground.protocol.detector import Accuse
+
+
+class Doubt(Accuse):
+    pass
+
+
+class Node(Role):
+    doubts: bool = False
+
+    @upon(Doubt)
+    def doubt(self, who: Pid) -> None:
+        self.doubts = True
+
+
+def model(nodes: list[Role]) -> Model:
+    return Model()
+
+
+def workload(nodes: list[Role]) -> list[tuple[Pid, Doubt]]:
+    return []
+
+
+def setup() -> list[Role]:
+    return [Node("p1"), Node("p2")]
+'''
+
+
+def test_a_report_of_a_protocols_own_kind_is_neither_allowed_nor_a_move(tmp_path: Path) -> None:
+    (tmp_path / "own.py").write_text(OWN_REPORT)
+    (tmp_path / "task.toml").write_text(
+        'title = "Doubt"\nprotocol = "own.py"\n[challenge]\n'
+        'goal = "way p1.doubts == true"\ninputs = ["p1 Doubt"]\npar = 1\n'
+    )
+    grade = Task(load(tmp_path / "task.toml")).grade(["ask p1 Doubt who=p2"])
+    assert grade.wrong == "not allowed: ask p1 Doubt who=p2; this challenge allows no `Doubt`"
+    assert grade.moves == 0
+
+
 def test_what_was_saved_in_no_challenge_needs_its_name(cli: Cli, tmp_path: Path) -> None:
     (tmp_path / "mine.toml").write_text(solution(*BEGIN, *WIN).replace("solves", "lesson"))
     assert "does not name a challenge; give one" in cli("grade", tmp_path / "mine.toml").err

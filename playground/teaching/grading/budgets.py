@@ -14,7 +14,7 @@ from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.transitions import ReplayMessage, SessionAction
 from playground.session.verbs import StepVerb, find_verb
-from playground.teaching.grading.counting import find_free_treason
+from playground.teaching.grading.counting import find_free_treason, find_report
 from playground.teaching.grading.strategy_forgeries import count_forgeries
 
 Budget = Literal[
@@ -81,7 +81,7 @@ def check_budgets(
         if cost == "free":
             continue
         limit = 0 if cost == "forbidden" else limits.get(cost, 0)
-        noun = _name_faults(cost, find_verb(history.action(step)))
+        noun = _name_faults(cost, history.action(step))
         if limit == 0:
             yield f"not allowed: {spell_step(session, step)}; this challenge allows no {noun}"
         elif limit is not None and used[cost] > limit:
@@ -99,11 +99,16 @@ def spell_step(session: Session, step: int) -> str:
 def _find_action_cost(action: SessionAction) -> Cost:
     if isinstance(action, ReplayMessage) and action.to is not None:
         return "forgeries"  # its sender never sent it to this receiver
+    if find_report(action) is not None:
+        return "forbidden"
     return find_cost(find_verb(action))
 
 
-def _name_faults(cost: Cost, verb: StepVerb) -> str:
+def _name_faults(cost: Cost, action: SessionAction) -> str:
     """Return the words that complete "this challenge allows no"."""
     if cost != "forbidden":
         return LIMIT_NOUNS.get(cost, cost)
+    if (report := find_report(action)) is not None:
+        return f"`{report.label}`"
+    verb = find_verb(action)
     return "partitions" if verb is StepVerb.CUT else f"`{verb}`"

@@ -31,17 +31,14 @@ from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import CrashInStep
-from playground.session.verbs import StepVerb, find_verb
+from playground.session.verbs import StepVerb
 from playground.teaching.grading.budgets import (
     LIMIT_NOUNS,
     check_budgets,
     find_unfunded_verbs,
     spell_step,
 )
-from playground.teaching.grading.counting import (
-    count_moves,
-    find_unsent,
-)
+from playground.teaching.grading.counting import count_moves, find_report, find_unsent
 from playground.teaching.grading.decidable import list_gaps, require_complete, require_decidable
 from playground.teaching.grading.goal_text import describe_goal, describe_missing
 from playground.teaching.grading.own_inputs import InputRule
@@ -323,7 +320,8 @@ class Task:
     def _check_inputs(self, session: Session, last: int) -> Iterator[str]:
         """Yield a reason for each input that the challenge neither scripts nor allows."""
         for step in range(self.start.step + 1, last + 1):
-            is_input = find_verb(session.history.action(step)) is StepVerb.ASK
+            action = session.history.action(step)
+            is_input = isinstance(action, Ask) and find_report(action) is None
             if is_input and not self._may_ask(session, step):
                 rule = f"this challenge allows {self._describe_inputs()}"
                 yield f"additional inputs are not allowed: {spell_step(session, step)}; {rule}"

@@ -8,9 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import assert_never
 
-from playground.core import Corrupt, Crash, Drop, Envelope
+from playground.core import Ask, Corrupt, Crash, Drop, Envelope
 from playground.core.assumptions import may_be_unsent
 from playground.core.step import Step, perform
+from playground.protocol.detector import Oracle
 from playground.session.session import Session
 from playground.session.transitions import CrashInStep, SessionAction
 from playground.session.verbs import StepVerb, find_verb
@@ -29,13 +30,23 @@ def count_moves(session: Session, first: int, last: int, unsent_by: Iterable[str
     return moves + _count_late_crashes(session, first, last) - mid_round_crashes
 
 
+def find_report(action: SessionAction) -> Oracle | None:
+    """Return the failure detector's report that a step gives, if it gives one.
+
+    A report of a protocol's own kind has the verb `ask`, but is graded like the built-in ones.
+    """
+    if isinstance(action, Ask) and isinstance(action.input, Oracle):
+        return action.input
+    return None
+
+
 def _is_move(action: SessionAction) -> bool:
     verb = find_verb(action)
     match verb:
-        case StepVerb.DELIVER | StepVerb.FIRE | StepVerb.CHOOSE | StepVerb.ASK:
+        case StepVerb.DELIVER | StepVerb.FIRE | StepVerb.CHOOSE | StepVerb.TICK | StepVerb.RECOVER:
             return True
-        case StepVerb.TICK | StepVerb.RECOVER:
-            return True
+        case StepVerb.ASK:
+            return find_report(action) is None
         case StepVerb.CRASH:  # one in the middle of a step is part of that step
             return isinstance(action, Crash) and action.after is None
         case (
