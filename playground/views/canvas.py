@@ -6,8 +6,8 @@ compete with the note for the width: `Lanes.fit` settles that once, so that all 
 A `Canvas` is the lanes' part of one row. It starts with the bare lanes, and later characters cover
 earlier ones. Each character takes one column, so text with wide characters becomes an ellipsis.
 
-    ├───Prepare─▶●      a delivery
-    ├──Prepare─× │      a loss, which stops short of the receiver
+    ├──Prepare──▶●      a delivery
+    ├─Prepare──× │      a loss, which stops short of the receiver
 """
 
 from __future__ import annotations
@@ -168,7 +168,7 @@ class Canvas:
     def draw(
         self, event: StepRecord, tag: str, shaft: str = "─", label: ArrowLabel | None = None
     ) -> None:
-        """Draw a step. A message's arrow has the `label`, and the character `shaft`."""
+        """Draw a step in the style `tag`. An arrow has the `label`, and a line of `shaft`s."""
         verb = event.action
         pid = event.pid or ""
         src = event.src or ""
@@ -292,9 +292,9 @@ class Canvas:
         self.put(end - distance - len(text) if start < end else end + distance, text, tag)
 
     def _write_beside(self, label: ArrowLabel, low: int, high: int, tag: str) -> bool:
-        """Write a label after or before its arrow. Return False if it fits on neither side."""
-        after = self.lanes.x(self.lanes.pids[-1]) - high - 1
-        if label.least_columns <= after:
+        """Write a label beside the arrow from column `low` to `high`; False if it has no room."""
+        room_after = self.lanes.x(self.lanes.pids[-1]) - high - 1
+        if label.least_columns <= room_after:
             self.put(high + 1, f" {label.fit(label.least_columns)} ", tag)
         elif label.least_columns < low:
             text = f" {label.fit(label.least_columns)} "

@@ -63,7 +63,7 @@ FAULT_MARK = "!"
 VIOLATION_MARK = "✗"
 
 MIN_NUMBER_COLUMNS = 3
-"""The width of event numbers from the start, so that short runs and their sequels line up."""
+"""The least width of event numbers, so that lines stay aligned while a short run grows."""
 
 MAX_NODE_COLUMNS = 8
 """The widest that the column of nodes gets. A longer name shifts the rest of its own line."""
@@ -120,6 +120,10 @@ class EventTrace:
     def _format_step(
         self, step: StepRecord, before: State, after: State, upcoming: set[int]
     ) -> Iterator[TraceRow]:
+        """Yield a step's own row, and then those of its effects and violations.
+
+        `upcoming` has the keys of the messages that one of the next rows spells out.
+        """
         actor, event = self._describe_event(step, before, after)
         facts = [event]
         if step.note:
@@ -286,7 +290,10 @@ def _describe_link(step: StepRecord) -> str:
 
 
 def _style_change(field: str, change: str) -> Line:
-    """Highlight what follows a change's last arrow, as in "0 → 1", or all of "+{p1}"."""
+    """Highlight what follows a change's last arrow, as in "0 → 1", or all of "+{p1}".
+
+    A change may nest others, as in "p1:put (tries 1 → 2)". The arrow decides only the colours.
+    """
     old, arrow, new = change.rpartition(" → ")
     return line(f"{field} ", (old + arrow, "dim"), (new, "now"))
 

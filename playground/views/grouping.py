@@ -8,8 +8,6 @@ from typing import TypeVar
 from playground.protocol import Pid
 
 T = TypeVar("T")
-
-
 K = TypeVar("K", bound=Hashable)
 
 

@@ -35,11 +35,14 @@ MAX_TEXT_LENGTH = 56
 class Guard(Record):
     """A condition, with a template that explains it and the code that fills each placeholder.
 
-    whole    the code of the whole condition
-    parts    the operands of `a and b`, `a or b` or `not a`
-    rows     the number of source lines
-    settles  the value of an operand that short-circuits the rest, if any does
-    subject  the variable whose value says it all, as in `if x` or `if x is None`
+    whole     the code of the whole condition
+    source    its text, such as "n >= self.promised"
+    template  that text with a placeholder for each operand of the comparison, or for all of it
+    values    each placeholder, with the code that computes its value
+    parts     the operands of `a and b`, `a or b` or `not a`, which then has no template
+    rows      the number of source lines
+    settles   the value with which a part decides the whole: true for `or`, false for `and`
+    subject   the variable whose value says it all, as in `if x` or `if x is None`
     """
 
     whole: CodeType
@@ -77,7 +80,8 @@ class Guard(Record):
             filled = filled.replace(place, text)
         # Values that differ but read alike would make the statement look wrong.
         is_ambiguous = len(set(texts)) < len(set(map(repr, values)))
-        if len(values) == 1 or is_ambiguous or len(filled) > MAX_TEXT_LENGTH:
+        is_no_comparison = len(values) == 1  # filled in, it would read "true is true"
+        if is_no_comparison or is_ambiguous or len(filled) > MAX_TEXT_LENGTH:
             filled = elide(self.source, MAX_TEXT_LENGTH)
         return f"{filled} is {'true' if eval(self.whole, names) else 'false'}"
 
@@ -102,7 +106,7 @@ def _copy_variables(frame: FrameType) -> dict[str, Any]:
             names.pop(name, None)
         else:
             names[name] = value
-    if "__class__" in names and "self" in names:
+    if "__class__" in names and "self" in names:  # a bare `super()` works only inside a method
         names["super"] = partial(super, names["__class__"], names["self"])
     return names
 
@@ -122,7 +126,7 @@ def _format_short(value: object) -> str:
 
 
 class _Placeholders(ast.NodeTransformer):
-    """Replaces subexpressions with placeholders."""
+    """Replaces subexpressions with placeholders. `places` has one for each, by the node's id."""
 
     def __init__(self, places: dict[int, str]) -> None:
         self._places = places
@@ -158,6 +162,7 @@ def _is_safe(test: ast.expr) -> bool:
 
 
 def _build_guard(test: ast.expr) -> Guard:
+    """Compile a condition. A compound one gets a guard for each part, a simple one a template."""
     rows = (test.end_lineno or test.lineno) - test.lineno + 1
     guard = Guard(_compile_expression(test), ast.unparse(test), "", (), rows=rows)
     match test:

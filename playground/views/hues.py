@@ -38,7 +38,7 @@ ARTICLES = {"A", "a", "I"}
 class Hues:
     """Learns from commands which node proposes which value, and colours both everywhere.
 
-    nodes  the names of the run's nodes, for those who set them off in prose
+    nodes  the names of the run's nodes, for callers that highlight them in prose
     """
 
     def __init__(self, commands: Iterable[str] = (), nodes: Iterable[str] = ()) -> None:
@@ -48,6 +48,7 @@ class Hues:
         self._leaders: dict[str, str] = {}
         """For each node, the colour of the first value that it was asked to propose."""
         self._exact = self._prose = re.compile(_alternation(()))
+        """The patterns of what is coloured in data and in prose. So far they match nothing."""
         self._paint_line = lru_cache(MAX_CACHED_LINES)(self._paint_cells)
         for command in commands:
             self.learn(command)
@@ -90,7 +91,7 @@ class Hues:
         words = _alternation(self._values)
         # A whole word or a log's entry (A₁), but no name as in A.x, A=1, A(1) or A✓.
         alone = rf"(?<![\w.])(?:{words})(?:(?=[₀-₉])|(?![\w.=(✓]))"
-        in_digest = rf"(?<=_)(?:{words})(?=\.\w)"
+        in_digest = rf"(?<=_)(?:{words})(?=\.\w)"  # between an underscore and a dot
         self._exact = re.compile(rf"{ballot}|(?P<value>{alone}|{in_digest})")
         prose_words = _alternation(self._values.keys() - ARTICLES)
         mid_sentence_a = r"|(?<=[\w,)] )A" if "A" in self._values else ""
@@ -108,6 +109,7 @@ class Hues:
         return tuple(part for cell in cells for part in self._paint_cell(cell, prose))
 
     def _paint_cell(self, cell: Cell, prose: bool) -> Iterator[Cell]:
+        """Split a cell, so that each value or ballot in it is a cell with its own colour."""
         text, tag = cell
         at = 0
         if tag in COLOURABLE_TAGS or (prose and tag == "kind"):

@@ -23,9 +23,12 @@ class MessageFilter:
         self.words: tuple[str, ...] = ()
         self._pids = frozenset(pid.lower() for pid in pids)
         self._sought: list[str] = []
+        """The text to search for, for each word."""
         # Both caches are by key. A key may be reused, so an entry holds the message that it is for.
         self._texts: dict[int, tuple[InFlightMessage, str]] = {}
+        """The text of each message."""
         self._lacking: dict[int, tuple[InFlightMessage, list[str]]] = {}
+        """The sought words that each message's text does not contain."""
 
     def set_words(self, words: str) -> None:
         self.words = tuple(words.lower().split())
@@ -71,6 +74,7 @@ class MessageFilter:
         src, arrow, dst = word.replace("->", ">").replace("→", ">").partition(">")
         if not arrow:
             return word
+        # A link has spaces around it, so a space matches only a whole name.
         before, after = (" " if end in self._pids else "" for end in (src, dst))
         return f"{before}{src.removeprefix('*')}>{dst.removesuffix('*')}{after}"
 

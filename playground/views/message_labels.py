@@ -1,12 +1,15 @@
 """Shortens a message's label, in the same way on a chip, in the history and in the diagram.
 
-A label is a name and parts: "Prepare", "view 0" and "#2 write A by c1". Its *siblings* are the
-labels of the same name that are visible with it. A shortened label always keeps its value, and the
-least text that no sibling has: "Prepare #2 A". More is added while it fits. Only if that minimum
-does not fit is the name cut, and only if that is not enough does the label end with "…".
+The label "Prepare view 0 · #2 write A by c1" has a *name*, "Prepare", and two *parts*. Its *value*
+is what the message proposes or writes, here "A". The visible messages of one name are a *family*,
+and the other labels of its family are a label's *siblings*.
+
+A shortened label always keeps its value, and the least text that no sibling has: "Prepare #2 A".
+More is added while it fits. Only if that minimum does not fit is the name cut, and only if that is
+not enough does the label end with "…".
 
 A part is shortened from its end, and never between a number and the words that say what it means,
-nor inside a list. So a shortened label is a length for each part, which this module calls a cut.
+nor inside a list. So a shortened label is a length for each part, which this module calls a *cut*.
 
 The least cut is found greedily: starting from the value alone, add the piece that rules out the
 most siblings, until the text fits none of them. Beside "Prepare view 0 · #3 write A by c1", the
@@ -48,7 +51,7 @@ MAX_VALUES = 20
 """The most values to look for in one message."""
 
 LOG_ENTRY = "₀"
-"""The outline of a word that ends in a subscript, as a log's entry does in its term."""
+"""What `_outline` returns for a log's entry, which ends in its term as a subscript: "A₁"."""
 
 _VALUE = re.compile(r"(?:\w+=)?[A-Z](?![a-z])\S*")
 """A word that holds a value, such as ATTACK, C₁ or x=A."""
@@ -95,8 +98,9 @@ class Labels:
         family = self._families.get(name, frozenset())
         if payload not in family:
             family |= {payload}
-        shared = max((count_common(name, n) for n in self._families if n != name), default=0)
-        return _make_label(payload, family, shared)
+        other_names = (other for other in self._families if other != name)
+        shared_letters = max((count_common(name, other) for other in other_names), default=0)
+        return _make_label(payload, family, shared_letters)
 
 
 @lru_cache(maxsize=1024)
@@ -119,7 +123,10 @@ def _list_family_parts(family: frozenset[Payload]) -> dict[Payload, Parts]:
 
 
 def _tell_apart(payloads: list[Payload]) -> list[Parts]:
-    """Return each message's layer and first fields, as far as needed to tell all of them apart."""
+    """Return the parts to add to messages whose labels are equal, such as ("seq 4",).
+
+    The candidates are the layer and then each field. One is added if it tells more of them apart.
+    """
     extras: list[Parts] = [() for _ in payloads]
     fields = _describe_differences("", [payload.message for payload in payloads])
     for texts in chain([_name_layers([payload.layer for payload in payloads])], fields):
@@ -130,7 +137,10 @@ def _tell_apart(payloads: list[Payload]) -> list[Parts]:
 
 
 def _name_layers(paths: list[str]) -> list[str]:
-    """Name layers by the first piece of their paths in which all differ: "for slots 3"."""
+    """Name layers by the first two neighbouring words of their paths that tell all of them apart.
+
+    "log.slots.3" and "log.slots.4" become "for slots 3" and "for slots 4".
+    """
     words = [(path or "the node").replace("_", " ").split(".") for path in paths]
     for start in range(max(map(len, words))):
         pieces = [" ".join(each[start : start + 2] or each[-2:]) for each in words]
@@ -174,15 +184,19 @@ def _name_values(name: str, values: Sequence[object]) -> list[str]:
 
 
 def _find_value(message: Event, parts: Parts) -> Value | None:
-    """Find the words that show what a message proposes, writes or orders."""
+    """Find the words that show what a message proposes, writes or orders.
+
+    They are taken from the first part that has any, and reach from its first value to its last.
+    """
     fields = message.names()
     carried = {*islice(_list_carried(message), MAX_VALUES)}
     for index, part in enumerate(parts):
         words = [*_WORD.finditer(part)]
         values = [word[0] for word in words if _is_value(word[0], fields, carried)]
-        # A log reads as another one without its other entries, such as no-op₁.
-        outlines = {*map(_outline, values)} & {LOG_ENTRY}
-        found = [word for word in words if word[0] in values or _outline(word[0]) in outlines]
+        if LOG_ENTRY in map(_outline, values):
+            # Without its other entries, such as no-op₁, a log would read as a different one.
+            values += [word[0] for word in words if _outline(word[0]) == LOG_ENTRY]
+        found = [word for word in words if word[0] in values]
         if found:
             return Value(index, found[0].start(), found[-1].end())
     return None
@@ -211,7 +225,11 @@ def _is_value(word: str, fields: Sequence[str], carried: set[str]) -> bool:
 
 @lru_cache(maxsize=2048)
 def _list_ends(part: str) -> tuple[int, ...]:
-    """Return the lengths to which a part may be shortened, and its whole length."""
+    """Return the lengths to which a part may be shortened, and its whole length.
+
+    "#2 write A by c1" may end after "#2" and "A". It may not end after a word such as "write" or
+    "by", or after a count, which need the next word, nor between the items of a list.
+    """
     words = [*_WORD.finditer(part)]
     ends = []
     for index, word in enumerate(words[:-1]):
@@ -240,7 +258,7 @@ def _cut_value(text: str, columns: int) -> str:
 
 
 class Label:
-    """A message's label among its siblings."""
+    """A message's label among its siblings. Its *content* is all of it but the name."""
 
     def __init__(
         self,
@@ -250,14 +268,16 @@ class Label:
         siblings: Iterable[Parts],
         shared_letters: int = 0,
     ) -> None:
-        """The name of another visible message begins with the same `shared_letters`."""
+        """`shared_letters` counts the first letters that `name` shares with another name."""
         self.name = name
         self._parts = parts
         self._value = value
         # Spaces at the ends let a search for " word " match only whole words.
         self._siblings = [f" {' '.join(sibling)} " for sibling in siblings]
         self._least_name = min(max(MIN_NAME_COLUMNS, shared_letters + len("x…")), width(name))
-        self._least = self._separate(value)
+        """The width to which the name may be cut, and still differ from the other names."""
+        self._least = self._find_least_cut(value)
+        """What must be shown besides the value."""
         self._fitted: dict[int, tuple[str, str]] = {}
         self._identity = name, parts, value, self._least, self._least_name
 
@@ -270,7 +290,7 @@ class Label:
 
     @property
     def whole(self) -> str:
-        """The unshortened content, which is all but the name."""
+        """The unshortened content."""
         return SEPARATOR.join(self._parts)
 
     @cached_property
@@ -284,7 +304,7 @@ class Label:
         value = self._value
         if value and not self._list_alike(self._nothing, value, self._siblings):
             return self._join(self._nothing, value)
-        return self._join(self._separate(None), None)
+        return self._join(self._find_least_cut(None), None)
 
     def fits(self, columns: int) -> bool:
         """Check whether the content that must be kept fits on one line, if the name is cut."""
@@ -297,6 +317,7 @@ class Label:
         return self._fitted[columns]
 
     def _fit(self, columns: int) -> tuple[str, str]:
+        """Reserve the name's columns, fit the content, and give what that leaves to the name."""
         is_roomy = self.least_columns <= columns
         if is_roomy:
             name_columns = width(self.name)
@@ -307,10 +328,15 @@ class Label:
         content = self.fit_content(columns - name_columns - 1, grow=is_roomy)
         if not content and any(self._least):  # not even an ellipsis has room after the name
             return clip(f"{self.name}…", columns), ""
-        return clip(self.name, columns - width(content) - 1 if content else columns), content
+        name_room = columns - width(content) - 1 if content else columns
+        return clip(self.name, name_room), content
 
     def fit_content(self, columns: int, grow: bool = True) -> str:
-        """Return the content that fits, which with `grow` may be more than the minimum."""
+        """Return the content that fits, which with `grow` may be more than the minimum.
+
+        If the minimum is too wide, try it without separators, then the forms with an
+        ellipsis, and at last the value alone, cut to size.
+        """
         cut = self._least
         value = self._value
         if width(self._join(cut, value)) <= columns:
@@ -327,12 +353,16 @@ class Label:
         return _cut_value(f"{bare_value}…" if is_ambiguous else bare_value, columns)
 
     def _list_last_resorts(self) -> Iterator[str]:
-        """Yield what still sets the label apart, with an ellipsis for what else it should keep."""
+        """Yield forms that are shorter than the minimum, best first. An ellipsis marks the loss.
+
+        They are the value with a word that no sibling has ("A …c1"), the least cut without the
+        value ("#2…"), such a word alone ("…c1"), and the value alone ("A…").
+        """
         bare_value = self._join(self._nothing, self._value)
         own = self._list_own_words() if self._siblings else []
         if bare_value:
             yield from (f"{bare_value} …{word}" for word in own if word not in bare_value)
-        if separating := self._join(self._separate(None), None, tight=True):
+        if separating := self._join(self._find_least_cut(None), None, tight=True):
             yield f"{separating}…"
         yield from (f"…{word}" for word in own)
         if bare_value:
@@ -349,13 +379,18 @@ class Label:
         return (0,) * len(self._parts)
 
     def _list_pieces(self, cut: Cut, value: Value | None) -> list[list[str]]:
-        """Return what is shown of each part: its beginning, and the value if that comes later."""
+        """Return what is shown of each part: its beginning, and the value if that comes later.
+
+        If "#2 write A by c1" is cut after "#2", its pieces are "#2" and "A". Parts of which nothing
+        is shown are left out.
+        """
         pieces = [[part[:end]] if end else [] for part, end in zip(self._parts, cut, strict=True)]
         if value and cut[value.part] < value.end:
             part = self._parts[value.part]
             skipped = part[cut[value.part] : value.start].split()
             # Only a word such as "write" may be missing between a beginning and the value.
-            if skipped and (not cut[value.part] or all(word.isalpha() for word in skipped)):
+            may_skip = not cut[value.part] or all(word.isalpha() for word in skipped)
+            if skipped and may_skip:
                 pieces[value.part].append(part[value.start : value.end])
             else:
                 pieces[value.part] = [part[: value.end]]
@@ -380,7 +415,7 @@ class Label:
                 if end > cut[index]:
                     yield *cut[:index], end, *cut[index + 1 :]
 
-    def _separate(self, value: Value | None) -> Cut:
+    def _find_least_cut(self, value: Value | None) -> Cut:
         """Add the text that rules out the most siblings, until none is left.
 
         No text rules out a sibling that contains the whole label, so then nothing is left out.
@@ -401,7 +436,10 @@ class Label:
         return cut
 
     def _grow(self, cut: Cut, columns: int) -> Cut:
-        """Lengthen each part as far as it fits: an outcome such as "rejected", then the value's."""
+        """Lengthen each part as far as it fits.
+
+        Parts of one word, such as "rejected", go first, then the value's part, then the others.
+        """
         parts = self._parts
         value_part = self._value.part if self._value else None
 

@@ -28,12 +28,7 @@ from playground.protocol.detector import Oracle
 from playground.session.events import StepRecord, VariableChange
 from playground.session.spelling import partition_sides
 from playground.session.state import InFlightMessage
-from playground.session.transitions import (
-    CrashInStep,
-    EditInFlight,
-    MessageAction,
-    ReplayMessage,
-)
+from playground.session.transitions import CrashInStep, EditInFlight, MessageAction, ReplayMessage
 from playground.session.verbs import StepVerb, inflect
 from playground.text.english import capitalise, format_count, join_words
 from playground.text.signatures import format_abridged

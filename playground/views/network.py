@@ -46,6 +46,7 @@ Grid = Sequence[Sequence[str]]
 """Names of nodes in rows, with "" for a gap.  A torus repeats its first row and column."""
 
 Place = tuple[int, int]
+"""A column and a row."""
 
 
 class Scale(NamedTuple):
@@ -94,7 +95,8 @@ class Connector(NamedTuple):
         stroke = self.strokes.across
         labels = dict.fromkeys(f" {text} " for text in (self.back, self.forth) if text)
         middle = stroke.join(labels)
-        rest = max(columns - width(middle) - 2, 2 if middle else 1)
+        shortest = 2 if middle else 1  # a stroke on each side of the labels
+        rest = max(columns - width(middle) - len("◀▶"), shortest)
         left = self.strokes.west if heads and self.back is not None else stroke
         right = self.strokes.east if heads and self.forth is not None else stroke
         return f"{left}{stroke * (rest // 2)}{middle}{stroke * (rest - rest // 2)}{right}"
@@ -104,7 +106,7 @@ class Connector(NamedTuple):
         stroke = self.strokes.down
         ends = ((self.strokes.north, self.back), (self.strokes.south, self.forth))
         up, down = ("" if text is None else f"{head} {text}".strip() for head, text in ends)
-        if up == down:
+        if up == down:  # the strokes of a dim link have no arrowheads, so both ends may read alike
             down = ""
         if rows == 1:
             return [f"{up} {down}".strip() or stroke]
@@ -134,6 +136,7 @@ class _Graph:
     def link(self, a: str, b: str) -> Connector:
         """Return the link between two nodes. Two opposite unlabelled arrows become a plain line."""
         both = [self.arrows.get((b, a)), self.arrows.get((a, b))]
+        # Each direction has a label, "" for a bare arrowhead, or None for no arrowhead.
         back, forth = (add_symbol(arrow.text, arrow.mark) if arrow else None for arrow in both)
         if all(both):
             back, forth = back or None, forth or None
@@ -143,6 +146,7 @@ class _Graph:
         return Connector(back, forth, STROKES.get(mark, Strokes()), tag)
 
     def tag(self, arrow: Arrow) -> str:
+        """Return an arrow's style: its own mark, dim without a label, or highlighted if new."""
         if arrow.mark:
             return arrow.mark
         if not arrow.text:
@@ -234,7 +238,9 @@ def _children(graph: _Graph) -> dict[str, list[str]]:
     for name in reached:  # grows during the loop
         children[name] = [n for n in graph.names if n not in reached and graph.has_link(name, n)]
         reached += children[name]
-    return children if len(reached) == len(graph.names) == len(graph.pairs) + 1 else {}
+    is_connected = len(reached) == len(graph.names)
+    is_tree = is_connected and len(graph.pairs) == len(graph.names) - 1
+    return children if is_tree else {}
 
 
 def _draw_tree(
@@ -276,12 +282,17 @@ def _candidate_grids(names: list[str]) -> Iterator[Grid]:
         meshes.append([[names[4 * y + x] for x in gray] for y in gray[: n // 4]])
     yield from meshes
     yield [names]
-    for mesh in meshes:
-        yield [*([*row, row[0]] for row in mesh), [*mesh[0], ""]]
+    yield from map(_torus_grid, meshes)
 
 
 def _mesh_grid(names: list[str], columns: int) -> Grid:
     return [names[start : start + columns] for start in range(0, len(names), columns)]
+
+
+def _torus_grid(mesh: Grid) -> Grid:
+    """Repeat the first column and the first row, so that the links which wrap around are short."""
+    rows = [[*row, row[0]] for row in mesh]
+    return [*rows, [*mesh[0], ""]]
 
 
 def _ring_grid(names: list[str], columns: int) -> Grid:
@@ -298,7 +309,9 @@ def _ring_grid(names: list[str], columns: int) -> Grid:
     return [[at.get((x, y), "") for x in range(columns)] for y in range(bottom + 1)]
 
 
-ABOVE, STRAIGHT, BELOW = -1, 0, 1
+ABOVE = -1
+STRAIGHT = 0
+BELOW = 1
 """Where a link runs. An arc's value is its direction on the vertical axis."""
 
 
@@ -340,6 +353,12 @@ def _list_tracks(grid: Grid) -> Iterator[tuple[Place, Place, int]]:
 
 
 class _GridCanvas(_Canvas):
+    """The drawing of a grid at one scale.
+
+    The node at place (x, y) begins in column `_xs[x]` of row `y * _pitch`. In a box, its label is
+    indented by `2 * frame` columns, and vertical links are too, so that they meet the label.
+    """
+
     def __init__(self, scale: Scale, graph: _Graph, grid: Grid, routes: list[Route]) -> None:
         super().__init__(scale)
         self._labels = dict(_labels(graph, grid))
@@ -356,7 +375,11 @@ class _GridCanvas(_Canvas):
                 self._draw_across(route)
 
     def _column_positions(self, count: int, routes: list[Route]) -> list[int]:
-        """Return the x position of each column, leaving space for all labels."""
+        """Return where each column of the grid begins.
+
+        A column is as wide as its widest node with a link of the least length. A link whose labels
+        need more widens the column in which it starts.
+        """
         widths = [0] * count
         for (x, _), label in self._labels.items():
             widths[x] = max(widths[x], self.node_width(label) + self.scale.across)
@@ -384,6 +407,7 @@ class _GridCanvas(_Canvas):
             self.put(self._xs[start[0]] + 2 * frame, y, text, link.tag)
 
     def _draw_arc(self, route: Route) -> None:
+        """Draw a link around a row: an arrowhead or a stub at each node, and a line beyond them."""
         start, end, link, arc = route
         frame = self.scale.frame
         left, right = (self._xs[place[0]] + 2 * frame for place in (start, end))

@@ -17,9 +17,7 @@ from playground.text.notation import to_snake_case
 from playground.text.styled_text import format_short
 from playground.values import Record
 from playground.views.assumptions import find_traitors
-from playground.views.event_text import (
-    event_text,
-)
+from playground.views.event_text import event_text
 from playground.views.node_rows import (
     VariableRow,
     constant_rows,

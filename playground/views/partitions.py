@@ -1,8 +1,9 @@
 """Groups cut links into the sides of a partition and the remaining single links.
 
-The network stores only directed cuts, but people think in sides. Two nodes are on different sides
-only if the link between them is cut in both directions, and no chain of running servers joins them.
-Every cut is reported exactly once: as part of the wall between two sides, or as a single link.
+The network stores only directed cuts, but people think in sides. Two running servers are on
+different sides only if the link between them is cut in both directions, and no chain of running
+servers joins them. Every cut is reported exactly once: as part of the *wall* between two sides, or
+as a single link.
 
 After `cut {s1} | {s2,s3}`, the sides are s1 and s2,s3, and s1 is "cut off" because its side has
 fewer servers. A client that the command leaves out still reaches both sides, so it is a *bridge*.
@@ -112,7 +113,7 @@ def _name_sides(
 def _divide(
     pids: tuple[Pid, ...], mutual: set[Link], running_servers: frozenset[Pid]
 ) -> tuple[tuple[tuple[Pid, ...], ...], tuple[Pid, ...]]:
-    """Return the sides and the bridges that these cuts leave.
+    """Return the sides and the bridges that are left by `mutual`, the cuts in both directions.
 
     Only a running server passes news on, so the connected groups of those are the cores of the
     sides. Nodes that reach none of them form further cores. Every other node belongs to the one

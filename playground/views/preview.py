@@ -17,12 +17,7 @@ from playground.session.events import StepRecord, step_record
 from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
-from playground.session.transitions import (
-    CrashInStep,
-    MessageAction,
-    SessionAction,
-    advance,
-)
+from playground.session.transitions import CrashInStep, MessageAction, SessionAction, advance
 from playground.text.delta import change_label
 from playground.text.elision import elide_line
 from playground.text.property_names import full_titles

@@ -11,11 +11,7 @@ from playground.protocol.execution import one_of_many
 from playground.session.schedule import why_not_deliverable
 from playground.session.state import InFlightMessage, Made, State
 from playground.values import Record
-from playground.views.event_text import (
-    event_text,
-    is_refusal,
-    paper_label,
-)
+from playground.views.event_text import event_text, is_refusal, paper_label
 
 
 class Flag(NamedTuple):

@@ -2,7 +2,8 @@
 
 A request is discarded, ignored, answered or still unanswered. For an unanswered one, the line also
 says what it waits for. No protocol reports that, so it is inferred from the state: if the request
-has a payload, from the nodes and messages that hold it, and otherwise from whom its node can reach.
+has a *payload*, such as a command for a log, from the nodes and messages that hold it, and
+otherwise from whom its node can reach.
 """
 
 from __future__ import annotations
@@ -73,7 +74,10 @@ class RequestOutcome(NamedTuple):
 
 
 def request_outcome(request: ClientRequest, state: State, again_key: str = "") -> RequestOutcome:
-    """Describe what became of a request. `again_key` is offered if the protocol runs only once."""
+    """Describe what became of a request.
+
+    `again_key` is the key that starts a new run. It is offered if the protocol runs only once.
+    """
     pid = request.pid
     if request.discarded:
         return RequestOutcome("failed", f"discarded: {pid} cannot handle it")
@@ -201,8 +205,10 @@ def request_lines(
     """List up to `rows` requests with their nodes, preferring the newest and the unanswered."""
     requests = state.requests
     newest = len(requests) - 1
-    ranked = sorted(range(len(requests)), key=lambda i: (i == newest, requests[i].pending, i))
-    shown = [requests[index] for index in sorted(ranked[::-1][:rows])]
+    best_first = sorted(
+        range(len(requests)), key=lambda i: (i == newest, requests[i].pending, i), reverse=True
+    )
+    shown = [requests[index] for index in sorted(best_first[:rows])]
     names = [elide(f"{request.pid} {event_text(request.input)}", columns // 2) for request in shown]
     widest = max(map(width, names), default=0)
     lines = []
@@ -216,12 +222,17 @@ def request_lines(
 
 @lru_cache(maxsize=128)
 def _explain_ignored(world: World, pid: Pid, asked: Input) -> str:
-    """Name the variables of the condition that stopped the handler; "" if none stopped it."""
+    """Name the variables of the condition that stopped the handler; "" if none stopped it.
+
+    The input is given again under a tracer. If the handler ends at `if self.busy: return`, the
+    result is "p1 has busy = true".
+    """
     _, calls = trace_handlers(partial(perform, world, Ask(pid, asked)))
     if not calls or not last_condition(calls[-1]):
         return ""
     guards = parse_source(calls[-1].code).guards
-    tested = [guards[number].source for number in calls[-1].lines if number in guards][-1]
+    conditions = [guards[number].source for number in calls[-1].lines if number in guards]
+    tested = conditions[-1]
     names = re.findall(r"\bself\.(\w+)", tested)
     calls_method = re.search(r"\bself\.[\w.]+\(", tested)
     facts = [f"{n} = {format_labelled(v)}" for n, v, _ in variables(world.nodes[pid]) if n in names]

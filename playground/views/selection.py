@@ -24,12 +24,17 @@ MAX_SORTED_MESSAGES = 500
 class Selection:
     """The selection that the stage and the queue's table share.
 
+    A message is known by its *key*, a number that grows with each message that is sent.
+
     One message is current whenever any is listed, and message actions apply to it. While a node or
     a timer is selected, `enter` and the node actions apply to that instead.
 
     passable  the keys of the messages that no crash or partition blocks, oldest first
     blocked   the other keys, oldest first
     keys      both lists, without the messages that the filter or folding hides
+    index     the position of the current message in `keys`
+    marks     the keys of the messages that the user has marked, to act on them together
+    folded    whether only the oldest message of each kind is listed; `kind_counts` counts them
     due       the step that must come next because no message can arrive, such as a timeout
     """
 
@@ -83,6 +88,7 @@ class Selection:
                 self.due = Tick()
 
     def _list_keys(self) -> None:
+        """Compute `passable`, `blocked` and `keys` from the keys of all messages in flight."""
         world = self.state.world
         flights = self.state.flights
         self.passable = self._all
@@ -104,7 +110,10 @@ class Selection:
         return self._filter.filter_keys(keys, self.state) if self._filter.words else keys
 
     def _stay_at(self, here: int | None) -> None:
-        """Make the message `here` current or, if the filter hides it, the next one."""
+        """Make the message `here` current or, if the filter hides it, the next one.
+
+        If it is no longer in flight, the position stays, so the message after it becomes current.
+        """
         if here is not None and here in self.state.flights:
             later = (index for index, key in enumerate(self.keys) if key > here)
             self.index = self.keys.index(here) if here in self.keys else next(later, len(self.keys))
@@ -202,10 +211,10 @@ class Selection:
 
     def describe(self) -> str:
         """Return the filter, the position and the number of marks."""
-        left = f" shown of {len(self._all):,}" if len(self.keys) < len(self._all) else ""
+        total = f" shown of {len(self._all):,}" if len(self.keys) < len(self._all) else ""
         words = f"/{' '.join(self._filter.words)} · " if self._filter.words else ""
         marks = f" · {len(self.marks):,} marked" if self.marks else ""
-        return f"{words}{self.position}{left}{marks}"
+        return f"{words}{self.position}{total}{marks}"
 
 
 def is_blocked(state: State, flight: InFlightMessage) -> bool:
@@ -216,7 +225,11 @@ def is_blocked(state: State, flight: InFlightMessage) -> bool:
 
 
 def _update_keys(keys: list[int], before: State, now: State) -> list[int]:
-    """Update the sorted keys of the messages in flight incrementally, from an adjacent state."""
+    """Return the keys of the messages in flight `now`, oldest first, given those `before`.
+
+    A long queue is not sorted again after each step: the keys that have gone are removed, and the
+    new ones appended. A state's `keys` is the number of keys that have been given out.
+    """
     flights = now.flights
     if now.world.rules.model.fifo:  # an edited message has a new key, but keeps its place
         return [flight.key for flight in now.in_flight()]
@@ -228,4 +241,5 @@ def _update_keys(keys: list[int], before: State, now: State) -> list[int]:
     if keys and keys[0] not in flights and len(keys) - 1 + len(new) == len(flights):
         return keys[1:] + new  # the oldest has arrived, and nothing else has gone
     kept = [key for key in keys if key in flights] + new
-    return kept if len(kept) == len(flights) else sorted(flights)
+    is_complete = len(kept) == len(flights)  # an undo may have brought an old message back
+    return kept if is_complete else sorted(flights)

@@ -90,10 +90,15 @@ class StepLog:
     def __init__(self, session: Session) -> None:
         self._session = session
         self._cache: dict[tuple[Branch, int], DiagramStep] = {}
-        self._rows: dict[int, tuple[DiagramStep, DiagramStep]] = {}  # without and with `late`
-        self._states: dict[tuple[Branch, int], State] = {}  # around the last traced step
+        self._rows: dict[int, tuple[DiagramStep, DiagramStep]] = {}
+        """By number, a cached step and what `row` has made of it."""
+        self._states: dict[tuple[Branch, int], State] = {}
+        """The states around the step that `state` has last replayed."""
         self._taken_back = session.history.taken_back
-        self._counted: tuple[tuple[Branch, tuple[Pid, ...]], VectorClocks] | None = None
+        """The history's count of rollbacks when the caches were last cleared."""
+        self._clocks: VectorClocks | None = None
+        self._clocks_for: tuple[Branch, tuple[Pid, ...]] | None = None
+        """The branch and the nodes for which `_clocks` were computed."""
 
     def __len__(self) -> int:
         """Return the number of the branch's last step, even if it has been undone."""
@@ -123,7 +128,10 @@ class StepLog:
         return self.row(flight.step).tampering if flight.made else None
 
     def _trace_tampering(self, moment: DiagramStep) -> Tampering | None:
-        """Follow a step's message back through its edits and copies to where it came from."""
+        """Follow a step's message back through its edits and copies to where it came from.
+
+        Of several edits the earliest counts, since it has replaced what the sender really sent.
+        """
         found = None
         while moment.payload is not None:
             done = moment.event.done
@@ -133,7 +141,8 @@ class StepLog:
                 return Tampering()
             if isinstance(done, EditInFlight) and flight:
                 found = Tampering(moment.payload._replace(message=flight.envelope.message))
-            if not moment.cause or (flight and not flight.made):
+            is_from_node = flight is not None and not flight.made  # no copy, edit or forgery
+            if not moment.cause or is_from_node:
                 break
             moment = self[moment.cause]
             if moment.event.action is StepVerb.DELIVER:  # it was the reply to another message
@@ -168,7 +177,10 @@ class StepLog:
         )
 
     def _find_send(self, moment: DiagramStep) -> int:
-        # A crash that cuts the preceding step short is the cause of that step's messages.
+        """Return the step whose handler sent a step's message, or 0 if there is none.
+
+        A crash that cuts the preceding step short is recorded as the cause of that step's messages.
+        """
         cause = moment.cause or 0
         return cause - 1 if cause and self[cause].event.action is StepVerb.CRASH else cause
 
@@ -178,9 +190,10 @@ class StepLog:
             self._taken_back = self._session.history.taken_back
             self._cache.clear()
             self._states.clear()
-            self._counted = None
+            self._clocks = None
 
     def _replay(self, branch: Branch, step: int) -> None:
+        """Cache a step with a chunk of later ones, and the uncached ones just before it."""
         if len(self._cache) > MAX_CACHED_STEPS:
             self._cache.clear()
             self._rows.clear()
@@ -193,6 +206,7 @@ class StepLog:
             self._cache[branch.owner(n), n] = moment
 
     def _walk(self, first: int, last: int) -> Iterator[DiagramStep]:
+        """Replay and yield the steps from `first` to `last`, without `late` and `tampering`."""
         history = self._session.history
         before = history.at(first - 1)
         for n, result in history.walk(first, last):
@@ -251,6 +265,7 @@ class StepLog:
             return self[step].cause or None
         history = self._session.history
         before, after = history.at(step - 1), history.at(step)
+        # Each message gets a key and a number from counters in the state. A replay names a number.
         sent_keys = range(before.keys, after.keys)
         sent_numbers = range(before.numbers + 1, after.numbers + 1)
         for n, code in enumerate(history.codes(step, len(self)), step + 1):
@@ -271,9 +286,10 @@ class StepLog:
             return None
         self._drop_stale_caches()
         key = self._session.history.branch, self._session.history.pids
-        if self._counted is None or self._counted[0] != key:
-            self._counted = key, VectorClocks(self._session.history.pids)
-        vectors = self._counted[1]
+        if self._clocks is None or self._clocks_for != key:
+            self._clocks = VectorClocks(self._session.history.pids)
+            self._clocks_for = key
+        vectors = self._clocks
         if len(vectors) < step:
             for moment in self._walk(len(vectors) + 1, step):
                 vectors.add(moment.event, moment.cause)

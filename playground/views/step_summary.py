@@ -9,9 +9,7 @@ from playground.session.events import StepRecord
 from playground.session.verbs import INJECTING_VERBS
 from playground.text.delta import change_label
 from playground.text.property_names import quote_title
-from playground.views.event_text import (
-    event_text,
-)
+from playground.views.event_text import event_text
 from playground.views.grouping import group_by_fact
 
 

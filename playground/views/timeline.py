@@ -36,7 +36,7 @@ BAR_FRAME = len("├  ")
 
 
 class PlacedBar(NamedTuple):
-    """A bar with its clipped label, or an ellipsis if `bar` is None."""
+    """A *span* of a lane: a bar with its clipped label, or an ellipsis if `bar` is None."""
 
     start: Point
     end: Point
@@ -67,10 +67,12 @@ def _select_bars(lanes: Lanes, columns: int) -> list[list[PlacedBar]]:
     More bars and longer labels never need less room, so both are found by bisection: first the
     length at which the one or two marked bars fit, and then the number of bars at that length.
     """
+    # A bar is known by its lane `y` and its index `n` there.
     ranked = [(y, n) for y, lane in enumerate(lanes) for n in range(len(lane))]
     ranked.sort(key=lambda at: _bar_priority(lanes[at[0]][at[1]]), reverse=True)
 
     def place(count: int, longest: int) -> list[list[PlacedBar]]:
+        """Return each lane's spans for the first `count` bars, with labels up to `longest`."""
         kept: list[list[int]] = [[] for _ in lanes]
         for y, n in sorted(ranked[:count]):
             kept[y].append(n)
@@ -79,7 +81,7 @@ def _select_bars(lanes: Lanes, columns: int) -> list[list[PlacedBar]]:
     def is_too_wide(count: int, longest: int) -> bool:
         return max(_assign_columns(place(count, longest)).values(), default=0) >= columns
 
-    most = min(len(ranked), max(columns, 1) * len(lanes))
+    most = min(len(ranked), max(columns, 1) * len(lanes))  # no more are worth trying
     if not is_too_wide(most, columns):
         return place(most, columns)
     marked = [(y, n) for y, n in ranked[:2] if lanes[y][n].mark in ("bad", "warn")]
@@ -97,9 +99,9 @@ def _bar_priority(bar: Bar) -> tuple[bool, bool, float, int]:
 
 
 def _lane_spans(lane: Sequence[Bar], kept: Sequence[int], longest: int) -> Iterator[PlacedBar]:
-    """Yield the kept bars, and an ellipsis for each run of omitted ones."""
-    following = 0
-    for n in (*kept, len(lane)):
+    """Yield the bars at the `kept` indices, and an ellipsis for each run of omitted ones."""
+    following = 0  # the index after the last kept bar
+    for n in (*kept, len(lane)):  # the extra index finds the run at the end
         if n > following:
             gap = (lane[following].start, BEGINS) if following else START_POINT
             yield PlacedBar(gap, gap)
@@ -114,7 +116,7 @@ def _lane_spans(lane: Sequence[Bar], kept: Sequence[int], longest: int) -> Itera
 
 def _assign_columns(lanes: Sequence[Sequence[PlacedBar]]) -> dict[Point, int]:
     """Return the column of each point, so that every label fits in its bar."""
-    ending: dict[Point, list[PlacedBar]] = {}
+    ending: dict[Point, list[PlacedBar]] = {}  # every point, with the bars that end there
     for spans in lanes:
         for span in spans:
             ending.setdefault(span.start, [])

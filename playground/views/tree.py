@@ -53,7 +53,8 @@ def summary(value: Any) -> str:
 def _named_parts(value: Any, whole: bool = False) -> list[tuple[str, Any]]:
     """Return the named parts of a value.
 
-    A short value has none, unless it contains nested signatures, which its brief form omits.
+    A short value has none, unless `whole` is set or it contains nested signatures, which its brief
+    form omits.
     """
     if not (whole or len(format_named(value)) > MAX_SHORT_LENGTH or _has_nested_signature(value)):
         return []
@@ -72,6 +73,7 @@ def _named_parts(value: Any, whole: bool = False) -> list[tuple[str, Any]]:
 
 
 def _has_nested_signature(value: Any, signed: bool = False) -> bool:
+    """Check for a signature within a signature. `signed` says that the value is within one."""
     here = isinstance(value, Signed)
     inside = (part for _, part in _named_parts(value, whole=True))
     return (here and signed) or any(_has_nested_signature(part, signed or here) for part in inside)

@@ -15,6 +15,11 @@ _HEADER_PATTERNS = {
     "shiviz": r"\(\?<host>",
     "jepsen": r"(; each value .*\n)?\{:index 0, :process \d+, :type :invoke, :f :\w+, :value ",
 }
+"""For each format, a pattern for the beginning of what its writer produces.
+
+That of "text" is an optional first line, the indented names of the nodes, and then a row with
+box-drawing characters, a blank line or the end of the file.
+"""
 
 
 def is_export(source: str) -> bool:

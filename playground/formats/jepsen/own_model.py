@@ -64,7 +64,7 @@ def _find_operations(module: ModuleType) -> dict[str, Callable[..., Any]]:
 
 
 class _OwnModel(HistoryModel):
-    """What all users' models have in common. `default` is the object in its file's `initial`."""
+    """The base of users' models. `default` is the object that starts in the file's `initial`."""
 
     default: ClassVar[UserObject]
 

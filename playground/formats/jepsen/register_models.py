@@ -31,6 +31,7 @@ class RegisterModel(HistoryModel):
         return UNKNOWN
 
     def _may_hold_nil(self, key: Hashable) -> bool:
+        """Check whether a read of nil is a result, and does not just mean "unknown"."""
         return self.strict or self._nil_written or self.obj.at(key).initial is None
 
     @cached_property
@@ -65,6 +66,8 @@ class CasRegisterModel(RegisterModel):
 
 
 class KeyValueModel(HistoryModel):
+    """A store of strings, with `:get`, `:put` and `:append`. Each entry has a `:key`."""
+
     name = "kv"
     calls = ("get", "put", "append")
     keyed = False
@@ -92,6 +95,12 @@ class KeyValueModel(HistoryModel):
 
 
 class MultiRegisterModel(HistoryModel):
+    """Registers under transactions, such as `:txn [[:read :x nil] [:write :y 1]]`.
+
+    The argument lists each part as (operation, key, written value). The result has the value of
+    each read, and UNKNOWN for each write.
+    """
+
     name = "multi-register"
     calls = ("txn",)
     keyed = False
@@ -100,6 +109,7 @@ class MultiRegisterModel(HistoryModel):
     def start(self, init: Hashable) -> MultiRegister:
         if not isinstance(init, Map):
             return MultiRegister(default=init)
+        # Keys are matched by their bare names, so that `--init` may write :x for "x".
         known = {
             bare_name(key): key for e in self.entries for _, key, _ in _try_parse_transaction(e)
         }

@@ -27,6 +27,8 @@ _SPELLINGS = {
 }
 _VERBS = {word: f for f, words in _SPELLINGS.items() for word in words.split()}
 _QUERIES = ("read", "dequeue")
+"""The operations that have a result, and no argument but their key."""
+
 FORMS = {
     "read": "Rx1, R(x)=1, Get(x) -> 1, R(1), R() for nothing, or R(x)=?",
     "write": "Wx1, W(x,1), w(x)=1, Put(x, 1) or W(1)",
@@ -66,12 +68,18 @@ _SHORT_FORM = re.compile(
     rf"(?!-)(?P<value>{TOKEN})"
 )
 _NEGATIVE_SHORT_FORM = re.compile(r"(?P<verb>[A-Za-z])(?P<key>[A-Za-z]) *= *(?P<value>-\d+)")
+"""`Wx=-1`. In `W-1`, the minus could be a dash of the bar."""
+
 _SIGNED_FORM = re.compile(r"((?:E|D|Enq|Deq)\(\w+\)|[RW]\(\d+\)) +[A-Z]")
 """Herlihy and Wing name the process after the operation, as in `E(x) A`. Here its row does."""
 
 
 class _Parts(NamedTuple):
-    """A label's tokens, with their quotes. `tail` follows the arguments, after `separator`."""
+    """A label's tokens, with their quotes.
+
+    `Get(x) -> 1` has the operation `f` "read", the argument "x", the separator "->" and the tail
+    "1". `key` is set only if the form says which token is the key, as `q.enq(a)` and `Wx1` do.
+    """
 
     f: str
     key: str | None
@@ -101,10 +109,11 @@ def _find_verb(word: str) -> str | None:
 
 
 def _split_long_form(label: str) -> _Parts | None:
+    """Split a label such as `Put(x, 1)` or `read x -> 1`. None if it has no such form."""
     found = _LONG_FORM.fullmatch(label)
     if not found or not (f := _find_verb(found["verb"])):
         return None
-    # `Rd` may be the result d, and `Wr1` the key r.
+    # `Rd` and `Wr1` begin like the verbs rd and wr, but are short forms with the value d or key r.
     if len(found["verb"]) == 2 and "(" not in label:
         return None
     tail = found["wrapped"] or found["tail"]
@@ -117,11 +126,12 @@ def _split_long_form(label: str) -> _Parts | None:
 
 
 def _split_short_form(label: str) -> _Parts | None:
+    """Split a label such as `Wx1`. None if it has no such form. Raises BadInput if ambiguous."""
     found = _SHORT_FORM.fullmatch(label) or _NEGATIVE_SHORT_FORM.fullmatch(label)
     if not found or not (f := _find_verb(found["verb"])):
         return None
     value = found["value"]
-    # A read of several appends returns several letters. Otherwise the first may be a key.
+    # `Wxa` could write "xa", or write a to the key x. But `Rab` is a read after two appends.
     is_word = value[0].isalpha() and len(value) > 1 and not is_empty(value)
     is_read_of_letters = re.fullmatch(r"[Rr](?!ead)[A-Za-z]+", label)
     if is_word and not found["key"] and not is_read_of_letters:
@@ -140,6 +150,7 @@ def _make_call(parts: _Parts) -> Call:
 
 
 def _make_query(parts: _Parts) -> Call:
+    """Make a read or a dequeue. The last token is its result, in `R(x,1)` as in `R(x)=1`."""
     tokens = parts.arguments if parts.tail is None else [*parts.arguments, parts.tail]
     if not tokens:
         return Call(parts.f, parts.key)
@@ -150,6 +161,7 @@ def _make_query(parts: _Parts) -> Call:
 
 
 def _make_update(parts: _Parts) -> Call:
+    """Make a write, an append or an enqueue. Its tail is "ok" or, as in `W(x)=1`, its value."""
     tokens = parts.arguments
     if parts.tail is not None and not _is_acknowledgement(parts):
         is_value = not tokens or (parts.f == "write" and len(tokens) == 1)
@@ -180,7 +192,10 @@ def _make_cas(parts: _Parts) -> Call:
 
 
 def _split_key(key: str | None, tokens: list[str], values: int) -> tuple[str | None, list[str]]:
-    """Return the key, if there is one, and the tokens of so many values."""
+    """Return the key and the value tokens of an operation that takes this many `values`.
+
+    If there is one token more, the first is the key. Raises BadInput for any other number.
+    """
     if len(tokens) < values:
         raise BadInput("lacks a value")
     if len(tokens) == values:

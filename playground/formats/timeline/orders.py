@@ -39,7 +39,12 @@ class LimitReached(Exception):
 
 
 class _State(NamedTuple):
-    """A bit for each operation that is placed, and the values of the keys and `?` after them."""
+    """The situation after some operations have been placed in an order.
+
+    placed   those operations, as a set with a bit for each
+    values   the value of each key after them
+    results  the result of each `?`, or None while it is not placed
+    """
 
     placed: int
     values: tuple[Any, ...]
@@ -97,7 +102,15 @@ class Search:
 
 
 class _Steps:
-    """The steps from one state to the next. Operations are numbered as in `timeline.bars`."""
+    """The steps from one state to the next. Operations are numbered as in `timeline.bars`.
+
+    slots         for each operation, the index of its key in a state's `values`
+    asked         the operations whose result is `?`
+    required      the operations that return, and so must be placed, as a set of bits
+    predecessors  for each operation, the set of those that must be placed before it
+    candidates    the operations that are worth placing
+    first         the state in which none is placed
+    """
 
     def __init__(self, timeline: Timeline, precedes: Precedence) -> None:
         self.timeline = timeline
@@ -106,7 +119,6 @@ class _Steps:
         self.invocations = [timeline.make_invocation(bar.call) for bar in bars]
         self.slots = [timeline.keys.index(bar.call.key) for bar in bars]
         self.asked = [index for index, bar in enumerate(bars) if bar.call.asked]
-        # These are sets of operations, with a bit for each.
         self.required = self._select(lambda bar: bar.end is not None)
         self.predecessors = [
             sum(1 << index for index, one in enumerate(bars) if precedes(one, bar)) for bar in bars
@@ -122,10 +134,12 @@ class _Steps:
         return sum(1 << index for index, bar in enumerate(self.bars) if wanted(bar))
 
     def list_successors(self, state: _State) -> list[tuple[int, _State]]:
+        """Return each operation that may be placed next, with the state after it."""
         successors = []
         missing = ~state.placed
         for index in self.candidates:
-            is_ready = missing >> index & 1 and not missing & self.predecessors[index]
+            is_unplaced = missing >> index & 1
+            is_ready = is_unplaced and not missing & self.predecessors[index]
             if is_ready and (after := self._apply(state, index)):
                 call = self.bars[index].call
                 # A read that fits now changes nothing, so placing it later gives no other outcome.
@@ -150,6 +164,7 @@ class _Steps:
         return _State(state.placed | 1 << index, _replace_item(state.values, slot, value), results)
 
     def _may_be_read(self, key: str | None, value: str) -> bool:
+        """Check whether some read of the key may return this string, or a continuation of it."""
         calls = (bar.call for bar in self.bars if bar.call.f == "read" and bar.call.key == key)
         return any(
             call.asked or (call.result is not UNKNOWN and call.result.startswith(value))

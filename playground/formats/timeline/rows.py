@@ -28,7 +28,11 @@ _UNFINISHED = (
 )
 
 _QUOTED = r""""[^"]*"|(?<=[(,=: >])'[^']*'"""
+"""Text in quotes. A single quote opens it only where a value may begin, and so not in a name."""
+
 _BEFORE_COMMENT = re.compile(rf"(?:{_QUOTED}|[^#/]|/(?!/))*")
+"""The text up to a `#` or `//` that is outside quotes."""
+
 _MARGIN = r"[ >]*+"  # Markdown quotes with >
 _NAME = re.compile(rf"{_MARGIN}(?:(\w[\w.' ()-]*?) *:|(\w+(?: \w+)?) +(?=[|\[<]))?")
 """The margin and the client, as in "C1:" or, before a bar, "C1 ". It may match nothing."""
@@ -44,11 +48,16 @@ _AXIS = re.compile(r"(?i)[-=+*_~<> ]*|[-+|<>:\d ]*\b(?:real )?time\b[-+|<>:\d ]*
 """A blank line, a rule, or an axis such as "---- time ---->"."""
 
 _FENCE = re.compile(r" *(?:```|~~~)[\w`~= .]*")
+"""The line that opens or closes a block of code in Markdown."""
+
 _PIECE_OF_BAR = re.compile(r"\||\[ ?-|- ?\]|<-|--[^- ]+--")
+"""An end of a bar in any of the styles, or a word between dashes."""
+
 _UNLIKE_WORD = re.compile(r"""[A-Za-z]{1,2}[\d?"=]|[\w.]+\(|[AWRED][a-z]$""")
 """The start of an operation that no English word has: `Wx1`, `get(`, or all of `Ra`."""
 
 _USUAL_NAME = re.compile(r"(?i)[CP]\d+|client ?\w{1,2}")
+"""A name that can only be a client's: "C1", "P2" or "Client A"."""
 
 
 class Span(NamedTuple):
@@ -84,6 +93,7 @@ def resembles_row(text: str) -> bool:
     name = _match_always(_NAME, text)
     if _PIECE_OF_BAR.search(text) or _USUAL_NAME.fullmatch(name[1] or ""):
         return True
+    # Without the ends of bars, look for an operation between dashes, brackets or wide gaps.
     pieces = re.split(r"-+(?![->])|[\[\]<!]| {2,}", text[name.end() :])
     if any(_resembles_label(piece.strip(" =_~.>")) for piece in pieces):
         return True
@@ -115,6 +125,7 @@ def parse_row(line: Line) -> Row:
         if found is None:
             raise line.error_at(_describe_stray_text(text[at:]), at)
         spans.append(_parse_span(line, found))
+        # In `|--Wx1--|--Rx1--|`, the middle `|` is read again, as the start of the next bar.
         is_shared = found["end"] == "|" and re.match(r"[-<\w]", text[found.end() :])
         at = found.end() - 1 if is_shared else found.end()
         if found["end"] is None and at < len(text):
@@ -136,19 +147,21 @@ def _describe_stray_text(text: str) -> str:
 
 
 def _parse_span(line: Line, found: re.Match[str]) -> Span:
+    """Read a bar that one of `_BARS` has matched. Raises BadInput."""
     inside = found["inside"]
     start = found.start()
     end = found.start("end") if found["end"] else None
     # In `|--Wx1-->  |--Rx1--|`, what looks like the first bar's end is the second's start.
     if end is not None and re.search(r"(?:-|->|\.) +$", inside):
         raise line.error_at(_UNFINISHED, start)
-    if end is None and (inside.startswith("<") or not inside.endswith(("-", ">", "."))):
+    trails_off = inside.endswith(("-", ">", ".")) and not inside.startswith("<")
+    if end is None and not trails_off:
         raise line.error_at(
             "this bar has no end; close it, as in |--Wx1--|, or draw |--Wx1--> if it never returns",
             start,
         )
     label = inside.removeprefix("<").lstrip("- ")
-    at = found.end("inside") - len(label)
+    at = found.end("inside") - len(label)  # where the label begins
     label = label.rstrip("->. ") if end is None else label.removesuffix(">").rstrip("- ")
     if not label:
         raise line.error_at(f"this bar has no operation; write one inside it: {ALL_FORMS}", start)

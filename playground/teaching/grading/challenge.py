@@ -1,8 +1,11 @@
 """Challenges: a goal, the allowed faults, and the check whether a run solves them.
 
 The goal is a search command, such as `search agreement crashes=0 forgeries=2`. It defines both the
-solution and the fault budget, and running it finds the par. If the challenge asks whether the
-goal is possible, the same search decides that (see `decidable`).
+solution and the fault budget, and running it finds the *par*, the moves of a shortest solution. If
+the challenge asks whether the goal is possible, the same search decides that (see `decidable`).
+
+The command's verb says what a run must do: `search` violates a property, `reach` attains a liveness
+goal, and `way` makes a condition true.
 
 A move is an event at a node: a delivery, a timeout, a crash or a recovery. Forging or duplicating a
 message is not a move, but delivering it is. Searches count the same way.
@@ -84,7 +87,9 @@ class Task:
         self.challenge: Challenge = file.scenario.challenge
         begun = _open_session(file)
         self._begun = begun
+        """A session after the challenge's own script."""
         self.start = begun.state
+        """The state from which a solution starts. The steps up to it are not graded."""
         self._property = begun.protocol.property
         try:
             self.request = read(begun, self.challenge.goal, stored=True)
@@ -295,6 +300,7 @@ class Task:
         return any(session.verdicts()[name] in ("blocked", "livelock") for name in names)
 
     def _goal_properties(self, session: Session) -> set[str]:
+        """Return the names of the properties in the goal, or else of all safety properties."""
         named = {self._property(name).name for name in self.request.what.split()}
         return named or {p.name for p in session.properties if p.kind != "eventually"}
 

@@ -122,6 +122,7 @@ def prepare(challenge: ChallengeRef) -> Summary:
 
 
 def replay(challenge: ChallengeRef, contents: Contents, max_steps: int) -> JobResult:
+    """Grade a submission's commands. A copy of the challenge itself is no solution."""
     task = _load_task(challenge)
     opening = [line for step in task.file.scenario.step for line in step.do]
     if contents.is_challenge and contents.lines == opening:
@@ -169,6 +170,7 @@ def _check_par(task: Task) -> JobResult:
 
 
 def _supply_par(task: Task) -> JobResult:
+    """Compute the par, the moves of a shortest solution, for a challenge that states none."""
     from playground.teaching.grading.par import compute_par
 
     try:
@@ -215,6 +217,7 @@ def _load_task(challenge: ChallengeRef) -> Task:
 
 
 def _permissions(challenge: ChallengeRef) -> AbstractContextManager[None]:
+    """Return a context in which an untrusted challenge can load no Python file."""
     from playground.catalog.modules import refuse_files
 
     advice = f"if this challenge is your own, pass --challenge {challenge.name}"

@@ -10,12 +10,7 @@ from playground.protocol.model import EVERYTHING, TRUST, Model
 from playground.text.english import join_words
 from playground.text.property_names import caption, distinct_label, literature_ids
 from playground.views.explain.model_text import model_sentences
-from playground.views.explain.page import (
-    EventPage,
-    PropertyPage,
-    ProtocolPage,
-    RolePage,
-)
+from playground.views.explain.page import EventPage, PropertyPage, ProtocolPage, RolePage
 
 
 def render_markdown(page: ProtocolPage) -> str:

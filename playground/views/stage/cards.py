@@ -41,6 +41,8 @@ USUAL_COLUMNS = 30
 
 
 class Entry(NamedTuple):
+    """A row of a card. The lower its `rank`, the sooner it gets room. It may show a `timer`."""
+
     cells: Line
     rank: int
     timer: Fire | None = None
@@ -71,6 +73,7 @@ class _Standing(NamedTuple):
 
 
 def draw_header(scene: Scene, deck: Deck, columns: int) -> Header:
+    """Draw "p1 ★ LEADER · term 2" for a card. Its `deck` is the nodes that share it."""
     view = deck[0]
     pids = [each.pid for each in deck]
     name = clip(_name_deck(pids), columns)
@@ -95,6 +98,7 @@ def _name_deck(pids: Sequence[str]) -> str:
 
 
 def _find_standing(view: NodeView) -> _Standing:
+    """Describe a node as crashed, a traitor, a leader or ordinary: the first that applies."""
     if not view.up:
         return _Standing("✖ ", ["crashed"], "card", "dim")
     parts = (view.status or view.role).split(SEPARATOR)
@@ -123,7 +127,10 @@ def _make_overflow(view: NodeView, parts: list[str]) -> Overflow:
 
 
 def _fit_status(parts: list[str], columns: int, is_role: bool) -> tuple[str, int]:
-    """Join as many parts of a status as fit, and return their number too."""
+    """Join as many parts of a status as fit, and return their number too.
+
+    If the status only `is_role`, the name of the node's role, its last word may stand for it.
+    """
     for count in range(len(parts), 0, -1):
         for gap in (SEPARATOR, " "):
             if width(text := gap.join(parts[:count])) <= columns:
@@ -158,7 +165,11 @@ def _measure_header(view: NodeView) -> int:
 
 
 class _Draft(NamedTuple):
-    """A node with the entries of its card that are no fields."""
+    """A node's entries other than its fields.
+
+    status  the part of its status that its header has no room for
+    extras  its timers, its result and the like (see `list_extras`)
+    """
 
     view: NodeView
     status: list[Entry]
@@ -204,11 +215,12 @@ def _plan_peers(
     peers = [view for view in scene.views if list_field_names(view) == names]
     drafts = [_draft_card(scene, peer, columns) for peer in peers]
     ranks = rank_fields(peers)
-    count = min(_count_fields(draft, ranks, rows) for draft in drafts)
-    spare = rows - len(ranks) - max(len(draft.status) + len(draft.extras) for draft in drafts)
-    status = _count_status_rows(drafts, rows - count)
+    field_count = min(_count_fields(draft, ranks, rows) for draft in drafts)
+    most_other_entries = max(len(draft.status) + len(draft.extras) for draft in drafts)
+    spare = rows - len(ranks) - most_other_entries
+    status = _count_status_rows(drafts, rows - field_count)
     heights = share_spare_rows(list_fields(peers), _measure_field_room(scene, columns), spare)
-    fields = {index: heights[index] for index in _pick_best(ranks, count)}
+    fields = {index: heights[index] for index in _pick_best(ranks, field_count)}
     return {draft.view.pid: draft for draft in drafts}, _Plan(status, fields)
 
 
@@ -230,7 +242,8 @@ def _count_fields(draft: _Draft, ranks: Sequence[int], rows: int) -> int:
 
 def _pick_best(ranks: Sequence[int], count: int) -> list[int]:
     """Return the indices of the `count` best ranks, in their usual order."""
-    return sorted(sorted(range(len(ranks)), key=ranks.__getitem__)[:count])
+    best_first = sorted(range(len(ranks)), key=ranks.__getitem__)
+    return sorted(best_first[:count])
 
 
 def _count_status_rows(drafts: Sequence[_Draft], rows: int) -> int:
@@ -246,13 +259,14 @@ def _count_status_rows(drafts: Sequence[_Draft], rows: int) -> int:
 
 def _can_start_with_status(draft: _Draft, count: int, rows: int) -> bool:
     """Return whether a card shows the same entries if `count` of its `rows` are for its status."""
-    if len(draft.status) < count:
+    if len(draft.status) < count:  # the blank rows must push out none of its extras
         return count + len(draft.extras) <= rows
     kept = _pick_best([entry.rank for entry in (*draft.status, *draft.extras)], rows)
-    return kept[:count] == list(range(count))
+    return kept[:count] == list(range(count))  # those rows of its status are shown anyway
 
 
 def _draw_fields(scene: Scene, view: NodeView, plan: _Plan, columns: int) -> Iterator[Entry]:
+    """Yield each field's row and the rows that it unfolds into, padded to the planned height."""
     detailed = scene.look.detailed
     names = max((width(view.rows[index].name) for index in plan.fields), default=0)
     for index, height in plan.fields.items():
@@ -313,7 +327,8 @@ def _draw_field(row: VariableRow, up: bool, detailed: bool, names: int, columns:
     # A long name gives way to the value, but keeps a third of the row.
     name = clip(row.name.replace("_", " "), max(room - 1 - row.least_width, room // 3))
     value = draw_value(row, up, room - width(name) - 1)
-    name = pad(name, max(min(names + 1, room - line_width(value) - 1), width(name)))
+    aligned_width = min(names + 1, room - line_width(value) - 1)
+    name = pad(name, max(aligned_width, width(name)))
     cells = line(*disk, (f"{name}▸", "now") if changed else (f"{name} ", "dim"), *value)
     if changed and detailed and row.was:
         with_old_value = line(*cells, (f" ← {row.was}", "old"))
@@ -323,6 +338,7 @@ def _draw_field(row: VariableRow, up: bool, detailed: bool, names: int, columns:
 
 
 def draw_value(row: VariableRow, up: bool, columns: int) -> Line:
+    """Draw a field's value: highlighted if it has changed, dim if absent or the node is down."""
     text = fit_value(row, columns)
     if text == "…":  # a cut word says more
         text = clip(row.now, columns)

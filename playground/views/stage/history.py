@@ -5,7 +5,14 @@ the symbols on the lifelines, then the label, then the outputs. Each text goes w
 ones have left room, and covers only bare lines. A text that finds no room gets another line.
 
 A *strip* is one line that knows which of its columns are taken, and a *slot* is a free stretch of
-it. The three shapes of a row are an arrow, a mark on a lifeline, and a rule across all of them.
+it. The three shapes of a row are an arrow, a mark on a lifeline, and a rule across all of them:
+
+    7  p1─ Prepare 1 ─▶●            │
+    8  │               ✖ crashed    │
+    9  ┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄ round 2
+
+A row's `stroke` has its steps, nodes and outputs, and the stroke's `pattern` has its shape, symbol
+and message (see `past`). A `label` is the text of that message, which can be shortened.
 """
 
 from __future__ import annotations
@@ -51,6 +58,8 @@ def _describe_tampering(payload: Payload, tampering: Tampering) -> str:
 
 
 class _RowPainter:
+    """Draws one row. `_strip` is its first line, and `_x` has the column of each lifeline."""
+
     def __init__(self, row: Row, lifelines: Lifelines, label: Label | None) -> None:
         self._row = row
         self._stroke = row.stroke
@@ -72,6 +81,7 @@ class _RowPainter:
         return tuple(strip.finish() for strip in self._strips)
 
     def _add_line(self) -> Strip:
+        """Add a line with the bare lifelines to the row, and return it."""
         self._strips.append(start_row(self._lifelines, self._stroke))
         return self._strips[-1]
 
@@ -100,6 +110,7 @@ class _RowPainter:
             self._strip.fill(slot, cells)
 
     def _draw_number(self) -> None:
+        """Write the number of the row's last step, after a sign if it is cited or a violation."""
         row = self._row
         if row.mark:
             sign = "»"
@@ -138,6 +149,7 @@ class _RowPainter:
             strip.fill(slot, line((f" {elide(caption, slot.columns - 2)} ", tag)))
 
     def _draw_marks(self) -> None:
+        """Put the symbol on each node's lifeline, and the text beside one of them."""
         strip = self._strip
         columns = self._list_columns(self._stroke.senders)
         for x in columns:
@@ -146,6 +158,7 @@ class _RowPainter:
         self._write_text([*slots, strip.measure_slot(columns[0] - 1, LEFT)])
 
     def _draw_arrow(self) -> None:
+        """Draw one line through all senders and receivers, and find a place for its label."""
         strip = self._strip
         pattern = self._pattern
         senders = self._list_columns(self._stroke.senders)
@@ -160,12 +173,12 @@ class _RowPainter:
         preferred = list[Slot]()
         others = list[Slot]()
         for left, right in pairwise(ends):
-            is_headed = (left in senders) != (right in senders)
-            if is_headed and pattern.verb is not StepVerb.DROP:
+            joins_sender_to_receiver = (left in senders) != (right in senders)
+            if joins_sender_to_receiver and pattern.verb is not StepVerb.DROP:
                 x, head = (right - 1, "▶") if left in senders else (left + 1, "◀")
                 strip.write(x, line((head, self._tag)))
             gap = self._measure_gap(left, right, from_left=left in senders)
-            (preferred if is_headed else others).append(gap)
+            (preferred if joins_sender_to_receiver else others).append(gap)
         beside = strip.find_slot(ends[-1], RIGHT), strip.find_slot(ends[0], LEFT)
         preferred.sort(key=lambda slot: -slot.columns)
         self._write_text([*preferred, *beside, *others])
@@ -176,13 +189,18 @@ class _RowPainter:
         self._strip.write(self._x[pid] - width(name) // 2, line((name, tag)))
 
     def _measure_gap(self, left: int, right: int, from_left: bool) -> Slot:
-        """Return the room on the shaft between two ends, after a piece of it if there is space."""
-        first = self._strip.find_slot(left, RIGHT)
-        columns = first.columns if first.edge < right else 0
+        """Return the room for the label on the line between the columns `left` and `right`.
+
+        The slot begins at its left end if `from_left`, or else at its right, so that the label is
+        next to the sender. If a column can be spared, a stub of the line stays between the two.
+        """
+        free = self._strip.find_slot(left, RIGHT)
+        columns = free.columns if free.edge < right else 0
         stub = 1 if columns > self._measure_text() else 0
         if from_left:
-            return Slot(first.edge + stub, RIGHT, columns - stub)
-        return Slot(first.edge + columns - 1 - stub, LEFT, columns - stub)
+            return Slot(free.edge + stub, RIGHT, columns - stub)
+        last_free = free.edge + columns - 1
+        return Slot(last_free - stub, LEFT, columns - stub)
 
     # ---- the text of a mark or an arrow
 
@@ -207,7 +225,7 @@ class _RowPainter:
             return line(" ", (route, "dim"), *signs), after
         return line(" ", *signs), after
 
-    def _write_remark(self) -> str:
+    def _format_remark(self) -> str:
         """Return what is said of a message after its label, such as " (forged, rejected)"."""
         pattern = self._pattern
         remarks = []
@@ -225,9 +243,12 @@ class _RowPainter:
         return line_width(before) + least + line_width(after) + 1
 
     def _write_text(self, slots: list[Slot]) -> None:
-        """Write the text into the first slot that holds it, or else on a line of its own."""
+        """Write the text into the first slot that holds it, or else on a line of its own.
+
+        There, a hook points to the sender's lifeline. The remark is added only if it fits whole.
+        """
         before, after = self._frame
-        remark = self._write_remark()
+        remark = self._format_remark()
         least = self._measure_text()
         strip = self._strip
         if all(slot.columns < least for slot in slots):
@@ -242,9 +263,10 @@ class _RowPainter:
         slot = choose_slot(slots, least + width(remark))
         tail = line(*after, (remark, "bad" if self._pattern.tag == "bad" else "dim"), " ")
         room = slot.columns - line_width(before) - line_width(tail)
-        strip.fill(slot, line(*before, *self._fit(max(room, 1)), *tail))
+        strip.fill(slot, line(*before, *self._fit_label(max(room, 1)), *tail))
 
-    def _fit(self, columns: int) -> Line:
+    def _fit_label(self, columns: int) -> Line:
+        """Shorten the message's label, or the words of a mark that has no message."""
         payload = self._pattern.payload
         if self._label is None or payload is None:
             return line((elide(self._pattern.text, columns), self._tag))

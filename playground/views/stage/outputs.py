@@ -1,4 +1,9 @@
-"""Writes the outputs of a row of the history at their nodes' lifelines."""
+"""Writes the outputs of a row of the history at their nodes' lifelines.
+
+An output goes beside its step's symbol if there is room, as in "● ★ Decided A". If not, it gets a
+line of its own, with the star on the lifeline. A `Strip` is one line that knows which of its
+columns are taken, and a `Slot` is a free stretch of it.
+"""
 
 from __future__ import annotations
 
@@ -72,7 +77,7 @@ def write_on_lifelines(strip: Strip, lifelines: Lifelines, outputs: Sequence[Out
 
 
 def _shorten(output: str, columns: int) -> str:
-    """Shorten "Delivered A · from p1". The value goes last."""
+    """Shorten "Delivered A · from p1" to "Delivered A …" or, if that is too wide, to "A …"."""
     first, _, rest = output.partition(SEPARATOR)
     mark = " …" if rest else ""
     value = first.partition(" ")[2]

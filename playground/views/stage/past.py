@@ -12,13 +12,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import Literal, NamedTuple, assert_never
 
-from playground.core import (
-    Ask,
-    Elapse,
-    Recover,
-    SetClock,
-    Tick,
-)
+from playground.core import Ask, Elapse, Recover, SetClock, Tick
 from playground.core.network import Link
 from playground.protocol import Pid
 from playground.protocol.detector import Oracle
@@ -128,6 +122,7 @@ class Past:
         return rows
 
     def _list_until(self, state: State, last: int, most: int) -> list[Row]:
+        """Return the `most` rows that end with step `last`, oldest first."""
         rows: list[Row] = []
         for run in self._list_runs(state, min(last, state.step)):
             rows[:0] = _fold(run)
@@ -159,6 +154,7 @@ class Past:
         return ("proves the answer", "key") if step == self.proof else self.find_mark(step)
 
     def _find_stroke(self, step: int) -> Stroke:
+        """Return a step's stroke. It is cached with its step, which another branch replaces."""
         moment = self.log.row(step)
         known = self._strokes.get(step)
         if known is None or known[0] is not moment:
@@ -187,6 +183,7 @@ def _is_alike(one: Row, other: Row) -> bool:
 
 
 def _fold(run: list[Row]) -> list[Row]:
+    """Join each step of a run to the row before it, wherever their nodes allow that."""
     rows: list[Row] = []
     for row in run:
         if rows and (joined := _join(rows[-1].stroke, row.stroke)):
@@ -197,7 +194,11 @@ def _fold(run: list[Row]) -> list[Row]:
 
 
 def _join(row: Stroke, step: Stroke) -> Stroke | None:
-    """Add a step to the row before it, or return None if the row could not show it."""
+    """Add a step to the row before it, or return None if the row could not show it.
+
+    The step must add a new sender to the same receivers, or a new receiver to the same senders.
+    So p1→p2 joins p1→p3 and p3→p2, but not p2→p3.
+    """
     step = step._replace(
         steps=range(row.steps.start, step.steps.stop), outputs=row.outputs + step.outputs
     )
@@ -213,6 +214,7 @@ def _join(row: Stroke, step: Stroke) -> Stroke | None:
 
 
 def _make_stroke(moment: DiagramStep) -> Stroke:
+    """Return the stroke of a single step."""
     event = moment.event
     pattern = _choose_pattern(moment)
     senders: tuple[Pid, ...] = (event.pid,) if event.pid else ()
@@ -346,6 +348,7 @@ def _list_arguments(event: StepRecord) -> Iterator[str]:
 
 
 def _write_caption(moment: DiagramStep) -> str:
+    """Say what a rule stands for: a new round, the time, or the command that cut or healed."""
     event = moment.event
     if isinstance(event.done, Tick):
         return f"round {moment.round}" + (f" · {event.note}" if event.note else "")

@@ -1,8 +1,8 @@
 """What the stage shows, whatever its size: the nodes in order, and the messages grouped by send.
 
 A *deck* is the nodes that share a card. A *send* is one broadcast, which gets one wire. A *pile* is
-a message with its exact repeats, which share one chip. The work for a scene is bounded: of a long
-queue, only a window around the current message is laid out, and the others are counted.
+a message with its exact repeats, which share one chip. Of a long queue, only a window around the
+current message is laid out, and the others are counted.
 """
 
 from __future__ import annotations
@@ -182,6 +182,7 @@ class Scene:
             apart |= {pid for pid, _ in violation.results}
 
         def describe(view: NodeView) -> Hashable:
+            """Return what must be equal for nodes to share a card."""
             own = view.pid if view.pid in apart or view.pid in self.requests else ""
             badge = view.up, view.corrupt, view.status, view.outcome, view.crash_after
             return own, self.side[view.pid], view.full_role, badge, *(row.now for row in view.rows)

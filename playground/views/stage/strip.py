@@ -12,7 +12,7 @@ LEFT, RIGHT = -1, 1
 
 
 class Slot(NamedTuple):
-    """Room for a text, from column `edge` in `direction`."""
+    """A free stretch of `columns`, which begins at column `edge` and runs LEFT or RIGHT."""
 
     edge: int
     direction: int
@@ -25,6 +25,8 @@ def choose_slot(slots: Sequence[Slot], columns: int) -> Slot:
 
 
 class Strip:
+    """A line of characters. Text takes its columns, while a drawn line leaves them free."""
+
     def __init__(self, columns: int) -> None:
         self._surface = Surface(columns, 1)
         self._taken = [False] * columns

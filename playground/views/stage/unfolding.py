@@ -3,6 +3,8 @@
 A field is *folded* if its own row hides a part of its value. Unfolded, that row keeps a heading,
 and the value follows in the rows below. If even those are too few, a count such as "+5" stands for
 the entries that are left out: the oldest of a log or a table, and otherwise the last.
+
+*Peers* are nodes with the same fields. A field gets the same number of rows on all their cards.
 """
 
 from __future__ import annotations
@@ -29,9 +31,11 @@ def share_spare_rows(fields: Sequence[Sequence[VariableRow]], columns: int, rows
     if rows < 1:
         return heights
     long = [n for n, field in enumerate(fields) if any(_is_folded(row, columns) for row in field)]
-    for share in (rows // max(len(long), 1), rows):
+    equal_share = rows // max(len(long), 1)
+    for share in (equal_share, rows):  # the second pass hands out what the first has left
         for index in long:
-            most = min(share, rows - sum(heights) + heights[index])
+            used_by_others = sum(heights) - heights[index]
+            most = min(share, rows - used_by_others)
             heights[index] = max(len(unfold_field(row, columns, most)) for row in fields[index])
     return heights
 
@@ -68,7 +72,7 @@ def unfold_field(row: VariableRow, columns: int, rows: int) -> tuple[Line, ...]:
         return ()
     listing = _list_entries(row)
     room = columns - len(INDENT)
-    if row.table:
+    if row.table:  # a heading, and a line for each record
         head, *body = _align(row.table, room)
         kept = _keep_rows(body, [1] * len(body), listing.total, rows - 1, keep_end=True)
         return _indent([line((head, "dim")), *kept], columns) if kept else ()
@@ -77,6 +81,7 @@ def unfold_field(row: VariableRow, columns: int, rows: int) -> tuple[Line, ...]:
     whole = [part for text in texts for part in wrap(line(text), room, len(INDENT))]
     if len(whole) <= rows and len(listing.items) == listing.total:
         return _indent(whole, columns)
+    # Not all of it fits, so each group is cut to one line, and some are only counted.
     body = [elide(text, room) for text in texts]
     kept = _keep_rows(body, [*map(len, groups)], listing.total, rows, listing.keep_end)
     # One line and a count show little more than the field's own row.
@@ -87,7 +92,11 @@ def unfold_field(row: VariableRow, columns: int, rows: int) -> tuple[Line, ...]:
 def _keep_rows(
     body: Sequence[str], counts: Sequence[int], total: int, rows: int, keep_end: bool
 ) -> list[Line]:
-    """Return the lines that fit, each with `counts` entries, and the number of the others."""
+    """Return the lines of `body` that fit into `rows`, with a line such as "+5" for what is left.
+
+    `counts` has the number of entries in each line, and `total` that of the whole value. With
+    `keep_end`, the last lines are kept, and the count comes first.
+    """
     is_whole = len(body) <= rows and sum(counts) == total
     fit = rows if is_whole else rows - 1
     if fit < 1:
@@ -108,14 +117,17 @@ def _align(table: Sequence[Sequence[str]], columns: int) -> list[str]:
     gap = GAP if sum(widths) + len(GAP) * (len(widths) - 1) <= columns else " "
     count = len(widths)
     more = list[str]()
-    while count > 1 and sum(widths[:count]) + count - 1 + len(" …") * len(more) > columns:
+    room = columns
+    while count > 1 and sum(widths[:count]) + (count - 1) > room:  # with gaps of one column
         count -= 1
         more = ["…"]
+        room = columns - len(" …")
     rows = ([*map(pad, row[:count], widths), *more] for row in table)
     return [elide(gap.join(row).rstrip(), columns) for row in rows]
 
 
 def _wrap_entries(items: Sequence[str], separator: str, columns: int) -> list[list[str]]:
+    """Group entries into lines of `columns`. One that is wider has a line to itself."""
     groups: list[list[str]] = [[]]
     for item in items:
         if groups[-1] and width(separator.join([*groups[-1], item])) > columns:

@@ -1,8 +1,9 @@
 """The messages in flight below a row of cards: a wire for each send.
 
-A wire starts at its sender's name and has a chip on each receiver's lifeline, so a row is a
-broadcast and a column is an inbox. If there are more sends than rows, the wires are left out, and
-each inbox is a stack of chips that name their senders.
+A *send* is the messages of one broadcast, a *chip* is the box that shows a message, and a *deck* is
+the nodes that share a card. A wire starts at its sender's name and has a chip on each receiver's
+lifeline, so a row is a broadcast and a column is an inbox. If there are more sends than rows, the
+wires are left out, and each inbox is a stack of chips that name their senders.
 
     (p1)────▸ Prepare 1 ────▸ Prepare 1
 
@@ -34,7 +35,7 @@ def count_wire_rows(scene: Scene, decks: Sequence[Deck]) -> tuple[int, int]:
     deck_of = index_decks(decks)
     inboxes = group_by(lambda f: deck_of[f.envelope.dst], (f for send in sends for f in send))
     tallest = max((len(merge_equal(inbox)) for inbox in inboxes.values()), default=0)
-    counting_row = 1 if folded or omitted else 0
+    counting_row = 1 if folded or omitted else 0  # it counts the messages that are not drawn
     return counting_row + min(tallest, len(sends)), counting_row + len(sends)
 
 
@@ -48,30 +49,39 @@ def _list_sends(scene: Scene, decks: Sequence[Deck]) -> list[Send]:
     return [*alike.values()]
 
 
-def _centre(columns: int, x: int, left: int, right: int) -> int:
-    """Return where a chip begins that is as close to centred on `x` as its bounds allow."""
-    return max(min(x - columns // 2, right - columns), left)
+class _ChipPlace(NamedTuple):
+    """A receiver's column `x`, with the columns from `left` up to `right` between its walls."""
+
+    x: int
+    left: int
+    right: int
+
+    def centre(self, columns: int) -> int:
+        """Return where a chip of this width begins, as nearly centred as the walls allow."""
+        return max(min(self.x - columns // 2, self.right - columns), self.left)
 
 
 @lru_cache(maxsize=512)
-def _fit_chips(places: tuple[tuple[int, int, int], ...], src: int, name: int, pitch: int) -> int:
+def _fit_chips(places: tuple[_ChipPlace, ...], src: int, name_columns: int, pitch: int) -> int:
     """Return the greatest width at which a wire's chips touch neither each other nor its sender.
 
-    Each place is a receiver's column with its bounds. The sender's name is `name` columns wide.
-    No chip reaches the next lifeline, `pitch` columns away, or it would seem to be for that node.
+    The sender's name is centred on column `src`. No chip reaches the next lifeline, `pitch` columns
+    away, or it would seem to be for that node. Each width is tried in turn, the greatest first.
     """
     between_neighbours = 2 * pitch - 3  # with a blank column beside each of their lifelines
-    most = min(between_neighbours, *(right - left for _, left, right in places))
+    most = min(between_neighbours, *(place.right - place.left for place in places))
     for columns in range(most, 1, -1):
-        starts = (_centre(columns, *place) for place in places)
+        starts = (place.centre(columns) for place in places)
         spans = [(start, start + columns) for start in starts]
         pairs = zip(places, spans, strict=True)
-        if any(max(x - start, end - x) >= pitch for (x, _, _), (start, end) in pairs):
+        reach = max(max(place.x - start, end - place.x) for place, (start, end) in pairs)
+        if reach >= pitch:
             continue
-        if all(x != src for x, _, _ in places):  # else the name is behind a chip
-            name_start = src - name // 2
-            spans.append((name_start - 1, name_start + name + 1))
-        if all(end < start for (_, end), (start, _) in pairwise(sorted(spans))):
+        if all(place.x != src for place in places):  # else the name is behind a chip
+            name_start = src - name_columns // 2
+            spans.append((name_start - 1, name_start + name_columns + 1))
+        are_apart = all(end < start for (_, end), (start, _) in pairwise(sorted(spans)))
+        if are_apart:
             return columns
     return 1
 
@@ -87,6 +97,8 @@ class _Wire(NamedTuple):
 
 
 class Wires:
+    """Draws the messages, and adds them to the `grid` of targets that the arrow keys visit."""
+
     def __init__(self, scene: Scene, cards: CardRow, drawing: StageDrawing) -> None:
         self._scene = scene
         self._cards = cards
@@ -125,7 +137,7 @@ class Wires:
         self._draw_counts(rows[-1])
 
     def _draw_counts(self, y: int) -> None:
-        """Count the messages that are not drawn."""
+        """Count each card's blocked messages that are not drawn, or else the omitted ones."""
         _, folded, omitted = self._scene.traffic
         counts = group_by(lambda item: self._cards.x[item[0]], folded.items())
         self._drawing.grid.append([])
@@ -165,11 +177,12 @@ class Wires:
         name = f"{len(senders)} nodes" if len(senders) > 1 else send[0].envelope.src
         name = f"({clip(name, self._cards.pitch - len('()─▸'))})"
         # One width for all chips, so that a broadcast reads the same at each receiver.
-        places = tuple((x, *self._find_bounds(x)) for x in inboxes)
+        places = tuple(map(self._find_place, inboxes))
         columns = _fit_chips(places, src, width(name), self._cards.pitch)
         return _Wire(send, src, name, inboxes, columns)
 
     def _draw_wire(self, wire: _Wire, y: int, tall: bool) -> None:
+        """Draw a wire and its chips. It is bold up to `goal`, the selected message's receiver."""
         surface = self._surface
         x_of = self._cards.x
         send, src, name, inboxes, columns = wire
@@ -192,15 +205,15 @@ class Wires:
         stops = ((x, self._scene.pick_stops(each)) for x, each in inboxes.items())
         self._drawing.grid.append([(x, key) for x, keys in stops for key in keys])
 
-    def _find_bounds(self, x: int) -> tuple[int, int]:
-        """Return the first column on this side of the walls, and the one after the last."""
+    def _find_place(self, x: int) -> _ChipPlace:
         walls = self._cards.walls
         left = max((wall + 1 for wall in walls if wall < x), default=0)
-        return left, min((wall for wall in walls if wall > x), default=self._surface.columns)
+        right = min((wall for wall in walls if wall > x), default=self._surface.columns)
+        return _ChipPlace(x, left, right)
 
     def _place(self, chip: Chip, x: int, y: int) -> Chip:
         """Centre a chip on a column, as far as the walls allow."""
-        start = _centre(chip.columns, x, *self._find_bounds(x))
+        start = self._find_place(x).centre(chip.columns)
         self._drawing.add_chip(chip._replace(x=start, y=y))
         return self._drawing.chips[-1]
 
@@ -210,10 +223,10 @@ class Wires:
         room = len(rows)
         flights = (flight for send in sends for flight in send)
         inboxes = sorted(group_by(lambda f: self._cards.x[f.envelope.dst], flights).items())
-        grid: list[list[tuple[int, Target]]] = []
+        grid: list[list[tuple[int, Target]]] = []  # row n has the nth chip of each stack
         for x, inbox in inboxes:
             stack = stack_messages(inbox, room)
-            count = len(stack) if len(stack) <= room else max(room - 1, 1)
+            count = len(stack) if len(stack) <= room else max(room - 1, 1)  # a row counts the rest
             shown = scroll_stack(stack, current, count)
             for y, equal in zip(rows, shown, strict=False):
                 self._place(self._maker.make(equal, self._cards.pitch - 1, sender=True), x, y)
