@@ -16,8 +16,8 @@ from math import inf
 from typing import NamedTuple
 
 from playground.protocol.pictures import Bar, Timeline
-from playground.text.styled_text import Cell, Line, clip, clip_line, line, pad, width
-from playground.views.marks import add_symbol
+from playground.text.styled_text import Cell, clip, clip_line, line_width, pad, width
+from playground.views.marks import FigureRow, add_symbol
 
 Point = tuple[float, int]
 """An event index and a tie-breaker, so that one bar ends before the next begins."""
@@ -36,18 +36,20 @@ BAR_FRAME = len("├  ")
 
 
 class PlacedBar(NamedTuple):
-    """A bar with its clipped label, or an ellipsis if `bar` is None."""
+    """A *span* of a lane: a bar with its clipped label, or an ellipsis if `bar` is None."""
 
     start: Point
     end: Point
     text: str = ""
     bar: Bar | None = None
+    is_clipped: bool = False
 
 
 Lanes = Sequence[Sequence[Bar]]
 
 
-def timeline_lines(now: Timeline, then: Timeline, columns: int) -> Iterator[Line]:
+def timeline_lines(now: Timeline, then: Timeline, columns: int) -> Iterator[FigureRow]:
+    """Yield the rows of all lanes. Bars that are not in `then` are marked as new."""
     names = max(width(name) for name, _ in now.lanes)
     lanes = [sorted(bars, key=lambda bar: bar.start) for _, bars in now.lanes]
     shown = _select_bars(lanes, columns - names - 1)
@@ -56,9 +58,7 @@ def timeline_lines(now: Timeline, then: Timeline, columns: int) -> Iterator[Line
     for (name, _), spans in zip(now.lanes, shown, strict=True):
         old = known.get(name, ())
         for row in _assign_rows(spans):
-            new = any(span.bar and span.bar not in old for span in row)
-            label = f"{pad(name, names)} ", "now" if new else "name"
-            yield clip_line(line(label, *_draw_row(row, old, places)), columns)
+            yield _draw_row(pad(name, names), row, old, places, columns)
 
 
 def _select_bars(lanes: Lanes, columns: int) -> list[list[PlacedBar]]:
@@ -67,10 +67,12 @@ def _select_bars(lanes: Lanes, columns: int) -> list[list[PlacedBar]]:
     More bars and longer labels never need less room, so both are found by bisection: first the
     length at which the one or two marked bars fit, and then the number of bars at that length.
     """
+    # A bar is known by its lane `y` and its index `n` there.
     ranked = [(y, n) for y, lane in enumerate(lanes) for n in range(len(lane))]
     ranked.sort(key=lambda at: _bar_priority(lanes[at[0]][at[1]]), reverse=True)
 
     def place(count: int, longest: int) -> list[list[PlacedBar]]:
+        """Return each lane's spans for the first `count` bars, with labels up to `longest`."""
         kept: list[list[int]] = [[] for _ in lanes]
         for y, n in sorted(ranked[:count]):
             kept[y].append(n)
@@ -79,7 +81,7 @@ def _select_bars(lanes: Lanes, columns: int) -> list[list[PlacedBar]]:
     def is_too_wide(count: int, longest: int) -> bool:
         return max(_assign_columns(place(count, longest)).values(), default=0) >= columns
 
-    most = min(len(ranked), max(columns, 1) * len(lanes))
+    most = min(len(ranked), max(columns, 1) * len(lanes))  # no more are worth trying
     if not is_too_wide(most, columns):
         return place(most, columns)
     marked = [(y, n) for y, n in ranked[:2] if lanes[y][n].mark in ("bad", "warn")]
@@ -97,23 +99,24 @@ def _bar_priority(bar: Bar) -> tuple[bool, bool, float, int]:
 
 
 def _lane_spans(lane: Sequence[Bar], kept: Sequence[int], longest: int) -> Iterator[PlacedBar]:
-    """Yield the kept bars, and an ellipsis for each run of omitted ones."""
-    following = 0
-    for n in (*kept, len(lane)):
+    """Yield the bars at the `kept` indices, and an ellipsis for each run of omitted ones."""
+    following = 0  # the index after the last kept bar
+    for n in (*kept, len(lane)):  # the extra index finds the run at the end
         if n > following:
             gap = (lane[following].start, BEGINS) if following else START_POINT
             yield PlacedBar(gap, gap)
         if n < len(lane):
             bar = lane[n]
             end = END_POINT if bar.end is None else max((bar.end, ENDS), (bar.start, ENDS_AT_ONCE))
-            text = clip(add_symbol(bar.text, bar.mark), longest)
-            yield PlacedBar((bar.start, BEGINS), end, text, bar)
+            label = add_symbol(bar.text, bar.mark)
+            is_clipped = width(label) > longest
+            yield PlacedBar((bar.start, BEGINS), end, clip(label, longest), bar, is_clipped)
         following = n + 1
 
 
 def _assign_columns(lanes: Sequence[Sequence[PlacedBar]]) -> dict[Point, int]:
     """Return the column of each point, so that every label fits in its bar."""
-    ending: dict[Point, list[PlacedBar]] = {}
+    ending: dict[Point, list[PlacedBar]] = {}  # every point, with the bars that end there
     for spans in lanes:
         for span in spans:
             ending.setdefault(span.start, [])
@@ -146,15 +149,37 @@ def _assign_rows(spans: Sequence[PlacedBar]) -> list[list[PlacedBar]]:
 
 
 def _draw_row(
-    row: Sequence[PlacedBar], old: Sequence[Bar], places: dict[Point, int]
-) -> Iterator[Cell]:
+    name: str, row: Sequence[PlacedBar], old: Sequence[Bar], places: dict[Point, int], columns: int
+) -> FigureRow:
+    """Draw a lane's name and one row of its bars. `old` are the lane's earlier bars."""
+    bars = [span.bar for span in row if span.bar]
+    is_new = any(bar not in old for bar in bars)
+    cells: list[Cell] = [(f"{name} ", "now" if is_new else "name")]
+    bar_indices = set()
     column = 0
-    for start, end, text, bar in row:
-        yield " " * (places[start] - column), ""
-        column = places[end] + 1
-        if bar is None:
-            yield "…", "dim"
-        else:
-            rest = "─" * (places[end] - places[start] - width(text) - BAR_FRAME)
-            tag = "now" if bar.mark in ("", "dim") and bar not in old else bar.mark
-            yield f"├ {text} {rest}{'…' if bar.end is None else '┤'}", tag
+    for span in row:
+        if gap := " " * (places[span.start] - column):
+            cells.append((gap, ""))
+        if span.bar:
+            bar_indices.add(len(cells))
+        cells.append(_draw_span(span, old, places))
+        column = places[span.end] + 1
+    whole = tuple(cells)
+    return FigureRow(
+        clip_line(whole, columns),
+        is_bad=any(bar.mark in ("bad", "warn") for bar in bars),
+        is_new=is_new,
+        has_content=bool(bars),
+        is_cut=any(span.is_clipped for span in row) or line_width(whole) > columns,
+        bars=frozenset(bar_indices),
+    )
+
+
+def _draw_span(span: PlacedBar, old: Sequence[Bar], places: dict[Point, int]) -> Cell:
+    bar = span.bar
+    if bar is None:
+        return "…", "dim"
+    rule = "─" * (places[span.end] - places[span.start] - width(span.text) - BAR_FRAME)
+    ending = "…" if bar.end is None else "┤"
+    tag = "now" if bar.mark in ("", "dim") and bar not in old else bar.mark
+    return f"├ {span.text} {rule}{ending}", tag

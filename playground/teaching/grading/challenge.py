@@ -1,8 +1,11 @@
 """Challenges: a goal, the allowed faults, and the check whether a run solves them.
 
 The goal is a search command, such as `search agreement crashes=0 forgeries=2`. It defines both the
-solution and the fault budget, and running it finds the par. If the challenge asks whether the
-goal is possible, the same search decides that (see `decidable`).
+solution and the fault budget, and running it finds the *par*, the moves of a shortest solution. If
+the challenge asks whether the goal is possible, the same search decides that (see `decidable`).
+
+The command's verb says what a run must do: `search` violates a property, `reach` attains a liveness
+goal, and `way` makes a condition true.
 
 A move is an event at a node: a delivery, a timeout, a crash or a recovery. Forging or duplicating a
 message is not a move, but delivering it is. Searches count the same way.
@@ -31,17 +34,14 @@ from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import CrashInStep
-from playground.session.verbs import StepVerb, find_verb
+from playground.session.verbs import StepVerb
 from playground.teaching.grading.budgets import (
     LIMIT_NOUNS,
     check_budgets,
     find_unfunded_verbs,
     spell_step,
 )
-from playground.teaching.grading.counting import (
-    count_moves,
-    find_unsent,
-)
+from playground.teaching.grading.counting import count_moves, find_report, find_unsent
 from playground.teaching.grading.decidable import list_gaps, require_complete, require_decidable
 from playground.teaching.grading.goal_text import describe_goal, describe_missing
 from playground.teaching.grading.own_inputs import InputRule
@@ -87,7 +87,9 @@ class Task:
         self.challenge: Challenge = file.scenario.challenge
         begun = _open_session(file)
         self._begun = begun
+        """A session after the challenge's own script."""
         self.start = begun.state
+        """The state from which a solution starts. The steps up to it are not graded."""
         self._property = begun.protocol.property
         try:
             self.request = read(begun, self.challenge.goal, stored=True)
@@ -298,6 +300,7 @@ class Task:
         return any(session.verdicts()[name] in ("blocked", "livelock") for name in names)
 
     def _goal_properties(self, session: Session) -> set[str]:
+        """Return the names of the properties in the goal, or else of all safety properties."""
         named = {self._property(name).name for name in self.request.what.split()}
         return named or {p.name for p in session.properties if p.kind != "eventually"}
 
@@ -323,7 +326,8 @@ class Task:
     def _check_inputs(self, session: Session, last: int) -> Iterator[str]:
         """Yield a reason for each input that the challenge neither scripts nor allows."""
         for step in range(self.start.step + 1, last + 1):
-            is_input = find_verb(session.history.action(step)) is StepVerb.ASK
+            action = session.history.action(step)
+            is_input = isinstance(action, Ask) and find_report(action) is None
             if is_input and not self._may_ask(session, step):
                 rule = f"this challenge allows {self._describe_inputs()}"
                 yield f"additional inputs are not allowed: {spell_step(session, step)}; {rule}"
