@@ -35,7 +35,7 @@ from playground.session.transitions import (
     ReplayMessage,
     SessionAction,
 )
-from playground.session.verbs import ORACLE_VERBS, find_verb
+from playground.session.verbs import StepVerb, find_verb
 from playground.text import commands as c
 from playground.text.node_names import groups_text, link_text, name_text
 from playground.text.notation import to_snake_case
@@ -59,7 +59,7 @@ def spell(before: State, action: SessionAction) -> str:
         case Fire(pid, timer):
             name = dotted((*timer.path, type(timer.bare).__name__))
             return f"{find_verb(action)} {name_text(pid)} {name}{_spell_fields(timer.bare)}"
-        case Ask(pid, Oracle(who) as report) if type(report) in ORACLE_VERBS:
+        case Ask(pid, Oracle(who)) if find_verb(action) is not StepVerb.ASK:
             return f"{find_verb(action)} {name_text(pid)} {name_text(who)}"
         case Ask(pid, first, then):
             inputs = " then ".join(map(spell_event, (first, *then)))
@@ -90,6 +90,7 @@ def make_corrupt_command(before: State, action: Corrupt) -> c.CorruptCommand:
     if strategy is None:
         return c.CorruptCommand(action.pid)
     role = type(before.world.nodes[action.pid])
+    # `_ignores` are the nodes to which a role sends nothing.
     only_adds_silence = strategy._ignores and (
         find_unsilenced_base(strategy) is find_unsilenced_base(role)
     )

@@ -24,7 +24,8 @@ from playground.core import (
     SetClock,
     Tick,
 )
-from playground.protocol.detector import Accuse, Appoint, Clear
+from playground.protocol import Input
+from playground.protocol.detector import Accuse, Appoint, Clear, Oracle
 from playground.session.transitions import (
     CrashInStep,
     EditInFlight,
@@ -73,12 +74,16 @@ INJECTING_VERBS = frozenset({StepVerb.DUPLICATE, StepVerb.EDIT, StepVerb.REPLAY,
 
 PARTITION_VERBS = frozenset({StepVerb.CUT, StepVerb.HEAL})
 
-ORACLE_VERBS: dict[type, StepVerb] = {
+ORACLE_VERBS: dict[type[Oracle], StepVerb] = {
     Accuse: StepVerb.SUSPECT,
     Clear: StepVerb.TRUST,
     Appoint: StepVerb.LEADER,
 }
-"""The inputs that have a command of their own. A subclass of one is an ordinary input."""
+"""The inputs that have a command of their own.
+
+Such a command finds its input by label. So it also serves a protocol's own report that repeats one
+of these labels, whereas any other subclass is an ordinary input.
+"""
 
 
 def find_verb(action: SessionAction) -> StepVerb:
@@ -94,7 +99,7 @@ def find_verb(action: SessionAction) -> StepVerb:
         case Fire():
             return StepVerb.CHOOSE if is_choice(action) else StepVerb.FIRE
         case Ask(_, first):
-            return ORACLE_VERBS.get(type(first), StepVerb.ASK)
+            return _find_input_verb(first)
         case Crash() | CrashInStep():
             return StepVerb.CRASH
         case Recover():
@@ -115,8 +120,19 @@ def find_verb(action: SessionAction) -> StepVerb:
             assert_never(action)
 
 
+def _find_input_verb(asked: Input) -> StepVerb:
+    if isinstance(asked, Oracle):
+        for kind, verb in ORACLE_VERBS.items():
+            if asked.label == kind.label:
+                return verb
+    return StepVerb.ASK
+
+
 class VerbForms(NamedTuple):
-    """How a step is put into words. The subject is its message, its node, the network or the time.
+    """How a step is put into words.
+
+    The subject is the node that acts, or else what is acted on: a message, the network, the round,
+    the time or a clock.
 
     present  for narration and explanations, as in "p1 crashes"
     past     for the caption of a step that was just taken, as in "p1 crashed"

@@ -1,4 +1,8 @@
-"""Short phrases for the facts, faults and steps that an explanation cites."""
+"""Short phrases for the facts, faults and steps that an explanation cites.
+
+A *move* is a step of the recorded run. A *fact* is something that a move made true and that a
+violation rests on, such as a field's value or an output (see `facts`).
+"""
 
 from __future__ import annotations
 
@@ -31,7 +35,7 @@ from playground.protocol.detector import Accuse, Oracle
 from playground.protocol.events import Crashed, Emit, Send
 from playground.session.spelling import make_corrupt_command, spell, spell_links
 from playground.session.transitions import CrashInStep, Transition
-from playground.session.verbs import ORACLE_VERBS, StepVerb, find_verb, inflect
+from playground.session.verbs import StepVerb, find_verb, inflect
 from playground.text.commands import CorruptCommand
 from playground.text.delta import format_delta
 from playground.text.elision import elide
@@ -62,6 +66,7 @@ EVENT_VERBS = (
 
 
 def name_steps(steps: Iterable[int], conjunction: str = "and", unit: str = "step") -> str:
+    """Name steps as in "steps 3 and 7" or "step 3 or 7", and many as in "9 steps from 3 to 40"."""
     numbers = [str(step) for step in sorted(set(steps))]
     if len(numbers) > MAX_STEP_NUMBERS:
         amount = len(numbers) if conjunction == "and" else f"one of {len(numbers)}"
@@ -78,6 +83,7 @@ def name_nodes(pids: Iterable[str]) -> str:
 
 
 def name_sent(steps: Sequence[Move | ReplayedStep]) -> str:
+    """Name the kinds of messages that these steps send, as in "Accept and Prepare"."""
     return join_words(sorted({type(e.message).__name__ for s in steps for e in s.result.step.sent}))
 
 
@@ -104,6 +110,7 @@ def describe_facts(facts: Sequence[Fact], values: Mapping[Fact, str]) -> str:
 
 
 def describe_fact(fact: Fact, shown: str = "") -> str:
+    """State a fact, as in "p1 crashes" or "a1.promised = 2". `shown` replaces a field's value."""
     pid = fact.pid
     name = fact.name
     value = fact.value
@@ -133,7 +140,7 @@ def _describe_predicate(fact: Fact) -> str:
         return inflect(StepVerb.CRASH).present
     if fact.kind == "clock" or fact.name or isinstance(value, Envelope):
         return ""
-    if type(value) is tuple and len(value) == 2:
+    if type(value) is tuple and len(value) == 2:  # an event in one instance of a layer
         instance, event = value
         if isinstance(event, Event):
             return f"{_describe_event(event)} in instance {format_value(instance)}"
@@ -151,7 +158,7 @@ def find_present_tense(move: Move) -> str:
 
 
 def describe_cause(move: Move, pid: str) -> str:
-    """Name the event on which a node acted in a move."""
+    """Name the event on which a node acted in a move, as in "on Prepare from p1"."""
     has_crashed = pid in move.after.world.down - move.before.world.down
     crashing = f"; then it {inflect(StepVerb.CRASH).present}" if has_crashed else ""
     match move.result.action:
@@ -176,7 +183,7 @@ def describe_move(move: Move) -> str:
     match move.result.action:
         case Deliver(envelope):
             return f"{envelope.dst} {does} {format_value(envelope.message)} from {envelope.src}"
-        case Ask(pid, Oracle(who) as report) if type(report) in ORACLE_VERBS:
+        case Ask(pid, Oracle(who)) if find_verb(move.action) is not StepVerb.ASK:
             return f"{pid} {does} {who}"
         case Ask(pid, asked):
             return f"{pid} {_describe_event(asked)}"
@@ -219,7 +226,9 @@ def describe_attempt(move: Move) -> str:
 
 
 def describe_answers(moves: Sequence[Move]) -> str:
-    """Say how the receivers of one kind of message answer its sender."""
+    """Say how the receivers of one kind of message answer its sender in these deliveries, as in ";
+    then a1 and a2 answer p1's Accept with Nack".
+    """
     asked = [envelope for move in moves if (envelope := move.delivered)]
     if not asked:
         return ""
@@ -236,7 +245,10 @@ def describe_answers(moves: Sequence[Move]) -> str:
 
 
 def describe_replies(messages: Sequence[Envelope], pid: str, finished: bool) -> str:
-    """Name the senders of the replies behind an output, or whom an unfinished request reached."""
+    """Name the senders of the replies behind an output, or whom an unfinished request reached.
+
+    For example: "after Ack from r1 and r2", or "unfinished: Store has reached r1".
+    """
     peers: dict[str, list[str]] = {}
     for each in messages:
         peer = each.src if finished else each.dst
@@ -295,6 +307,7 @@ def describe_faults(faults: Sequence[Fault]) -> str:
 
 
 def describe_message_fault(fault: Fault) -> str:
+    """Say what befalls a message, as in "is lost"."""
     if fault.kind == "reorder":
         return "overtakes an earlier message"
     return find_present_tense(fault.move)
@@ -309,8 +322,11 @@ def _describe_strategy(command: CorruptCommand) -> str:
 def compare_results(
     wrong: Transition, right: Transition, facts: Sequence[Fact], contrasts: Mapping[Variable, str]
 ) -> Iterator[str]:
-    """Yield what a step does with the bug that it does not do with the correct code. Variables
-    that are among the clashing facts come first, since only the first differences are shown.
+    """Yield what a step does with the bug (`wrong`) that it does not do with the correct code.
+
+    Variables that are among the `facts` come first, since only the first differences are shown.
+    Then follow messages and outputs, and then the other variables. `contrasts` has the caller's own
+    wording for some variables, in place of "is A instead of B".
     """
     changes = {
         (variable.pid, variable.dotted): contrasts.get(variable) or contrast_values(value, correct)
