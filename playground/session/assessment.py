@@ -4,6 +4,9 @@ The assessment says whether the violation is a bug, which nodes it concerns, and
 outputs are wrong, so that the screen can mark them. A property only returns a message, so the
 outputs are found by experiment: one is *evidence* if the property's verdict would be different had
 it not been observed. When in doubt, an output is not marked.
+
+A *dispute* is a verdict that itself names the nodes whose decisions conflict. An *observation* is a
+record of past events that a property `sees`; a world keeps these records in its `ghosts`.
 """
 
 from __future__ import annotations
@@ -22,6 +25,7 @@ from playground.session.state import BrokenProperty, OutputRecord, State
 from playground.values import replace
 
 _Result = tuple[Pid, OutputRecord]
+"""An output, with the node that made it."""
 
 
 def assess_violations(state: State, known: int, verdicts: Verdicts, monitor: Monitor) -> State:
@@ -57,6 +61,7 @@ def _assess(
 
 
 def _add_dispute(state: State, broken: BrokenProperty, dispute: Dispute) -> BrokenProperty:
+    """Mark the nodes of a dispute, and those of their latest decisions that it calls invalid."""
     decided = [(pid, state.latest[pid]) for pid in dispute.nodes if pid in state.latest]
     wrong = [(pid, record) for pid, record in decided if record.output not in dispute.valid]
     results = tuple(dict.fromkeys([*broken.results, *wrong]))
@@ -79,7 +84,7 @@ def _find_wrong_results(
     if violated.kind != "always":
         return ()
     if not violated.sees:
-        return _find_rival_results(state, broken.nodes)
+        return _find_conflicting_results(state, broken.nodes)
     evidence = [
         (pid, record)
         for pid, record in _list_candidates(state, violated, broken.nodes)
@@ -106,11 +111,11 @@ def _list_candidates(state: State, violated: Property, named: frozenset[Pid]) ->
                 yield pid, record
 
 
-def _find_rival_results(state: State, nodes: frozenset[Pid]) -> tuple[_Result, ...]:
-    """Return the last outputs of the named nodes if they are rivals, as two grants of a lock are.
+def _find_conflicting_results(state: State, nodes: frozenset[Pid]) -> tuple[_Result, ...]:
+    """Return the last outputs of the named nodes if they conflict, as two grants of a lock do.
 
-    A property of the nodes' variables has no outputs as evidence. But equal outputs from
-    all the nodes that it names announce the violation, if one of them came in its very step.
+    A property of the nodes' variables has no outputs as evidence. But equal outputs from all the
+    nodes that it names announce the violation, if one of them came in its very step.
     """
     last = [
         (pid, state.told[pid])

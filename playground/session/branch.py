@@ -19,6 +19,7 @@ class Branch:
     """A sequence of actions that diverges from its parent after step `fork`.
 
     The trunk has no parent. `given` is the branch's name, if any, and `begun` is its first command.
+    One command of the user may take several steps, so `ends` records where each command ended.
     A branch stores only the steps after the fork; it *owns* those, and its ancestors own the rest.
     `codes` are their actions, as `History` encodes them.
     """
@@ -29,7 +30,7 @@ class Branch:
     given: str = ""
     begun: str = ""
     codes: array[int] = field(default_factory=lambda: array("q"))
-    ran: array[int] = field(default_factory=lambda: array("H"))  # the node number of each step
+    ran: array[int] = field(default_factory=lambda: array("H"))  # the node that took each step
     ends: array[int] = field(default_factory=lambda: array("q"))  # steps that ended a command
     downs: dict[int, frozenset[Pid]] = field(default_factory=dict)  # crashed nodes, at each change
     cuts: dict[int, bool] = field(default_factory=dict)  # whether a link is cut, at each change
@@ -70,7 +71,10 @@ class Branch:
         return sorted({e for branch, last in self.chain(step) for e in branch.ends if e <= last})
 
     def join(self, first: int, last: int) -> bool:
-        """Make the steps after `first` up to `last` one command. Return whether that is new."""
+        """Make the steps after `first` up to `last` one command, by removing the ends between them.
+
+        Return whether that has changed anything.
+        """
         has_changed = False
         # After a partial undo, no command has ended at `first` yet.
         if first > 0 and not self._has_end(first, last):

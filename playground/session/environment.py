@@ -19,6 +19,8 @@ def unsubmitted_requests(
 
     Return [] if the run contains a fault or a repair, because further requests could hide the
     fault's effect.
+
+    This yields after each step of the history, so that the screen can respond.
     """
     asks = [Ask(pid, first, tuple(then)) for pid, first, *then in workload]
     asks = [ask for ask in asks if not isinstance(ask.input, Oracle)]

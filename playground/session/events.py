@@ -46,6 +46,9 @@ from playground.values import Record, naturally, text
 Noted = TypeVar("Noted", Outside, BrokenProperty)
 
 Mishap = Literal["rejected", "discarded", "ignored", "lost", "crashed"]
+"""What went wrong in a step: its message failed authentication, its handler failed, no handler
+ran for its message, other messages were lost, or a node crashed midway.
+"""
 
 MAX_LISTED = 5
 """The longest run of consecutive sent messages that is listed in full."""
@@ -304,7 +307,10 @@ def _find_mishap(
 
 
 def _describe_hidden_effect(result: Transition) -> str:
-    """Describe a change of hidden variables, of the time or of a clock."""
+    """Describe what a step changes besides the visible fields: the time, a clock, or hidden state.
+
+    A role describes a change of its hidden state in its method `__note__`.
+    """
     node_steps = result.step.node_steps
     time = result.state.world.time
     if node_steps and hasattr(node_steps[0].after, "__note__"):

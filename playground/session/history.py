@@ -76,7 +76,7 @@ class History:
     ) -> None:
         self._monitor = monitor
         self._interned: list[SessionAction] = []  # interned actions, except MessageActions
-        self._index: dict[SessionAction, int] = {}
+        self._index: dict[SessionAction, int] = {}  # the position of each in that list
         self.branch = Branch(1)
         self.branch.checkpoints[0] = pack(start)
         self.branches = [self.branch]
@@ -194,6 +194,7 @@ class History:
         return history
 
     def _add_nodes(self, pids: tuple[Pid, ...]) -> None:
+        """Give each new node the next number, by which a branch records who took a step."""
         self.pids = tuple(dict.fromkeys((*self.pids, *pids)))
         self._numbers = {pid: i for i, pid in enumerate(self.pids)}
 

@@ -57,8 +57,11 @@ class NominalClock(Record):
     hinted: bool = False
 
     def fired(self, pid: Pid, timer: Timer, step: int, keys: int) -> NominalClock:
-        """Remove a timer that fired.  Time only advances to the earliest deadline, so firing one
-        timer early does not make the others overdue."""
+        """Remove a timer that fired in `step`, before which `keys` messages had been sent.
+
+        Time only advances to the earliest deadline, so firing one timer early does not make the
+        others overdue.
+        """
         if (pid, timer) not in self.running:
             return self
         now = min(countdown.due for countdown in self.running.values())
@@ -127,6 +130,7 @@ def report_topic(ask: Ask) -> Topic | None:
 
 
 def update_reports(reports: Reports, action: Action) -> Reports:
+    """Remember an oracle's report, or mark those to a node that recovers as possibly lost."""
     if isinstance(action, Ask) and (about := report_topic(action)):
         return reports.set(about, action.input)
     if isinstance(action, Recover):

@@ -1,4 +1,8 @@
-"""Collects the outputs of a run's failure detectors, and checks which detector classes they fit."""
+"""Collects the outputs of a run's failure detectors, and checks which detector classes they fit.
+
+A `Scene` has the nodes that are up after a step, and what their detectors output in it. `Opinions`
+accumulates scenes, and tells which classes, such as "eventually perfect", could have produced them.
+"""
 
 from __future__ import annotations
 

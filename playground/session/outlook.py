@@ -49,6 +49,7 @@ Behind a partition, retransmissions can pile up without end, and each step then 
 class Outlook(NamedTuple):
     """The verdicts on a state, and what a live run would make of it.
 
+    words       the verdict of each property, by its name
     unanswered  the pending requests that it would never answer
     detected    the stuck goals that it would reach after reports of a failure detector
     partial     those that it would reach if the nodes that are cut off did not count
@@ -121,6 +122,7 @@ def _list_still_pending(state: State, end: State) -> tuple[ClientRequest, ...]:
 
 
 def has_requests_at_risk(state: State) -> bool:
+    """Check whether a request is pending while a node is down or a link is cut."""
     return bool(state.world.down or state.world.cuts) and any(r.pending for r in state.requests)
 
 

@@ -94,7 +94,6 @@ def make_request(
     asked = ask.input
     if step.discarded:
         return ClientRequest(pid, asked, abandoned=True, discarded=True)
-
     return ClientRequest(
         pid,
         asked,
@@ -186,6 +185,7 @@ def _find_unreachable(world: World, pid: Pid) -> frozenset[Pid]:
 
 
 def record_crash(requests: Requests, crashed: Collection[Pid]) -> Requests:
+    """Mark the pending requests of these nodes, which have just crashed."""
     return tuple(
         replace(request, crashed=True, abandoned=is_one_at_a_time(request.input))
         if request.pid in crashed and request.pending
@@ -207,15 +207,15 @@ def _match_by_rule(requests: Requests, pid: Pid, output: Output, rule: ReplyRule
 
 
 def _matches(request: ClientRequest, pid: Pid, output: Output, rule: ReplyRule) -> bool:
+    """Check whether an output of node `pid` can answer a request, even one that has a reply."""
     # Nodes that repeat an earlier decision are still answering the request that led to it.
     anywhere = rule.anywhere and (output != request.decided or request.reply is not None)
-    return (
-        (request.pid == pid or (anywhere and pid not in request.apart))
-        # A request for the default value changes nothing, and yet the decision answers it.
-        and (request.ignored is None or (rule.final and request.decided is None))
-        and pid not in request.replies
-        and rule.fits(request.input, output)
-    )
+    node_may_answer = request.pid == pid or (anywhere and pid not in request.apart)
+    if not node_may_answer or pid in request.replies:
+        return False
+    # A request for the default value changes nothing, and yet the decision answers it.
+    is_answerable = request.ignored is None or (rule.final and request.decided is None)
+    return is_answerable and rule.fits(request.input, output)
 
 
 def _match_by_default(requests: Requests, pid: Pid, output: Output) -> list[int]:

@@ -1,4 +1,10 @@
-"""Resolves commands to actions, by looking up the messages, timers, nodes and fields they name."""
+"""Resolves commands to actions, by looking up the messages, timers, nodes and fields they name.
+
+A *selector* names messages in flight by id, as in `m3`, or by kind, link and fields, as in `Prepare
+p1>*`. A *layer* is a role inside a node. Layers may define events of the same name, so a name
+resolves to several classes. A *variant* is a subclass of an event that repeats its label, and is
+also selected by the name of that original.
+"""
 
 from __future__ import annotations
 
@@ -252,11 +258,12 @@ class Resolver:
     def corrupt(self, state: State, command: c.CorruptCommand) -> list[Corrupt]:
         if command.alike is None:
             return [self._corrupt(state, self.node(command.pid), command.strategy, command.to)]
-        name, value = command.alike
+        name, value = command.alike  # all nodes whose constant `name` has this value
         values = {pid: text(getattr(node, name, None)) for pid, node in state.world.nodes.items()}
         found = [pid for pid in self.pids if values[pid] == value]
         if not found:
-            raise BadInput(describe_unknown(name, value, sorted({*values.values()} - {"-"})))
+            known = set(values.values()) - {text(None)}
+            raise BadInput(describe_unknown(name, value, sorted(known)))
         return [self._corrupt(state, pid, command.strategy) for pid in found]
 
     def _corrupt(self, state: State, pid: Pid, strategy: str, to: Sequence[Pid] = ()) -> Corrupt:
@@ -347,8 +354,8 @@ def _require_layer(node: Role, path: Path) -> None:
     while path:
         if path[0] not in node.layers:
             raise BadInput(describe_unknown(f"layer of {node.pid}", str(path[0]), node.layers))
-        place, path = place_of(node, path)
-        if len(place) == 1 and place[0] in node._makers:
+        place, path = place_of(node, path)  # the next layer, and the rest of the path below it
+        if len(place) == 1 and place[0] in node._makers:  # a map of layers, made on demand
             raise BadInput(f"{node.pid} has many layers {place[0]}; add a key: {place[0]}.KEY.")
         try:
             below = layer_at(node, place)

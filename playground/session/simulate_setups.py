@@ -29,7 +29,7 @@ def variations(plan: Plan, vary: str) -> dict[str, Plan]:
     if not values:
         raise BadInput(f"--vary {name} needs values, as in --vary {name}=3,5")
     plans = {f"{name}={v}": replace(plan, setup={**plan.setup, name: v}) for v in values}
-    if "bug=none" in plans:
+    if name == "bug" and "none" in values:  # the protocol without any bug
         plans["bug=none"] = plan
     return plans
 

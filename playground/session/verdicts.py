@@ -60,7 +60,9 @@ MAX_TIMEOUT_ROUNDS = 20
 """The number of rounds of timeouts after which a fair run is assumed to hold endless elections."""
 
 MAX_DISCARDS = 40
-"""The number of handler failures in a tampered run after which the fair schedule gives up."""
+"""The number of handler failures after which the fair schedule gives up on a *tampered* run, in
+which an attacker has interfered, so that a failing handler only discards its event.
+"""
 
 CYCLE_SEARCH_STEPS = 2_000
 """The number of recent steps that are searched for a cycle."""
@@ -217,6 +219,7 @@ class FairRun:
             self._asks = state.asks
             self._last_progress = len(self._rounds)
         self._rounds.append(visit.key)
+        # No state has recurred. After many rounds without progress, the run may be given up.
         idle_rounds = len(self._rounds) - self._last_progress
         stalled = state.world.time is None and idle_rounds > MAX_TIMEOUT_ROUNDS
         self.storm = stalled and state.clock.hinted
@@ -368,6 +371,7 @@ class _LivelockDetector:
             self._nodes = world.nodes
 
     def _note_cycle(self, since: int, state: State) -> None:
+        """Count the cycle from step `since` to now against the goals that did not hold in it."""
         missed = self._goals - self._reachable if self._is_harmless(since, state) else self._goals
         self.livelocked |= {goal for goal in missed if self._last_held.get(goal, -1) < since}
 

@@ -7,6 +7,10 @@ changed, to find what the failure needs: a known bug, faults, missing messages, 
 The replays share a budget of steps. Each analysis stores its result as soon as it is complete, so
 an explanation that runs out of steps lacks some parts, and `limit` says so, but states nothing that
 is unconfirmed.
+
+A goal is *blocked* if even a fair continuation, which delivers every message and fires every timer
+in turn, does not reach it. If nothing has failed now, a block that has since ended is explained
+instead, in a copy of the session that is moved back to it. A *move* is a step of the recorded run.
 """
 
 from __future__ import annotations
@@ -76,6 +80,7 @@ def explain_in_slices(session: Session, name: str | None = None) -> Slices[Expla
 
 
 def _explain(session: Session, name: str | None) -> _Work[Explanation | None]:
+    """Choose a failure and run both stages. Real programs are not replayed."""
     wanted = session.protocol.property(name).name if name else None
     failures = yield from _list_failures(session, wanted)
     chosen = wanted or _choose_failure(session, failures)
@@ -176,7 +181,10 @@ def _examine_replays(session: Session, found: Explanation) -> Slices[None]:
 
 
 def _examine_escape(found: Explanation, replayer: Replayer, fair: Rerun) -> Slices[None]:
-    """Explain a run that has cycled only because of its schedule: `fair` reaches the goal."""
+    """Explain a livelock that only the run's own order of steps has caused.
+
+    `fair` is the fair continuation, which does reach the goal.
+    """
     found.escapes = fair.last.goals[found.failed.name] - found.run.last.step
     if found.cycle:
         found.preemptions = yield from find_preemptions(replayer, found.cycle)

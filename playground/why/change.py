@@ -1,7 +1,11 @@
 """Describes how a replay differs from the recorded run. `replay` applies such a change.
 
-A move is an action of the recorded run, and is given by its index. A message is given by its
-`Origin`, because its id and contents may be different in the replay.
+A *move* is a step of the recorded run, and is given by its index. A message is given by its
+`Origin`, the move that sent it and its route, because its id and contents may be different in the
+replay.
+
+For example, to undo the loss of a message in move 7, a change omits move 7, and says that the
+message is *owed* from then on: the replay must deliver it, although no move of the run does.
 """
 
 from __future__ import annotations
@@ -20,7 +24,7 @@ Stepper = Callable[[State, SessionAction, Monitor], Transition]
 
 
 class Owed(NamedTuple):
-    """Messages that arrive as soon as they can after move `since`.
+    """Messages that arrive as soon as they can after move `since`. `includes` selects them.
 
     A message that a later move drops, duplicates or edits is left to that move. So is one that a
     later move delivers, unless it is to arrive `early`.
@@ -34,6 +38,7 @@ class Owed(NamedTuple):
 class Flip(NamedTuple):
     """Messages that arrive just before a move, although in the run they arrive later or never.
 
+    before   the index of that move
     causes   the later moves that they depend on, which are taken first
     relayed  whether the messages that follow from them arrive before that move too
     """

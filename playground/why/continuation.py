@@ -37,8 +37,10 @@ def continue_fairly(
 ) -> Slices[Continuation]:
     """Run until the goal is reached or out of reach, or for `limit` steps.
 
-    The steps get `move` as their index, and `spend` counts them. A run that is stopped at the limit
-    is assumed to go on forever.
+    A run that is stopped at the limit is assumed to go on forever.
+
+    move   the place in the recorded run that the new steps are given, which is its end
+    spend  counts one step against the budget, and returns the total
     """
     # By step number, because the lookahead may start over with a second schedule.
     recorded: dict[int, ReplayedStep] = {}
@@ -55,7 +57,8 @@ def continue_fairly(
         try:
             next(lookahead)
         except StopIteration as stop:
-            period, last = stop.value
+            period, last = stop.value  # the period is 0 if nothing can happen any more
+            # A schedule that was given up may have recorded steps beyond the last one.
             steps = [taken for step, taken in recorded.items() if step < last.step]
             return Continuation(steps, last, repeats=period != 0)
         yield spend()
@@ -66,7 +69,9 @@ def continue_fairly(
 def _look_ahead_with_owed_inputs(
     state: State, goal: Property, watch: verdicts.Watcher
 ) -> verdicts.Computation[verdicts.Continuation]:
-    """Whenever the run stalls, supply the inputs that users owe, as the goal's verdict does."""
+    """Continue fairly. Whenever the run stalls, supply the inputs that users must eventually give,
+    such as the release of a lock, as the goal's verdict does.
+    """
     future = yield from verdicts.look_ahead(state, (goal,), watch)
     last_step = future.state.step + verdicts.FAIR_STEPS
     while goal.name not in future.goals and future.state.step < last_step:

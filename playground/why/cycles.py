@@ -7,6 +7,8 @@ A node *preempts* another if the other's attempt has a gain in a replay without 
 but not in a replay with it. Both replays leave out all later attempts, so they differ in that one
 attempt alone. For example, with two duelling Paxos proposers, p1 goes on to send Accept if p2's
 timeout is left out, so p2 preempts p1.
+
+A *move* is a step of the recorded run (see `run`), and `omitted` holds the indices of moves.
 """
 
 from __future__ import annotations
@@ -63,7 +65,7 @@ def find_cycle(moves: list[Move]) -> Slices[list[Move]]:
             last_change = index
         if not is_progress(move.action):  # a fault or a random choice need not recur
             detector.clear()
-        since = detector.visit(index, world).since
+        since = detector.visit(index, world).since  # the earlier move that led to this state too
         if since is not None and since < last_change:
             cycle = slice(since + 1, index + 1)
     return moves[cycle]
@@ -72,6 +74,7 @@ def find_cycle(moves: list[Move]) -> Slices[list[Move]]:
 def find_preemptions(replayer: Replayer, cycle: list[Move]) -> Slices[list[Preemption]]:
     """Return the latest preemption of each pair of nodes in the cycle."""
     moves = replayer.run.moves
+    # The node of each move that begins an attempt.
     attempts = {i: m.action.pid for i, m in enumerate(moves) if isinstance(m.action, Fire | Ask)}
     in_cycle = [i for i in attempts if cycle[0].step <= moves[i].step <= cycle[-1].step]
     cycle_kinds = {type(e.message) for move in cycle for e in move.result.step.sent}
@@ -93,12 +96,15 @@ def find_preemptions(replayer: Replayer, cycle: list[Move]) -> Slices[list[Preem
 def _find_gains(
     replayer: Replayer, omitted: frozenset[int], cycle_kinds: set[type[Message]]
 ) -> Slices[tuple[dict[Pid, Gain], list[ReplayedStep]]]:
-    """Replay up to the next attempt. Return what each node's attempt gains, and the steps."""
+    """Replay without the `omitted` moves, up to the next attempt.
+
+    Return what each node's attempt gains, and the replayed steps.
+    """
     outcome = yield from replayer.replay(Change(omitted))
     steps = [*takewhile(lambda taken: not isinstance(taken.action, Fire | Ask), outcome.steps)]
     shared = replayer.run.moves[: min(omitted, default=None)]
     whole: list[Move | ReplayedStep] = [*shared, *steps]
-    causes = trace_causes(whole)[len(shared) :]
+    causes = trace_causes(whole)[len(shared) :]  # for each step, where its chain of messages began
     gains: dict[Pid, Gain] = {}
     for taken, cause in zip(steps, causes, strict=True):
         attempt = whole[cause].action

@@ -1,4 +1,8 @@
-"""The result of explaining a failure."""
+"""The result of explaining a failure, which `analysis` fills in.
+
+A *schedule* is the order of the run's steps, and a *fair continuation* goes on from its end by
+delivering every message and firing every timer in turn.
+"""
 
 from __future__ import annotations
 
@@ -45,14 +49,15 @@ class Explanation:
     stuck    nodes without which the goal would hold; only given without `waits` and `deadlock`
     stalled  the fair continuation that does not reach the goal
     standstill  what the nodes still do at its end
+    deadlock  the nodes that wait for each other there
     missing_inputs  inputs after which it would reach the goal
     escapes  the length of a fair continuation that does reach it
     cycle    the last moves of a livelock that lead back to their first state
     preemptions  who keeps whom from finishing in that cycle
     race     a race that the schedule needs, if one was found
     ended    for a goal that failed only for a while: a later step at which it no longer does
-    stale    the stale answers of a real program's services, by step
-    suspects likewise, its writes over an unread value, or the messages of its storm
+    stale    for a real program under test, the outdated answers of its storage services, by step
+    suspects likewise, its writes over an unread value, or messages that multiply without end
     limit    why the explanation is incomplete, or ""
     """
 

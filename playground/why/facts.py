@@ -7,6 +7,11 @@ ones can be undone, and so can all fields that the property does not read.
 
 The state under test (`_Probe`) thus always violates the property with the original message. It may
 be a state that no run reaches; if the property raises on it, nothing is concluded.
+
+The facts are sought kind by kind. Each `_find_...` function tries to undo its candidates in the
+probe, and gives those that matter as facts. An *observation* is a record of past events that a
+property reads; a world keeps these records in its `ghosts`. The generators yield only to let the
+screen respond, and return their result.
 """
 
 from __future__ import annotations
@@ -79,6 +84,8 @@ class Variable(NamedTuple):
 
 
 class Assignment(NamedTuple):
+    """A change of a variable or a clock in one step."""
+
     step: int
     old: Any
     new: Any
@@ -116,7 +123,8 @@ def find_facts(run: RecordedRun, violated: Property) -> Slices[list[Fact]]:
 def _date_crash_effects(run: RecordedRun, facts: list[Fact]) -> Iterator[Fact]:
     """Move the facts that a crash in the middle of a step has established to that crash.
 
-    A run holds both as one move. A session shows the whole step, and then the crash as the next.
+    A recorded run applies the step and its crash at once. The user sees the whole step, and then
+    the crash as the next, so a fact that the whole step would not establish belongs to the crash.
     """
     pairs = pairwise(run.moves)
     # A crash point comes before the move that it interrupts, but has the higher step number.
@@ -134,7 +142,7 @@ def _date_crash_effects(run: RecordedRun, facts: list[Fact]) -> Iterator[Fact]:
 
 
 def _is_established(fact: Fact, before: World, after: World) -> bool:
-    """Check whether a fact has become true between two worlds."""
+    """Check whether a fact has become true between two worlds, in a step without a crash."""
     if fact.kind == "field":
         return any(
             (variable.pid, variable.dotted, new) == (fact.pid, fact.name, fact.value)
@@ -142,10 +150,11 @@ def _is_established(fact: Fact, before: World, after: World) -> bool:
         )
     if fact.kind == "observation":
         return _count_entries(after, fact) > _count_entries(before, fact)
-    return fact.kind != "down"
+    return fact.kind != "down"  # only the crash brings a node down, and it sends nothing
 
 
 def _count_entries(world: World, fact: Fact) -> int:
+    """Count how often the world's observations have recorded the event of a fact."""
     recorded = (each for each in world.ghosts if isinstance(each, tuple | frozenset))
     return sum(list(entries).count((fact.pid, fact.value)) for entries in recorded)
 
@@ -169,6 +178,7 @@ class _Probe:
         self._real = self.worlds[-1]  # with nothing undone
 
     def _check(self, worlds: Sequence[World]) -> Verdict:
+        """Evaluate the property on one state or a pair. A goal fails if it ceases to hold."""
         violated = self._property
         if violated.kind == "eventually":
             was_reached = violated(worlds[0])
@@ -176,6 +186,7 @@ class _Probe:
         return violated(*worlds)
 
     def _explain(self, verdict: Verdict) -> str | None:
+        """Return the message of a violation, or None if the property holds."""
         return None if verdict else self._property.why(verdict)
 
     def matters(self, undo: Undo, last_only: bool = False) -> bool | None:
@@ -202,6 +213,7 @@ class _Probe:
             return False
 
     def apply(self, undo: Undo) -> None:
+        """Undo something for good, so that all later tests are made without it."""
         self.worlds = [undo(world) for world in self.worlds]
 
     def keep_needed(self, count: int, keep: Callable[[list[int]], Undo]) -> Slices[list[int]]:
@@ -246,13 +258,14 @@ def _find_observed(
     facts = []
     for index in (yield from probe.keep_needed(len(entries), keep)):
         seen, _ = entries[index]
-        if type(seen) is tuple and len(seen) == 2:
+        if type(seen) is tuple and len(seen) == 2:  # other entries name no node
             pid, value = seen
             facts.append(Fact(steps[entries[index]], "observation", pid, fields, value))
     return facts
 
 
 def _number_entries(recorded: Any) -> Iterator[Entry]:
+    """Number the occurrences of each event: a, b, a become (a, 1), (b, 1), (a, 2)."""
     occurrences: Counter[Any] = Counter()
     for seen in recorded:
         occurrences[seen] += 1
@@ -318,21 +331,28 @@ def _find_assignments(
 ) -> list[Assignment]:
     """Return a variable's latest relevant assignment. Undo all of them if none is relevant.
 
-    If the change in the last step is itself the violation, the preceding value is a fact too.
+    If the variable has `just_changed`, in the step that is itself the violation, then the preceding
+    value is a fact too.
     """
 
     def undo_from(index: int) -> Undo:
         """Return the undoing of this assignment and all later ones."""
         return lambda world: variable.set_in(world, history[index].old)
 
+    # First try the last assignment alone.
     last = len(history) - 1
     if probe.matters(undo_from(last), last_only=just_changed) or probe.cures(undo_from(last)):
-        earlier = history[-2] if last else Assignment(0, None, history[0].old)
-        return [earlier, history[last]] if just_changed else [history[last]]
+        if not just_changed:
+            return [history[last]]
+        initial = Assignment(0, None, history[0].old)
+        preceding = history[last - 1] if last > 0 else initial
+        return [preceding, history[last]]
+    # Then try all of them, which returns the variable to its initial value.
     matters = probe.matters(undo_from(0))
-    if matters is False:
-        probe.apply(undo_from(0))
+    if matters is None:  # the property raises, so nothing is known
+        return []
     if not matters:
+        probe.apply(undo_from(0))
         return []
     # Binary search: undoing from `low` on matters, and from `high` on does not.
     low, high = 0, last
@@ -375,6 +395,7 @@ def _find_clocks(run: RecordedRun, probe: _Probe) -> Iterator[Fact]:
 
 
 def _set_clock(pid: Pid, local_time: Any, world: World) -> World:
+    """Return the world with a node's clock shifted so that it shows `local_time`."""
     assert world.time is not None
     shift = local_time - world.local_time(pid)
     return replace(world, time=world.time.adjust(pid, None, shift, False))

@@ -7,6 +7,10 @@ partition kept from arriving are *owed*: the replay delivers them as well.
 Delta debugging then shrinks the set of faults that are kept. A set suffices only if its replay
 still fails and has not traded a fault for another one. So the failure occurs with the faults of the
 result alone. This holds for the given schedule: another schedule may fail with fewer.
+
+A *move* is a step of the recorded run (see `run`), given by its index. A message is given by its
+`Origin`: the move that sent it, and its route. A *breach* is a violation of one of the model's
+assumptions, and a state lists its breaches under `outside`.
 """
 
 from __future__ import annotations
@@ -116,6 +120,7 @@ def find_needed(replayer: Replayer, faults: list[Fault]) -> Slices[list[Fault]]:
         return outcome.fails and not _has_other_fault(run, outcome, kept)
 
     needed = frozenset((yield from shrink(len(faults), suffices)))
+    # A fault is not shown to be needed if the replay without it only passed because it raised.
     for index in sorted(needed):
         if error := errors.get(needed - {index}):
             raise ReplayRaised(error)
@@ -123,7 +128,11 @@ def find_needed(replayer: Replayer, faults: list[Fault]) -> Slices[list[Fault]]:
 
 
 def _keep_order(replayer: Replayer, faults: list[Fault], kept: list[Fault]) -> Change:
-    """From the first fault that is left out, let only the kept ones be late or out of order."""
+    """Return the change that keeps a replay from making up for an undone fault with bad timing.
+
+    From the first undone fault on, each delivery or advance of time first takes the steps that the
+    model requires before it (see `good_order`). Only the `kept` faults may be late or out of order.
+    """
     moves = replayer.run.moves
     kept_positions = {fault.position for fault in kept}
     undone_positions = {fault.position for fault in faults} - kept_positions
@@ -141,15 +150,17 @@ def _has_other_fault(run: RecordedRun, outcome: Rerun, kept: list[Fault]) -> boo
     """Check whether a replay has traded one fault for another, such as a late message for a lost
     one, or a forgery from outside for that of a traitor.
     """
+    # It may break the same assumptions as the run, but those on order only as a kept fault does.
     tolerated = {each.breach.assumption for each in run.last.outside} - ORDER_ASSUMPTIONS
     allowed = tolerated | {breach.assumption for f in kept for breach in f.move.breaches}
     if any(each.breach.assumption not in allowed for each in outcome.outside):
         return True
+    # Before its continuation, no ordinary step may have turned into a fault.
     positions = {fault.position for fault in kept}
     steps = [taken for taken in outcome.steps if taken.move < len(run.moves)]
-    if any(_name_misstep(taken) and taken.move not in positions for taken in steps):
+    if any(_find_hidden_fault(taken) and taken.move not in positions for taken in steps):
         return True
-    shared = run.moves[: steps[0].before.step] if steps else []
+    shared = run.moves[: steps[0].before.step] if steps else []  # the moves before the first change
     return _replays_unsent(run.first, [*shared, *steps])
 
 
@@ -179,8 +190,8 @@ def undo_others(faults: list[Fault], kept: list[Fault]) -> Change:
 
 def _classify(run: RecordedRun, index: int, move: Move) -> Iterator[tuple[Kind, Change]]:
     """Yield the kind of fault that a move is, with the change that undoes it, or else nothing."""
-    omit = Change(frozenset({index}))
-    misstep = _name_misstep(move)
+    omit = Change(omitted=frozenset({index}))
+    hidden_fault = _find_hidden_fault(move)
     match move.action:
         case MessageAction("drop"):
             dropped = Owed(index, lambda origin: origin == move.message)
@@ -203,29 +214,32 @@ def _classify(run: RecordedRun, index: int, move: Move) -> Iterator[tuple[Kind, 
             keep_disk = {index: lambda state, _, monitor: advance(state, Recover(pid), monitor)}
             yield "amnesia", Change(steppers=keep_disk)
         case Corrupt(pid):
+            # The messages that the honest node sends, but the traitor did not, are owed.
             withheld = _restrict_to_unsent(run, lambda origin: origin.route.src == pid)
             yield "corrupt", Change(omit.omitted, owed=(Owed(index, withheld),))
         case Cut(links):  # even of links that are cut, since a replay may lack the earlier cut
             yield "partition", _undo_cut(run, index, links)
         case SetClock():
             yield "clock", omit
-        case Ask() | Fire() if misstep:
-            yield misstep, omit
-        case Tick() | Elapse() if misstep:
+        case Ask() | Fire() if hidden_fault:
+            yield hidden_fault, omit
+        case Tick() | Elapse() if hidden_fault:
             late = frozenset(run.origins[key] for key in move.before.flights)
-            yield misstep, Change(overdue={index: late})
-        case MessageAction("deliver") if misstep:
-            yield misstep, Change(overdue={index: _list_overtaken(run, move)})
+            yield hidden_fault, Change(overdue={index: late})
+        case MessageAction("deliver") if hidden_fault:
+            yield hidden_fault, Change(overdue={index: _list_overtaken(run, move)})
         case MessageAction() | CrashInStep():
             pass  # nothing is lost; a run holds a `CrashInStep` as a `Crash`
         case other if not isinstance(other, OrdinaryAction | RepairAction):
             assert_never(other)  # every `FaultAction` needs a way to undo it
 
 
-def _name_misstep(step: Move | ReplayedStep) -> Kind | None:
+def _find_hidden_fault(step: Move | ReplayedStep) -> Kind | None:
     """Return the kind of fault that an ordinary step is in its state, or None.
 
-    Not every breach makes it one: a request may also reach a crash point, or send into a partition.
+    For example, a suspicion is a fault if the suspect is up, and a delivery is one if it overtakes
+    on a FIFO link. Not every breach makes a step a fault: a request may also reach a crash point,
+    or send into a partition.
     """
     world = step.before.world
     outside = step.result.state.outside[len(step.before.outside) :]
@@ -234,7 +248,7 @@ def _name_misstep(step: Move | ReplayedStep) -> Kind | None:
         case Ask(_, Accuse(who=who)) if who not in world.down:
             return "detector"
         case Ask(_, asked) if asked.leaves_while([p for p in world.nodes if p not in world.down]):
-            return "detector"
+            return "detector"  # the input itself breaks an assumption, given the nodes that are up
         case Tick() | Elapse() if "synchrony" in breached:
             return "timing"
         case Fire() if "drift" in breached:

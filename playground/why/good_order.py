@@ -27,6 +27,8 @@ def step_in_order(
     """Take a step, after those that the model requires to come first, as far as they are possible.
 
     Return the last transition, whose state includes all of these steps.
+
+    `spend` counts each of these further steps against the budget of the replays.
     """
     while True:
         result = advance(state, action, monitor)
@@ -43,7 +45,11 @@ def step_in_order(
 
 
 def _find_due_step(state: State, action: SessionAction) -> SessionAction | None:
-    """Return a step that must come before a delivery or the passing of time, or None."""
+    """Return a step that must come before a delivery or the passing of time, or None.
+
+    Before a delivery come the older messages on its link. Before time passes come all messages,
+    then the timers that are due, and then the time up to the next deadline.
+    """
     if isinstance(action, MessageAction):
         own = state.flights[action.key]
         link = own.envelope.src, own.envelope.dst

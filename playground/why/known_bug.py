@@ -7,6 +7,10 @@ Only a step whose result differs with the correct code can matter. The search fi
 of those alone, and then a minimal set of them together. If that fails too, it looks for a step from
 which on the correct code avoids the failure. A step is reported only if such a replay avoids the
 failure without raising.
+
+The *start* counts as a step too, since a bug may set up its nodes differently. So does the fair
+continuation of a blocked run, as a whole. A *move* is a step of the recorded run, given by its
+index, and a *stepper* takes one move of a replay in another way (see `change`).
 """
 
 from __future__ import annotations
@@ -58,7 +62,7 @@ class Decisive(NamedTuple):
     is_change: bool = False
 
 
-class _Twins:
+class _Converter:
     """Converts states between a bug and the roles that it replaces.
 
     originals  for each class with faulty code, the role whose rules it overrides
@@ -66,8 +70,8 @@ class _Twins:
 
     def __init__(self, bug: Bug, nodes: Nodes) -> None:
         self.originals: dict[type, type[Role]] = {bug.role: bug.role.__mro__[1]}
-        self._right: Mapping[type, type[Role]] = self.originals
-        if bug.changes:
+        self._right: Mapping[type, type[Role]] = self.originals  # from faulty to correct classes
+        if bug.changes:  # the user's own subclasses, of which a node may combine several
             roles = {type(part) for node in nodes for part in kinds(node)}
             self._right = {role: find_unchanged(role) for role in roles if list_applied(role)}
             self.originals = {own: each.bases[0] for each in bug.changes for own in each.own}
@@ -80,6 +84,7 @@ class _Twins:
         return _convert(state, self._wrong)
 
     def step_correctly(self, state: State, action: SessionAction, monitor: Monitor) -> Transition:
+        """Take one step with the correct code, and then return to the faulty code."""
         result = advance(self.correct(state), action, monitor)
         return replace(result, state=self.make_faulty(result.state))
 
@@ -118,16 +123,17 @@ def find_decisive(session: Session, replayer: Replayer) -> Slices[Decisive | Non
     run = replayer.run
     if bug is None:
         return None
-    twins = _Twins(bug, session.nodes)
+    converter = _Converter(bug, session.nodes)
     setup = {name: value for name, value in session.setup.items() if name != "bug"}
     correct_start = Session(session.protocol, setup, session.world.rules.model).state
-    corrections = yield from _list_corrections(replayer, twins, correct_start)
+    corrections = yield from _list_corrections(replayer, converter, correct_start)
 
     def suffices(kept: list[int]) -> Slices[bool]:
         return replayer.is_remedy(combine(corrections[i].change for i in kept))
 
     remedies, together = yield from find_remedies(len(corrections), suffices)
     found = Decisive(bug.name, (), "all" if together else "any", is_change=bool(bug.changes))
+    # `indices` are the moves to report, and `shown` is the step whose two results are compared.
     if remedies:
         indices = [corrections[i].move for i in remedies]
         shown = corrections[remedies[0]].step
@@ -135,37 +141,39 @@ def find_decisive(session: Session, replayer: Replayer) -> Slices[Decisive | Non
         all_correct = yield from replayer.replay(Change(first=correct_start))
         if all_correct.fails or all_correct.error:
             return found._replace(error=all_correct.error)
-        switch = yield from _find_last_switch(replayer, twins)
+        switch = yield from _find_last_switch(replayer, converter)
         found = found._replace(needs="later")
         indices = [switch]
         shown = None if switch == START else _as_replayed(run, switch)
-    rule = find_rule(twins.originals, lambda: _run_again(session, replayer, shown))
+    rule = find_rule(converter.originals, lambda: _run_again(session, replayer, shown))
     return found._replace(
         steps=tuple(_number_step(run, index, rule) for index in indices),
         rule=rule,
-        results=twins.compare(shown) if shown else None,
+        results=converter.compare(shown) if shown else None,
     )
 
 
 def _list_corrections(
-    replayer: Replayer, twins: _Twins, correct_start: State
+    replayer: Replayer, converter: _Converter, correct_start: State
 ) -> Slices[list[_Correction]]:
     """Compare the bug with the correct code at the start, in each move, and in the continuation."""
     run = replayer.run
     corrections = []
-    first = twins.make_faulty(correct_start)
+    first = converter.make_faulty(correct_start)
     if first.world != run.first.world:
         corrections.append(_Correction(START, Change(first=first), None))
     for index in range(len(run.moves)):
         yield replayer.spend()
         step = _as_replayed(run, index)
-        if twins.compare(step):
-            change = Change(steppers={index: twins.step_correctly})
+        if converter.compare(step):
+            change = Change(steppers={index: converter.step_correctly})
             corrections.append(_Correction(index, change, step))
     if replayer.blocked:
         unchanged = yield from replayer.replay(Change())
-        if differing := next(filter(twins.compare, unchanged.steps), None):
-            corrections.append(_Correction(len(run.moves), Change(at_end=twins.correct), differing))
+        if differing := next(filter(converter.compare, unchanged.steps), None):
+            corrections.append(
+                _Correction(len(run.moves), Change(at_end=converter.correct), differing)
+            )
     return corrections
 
 
@@ -174,7 +182,7 @@ def _as_replayed(run: RecordedRun, index: int) -> ReplayedStep:
     return ReplayedStep(index, move.before, move.action, move.result)
 
 
-def _find_last_switch(replayer: Replayer, twins: _Twins) -> Slices[int]:
+def _find_last_switch(replayer: Replayer, converter: _Converter) -> Slices[int]:
     """Return a move from which on the correct code avoids the failure, but not from the next one.
 
     This finds bugs that change how state is represented or checked, which no single step undoes.
@@ -183,7 +191,7 @@ def _find_last_switch(replayer: Replayer, twins: _Twins) -> Slices[int]:
     low, high = START, len(replayer.run.moves)
     while high - low > 1:
         middle = (low + high) // 2
-        if (yield from replayer.is_remedy(Change(steppers={middle: twins.switch}))):
+        if (yield from replayer.is_remedy(Change(steppers={middle: converter.switch}))):
             low = middle
         else:
             high = middle
@@ -191,7 +199,11 @@ def _find_last_switch(replayer: Replayer, twins: _Twins) -> Slices[int]:
 
 
 def _number_step(run: RecordedRun, index: int, rule: Rule | None) -> int:
-    """Return the step of a move. If a field is lost in the middle of it, that is the crash."""
+    """Return the step number that the user sees for the start, a move or the continuation.
+
+    If the bug is in the declaration of a field, and a crash interrupts the move, then the field is
+    lost in that crash, so the crash is cited.
+    """
     if index == START:
         return 0
     if index == len(run.moves):
@@ -205,7 +217,7 @@ def _number_step(run: RecordedRun, index: int, rule: Rule | None) -> int:
 
 
 def _run_again(session: Session, replayer: Replayer, taken: ReplayedStep | None) -> None:
-    """Run the faulty code of a step, or else that of the start."""
+    """Run the faulty code of a step, or else of the start, for `find_rule` to see its calls."""
     if taken:
         advance(taken.before, taken.action, replayer.monitor)
     else:
@@ -213,6 +225,7 @@ def _run_again(session: Session, replayer: Replayer, taken: ReplayedStep | None)
 
 
 def _convert(state: State, classes: Classes) -> State:
+    """Return the state with each role's class replaced as `classes` says, and its fields kept."""
     nodes = Map((pid, _convert_role(node, classes)) for pid, node in state.world.nodes.items())
     return replace(state, world=replace(state.world, nodes=nodes))
 

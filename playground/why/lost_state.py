@@ -3,6 +3,9 @@
 The candidates are the fields that the crash resets, or that a recovery without the disk erases. A
 replay takes the same crash, but lets some of them keep their values. Fields are reported only if
 such a replay avoids the failure: each that suffices alone, or else a minimal set of them.
+
+A *move* is a step of the recorded run (see `run`). A *crash point* lets a node crash in the middle
+of a later move.
 """
 
 from __future__ import annotations
@@ -26,6 +29,7 @@ from playground.why.run import UNWATCHED, Move, RecordedRun
 from playground.why.subsets import find_remedies
 
 Values = list[tuple[Variable, Any]]
+"""Fields of a node, each with the value that it had before the loss."""
 
 
 class LostState(NamedTuple):
@@ -100,10 +104,12 @@ def _list_lost_values(pid: Pid, before: World, after: World) -> Values:
 
 
 def _erase(world: World, pid: Pid) -> World:
+    """Return the world with all fields of a node reset, even those on its disk."""
     return replace(world, nodes=world.nodes | {pid: reset_all(world.nodes[pid])})
 
 
 def _restore(state: State, world: World, values: Values) -> State:
+    """Return the state with this world, in which the fields have their `values` again."""
     for variable, value in values:
         world = variable.set_in(world, value)
     return replace(state, world=world)
@@ -116,7 +122,7 @@ def _step_keeping(
 
     The properties are checked afterwards, so that they see the values that are kept.
     """
-    if isinstance(action, Recover):
+    if isinstance(action, Recover):  # without its disk: erase that here, and then recover normally
         erased = _restore(state, _erase(state.world, pid), values)
         result = advance(erased, Recover(pid), UNWATCHED)
     else:

@@ -1,16 +1,32 @@
 """Replays a run with a `Change`, and tells whether it still fails.
 
-A replay follows the moves of the recorded run. The change makes some of them impossible, and those
-are skipped, so that every replay is a real run of the protocol that keeps to the original schedule
-as far as it can. A move finds its message by origin. If that message was not sent, the move takes a
-*new* one on the same route, which is one that the recorded run did not send.
+A replay follows the *moves*, which are the steps of the recorded run. The change makes some of them
+impossible, and those are skipped, so that every replay is a real run of the protocol that keeps to
+the original schedule as far as it can.
 
 A safety property fails if it is violated by the end of the schedule. A goal fails unless a fair
 continuation reaches it.
 
-A change of order leaves the schedule more easily than other changes do, and a replay that has left
-it avoids any failure. So such a replay delivers new messages in search of the one that a move
-needs, and a safety property must also survive a fair continuation.
+Matching messages
+-----------------
+
+A state identifies a message in flight by its *key*, a serial number, which differs between the run
+and a replay. So a move finds its message by *origin*: the move that sent it, and its *route*, which
+is its sender, receiver and kind. A message is *new* if the recorded run did not send it. If a
+move's own message was not sent, the move takes a new one on the same route.
+
+For example, move 4 drops a Prepare to a1, and move 9 delivers the Promise with which a1 answers a
+retransmission. In a replay without the loss, the first Prepare is *owed*, and arrives after move 4.
+The Promise that answers it is new. If a1 then ignores the retransmission, move 9 delivers the new
+Promise instead.
+
+Changes of order
+----------------
+
+A *flip* delivers messages ahead of a move that they follow in the run, and a *prompt* replay
+delivers all messages at once. Such a replay leaves the schedule more easily than others do, and a
+replay that has left it avoids any failure. So it delivers new messages in search of the one that a
+move needs, and a safety property must also survive a fair continuation.
 """
 
 from __future__ import annotations
@@ -104,7 +120,7 @@ class Replayer:
         }
 
     def replay(self, change: Change) -> Slices[Rerun]:
-        """Replay the run with a change. Raises OutOfSteps."""
+        """Replay the run with a change, yielding the steps spent so far. Raises OutOfSteps."""
         replay = _Replay(self, change)
         for index in range(replay.begin, len(self.run.moves)):
             if self._is_violated(replay.state) and not self.blocked:
@@ -177,13 +193,16 @@ class _Replay:
         self._keys: dict[Origin, int] = {}  # the key that each message has in this replay
         self._sent: list[Origin] = []  # the oldest first
         self._new: dict[Route, list[Origin]] = defaultdict(list)  # those that no move has claimed
-        # For each condition, how much of `_sent` it has seen, and the included messages that wait.
+        # For each condition that `_deliver` is called with: how many messages of `_sent` it has
+        # tested, and those that passed but could not be delivered yet.
         self._waiting: dict[Callable[[Origin], bool], tuple[int, list[Origin]]] = {}
         self._register((key, origins[key]) for key in sorted(state.flights))
+        # The verdicts start afresh, for the properties that this replay watches.
         unchecked = replace(state, broken=(), goals=type(state.goals)())
         self.state = record_verdicts(unchecked, replayer.monitor.first(state.world))
 
     def _register(self, messages: Iterable[tuple[int, Origin]]) -> None:
+        """Remember messages that have been put in flight, each given by its key and origin."""
         for key, origin in messages:
             self._keys[origin] = key
             self._sent.append(origin)
@@ -198,13 +217,14 @@ class _Replay:
         move = self._moves[index]
         flip = self._change.flip
         if flip and flip.before == index:
-            self._hasten(flip)
+            self._apply_flip(flip)
         if self._change.prompt is not None:
             self._deliver_chains(index, 0)
         if isinstance(move.action, Tick) or _is_deadline(move):  # new messages must not be late
             self._deliver(index, self._is_new)
         if index in self._change.overdue:
-            self._deliver(index, self._change.overdue[index].__contains__, early=True)
+            is_overdue = self._change.overdue[index].__contains__
+            self._deliver(index, is_overdue, early=True)
         if index in self._change.omitted:
             self._keep_unedited(index, move)
         elif index not in self._taken_early:
@@ -217,17 +237,23 @@ class _Replay:
         """Take the move `repeated` now, if it has a counterpart in the current state."""
         move = self._moves[repeated]
         if move.message and self._change.reorders:
-            self._catch_up(index, move)
+            self._deliver_until_sent(index, move)
         action = self._adapt(move)
         if action is None:
             return
         if isinstance(action, MessageAction) and move.delivered:
+            # The run's own messages may be overtaken if this move overtakes in the run too, or if
+            # the replay has the run's order anyway.
             keeps_order = self._change.reorders and not move.breaches
             self._deliver_ahead(index, action.key, only_new=not keeps_order)
         self._take(index, repeated, action, self._change.steppers.get(repeated, advance))
 
-    def _hasten(self, flip: Flip) -> None:
-        """Deliver the messages of a flip, after their causes and those ahead on a FIFO link."""
+    def _apply_flip(self, flip: Flip) -> None:
+        """Deliver the messages of a flip now, ahead of the move that they follow in the run.
+
+        Before them come the later moves that lead to their sending, and the messages that are ahead
+        of them on a FIFO link.
+        """
         for cause in flip.causes:
             self._replayer.spend()
             self._repeat(flip.before, cause)
@@ -252,12 +278,13 @@ class _Replay:
                 self._deliver_now(index, origin)
             position += 1
 
-    def _catch_up(self, index: int, move: Move) -> None:
-        """Deliver new messages until the one that a move acts on has been sent."""
+    def _deliver_until_sent(self, index: int, move: Move) -> None:
+        """Deliver new messages, oldest first, until one triggers the message that a move needs."""
         for _ in range(MAX_CHAIN):
             if move.message in self._keys or self._find_message(move) is not None:
                 return
             new = (origin for origin in self._sent if self._is_new(origin))
+            # `any` stops at the first that can be delivered.
             if not any(self._deliver_now(index, origin) for origin in new):
                 return
 
@@ -274,12 +301,16 @@ class _Replay:
         return self._take(index, arrival, MessageAction("deliver", key), advance)
 
     def release_all(self) -> None:
+        """Release the held messages, so that the continuation can deliver them."""
         for flight in self.state.in_flight():
             if flight.held:
                 self.take_extra(len(self._moves), MessageAction("release", flight.key))
 
     def _deliver_ahead(self, index: int, key: int, only_new: bool) -> None:
-        """On a FIFO link, deliver the messages that this one would otherwise overtake."""
+        """On a FIFO link, deliver the messages that the one with this key would otherwise overtake.
+
+        With `only_new`, those that the recorded run has too are left to their own moves.
+        """
         flights = self.state.flights
         if not self.state.world.rules.model.fifo or key not in flights:
             return
@@ -336,13 +367,18 @@ class _Replay:
         return None
 
     def _keep_unedited(self, index: int, move: Move) -> None:
-        """Let the original message take the place of an edited one."""
+        """If an omitted move is an edit, let the original message stand for the edited one."""
         if isinstance(move.action, EditInFlight) and move.message in self._keys:
             for _, edited in list_origins(index, move.before.keys, move.after):
                 self._keys[edited] = self._keys.pop(move.message)
 
     def _deliver(self, index: int, includes: Callable[[Origin], bool], early: bool = False) -> None:
-        """Deliver the included messages, but not the replies to them. See `Owed` for `early`."""
+        """Deliver the messages in flight that `includes` selects, but not the replies to them.
+
+        A message waits if it cannot arrive yet, or if a later move acts on it. With `early`, it
+        does not wait for a move that only delivers it. The same condition may come after every
+        move, so its waiting messages are remembered, and each message is tested only once.
+        """
         last_use = self._replayer.last_fault if early else self._replayer.last_use
         seen, waiting = self._waiting.get(includes, (0, []))
         if seen == len(self._sent) and not waiting:
@@ -367,7 +403,10 @@ class _Replay:
     def _take(
         self, index: int, repeated: int | None, action: SessionAction, stepper: Stepper
     ) -> bool:
-        """Take a step and record it. Return False if it is impossible, or its handler raises."""
+        """Take a step and record it. Return False if it is impossible, or its handler raises.
+
+        `repeated` is the move of the run that the step stands for, or None for an extra step.
+        """
         before = self.state
         try:
             result = stepper(self.state, action, self._replayer.monitor)

@@ -1,9 +1,12 @@
 """Finds the replicas that took part in the operations of a violating history.
 
-A stale read is understood by seeing who answered it. So for each request among the clashing facts,
-this follows the chains of messages that began with the request, with a retry of it, or with a fake
-message to its client. A delivery counts only if it had an effect, so that a reply which came too
-late for a quorum, and was ignored, is not named.
+A stale read is understood by seeing who answered it. So for each request among the facts that a
+violation rests on, this follows the chains of messages that began with the request, with a retry of
+it, or with a forged or replayed message to its client. A delivery counts only if it had an effect,
+so that a reply which came too late for a quorum, and was ignored, is not named.
+
+A *move* is a step of the recorded run (see `run`). `causes` has for each move the index of the one
+that began its chain of messages, such as an input or a timeout.
 """
 
 from __future__ import annotations

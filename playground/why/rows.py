@@ -37,7 +37,7 @@ class Style(NamedTuple):
 
     title      the property as it follows "the", as in "goal Termination"
     no_faults  the clause for a run without faults
-    values     the value that a fact sets
+    values     the text for the value of a fact, such as a field that a violation rests on
     contrasts  how a variable differs with the bug, as in "is A instead of B"
     unit       what a step of the run is called: "event" wherever a script has steps of its own
     """

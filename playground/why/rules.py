@@ -110,6 +110,7 @@ def find_rule(originals: Mapping[type, type[Role]], run: Callable[[], None]) -> 
     That is the first of its methods that is called, or else a field or constant that it redeclares.
     `originals` maps each class of the bug to the role whose rules it overrides.
     """
+    # A member is identified by its class and its name.
     members = {(cls, name): part for cls in originals for name, part in _list_members(cls)}
     codes = {(cls, name): _code_of(vars(cls).get(name)) for cls, name in members}
     methods = {code: key for key, code in codes.items()}  # a field or constant has no code
@@ -138,6 +139,7 @@ def _pair_versions(
 
 
 def _record_calls(run: Callable[[], None]) -> list[CodeType]:
+    """Return the code of each Python function that `run` calls, in order."""
     calls: list[CodeType] = []
 
     def record(frame: FrameType, event: str, _: object) -> None:

@@ -81,6 +81,7 @@ class Move(NamedTuple):
 
     @property
     def breaches(self) -> list[Breach]:
+        """The violations of the model's assumptions that this move adds."""
         return [each.breach for each in self.after.outside[len(self.before.outside) :]]
 
     @property
@@ -89,6 +90,7 @@ class Move(NamedTuple):
 
     @property
     def flight(self) -> InFlightMessage | None:
+        """The message in flight that this move acts on, if any."""
         if isinstance(self.action, MessageAction | EditInFlight):
             return self.before.flights[self.action.key]
         return None
@@ -133,7 +135,10 @@ def route_of(envelope: Envelope) -> Route:
 
 
 def list_origins(move: int, first_key: int, state: State) -> Iterator[tuple[int, Origin]]:
-    """Yield the key and origin of each message in flight from `first_key` on."""
+    """Yield the key and origin of each message that a move has put in flight.
+
+    A state numbers its messages with consecutive keys, so they are those from `first_key` on.
+    """
     seen: Counter[Route] = Counter()
     for key in range(first_key, state.keys):
         if key in state.flights:
@@ -143,7 +148,10 @@ def list_origins(move: int, first_key: int, state: State) -> Iterator[tuple[int,
 
 
 def trace_causes(steps: Sequence[Move | ReplayedStep]) -> list[int]:
-    """Return for each step the index of the one that began its chain of messages."""
+    """Return for each step the index of the one that began its chain of messages.
+
+    For example, the delivery of a reply leads back to the input or timeout that sent the request.
+    """
     causes: list[int] = []
     cause_by_key: dict[int, int] = {}
     for index, step in enumerate(steps):

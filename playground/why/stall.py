@@ -3,7 +3,8 @@
 The state in which that continuation ends is the *standstill*. It is compared with *repaired* runs,
 which lack some faults or requests: what a node receives only there is what it may be waiting for
 (see the package `waiting`). A deadlock is sought only if no fault is needed, since otherwise the
-fault is the cause. Which nodes are stuck is the weakest finding, and is kept only without others.
+fault is the cause. The weakest finding is which nodes are *stuck*: the goal would hold without
+them. It is kept only if there is no other.
 """
 
 from __future__ import annotations
@@ -32,7 +33,11 @@ def explain_stall(
     needed: list[Fault],
     workload: Sequence[protocol.Ask] = (),
 ) -> Slices[None]:
-    """Add who waits for what, and which inputs the goal lacks. Raises OutOfSteps."""
+    """Add who waits for what, and which inputs the goal lacks. Raises OutOfSteps.
+
+    stalled  the unchanged replay, with its fair continuation
+    needed   the faults without which that replay would reach the goal
+    """
     standstill = yield from observe_standstill(replayer, stalled)
     found.standstill = standstill
     if found.verdict == "blocked" and not needed:

@@ -1,4 +1,13 @@
-"""An explanation as about ten lines of styled text, for the command line and the screen."""
+"""An explanation as about ten lines of styled text, for the command line and the screen.
+
+The verdict comes first. Then each finding gets a heading, and rows that cite a step in the margin:
+the facts that a violation rests on, the cycle of a livelock, who waits for what, the step at which
+a known bug matters, the faults that the failure needs, the state that a crash loses, and a race.
+
+`Explanation` describes the findings. Its `stalled` is set if the failure is a goal out of reach, so
+it selects between "reaches the goal" and "avoids the violation". `unit` is the reader's word for a
+step, and `moves` are the steps of the run by number.
+"""
 
 from __future__ import annotations
 
@@ -55,6 +64,7 @@ def describe_no_failure(name: str | None) -> str:
 
 
 def describe_verdict(found: Explanation, style: Style) -> Iterator[Row]:
+    """Yield what has failed, and why that is not an ordinary bug, if it is not."""
     phrase = _state_failure(found, style)
     has_message = found.message not in ("", found.failed.name)
     message = add_full_stop(f": {found.message}") if has_message else "."
@@ -76,6 +86,7 @@ def _state_failure(found: Explanation, style: Style) -> str:
 
 
 def describe_causes(found: Explanation, style: Style) -> Iterator[Row]:
+    """Yield all findings that follow the verdict."""
     moves = {move.step: move for move in found.run.moves}
     yield from _describe_facts(found.facts, found.replies, moves, style)
     if found.cycle and not found.waits:
@@ -98,6 +109,7 @@ def describe_causes(found: Explanation, style: Style) -> Iterator[Row]:
 
 
 def _describe_replays(found: Explanation, moves: dict[int, Move], style: Style) -> Iterator[Row]:
+    """Yield what the failure needs: messages, a bug, stale answers, faults, or lost state."""
     if found.stalled:
         yield from describe_stall(found, style.unit)
     if found.bug:
@@ -146,6 +158,7 @@ def _is_own_cause(fact: Fact) -> bool:
 
 
 def _describe_cycle(cycle: list[Move], preemptions: list[Preemption], unit: str) -> Iterator[Row]:
+    """Yield the steps of a livelock's cycle, with who preempts whom, or else what is sent in it."""
     before, after = cycle[0].before.world, cycle[-1].after.world
     grown = sorted({variable.name for variable, _, _ in list_changes(before, after)})
     apart = f", apart from higher numbers in {join_words(grown)}" if grown else ""

@@ -115,7 +115,10 @@ def _find_commands(
 
 
 def _scripted_moves(session: Session, playback: Playback | None) -> list[tuple[int, list[str]]]:
-    """Return the last step and the commands of each scripted move, including undone ones."""
+    """Return the last step and the commands of each scripted move, including undone ones.
+
+    Without a script, the only such move is the workload, in which each command takes one step.
+    """
     if playback is None:
         lines = workload(session)
         return [(len(lines), lines)]
@@ -180,13 +183,20 @@ class ReloadedSession:
         self._replayed: dict[Branch, list[_ReplayedMove]] = defaultdict(list)
 
     def run(self, moves: Iterable[PastMove]) -> Slices[None]:
+        """Repeat the old moves in order, yielding the progress in steps.
+
+        A move that only goes to a position which has been replayed, as an undo does, goes to its
+        counterpart, and so ends the skipping after a failure. Any other move is executed again.
+        """
         self.session.listeners.append(self.lines.append)
+        # The screen may record one action of the user as several commands, which undo as one.
+        # The old branches know at which steps such an action ended.
         old_command_ends = cache(lambda branch: {0, *branch.ends_until(branch.tip)})
         done = 0
         command_start = 0  # the step after which the user's current command began
         for move in moves:
             first = self.session.state.step
-            known = self._map_position(move.end)
+            known = self._map_position(move.end)  # None if the move leads to a new position
             if known and not move.scripted and _is_navigation(move):
                 self._go_to(known)
                 command_start = self.session.state.step
@@ -212,7 +222,10 @@ class ReloadedSession:
             self.problems.append(self.stopped)
 
     def _record(self, move: PastMove, first: int) -> None:
-        """Remember where a move has led, for each old branch that it extended."""
+        """Remember where a move has led, for each old branch that it extended.
+
+        `first` is the step of the new session before the move.
+        """
         outcome = MappedPosition(Position.of(self.session.history), self.stopped)
         for branch in {entry.end.branch for entry in move.entries}:
             on_branch = [entry for entry in move.entries if entry.end.branch is branch]
@@ -240,6 +253,7 @@ class ReloadedSession:
         return MappedPosition(Position(outcome.position.branch, step))
 
     def _go_to(self, outcome: MappedPosition) -> None:
+        """Go to a replayed position, and take over whether the replay had stopped there."""
         branch, step = outcome.position
         self.stopped = outcome.problem
         # Staying on the present branch keeps its later steps available to redo.
@@ -247,6 +261,7 @@ class ReloadedSession:
         self.session.do(c.GoToCommand(str(step) if is_shared else f"b{branch.number}.{step}"))
 
     def _execute(self, move: PastMove, done: int) -> Slices[None]:
+        """Run a move's script step, workload or command. `done` is the progress so far."""
         if move.scripted and self.playback is not None:
             yield from self._run_script_step(self.playback, done)
             return
@@ -285,6 +300,7 @@ class ReloadedSession:
         return command
 
     def _sent_messages(self) -> Iterator[InFlightMessage]:
+        """Yield every message that has been in flight in the new session, oldest first."""
         history = self.session.history
         before = history.at(0)
         yield from before.flights.values()

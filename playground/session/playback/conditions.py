@@ -68,10 +68,13 @@ NODE_WORDS = {
 class Condition(NamedTuple):
     """A parsed condition.
 
-    `holds` evaluates it on a session's state. `true` evaluates it in a search from the current
-    state, with the observations `sees`. If a search can't evaluate it, `true` is None and `why_not`
-    gives the reason. `plain` is the condition as a sentence, and `explain` says what is different
-    in a state where it does not hold.
+    words    the condition as the user typed it
+    holds    evaluates it on a session's state
+    true     evaluates it in a search from the current state; None if a search can't
+    sees     the observations of past events that `true` reads
+    why_not  why `true` is None
+    plain    the condition as a sentence
+    explain  says what is different in a state where it does not hold
     """
 
     words: str
@@ -133,6 +136,7 @@ def _read(session: Session, wanted: str) -> Condition:
 
 
 def _add_wording(condition: Condition, plain: str, otherwise: str) -> Condition:
+    """Add the sentences for a state in which the condition holds, and for any other."""
     return condition._replace(plain=plain, explain=lambda _: otherwise)
 
 
@@ -152,6 +156,7 @@ def example_conditions(session: Session) -> str:
 
 
 def _join(wanted: str, parts: list[Condition], conjunction: Literal["and", "or"]) -> Condition:
+    """Combine conditions with "and" or "or". `wanted` is the text of the whole."""
     if len(parts) == 1:
         return parts[0]
     combine = all if conjunction == "and" else any
@@ -295,6 +300,7 @@ def _in_flight_condition(session: Session, words: str, kind: str, none: bool) ->
 
 
 def _node_condition(session: Session, words: str, pid: Pid, word: str) -> Condition:
+    """Build the condition that a node is "up", is "down" or has "decided"."""
     kind = type(session.world.nodes[session.resolver.node(pid)])
     if word == "decided":
         return _decision_condition(session, words, pid)
@@ -312,6 +318,7 @@ def _node_condition(session: Session, words: str, pid: Pid, word: str) -> Condit
 
 
 def _decision_condition(session: Session, words: str, pid: Pid) -> Condition:
+    """Build the condition that a node has decided. A search only sees new decisions."""
     events = session.protocol.events.values()
     decisions = tuple(outputs(event) for event in events if issubclass(event, Decision))
     already = pid in session.state.decisions
@@ -332,6 +339,8 @@ def _read_verdict(session: Session, words: str, name: str, word: str) -> Conditi
 
 
 def _property_condition(words: str, wanted: Property, word: str) -> Condition:
+    """Build the condition that a property is "violated" or "reached"."""
+
     def holds(state: State) -> bool:
         return quick_verdicts(state, [wanted])[wanted.name] == word
 

@@ -6,6 +6,11 @@ a protocol declares for given states, in which `*` stands for any word.
 A value is read in the notation first, and as a short form only if that fails. Every variant becomes
 the same test, `view(field) == wanted`: the `view` picks the entry of a map, or writes the field in
 its short form with `*` at the positions where the user has one.
+
+A *short form* is a protocol's own way to write a field as words, such as a log by the terms of its
+entries: `p1.log == 1 1 *`. A *layer* is a role inside a node, whose fields have dotted names such
+as `p1.omega.leader`. In the functions, `line` is the typed value, `kind` is a type, and `what`
+names the field in errors.
 """
 
 from __future__ import annotations
@@ -162,6 +167,7 @@ def _locate_comparison(node: Role, field: str) -> FieldCondition:
 
 
 def _parse_key(session: Session, whole: FieldCondition, typed: str) -> Any:
+    """Parse the key in `field[key]`. Raises BadInput if the field is no map, or the key invalid."""
     what = f"{whole.pid}.{whole.name}[{typed}]"
     if get_origin(whole.kind) is not Map:
         raise BadInput(f"{what}: {whole.name} is not a map; compare it as a whole")
@@ -200,6 +206,7 @@ def _get_entry(key: Any, missing: Any, entries: Map[Any, Any]) -> Any:
 
 
 def _find_short_form(session: Session, field: FieldCondition) -> ShortForm | None:
+    """Return the short form of a field, if it has one. Those of layers have none."""
     declared = session.protocol.given_states
     return declared.short_forms.get(field.name) if declared and not field.path else None
 
@@ -236,6 +243,7 @@ def _write_like(form: ShortForm, pattern: list[str], value: Any) -> str:
 
 
 def _write_entry(form: ShortForm, key: Any, word: str, entries: Map[Any, Any]) -> str | None:
+    """Write one entry of a map in its short form, or as `*` if `word` is; None if it is missing."""
     return _write_like(form, [word], Map({key: entries[key]})) if key in entries else None
 
 
@@ -259,7 +267,7 @@ def _parse_value(what: str, line: str, kind: Any, session: Session) -> Any:
 def check_node_names(session: Session, comparison: FieldCondition) -> None:
     """Raise BadInput if the value has a misspelt node name. Unrelated names may mean "no node"."""
     pids = session.world.rules.pids
-    groups = {name.rstrip(digits) for name in pids}
+    groups = {name.rstrip(digits) for name in pids}  # such as "p" for p1 and p2
     for pid in _find_pids(comparison.wanted, comparison.kind):
         is_unknown = pid and pid not in pids
         if is_unknown and (pid.rstrip(digits) in groups or nearest_name(pid, pids)):

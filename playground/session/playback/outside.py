@@ -1,7 +1,11 @@
 """The `outside` expectation: which assumptions a run has broken.
 
-Saved files name assumptions, because those names are stable. Earlier versions saved the sentences
-that describe a breach, and judged some runs wrongly. Their files keep passing.
+A *breach* is one violation of an assumption of the model. It has the assumption's name, such as
+"auth", and a description, such as "forged Accept". An expectation may list either.
+
+Saved files name assumptions, because those names are stable. Earlier versions saved the
+descriptions, and judged some runs wrongly. Their files keep passing: if an expectation fails, the
+run is replayed under the former rules, to see whether it lists what those reported.
 """
 
 from __future__ import annotations
@@ -42,7 +46,8 @@ class BreachDescriptions(list[str]):
 def lists_exactly(entries: Sequence[str], breaches: Sequence[Breach]) -> bool:
     """Check that each entry names or describes a breach, and that no breach is left out.
 
-    Of a running total, only the worst value has to be listed.
+    Of a running total, such as "2 crashes > 1" and then "3 crashes > 1", only the worst value has
+    to be listed.
     """
     listed = set(map(_reword, entries))
     known = {name for b in breaches for name in (b.assumption, b.what.lower())}
@@ -61,16 +66,20 @@ def _reword(entry: str) -> str:
 def lists_former_breaches(entries: Sequence[str], session: Session) -> bool:
     """Check whether the entries list exactly what an earlier version reported for this run.
 
-    Earlier versions had one fixed crash bound, took a Byzantine variant for a correct node, counted
-    a message at a partition as late, and reordered a FIFO link when a message was edited or
-    dropped. The first one also counted the faults of clients. Later ones still took a node for
-    correct once it had recovered from a crash that counted as Byzantine, and let no clock jump
-    or drift within a bound on its error.
+    The run is replayed under each of these former sets of rules:
+
+    1. One fixed crash bound holds for all nodes, a Byzantine variant counts as a correct node, a
+       message at a partition is late, no clock may jump or drift within a bound on its error, and
+       editing or dropping a message reorders a FIFO link.
+    2. The same, and the faults of clients count too.
+    3. The present rules, except that a node is correct again once it has recovered from a crash
+       that counted as Byzantine. The first two have this as well.
     """
     history = session.history
     rules = session.world.rules
     model = dataclasses.replace(rules.model, partitionable=False, clock_error=None)
-    models = dict.fromkeys([model, dataclasses.replace(model, among=None)])
+    with_clients = dataclasses.replace(model, among=None)
+    models = dict.fromkeys([model, with_clients])  # one, if they are equal
     for former_model in models:
         former_rules = replace(rules, model=former_model, traitors=frozenset(), grouped=False)
         if lists_exactly(entries, _replay_as_formerly(history, former_rules, _perform_as_formerly)):

@@ -105,6 +105,7 @@ class Playback:
         if self.numbering.exceeds(self.scenario.start):
             raise BadInput(f"the script has only {self.numbering.steps} steps", file.place("start"))
         self._commands = [self._parse_step(i, step) for i, step in enumerate(self.scenario.step)]
+        # The script may name nodes that only join later, so check it in a session that has them.
         complete = protocol.include_standby(setup)
         self._check_names(Session(protocol, complete, model) if complete else self.session)
 
@@ -187,7 +188,7 @@ class Playback:
         """The session step after which the run diverged from the script, or None if it has not."""
         end = 0
         for mark in self._marks[: self.done]:
-            if mark.first != end:
+            if mark.first != end:  # it did not begin where the previous script step ended
                 return end
             end = mark.step
         return end if end < self.session.history.step and self._undone is None else None
@@ -230,12 +231,17 @@ class Playback:
         return LongTask(heading, total, self._execute_until(end, passed))
 
     def _list_next_commands(self) -> Sequence[c.Command]:
+        """Return the next script step's commands, or a goto to its end if it is partly undone."""
         undone = self._undone
         return [c.GoToCommand(str(undone.step))] if undone else self._commands[self.done]
 
     def _execute_until(
         self, end: int, passed: Callable[[int, int], None]
     ) -> Slices[ExecutedCommands]:
+        """Execute script steps as `begin_until` describes, yielding the progress.
+
+        All but the last one are marked as executed here. The last is returned, for `finish`.
+        """
         progress = 0
         number = self.done
         commands = self._list_next_commands()
@@ -386,6 +392,7 @@ class Playback:
         return place if is_quoted else self.file.place(*keys, *what.split("."))
 
     def _parse_step(self, number: int, step: ScenarioStep) -> list[c.Command]:
+        """Parse a script step's commands. The playback's seed replaces those of random runs."""
         parsed = []
         for i, line in enumerate(step.do):
             with self._locate_errors("step", number, "do", i):
@@ -413,6 +420,7 @@ class Playback:
 
     @contextmanager
     def _locate_errors(self, *keys: str | int) -> Iterator[None]:
+        """Give errors the place in the file that these TOML keys lead to."""
         try:
             yield
         except BadInput as error:

@@ -1,4 +1,9 @@
-"""Saves a session as a scenario that replays to the same state."""
+"""Saves a session as a scenario that replays to the same state.
+
+Each step of the run becomes one line of the notation. The lines are grouped into the steps of the
+saved script: one for each executed step of the original script, which keeps its narration, and one
+for each command of the user. The scenario ends by expecting the present verdicts and fields.
+"""
 
 from __future__ import annotations
 
@@ -144,6 +149,8 @@ def _drop_undone(
 ) -> list[tuple[range, ScenarioStep]]:
     """Omit the script steps that rewind the run, and the steps that they undid."""
     kept = []
+    # From the last backwards: a step stays if it leads forwards, and ends by `end`, where the next
+    # one that stays begins.
     for taken, step in reversed(executed):
         if taken.start <= taken.stop <= end + 1:
             kept.append((taken, step))

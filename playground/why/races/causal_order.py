@@ -17,6 +17,8 @@ from playground.why.run import Move, Origin, RecordedRun
 class CausalOrder:
     """Relates the moves from `first` on. Earlier ones are all treated like the start.
 
+    A move is a step of the run. A message is given by its `Origin`, whose `move` sent it.
+
     sent     the messages that are in flight at `first`, or are sent later
     arrival  the move that delivers a message
     loss     the move that drops it
@@ -28,7 +30,7 @@ class CausalOrder:
         self.sent: dict[Origin, Envelope] = {}
         self.arrival: dict[Origin, int] = {}
         self.loss: dict[Origin, int] = {}
-        self._hops: dict[int, dict[int, int]] = {}
+        self._hops: dict[int, dict[int, int]] = {}  # the result of `past` for each move
         latest: dict[Pid | None, int] = {}  # the last move of each node so far
         for key, flight in run.moves[first].before.flights.items():
             self.sent[run.origins[key]] = flight.envelope
@@ -50,7 +52,10 @@ class CausalOrder:
                 self.loss[move.message] = index
 
     def _count_hops(self, index: int, previous: int | None) -> dict[int, int]:
-        """Return the moves that happen before one, each with the most messages on a path to it."""
+        """Return the moves that happen before one, each with the most messages on a path to it.
+
+        `previous` is the preceding move of the same node, if any.
+        """
         hops = {**self._hops[previous]} if previous is not None else {}
         if message := self.moves[index].message:
             for earlier, count in self.past(message.move).items():

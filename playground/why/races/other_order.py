@@ -8,6 +8,10 @@ effects.
 
 The replay is also written as commands. They are offered only if a copy of the session, after
 executing them, is in the same world as the replay.
+
+A *move* is a step of the recorded run, given by its index. The moves from `end` on were added to
+continue a blocked run. Each step of the replay knows the `move` at which it was taken, and the move
+that it `repeats`, if any. An *effect* is a message that a node sends, or an output.
 """
 
 from __future__ import annotations
@@ -69,7 +73,12 @@ class Script(NamedTuple):
 
 
 class OtherOrder(NamedTuple):
-    """The `outcome` of a `flip`, for a `blocked` goal or else for a safety property."""
+    """The replay of a race in its other order.
+
+    flip     the late messages, and the rival, `flip.before`, ahead of which they now arrive
+    outcome  the steps and the result of the replay
+    blocked  the failure is a goal out of reach, rather than a violation
+    """
 
     flip: Flip
     outcome: Rerun
@@ -109,27 +118,32 @@ class OtherOrder(NamedTuple):
         run, so they cannot be cited.
         """
         rival = self.flip.before
-        sides = _Sides(moves, self._list_shown(end), self.outcome.steps, rival, pid)
+        node = _NodeComparison(moves, self._list_shown(end), self.outcome.steps, rival, pid)
 
         def list_differences() -> Iterator[Difference | None]:
-            yield sides.compare_move(rival)
+            yield node.compare_move(rival)
             if arrival is not None and arrival < end:
-                yield sides.compare_move(arrival)
-                yield sides.compare_fields(arrival)
+                yield node.compare_move(arrival)
+                yield node.compare_fields(arrival)
             if arrival is not None:
-                yield sides.compare_order(arrival)
-            yield from map(sides.compare_move, range(rival + 1, end))
-            yield sides.compare_fields(rival)
-            yield from (sides.compare_effects([], [taken]) for taken in sides.shown)
+                yield node.compare_order(arrival)
+            yield from map(node.compare_move, range(rival + 1, end))
+            yield node.compare_fields(rival)
+            yield from (node.compare_effects([], [taken]) for taken in node.shown)
 
         return next(filter(None, list_differences()), None)
 
     def _list_shown(self, end: int) -> list[ReplayedStep]:
-        """Return the steps worth watching: no timeouts after the schedule, unless for the goal."""
+        """Return the steps of the replay that are compared and written as commands.
+
+        For a violation, they stop at the first timeout after the run's own moves, since later ones
+        say nothing about the race. For a goal, all steps on the way to it count.
+        """
 
         def is_shown(taken: ReplayedStep) -> bool:
-            is_idle = isinstance(taken.action, Fire | Tick | Elapse) and not is_choice(taken.action)
-            return self.blocked or taken.move < end or not is_idle
+            action = taken.action
+            is_timeout = isinstance(action, Fire | Tick | Elapse) and not is_choice(action)
+            return self.blocked or taken.move < end or not is_timeout
 
         return [*takewhile(is_shown, self.outcome.steps)]
 
@@ -147,11 +161,12 @@ class OtherOrder(NamedTuple):
         return script if other.world == steps[-1].result.state.world else None
 
 
-class _Sides:
-    """One node in the run and in the replay, from the rival on.
+class _NodeComparison:
+    """Compares what one node does in the run (`moves`) and in the replay, from the rival on.
 
-    An effect counts only if the other side lacks it altogether, so that "would not send" is not
-    true of one step and false of the next.
+    A difference is sought in the `shown` steps of the replay. But an effect counts only if the
+    other side lacks it altogether, in all its `steps`, so that "would not send" is not true of one
+    step and false of the next.
     """
 
     def __init__(
@@ -183,7 +198,10 @@ class _Sides:
         return self.compare_effects([self._moves[index]], self._list_repeats(index))
 
     def compare_order(self, arrival: int) -> Difference | None:
-        """Find what a node that merely passes the two messages on does in another order."""
+        """Find an effect of the late message's `arrival` and one of the rival that swap places.
+
+        That is the only difference at a node that merely passes the two messages on.
+        """
         actual = [*_list_effects(self._moves[self._rival :], self._pid)]
         other = [*_list_effects(self.shown, self._pid)]
         of_arrival = _list_effects([self._moves[arrival]], self._pid)

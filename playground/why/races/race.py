@@ -2,6 +2,10 @@
 
 A race is a late message and its rival, the move that it had to precede. `search` confirms it with a
 replay in the other order, and this module reads from that replay what the reader needs.
+
+A *move* is a step of the recorded run. `order` is the happened-before relation on the moves, and
+knows which of them deliver and drop each message. The moves from `end` on were added to continue a
+blocked run, so the reader has no number for them.
 """
 
 from __future__ import annotations
@@ -86,6 +90,8 @@ def read_race(session: Session, order: CausalOrder, other: OtherOrder, end: int)
 
 
 def _read_late(order: CausalOrder, message: Origin, end: int) -> LateMessage:
+    """Look up the steps at which a message is sent, delivered and dropped."""
+
     def find_step(index: int | None) -> int | None:
         if index is None or index >= end:
             return None
@@ -102,7 +108,11 @@ def _read_late(order: CausalOrder, message: Origin, end: int) -> LateMessage:
 
 
 def _find_meanwhile(order: CausalOrder, message: Origin, rival: int) -> Move | None:
-    """Return the first crash of either end, or timeout or suspicion that led to the rival."""
+    """Return the first notable move while a message was on its way and before the rival.
+
+    That is a crash of its sender or receiver, or a timeout, crash or suspicion that led to the
+    rival.
+    """
     past = order.past(rival)
     for index in range(message.move + 1, min(rival, order.loss.get(message, rival))):
         move = order.moves[index]

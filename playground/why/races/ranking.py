@@ -8,6 +8,10 @@ ranking prefers the order that an author least expects. Above all, that is a mes
 Ranks compare field by field, and the highest wins. They only decide which candidates are tried, and
 in which order. Whether a race is real is decided by a replay (see `search`), so a poor rank can
 make an explanation less helpful, but never false.
+
+A *move* is a step of the recorded run, given by its index. A message is given by its `Origin`,
+whose `move` sent it. `order` is the happened-before relation: `order.past(move)` has the moves that
+led to a move, and `order.trace_back(message)` the chain of moves whose messages triggered this one.
 """
 
 from __future__ import annotations
@@ -51,7 +55,11 @@ class Rank(NamedTuple):
 
 
 class Candidate(NamedTuple):
-    """`relayed` is set if the messages that follow from this one must precede the rival too."""
+    """A race that may explain the failure: `message` could have arrived before the move `rival`.
+
+    relayed  the messages that follow from it must precede the rival too, as when it goes to another
+             node than the rival's
+    """
 
     rank: Rank
     message: Origin
@@ -83,7 +91,11 @@ def list_candidates(order: CausalOrder, rivals: range, clues: Clues) -> list[Can
 
 
 def could_precede(order: CausalOrder, message: Origin, rival: int) -> bool:
-    """Check whether a message could have arrived before a move, with no input or fault earlier."""
+    """Check whether a message could have arrived before a move that it did not precede.
+
+    Its sending must not depend on that move. It may depend on later moves, which would then be
+    taken earlier too, but not on a later input, crash or recovery.
+    """
     past = order.past(message.move)
     if order.arrival.get(message, len(order.moves)) <= rival or rival in past:
         return False
@@ -124,6 +136,7 @@ def _may_affect(order: CausalOrder, message: Origin, rival: int) -> bool:
     node = find_node(move)
     if node == message.route.dst:
         return True
+    # It goes to another node, so it can only matter through the messages that it triggers there.
     if message.move >= rival:
         return False
     if is_timeout(move) or find_suspect(move) or isinstance(move.action, Elapse):
@@ -136,6 +149,8 @@ def _may_affect(order: CausalOrder, message: Origin, rival: int) -> bool:
 
 
 class _Ranker:
+    """Ranks the races of one run, in the light of what the other analyses have found."""
+
     def __init__(self, order: CausalOrder, rivals: range, clues: Clues) -> None:
         self._order = order
         moves = order.moves
@@ -156,10 +171,11 @@ class _Ranker:
     def rank(self, message: Origin, rival: int) -> Rank:
         order = self._order
         move = order.moves[rival]
-        direct = find_node(move) in (message.route.dst, None)
+        direct = find_node(move) in (message.route.dst, None)  # None if no one node takes it
         later_causes = (order.moves[index] for index in order.past(message.move) if index > rival)
         under_way = not any(map(is_timeout, later_causes))
         overtaken = under_way and direct and _is_overtaken(order, message, rival)
+        # A delivery is as old as its message.
         rival_began = move.message.move if move.message else rival
         return Rank(
             under_way=under_way,
@@ -173,6 +189,7 @@ class _Ranker:
         )
 
     def _is_at_fault(self, message: Origin, rival: int) -> bool:
+        """Check whether a race involves a step where the known bug matters, or else a fault."""
         if self._has_bug:
             return rival in self._decisive or self._order.arrival.get(message) in self._decisive
         return any(_is_involved(self._order, fault, message, rival) for fault in self._faults)
@@ -181,14 +198,16 @@ class _Ranker:
 def _is_overtaken(order: CausalOrder, message: Origin, rival: int) -> bool:
     """Check whether a message took a path no longer than its rival's, and still came second.
 
-    The two paths fork at the last move that led to the message and happens before the rival. Fellow
-    replies to one broadcast do not count: they are meant to arrive in any order.
+    The two paths fork at the last move that led to the message and happens before the rival. Their
+    lengths are the numbers of messages from there. If both are unbroken chains of messages, the
+    rival's must be longer: replies to one broadcast are meant to arrive in any order.
     """
     past = order.past(rival)
     for hops, fork in enumerate(order.trace_back(message), 1):
         if fork in past:
-            is_fellow = fork in order.trace_back(order.moves[rival].message)
-            return past[fork] > hops if is_fellow else past[fork] >= hops
+            rival_hops = past[fork]
+            is_rival_in_chain = fork in order.trace_back(order.moves[rival].message)
+            return rival_hops > hops if is_rival_in_chain else rival_hops >= hops
     return False
 
 

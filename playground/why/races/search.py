@@ -9,6 +9,12 @@ messages that follow from the late one, such as the reply that a timeout has bea
 A race is reported only if it is confirmed: its replay keeps the assumptions that the run keeps,
 avoids the failure, and violates no other promise. The limits below trade finding a race against the
 time that `why` takes, and cannot make it report a wrong one.
+
+For example, p1's timer fires while the reply that would cancel it is in flight. The flip delivers
+the reply just before the timeout. If the replay then keeps the property, that is the race.
+
+A *move* is a step of the recorded run, given by its index. A message is given by its `Origin`,
+whose `move` sent it. The generators yield the number of replayed steps, and return their result.
 """
 
 from __future__ import annotations
@@ -46,7 +52,10 @@ ATTACKS = frozenset({"forge", "edit", "replay", "corrupt"})
 
 
 def find_race(session: Session, replayer: Replayer, clues: Clues) -> Slices[Race | None]:
-    """Return the most telling race that replays confirm, or None. Raises OutOfSteps."""
+    """Return the most telling race that replays confirm, or None. Raises OutOfSteps.
+
+    `clues` are the needed faults, and the steps at which a known bug matters.
+    """
     if not replayer.run.moves or any(fault.kind in ATTACKS for fault in clues.needed):
         return None
     search = _RaceSearch(session, replayer)
@@ -62,7 +71,11 @@ def find_race(session: Session, replayer: Replayer, clues: Clues) -> Slices[Race
 
 
 def _group_candidates(search: _RaceSearch, candidates: list[Candidate]) -> list[list[Candidate]]:
-    """Return the overtaken messages, then the others, and then the direct ones again as relayed."""
+    """Return the groups of candidates in the order in which they are tried.
+
+    First come the messages that were overtaken by a causally later one, and then the others. Last,
+    the candidates that are not relayed get a second try as relayed ones.
+    """
     overtaken = [each for each in candidates if each.rank.overtaken]
     others = [each for each in candidates if not each.rank.overtaken]
     relayed = [each._replace(relayed=True) for each in candidates if not each.relayed]
@@ -82,7 +95,15 @@ def _find_best(search: _RaceSearch, candidates: list[Candidate]) -> Slices[Race 
 
 
 class _RaceSearch:
-    """Replays the flips of one run, each at most once."""
+    """Replays the flips of one run, each at most once.
+
+    _blocked   the failure is a goal out of reach, rather than a violation
+    _rivals    the moves that may be a rival
+    _broken    the properties that the run violates, and that a flip may therefore violate too
+    _breached  likewise the assumptions of the model
+    _order     the happened-before relation on the moves
+    _tried     the replay of each flip so far, or None if it does not confirm a race
+    """
 
     def __init__(self, session: Session, replayer: Replayer) -> None:
         run = replayer.run
@@ -149,11 +170,15 @@ class _RaceSearch:
             needed = other.flip.messages[1:]
             if needed and (yield from self._try(candidate, needed)):
                 return None  # the companions will do alone, and are candidates themselves
-            return other if self._is_heeded(candidate, other) else None
+            return other if self._has_effect(candidate, other) else None
         return None
 
     def _list_companions(self, candidate: Candidate) -> Iterator[list[Origin]]:
-        """Yield no message, then the rest of its broadcast, of its kind, and for its receiver."""
+        """Yield ever wider sets of messages to flip along with the candidate's.
+
+        They are: none, the rest of its broadcast, all of its kind, and, if it was overtaken, all
+        for its receiver.
+        """
         yield []
         message = candidate.message
         others = self._list_others_in_time(message, candidate.rival)
@@ -187,6 +212,7 @@ class _RaceSearch:
         """Replay with these messages before the rival. Return None unless that confirms a race."""
         order = self._order
         rival = candidate.rival
+        # The moves after the rival that lead to these messages, and must be taken first.
         causes = {index for m in messages for index in order.past(m.move) if index > rival}
         flip = Flip(rival, messages, tuple(sorted(causes)), candidate.relayed)
         if flip not in self._tried:
@@ -197,6 +223,7 @@ class _RaceSearch:
         return self._tried[flip]
 
     def _avoids_failure(self, other: OtherOrder) -> bool:
+        """Check that a flip has taken place, and avoids the failure without causing another."""
         outcome = other.outcome
         if outcome.fails or outcome.error:
             return False
@@ -205,9 +232,12 @@ class _RaceSearch:
         breached = {each.breach.assumption for each in outcome.last.outside}
         return have_arrived and not has_new_bug and breached <= self._breached
 
-    def _is_heeded(self, candidate: Candidate, other: OtherOrder) -> bool:
-        """Check that the rival's node acts on the message, which may come so early that it is
-        ignored. A stale message is exempt: that it is ignored if it comes in time is the point.
+    def _has_effect(self, candidate: Candidate, other: OtherOrder) -> bool:
+        """Check that the rival's node acts on the flipped message, which may now come so early that
+        it is ignored.
+
+        A stale message, which was overtaken or is older than the rival's, is exempt: to be ignored
+        if it comes in time is just what avoids the failure.
         """
         node = find_node(self._order.moves[candidate.rival]) or candidate.message.route.dst
         steps = [t for t in other.hastened if t.delivered and t.delivered.dst == node]
@@ -217,10 +247,13 @@ class _RaceSearch:
         return is_stale or steps[-1].result.step.has_effect(steps[-1].before.world, node)
 
     def is_clear(self, other: OtherOrder) -> bool:
-        """Check that one kind of message is late, and that the other order does not just stall."""
+        """Check that a race makes a convincing explanation: only one kind of message is late, and
+        the other order reaches the goals, rather than being safe because nothing happens.
+        """
         goals = (p for p in self._others if p.kind == "eventually")
         completes = self._blocked or all(p.name in other.outcome.last.goals for p in goals)
         return completes and len({message.route.kind for message in other.flip.messages}) == 1
 
     def read(self, other: OtherOrder) -> Race | None:
+        """Return the race for the reader, or None if it shows no difference or cannot be played."""
         return read_race(self._session, self._order, other, self._rivals.stop)

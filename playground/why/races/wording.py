@@ -1,4 +1,15 @@
-"""Says which race a schedule needs."""
+"""Says which race a schedule needs.
+
+A race is a *late* message and its *rival*, the step that it had to precede (see `race`). It is told
+in three rows, such as:
+
+    4  Commit from c to p1 is sent, but arrives only at step 9
+    7  the violation is avoided if it arrives just before p1's timer Timeout fires
+       then p1 would not output Aborted
+
+The last row is the *difference*: the messages and outputs that a node has only in that other order
+(`gained`) or only in the run (`spared`), or else its fields, or the order of what it does.
+"""
 
 from __future__ import annotations
 
@@ -49,6 +60,7 @@ def _name_messages(envelopes: Sequence[Envelope]) -> str:
 
 
 def _describe_fate(late: LateMessage, last: int, unit: str) -> str:
+    """Say what becomes of a late message in the run."""
     if late.sent is None:
         return f"has not been sent by {unit} {last}"
     start = "is duplicated, but the copy" if late.is_duplicate else "is sent, but"
@@ -60,6 +72,7 @@ def _describe_fate(late: LateMessage, last: int, unit: str) -> str:
 
 
 def _describe_context(race: Race, unit: str) -> str:
+    """Say what else happens while the message is late, as in "; meanwhile p2 crashes at step 5"."""
     clauses = {}
     if race.meanwhile:
         clauses[race.meanwhile.step] = _describe_move(race.meanwhile)
@@ -89,6 +102,7 @@ def _describe_arrival(race: Race) -> str:
 
 
 def describe_difference(difference: Difference) -> str:
+    """Say what the node would do differently in the other order."""
     pid = difference.pid
     gained = difference.gained
     spared = difference.spared

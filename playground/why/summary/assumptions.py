@@ -32,7 +32,11 @@ def name_assumptions(assumptions: Iterable[Assumption]) -> str:
 
 
 def describe_excuse(found: Explanation) -> Point:
-    """Name the assumptions that the property needs, and that the run breaks or the model lacks."""
+    """Say why a violation is no bug, or return an empty point if it is one.
+
+    The property needs assumptions that the run has broken (`blame.left`), or that the model does
+    not make (`blame.missing`).
+    """
     blame = found.blame
     if blame is None or blame.bug:
         return Point(())

@@ -1,4 +1,9 @@
-"""Says what a known bug is, and what it makes a node do at the decisive event."""
+"""Says what a known bug is, and what it makes a node do at the decisive event.
+
+The *decisive* event is the step (`move`) at which the correct code would have avoided the failure.
+Its two results, `wrong` with the bug and `right` without it, are compared. A `Point` is one
+statement for a slide, in several wordings from which the first that fits is taken.
+"""
 
 from __future__ import annotations
 
@@ -28,10 +33,13 @@ Effects = dict[tuple[Pid, Event], set[Pid]]
 def describe_bug(bug: Decisive, doc: str, move: Move | None) -> Point:
     """Quote the first two sentences of the bug's docstring, or else the first."""
     sentences = SENTENCE_BREAK.split(" ".join(doc.replace("`", "").split()))
-    if re.match(r"(A|[A-Z][a-z]+)\b", sentences[0]):  # unlike a name such as S1
+    # The quotation follows a colon, so an ordinary first word loses its capital. A name such as S1
+    # keeps it.
+    if re.match(r"(A|[A-Z][a-z]+)\b", sentences[0]):
         sentences[0] = sentences[0][0].lower() + sentences[0][1:]
     clauses = [" ".join(sentences[:2]), sentences[0]] if doc else []
-    return make_point("The change" if bug.is_change else "The bug", clauses, [move and move.step])
+    heading = "The change" if bug.is_change else "The bug"
+    return make_point(heading, clauses, [move.step] if move else [])
 
 
 def describe_decision(bug: Decisive, move: Move) -> Point:
@@ -53,24 +61,25 @@ def _list_differences(wrong: Transition, right: Transition, code: str) -> Iterat
 
     `code` is the adjective for the code without the bug.
     """
-    done = _list_effects(wrong)
-    due = _list_effects(right)
-    extra = _subtract(done, due)
-    missing = _subtract(due, done)
+    with_bug = _list_effects(wrong)
+    without_bug = _list_effects(right)
+    extra = _subtract(with_bug, without_bug)
+    missing = _subtract(without_bug, with_bug)
     for (pid, event), receivers in extra.items():
         verb = "sends" if receivers else "outputs"
         replaced = _find_same_kind(missing, pid, event)
-        if replaced is not None and (pid, event) not in due:
+        if replaced is not None and (pid, event) not in without_bug:
             what = name_apart(event, [replaced])
             instead = name_apart(replaced, [event])
             if what != instead:  # their labels may hide the difference
                 yield pid, f"{verb} {what} instead of {instead}"
         else:
-            yield pid, f"{verb} {_name_effect(event, receivers, due)}, unlike the {code} code"
+            what = _name_effect(event, receivers, without_bug)
+            yield pid, f"{verb} {what}, unlike the {code} code"
     for (pid, event), receivers in missing.items():
         if _find_same_kind(extra, pid, event) is None:
             verb = "send" if receivers else "output"
-            yield pid, f"fails to {verb} {_name_effect(event, receivers, done)}"
+            yield pid, f"fails to {verb} {_name_effect(event, receivers, with_bug)}"
     yield from _list_changed_rows(wrong, right)
 
 
@@ -89,7 +98,7 @@ def _name_effect(event: Event, receivers: set[Pid], others: Effects) -> str:
 
 
 def _list_changed_rows(wrong: Transition, right: Transition) -> Iterator[Difference]:
-    """Compare the rows of cards, which is how a diagram shows state."""
+    """Yield the differences in the nodes' state, by the rows of the cards that a diagram shows."""
     for pid, node in wrong.state.world.nodes.items():
         if node == right.state.world.nodes.get(pid):
             continue

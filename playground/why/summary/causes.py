@@ -3,6 +3,10 @@
 First comes the mechanism: a bug, a cycle, or who waits for whom. Then follows what sets it off:
 lost state, the needed faults, a race, or the bug's decisive event. Last comes why the protocol is
 not to blame.
+
+Each becomes a `Point`: a heading with alternative clauses, the fullest first, of which a slide
+takes the first that fits. `Explanation` describes the findings. Its `stalled` is set if the failure
+is a goal out of reach, rather than a violation.
 """
 
 from __future__ import annotations
@@ -101,6 +105,7 @@ def _describe_standstill(standstill: Standstill) -> Point:
 
 
 def _describe_triggers(found: Explanation, bug_doc: str) -> Iterator[Point]:
+    """Yield what sets the failure off: lost state, faults, a race, and the bug's decisive event."""
     needed = found.needed or []
     lost = found.lost[0] if found.lost else None
     if lost:
@@ -156,6 +161,7 @@ def _describe_waits(found: Explanation) -> Point:
 
 
 def _describe_preemptions(preemptions: list[Preemption]) -> Point:
+    """Say which nodes keep interrupting each other's attempts in a livelock."""
     detailed = []
     for each in preemptions:
         kinds = name_sent([each.move])
@@ -183,14 +189,18 @@ def _describe_needed(found: Explanation) -> Point:
     """Name all needed faults, or else as many as fit."""
     needed = found.needed or []
     clauses = [*describe_faults(needed)]
-    shorter = ["; ".join([*clauses[:n], "and others"]) for n in range(len(clauses) - 1, 0, -1)]
+    counts = reversed(range(1, len(clauses)))
+    shorter = ["; ".join([*clauses[:count], "and others"]) for count in counts]
     heading = "The faults behind it" if len(needed) > 1 else "The fault behind it"
     steps = (fault.move.step for fault in needed)
     return make_point(heading, ["; ".join(clauses), *shorter], steps)
 
 
 def _describe_race(race: Race, found: Explanation) -> Point:
-    """Say which order avoids the failure. Other messages may have to arrive early too."""
+    """Say which order avoids the failure: a late message arrives just before the step `race.rival`.
+
+    Other messages may have to arrive early too.
+    """
     late = race.late[0]
     envelope = late.envelope
     rival = race.rival.delivered

@@ -1,4 +1,8 @@
-"""Names events, faults and messages with as few details as tell them apart in a diagram."""
+"""Names events, faults and messages with as few details as tell them apart in a diagram.
+
+A *move* is a step of the recorded run. The *details* of an event are the parts of its label, such
+as a ballot and a value.
+"""
 
 from __future__ import annotations
 
@@ -89,6 +93,7 @@ def _find_group(fault: Fault) -> object:
 
 
 def _describe_group(faults: Sequence[Fault]) -> str:
+    """Return the one clause for faults that `_find_group` has put together."""
     first = faults[0]
     if envelopes := [envelope for each in faults if (envelope := phrases.find_envelope(each))]:
         if first.kind == "edit":  # only its kind is named, which the edit has not changed

@@ -7,6 +7,11 @@ record, as the holder of a lock or in a queue.
 
 On links with a capacity, a node also waits for the receiver of the full link on which it has to
 send. A deadlock is a cycle of either kind.
+
+The *standstill* is the state in which the blocked run ends. A replay without some requests is a
+`Repair`, and a `Trial` delivers its messages to a client at the standstill. For example, c1 holds
+lock A and wants B, and c2 holds B and wants A. Without c2's requests, c1 is granted B, so c1 waits
+for c2; and the other way round.
 """
 
 from __future__ import annotations
@@ -81,7 +86,7 @@ def _find_cycle_of_clients(replayer: Replayer, standstill: Standstill) -> Slices
             if waiting := (yield from _find_freed(replayer, standstill, repairs[blocker], others)):
                 freed[blocker] = waiting
         if blockers := _find_cycle(freed):
-            # `freed` points against the direction of waiting.
+            # `freed` leads from a client to the one that waits for it, so reverse the cycle.
             cycle = (blockers[0], *reversed(blockers[1:]))
             if not all(_is_on_record(pid, replayer.run, standstill) for pid in cycle):
                 return None
@@ -116,6 +121,8 @@ def _is_on_record(pid: Pid, run: RecordedRun, standstill: Standstill) -> bool:
 
 
 def _omit_requests(run: RecordedRun, clients: list[Pid]) -> Change:
+    """Return the change that leaves out all inputs of these clients, except detector reports."""
+
     def is_omitted(action: SessionAction) -> bool:
         if not isinstance(action, Ask):
             return False
@@ -136,6 +143,7 @@ def _find_freed(
 
 
 def _are_unchanged(pids: set[Pid], repair: Repair, standstill: Standstill) -> bool:
+    """Check whether these nodes end a replay in the same state as they do the blocked run."""
     return all(repair.last.world.nodes[pid] == standstill.state.world.nodes[pid] for pid in pids)
 
 

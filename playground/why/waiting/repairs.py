@@ -54,7 +54,10 @@ class Repair(NamedTuple):
 def list_repairs(
     replayer: Replayer, standstill: State, faults: list[Fault], needed: list[Fault]
 ) -> Slices[list[Repair]]:
-    """Return repaired runs, those that stay closest to the blocked one first. Raises OutOfSteps."""
+    """Return repaired runs, those that stay closest to the blocked one first. Raises OutOfSteps.
+
+    `faults` are all faults of the run, and `needed` those without which it would not be blocked.
+    """
     repairs = []
     lasting = [fault for fault in faults if _lasts(fault, standstill)]
     for actions in _list_late_repairs(standstill.world):
@@ -104,7 +107,11 @@ def continue_after(
 
 
 def list_missing(repair: Repair, standstill: Standstill) -> list[Envelope]:
-    """Return the messages that arrive in a repaired run only, on routes that have fallen silent."""
+    """Return the messages that arrive in a repaired run but not in the blocked one.
+
+    A message is not missing if others of its kind still arrive on its link at the standstill, or if
+    it is only the echo of the receiver's own broadcast.
+    """
     if not repair.steps:
         return []
     last_shared = repair.steps[0].before.step

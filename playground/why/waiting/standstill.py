@@ -5,6 +5,8 @@ longer, to learn on which routes messages keep flowing: no node is said to wait 
 
 The nodes that keep the goal from holding are found without a run. The goal is evaluated on the same
 world with some nodes left out of the system, and the nodes without which it holds are *stuck*.
+
+A *route* is a sender, a receiver and a kind of message.
 """
 
 from __future__ import annotations
@@ -41,7 +43,8 @@ class Standstill(NamedTuple):
     sending   the routes on which messages are still sent
     arriving  the routes on which they still arrive
     stuck     a minimal set of nodes without which the goal would hold; [] if only all will do
-    accepted  the other nodes, unless the goal would also hold without one of them alone
+    accepted  the nodes that are fine as they are: those that are not stuck, except any without
+              which alone the goal would hold too. Empty if no node is stuck
     """
 
     state: State
@@ -81,7 +84,8 @@ def observe_standstill(replayer: Replayer, stalled: Rerun) -> Slices[Standstill]
 
     for _ in run_schedule(FairRun(), stalled.last, UNWATCHED, MAX_OBSERVED_STEPS, record):
         yield replayer.spend()
-    past = [*(move.result for move in run.moves), *(taken.result for taken in stalled.steps)]
+    past = [move.result for move in run.moves]
+    past += [taken.result for taken in stalled.steps]
     steps = [result.step for result in past + later]
     stuck = yield from _find_stuck(goal, stalled.last)
     others = {*world.rules.pids} - {*stuck} if stuck else ()
@@ -126,6 +130,7 @@ def _find_stuck(goal: Property, state: State) -> Slices[list[Pid]]:
 
 
 def _holds_without(goal: Property, world: World, pids: set[Pid]) -> bool:
+    """Check whether a goal would hold if these nodes were not part of the system."""
     rest = tuple(pid for pid in world.rules.pids if pid not in pids)
     return holds_in(goal, replace(world, rules=replace(world.rules, pids=rest)))
 

@@ -15,6 +15,9 @@ Messages let a node *go on* if it
 - is unfinished or has asked for them, and sends a kind of message that it does not keep sending; or
 - is unfinished and starts a timer, or stops one because it has its answer.
 
+For example, a proposer at the standstill has one Promise and needs two. The Promise that it
+receives in the repaired run makes it send Accept, so it goes on.
+
 Serving others is neither of the last two. An acceptor that would reply to a Prepare is not waiting
 for one, nor is a server that would pass on a client's request.
 """
@@ -40,7 +43,13 @@ MAX_MESSAGES = 8
 
 
 class Trial:
-    """Delivers messages to one node. Each delivery counts as a replayed step."""
+    """Tries the messages of one repaired run on one node. Each delivery counts as a replayed step.
+
+    _clients      the nodes that wait for the answer to a request
+    _world        the standstill without its partitions, from which every try begins
+    _blocks_goal  the node is in the goal's way
+    _asked_for    the kinds of messages that it has asked for
+    """
 
     def __init__(
         self, replayer: Replayer, standstill: Standstill, repair: Repair, pid: Pid
@@ -57,8 +66,11 @@ class Trial:
 
     @property
     def is_idle(self) -> bool:
-        """Whether the node would only work for a client on the other side of a partition: it has
-        never heard of the request, or the goal accepts it as it is.
+        """Whether the node is a bystander of a partition, so that its wait is not worth reporting.
+
+        It is no client, and not in the goal's way. And it is either cut off from a client while the
+        goal is content with its state, or has been cut off from a pending request since that was
+        made.
         """
         pid = self._pid
         standstill = self._standstill
@@ -122,6 +134,7 @@ class Trial:
         return steps
 
     def _has_finished(self, steps: list[Step]) -> bool:
+        """Check whether these steps take the node out of the goal's way, or make a new output."""
         if steps and self._blocks_goal and self._suits_goal(steps[-1].world.nodes[self._pid]):
             return True
         return self._has_new_output(steps)
@@ -139,6 +152,7 @@ class Trial:
         return self._has_sent_new_kind(messages, steps, counts_replies=is_client and is_answer)
 
     def _has_changed_timers(self, world: World, is_answer: bool) -> bool:
+        """Check whether the node has started a timer, or an answer has made it stop one."""
         started = world.timers - self._world.timers
         stopped = self._world.timers - world.timers
         return bool(started or (is_answer and stopped))

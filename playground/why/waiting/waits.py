@@ -10,8 +10,11 @@ cause of the block. A correct node that is up *waits* for some messages if
 A set of senders is *enough* if its messages alone let the node go on. Each claim is thus a few
 deliveries to one node, which a test can repeat on any run.
 
-One wait is reported for each node that is not idle: the first for an answer, or else the first of
-all.
+For example, a proposer that lacks one Promise waits for Promise from a2 or a3: each is enough.
+
+One wait is reported for each node, unless it is only a bystander of a partition. That is the first
+wait for an *answer* to the node's own message, or else the first of all. The repairs are tried in
+order. A *late* one ends the faults at the standstill, and the others replay the run without them.
 """
 
 from __future__ import annotations
@@ -134,11 +137,12 @@ def _find_awaited(trial: Trial, missing: list[Envelope]) -> Slices[list[Envelope
     """Return the messages of the first kind that lets the node go on. If none does, return
     those of a minimal set of kinds that let it finish, or [].
     """
-    heeded = yield from trial.drop_ignored(missing)
+    heeded = yield from trial.drop_ignored(missing)  # those that have an effect on the node
     for kind in sorted(_list_kinds(heeded), key=trial.rank):
         messages = _select(heeded, [kind])
         if (yield from trial.goes_on(messages)):
             return messages
+    # No one kind will do. Try all kinds together, and then leave out as many as possible.
     mixed = missing[:MAX_MIXED_MESSAGES]
     kinds = _list_kinds(mixed)
     if len(kinds) < 2 or not (yield from trial.finishes(mixed)):
@@ -171,6 +175,7 @@ def _find_enough(trial: Trial, wait: Wait) -> Slices[list[Senders]]:
 
 def _locate_end(wait: Wait, order: list[Envelope]) -> int:
     """Return the position in `order` by which messages of enough senders have arrived."""
+    # Reversed, so that the first message of each sender counts.
     first_from = {envelope.src: order.index(envelope) for envelope in reversed(wait.messages)}
     sufficient = wait.enough or [wait.senders]
     return min(max(first_from[pid] for pid in senders) for senders in sufficient)

@@ -1,4 +1,9 @@
-"""Says who waits for what when a goal is blocked."""
+"""Says who waits for what when a goal is blocked.
+
+The *standstill* is the state in which the blocked run ends if it is continued fairly. A `Wait`
+names nodes, the messages that would let them go on there, and the sets of senders that are
+`enough`.
+"""
 
 from __future__ import annotations
 
@@ -31,6 +36,7 @@ STATE_COLUMNS = 72
 
 
 def describe_stall(found: Explanation, unit: str) -> Iterator[Row]:
+    """Yield the deadlock, the waits or else the nodes' states, and what the clients lack."""
     standstill = found.standstill
     if standstill is None:  # the replays ran out before
         return
@@ -62,6 +68,7 @@ def _describe_standstill(found: Explanation, standstill: Standstill) -> Iterator
 
 
 def _describe_waits(waits: list[Wait], standstill: Standstill) -> Iterator[Row]:
+    """Yield a row for each awaited message or result, with all nodes that wait for it."""
     waiting = defaultdict[str, set[str]](set)
     for wait in waits:
         waiting[join_words(wait.kinds) + describe_senders(wait)].update(wait.pids)
@@ -111,7 +118,10 @@ def _describe_input(ask: Ask) -> Row:
 
 
 def describe_senders(wait: Wait) -> str:
-    """Say which senders would do. If that is unknown, name none, since "and" could be false."""
+    """Say which senders would do, as in " from a2 or a3" or " from any 2 of a1, a2 and a3".
+
+    If that is unknown, name none, since "and" could be false.
+    """
     if len(wait.kinds) > 1 and len(wait.senders) > 1:  # a list could not say who must send which
         return ""
     quorum = _find_quorum_size(wait)
