@@ -56,9 +56,8 @@ def spell(before: State, action: SessionAction) -> str:
             kind = ".".join([*map(text, envelope.path), type(envelope.message).__name__])
             link = link_text(envelope.src, envelope.dst)
             return f"forge {kind} {link}{_spell_fields(envelope.message)}"
-        case Fire(pid, timer):
-            name = dotted((*timer.path, type(timer.bare).__name__))
-            return f"{find_verb(action)} {name_text(pid)} {name}{_spell_fields(timer.bare)}"
+        case Fire():
+            return f"{find_verb(action)} {spell_timer(action)}"
         case Ask(pid, Oracle(who) as report) if type(report) in ORACLE_VERBS:
             return f"{find_verb(action)} {name_text(pid)} {name_text(who)}"
         case Ask(pid, first, then):
@@ -82,6 +81,13 @@ def spell(before: State, action: SessionAction) -> str:
             return f"heal {link_text(*min(links))}" if links else "heal"
         case _:
             assert_never(action)
+
+
+def spell_timer(fire: Fire) -> str:
+    """Format a node and its timer or option, as they follow `fire` or `choose`: "p1 Retry n=2"."""
+    timer = fire.timer
+    name = dotted((*timer.path, type(timer.bare).__name__))
+    return f"{name_text(fire.pid)} {name}{_spell_fields(timer.bare)}"
 
 
 def make_corrupt_command(before: State, action: Corrupt) -> c.CorruptCommand:

@@ -27,6 +27,7 @@ TAGS: tuple[str, ...] = (
     "focus",  # the border of the focused pane
     "arrow",  # a message in the diagram
     "key",  # a keyboard key
+    "choice",  # the number of an open question's choice, which can be clicked
     "dim",  # secondary information
     "name",  # a node's name
     "kind",  # a message kind

@@ -26,7 +26,7 @@ async def test_a_comparison_is_presented_and_the_audience_votes(
         await d.press("L")
         for place in ("1a", "1b", "1c", "2"):
             await d.press("space")
-            await d.until(lambda place=place: f"{place} of 8" in d.text())  # type: ignore[misc]
+            await d.until(lambda place=place: f"{place} of 8" in d.text())
         await d.press("1", "1")
         assert "Where can ABD finish a write?" in d.text() and "▇▇ 2" in d.text()
         assert "side 1" not in d.pane("table")  # no request since the partition

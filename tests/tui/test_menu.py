@@ -162,8 +162,8 @@ async def test_leaving_a_session_highlights_what_was_played() -> None:
         await d.press("m")
         await d.pilot.pause()
         assert d.where == "Menu"
-        entry = d.app.screen.query_one("#entries").entry  # type: ignore[attr-defined]
-        assert entry.name == "consensus/px_happy"
+        entry = d.app.screen.query_one(EntryList).entry
+        assert entry is not None and entry.name == "consensus/px_happy"
 
 
 def test_everything_playable_is_in_the_menu() -> None:

@@ -10,7 +10,7 @@ from playground.core.choices import pending_options
 from playground.session.playback.conditions import example_conditions, read
 from playground.session.schedule import enabled_timers
 from playground.session.session import Session
-from playground.session.spelling import spell
+from playground.session.spelling import spell_timer
 from playground.text.commands import RecoverCommand
 from playground.text.errors import BadInput
 from playground.text.node_names import groups_text, link_text, name_text
@@ -40,10 +40,7 @@ def fire_form(session: Session, values: Values) -> Form:
     timers = choosing or naturally(session.world.timers)
     if not timers:
         raise BadInput("no timer is set")
-    by_label = {}
-    for pid, timer in timers:
-        command = spell(session.state, Fire(pid, timer))
-        by_label[command.removeprefix(f"{verb} ")] = pid, timer
+    by_label = {spell_timer(Fire(pid, timer)): (pid, timer) for pid, timer in timers}
 
     def rank(label: str) -> tuple[bool, bool]:
         """Prefer a timer that can fire, and then one of the selected node."""

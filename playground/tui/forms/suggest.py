@@ -107,11 +107,12 @@ def _commands_by_kind(session: Session) -> Iterator[str]:
 
 def _wildcard_patterns(kind: str, links: Sequence[Link]) -> list[str]:
     """Return the wildcard patterns that match several of these messages, narrowest first."""
-    everything = ANY_NODE, ANY_NODE
-    wider = [link for src, dst in links for link in ((src, ANY_NODE), (ANY_NODE, dst), everything)]
-    alike = Counter(f"{kind} {link_text(*link)}" for link in wider)
-    several = [line for line, count in alike.items() if count > 1]
-    return sorted(several, key=lambda line: line.count("*"))
+    matches = Counter[Link]()
+    for src, dst in links:
+        matches.update([(src, ANY_NODE), (ANY_NODE, dst), (ANY_NODE, ANY_NODE)])
+    patterns = [pattern for pattern, count in matches.items() if count > 1]
+    patterns.sort(key=lambda pattern: pattern.count(ANY_NODE))
+    return [f"{kind} {link_text(src, dst)}" for src, dst in patterns]
 
 
 def _search_commands(session: Session) -> Iterator[tuple[str, str]]:

@@ -78,7 +78,7 @@ def question_lines(narrator: Questions, columns: int = MAX_SHORT_LENGTH) -> list
 def _choice_line(narrator: Questions, question: Question, number: int) -> Line:
     choice = question.choices[number - 1]
     if not narrator.answered:
-        return line("  ", (str(number), "key"), " ", make_visible(choice))
+        return line("  ", (str(number), "choice"), " ", make_visible(choice))
     if choice == question.answer:
         return line((f"  ✓ {make_visible(choice)}", "good"))
     if number == narrator.picked:

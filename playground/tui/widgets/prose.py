@@ -110,16 +110,26 @@ class NarrationPane(Prose):
         return linked_terms(self._paragraphs)
 
     def _choice_under(self, mouse: events.MouseEvent) -> int:
-        """Return the number of the choice under the mouse, or 0. Choices are indented lines."""
+        """Return the number of the choice under the mouse, or 0."""
         x, y = mouse.offset - self.corner
         row = y + self.scroll_offset.y
         if not 0 <= y < self.rows or row >= self.count() or x >= line_width(self.line(row)):
             return 0
-        while row >= 0 and plain_text(self.line(row)).startswith(" "):
-            if (number := _find_number_key(self.line(row), x)) is not None:
+        # Choices stand side by side, or each is a paragraph whose first line has its number.
+        for index in range(row, self._find_paragraph_start(row) - 1, -1):
+            if number := _find_choice(self.line(index), x):
                 return number
-            row -= 1  # a long choice begins on an earlier line
         return 0
+
+    def _find_paragraph_start(self, index: int) -> int:
+        """Return the first line of the paragraph to which a wrapped line belongs."""
+        start = 0
+        for paragraph in self._paragraphs:
+            end = start + self.count_lines([paragraph], self.columns)
+            if index < end:
+                return start
+            start = end
+        return index
 
     def on_click(self, event: events.Click) -> None:
         if event.chain == 1:  # the second click of a double click must not skip the answer
@@ -134,13 +144,13 @@ class NarrationPane(Prose):
             self.explain(term)
 
 
-def _find_number_key(cells: Line, column: int) -> int | None:
-    """Return the last number key of a line that begins at or before a column."""
+def _find_choice(cells: Line, column: int) -> int:
+    """Return the number of a line's last choice that begins at or before a column, or 0."""
     for at in reversed(range(len(cells))):
         text, tag = cells[at]
-        if tag == "key" and text.isdecimal() and line_width(cells[:at]) <= column:
+        if tag == "choice" and line_width(cells[:at]) <= column:
             return int(text)
-    return None
+    return 0
 
 
 class Log(Prose):
