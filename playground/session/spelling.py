@@ -35,7 +35,7 @@ from playground.session.transitions import (
     ReplayMessage,
     SessionAction,
 )
-from playground.session.verbs import ORACLE_VERBS, find_verb
+from playground.session.verbs import StepVerb, find_verb
 from playground.text import commands as c
 from playground.text.node_names import groups_text, link_text, name_text
 from playground.text.notation import to_snake_case
@@ -56,10 +56,9 @@ def spell(before: State, action: SessionAction) -> str:
             kind = ".".join([*map(text, envelope.path), type(envelope.message).__name__])
             link = link_text(envelope.src, envelope.dst)
             return f"forge {kind} {link}{_spell_fields(envelope.message)}"
-        case Fire(pid, timer):
-            name = dotted((*timer.path, type(timer.bare).__name__))
-            return f"{find_verb(action)} {name_text(pid)} {name}{_spell_fields(timer.bare)}"
-        case Ask(pid, Oracle(who) as report) if type(report) in ORACLE_VERBS:
+        case Fire():
+            return f"{find_verb(action)} {spell_timer(action)}"
+        case Ask(pid, Oracle(who)) if find_verb(action) is not StepVerb.ASK:
             return f"{find_verb(action)} {name_text(pid)} {name_text(who)}"
         case Ask(pid, first, then):
             inputs = " then ".join(map(spell_event, (first, *then)))
@@ -84,12 +83,20 @@ def spell(before: State, action: SessionAction) -> str:
             assert_never(action)
 
 
+def spell_timer(fire: Fire) -> str:
+    """Format a node and its timer or option, as they follow `fire` or `choose`: "p1 Retry n=2"."""
+    timer = fire.timer
+    name = dotted((*timer.path, type(timer.bare).__name__))
+    return f"{name_text(fire.pid)} {name}{_spell_fields(timer.bare)}"
+
+
 def make_corrupt_command(before: State, action: Corrupt) -> c.CorruptCommand:
     """Return the command of a corruption, which names its strategy as the user does."""
     strategy = action.strategy
     if strategy is None:
         return c.CorruptCommand(action.pid)
     role = type(before.world.nodes[action.pid])
+    # `_ignores` are the nodes to which a role sends nothing.
     only_adds_silence = strategy._ignores and (
         find_unsilenced_base(strategy) is find_unsilenced_base(role)
     )
