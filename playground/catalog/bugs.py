@@ -4,14 +4,9 @@ from __future__ import annotations
 
 import inspect
 
-from playground.catalog.changes import (
-    Change,
-)
+from playground.catalog.changes import Change
 from playground.catalog.injection import inject_bug, inject_changes
-from playground.protocol import (
-    Nodes,
-    Role,
-)
+from playground.protocol import Nodes, Role
 from playground.protocol.roles import Needs
 from playground.values import Record
 
@@ -22,6 +17,8 @@ PLAIN_SEARCH_OPTIONS = "--timers 0"
 class Bug(Record):
     """A known bug: a subclass that replaces one role.
 
+    breaks   the names of the properties that it violates
+    needs    the settings without which it cannot violate them, such as "n>=4"
     search   the options of a search that finds it, optionally preceded by a scenario that has the
              bug
     changes  what it consists of, if the protocol's own file defines it. It need not break anything

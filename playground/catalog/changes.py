@@ -3,7 +3,13 @@
 `bug=NAME` selects one, and the nodes then behave as if its base class had been edited. For that,
 each role that inherits from the base gets a derived class of the same name, in whose method
 resolution order the change comes directly before its base. So a change of Raft's `BasicServer`
-runs below the extensions that `Server` adds, and their `super()` calls reach it.
+runs below the extensions that `Server` adds, and their `super()` calls reach it:
+
+    class Server(Extension, BasicServer)    the protocol's role
+    class NoVote(BasicServer)               the change
+    Server, Extension, NoVote, BasicServer  the order in which the derived class finds a method
+
+The *vocabulary* is `playground.protocol`, which has ready-made roles for any protocol to extend.
 """
 
 from __future__ import annotations
@@ -103,6 +109,7 @@ class Change:
         return self.role.__name__
 
     def fits(self, role: type[Role]) -> bool:
+        """Check whether a role inherits from everything that this change edits."""
         return all(issubclass(role, base) for base in self.bases)
 
 
@@ -158,6 +165,7 @@ def _find_changed_fields(role: Any, changes: Sequence[Any]) -> dict[str, Any]:
 
 def _list_effective_fields(role: Any, change: Any) -> list[tuple[str, Any]]:
     """Return the fields that a change declares itself, unless the role overrides them."""
+    # The role's classes either come on top of the change, or are bases of both.
     extensions = [base for base in role.__mro__ if base not in change.__mro__]
     overridden = {name for base in extensions for name in inspect.get_annotations(base)}
     shared = [base for base in role.__mro__ if base in change.__mro__ and is_dataclass(base)]

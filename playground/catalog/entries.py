@@ -109,10 +109,12 @@ class Entry(NamedTuple):
         return self.kind == "scenario" and (named or self.introduces(self.protocol))
 
     def introduces(self, protocol: str) -> bool:
+        """Check whether scenarios/topics.txt names this lesson as a protocol's introduction."""
         return protocol.rpartition("/")[2] in self.topics
 
     @property
     def is_week(self) -> bool:
+        """Whether it is the menu's row for one week of the semester."""
         return bool(self.week) and self.name == courses.SEMESTER
 
     @property
@@ -199,7 +201,7 @@ def group_lessons(entries: Iterable[Entry]) -> dict[str, list[Entry]]:
     """Return the scenarios of each protocol among `entries`, other than challenges. Scenarios
     from another family come last.
     """
-    listed = sorted(entries, key=lambda entry: not entry.protocol.startswith(f"{entry.family}/"))
+    listed = sorted(entries, key=_plays_other_family)
     groups: dict[str, list[Entry]] = {e.name: [] for e in listed if e.kind == "protocol"}
     for entry in listed:
         if entry.kind == "scenario" and entry.protocol in groups and not entry.is_challenge:
@@ -207,11 +209,15 @@ def group_lessons(entries: Iterable[Entry]) -> dict[str, list[Entry]]:
     return groups
 
 
+def _plays_other_family(entry: Entry) -> bool:
+    return not entry.protocol.startswith(f"{entry.family}/")
+
+
 def rank_lesson(lesson: Entry) -> tuple[bool, ...]:
     """Return a sort key that puts the normal case first, then the lessons that are known by an
     alias, and violations and known bugs last.
     """
-    expects_violation = "violated" in lesson.more  # the key of that name in the file's [end]
+    expects_violation = "violated" in lesson.more  # as a verdict in the file's [end] table
     return (  # False comes first
         not lesson.introduces(lesson.protocol),
         not lesson.is_normal_case,

@@ -173,7 +173,9 @@ class _Query:
         return Rank.SUBSTRINGS if self._has_substrings(summary) else None
 
     def _rank_run(self, run: Entry) -> Rank | None:
-        """Rank an earlier run behind what it played, unless the query asks for such runs."""
+        """Rank an earlier run, an entry of the kind "continue". It follows the lesson that it
+        played, unless the query asks for such runs.
+        """
         if not self._has_substrings(_join_summary(run)):
             return None
         asks_for_runs = self._text.startswith(("earlier", "continue"))
@@ -211,6 +213,7 @@ def _join_summary(entry: Entry) -> str:
 
 def _stem(word: str) -> str:
     """Remove a word's suffix and a doubled letter before it, keeping at least three letters."""
+    # Group 1 is the shortest stem that fits, and group 2 its last letter: "committed" is "commit".
     parts = re.fullmatch(rf"(\w{{2,}}?(\w))\2?{SUFFIX_PATTERN}", word)
     return parts[1] if parts else word
 

@@ -62,7 +62,7 @@ def import_program(name: str, folder: Path | None) -> tuple[str, ProgramProtocol
     """
     if is_confined():  # before anything reveals whether its path exists
         raise BadInput("a session in a browser never starts a program")
-    # Imported late: no other protocol waits for the package, and a browser does not have it.
+    # Imported late, so that no other protocol waits for the package.
     from playground.maelstrom.definition import ProgramProtocol
     from playground.maelstrom.errors import CannotRun
     from playground.maelstrom.reactions import Program

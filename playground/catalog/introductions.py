@@ -5,6 +5,9 @@ or challenge that plays it. Outside a course, it is the protocol's normal case, 
 the menu lists first, and its introduction in the semester. A protocol that is given by its path has
 none of these, so all of its lessons begin with its rules.
 
+A *lesson* is a scenario that is not a challenge. A protocol's *normal case* is the lesson that
+shows it without faults; an alias such as "paxos normal case" may mark it.
+
 Files are only searched, not loaded, because the screen asks before it draws its first frame.
 """
 
@@ -65,8 +68,9 @@ def _read_semester() -> CourseFile:
 
 
 def _find_introduced_in(place: CoursePlace) -> frozenset[str]:
-    firsts = assign_introductions(place.file)
-    return frozenset(name for name, number in firsts.items() if number == place.number)
+    """Return the protocols that this part of a course introduces."""
+    part_of = assign_introductions(place.file)
+    return frozenset(name for name, number in part_of.items() if number == place.number)
 
 
 def assign_introductions(file: CourseFile) -> dict[str, int]:
@@ -80,10 +84,11 @@ def assign_introductions(file: CourseFile) -> dict[str, int]:
         firsts = lessons if _is_lesson(entry) else others
         for name in _list_taught(entry, place.script):
             firsts.setdefault(name, place.number)
-    return others | lessons
+    return others | lessons  # a lesson wins, even over an earlier comparison or challenge
 
 
 def _describe(script: Path) -> Entry:
+    """Describe a script by its path. A bundled one gets the name and topics of its menu entry."""
     entry = describe_file(str(script), script.parent.name)
     if not _is_bundled(script):
         return entry

@@ -103,7 +103,11 @@ class _Loader(SourceFileLoader):
 
 
 class _SiblingFinder:
-    """Finds the modules that a file imports from its own folder, or from its own package."""
+    """Finds the modules that a file imports from its own folder, or from its own package.
+
+    It is on `sys.meta_path` only while that file is being imported. `member` is the file's place in
+    its package, if it is imported under its dotted name.
+    """
 
     def __init__(self, folder: Path, member: Member | None) -> None:
         self._folder = folder
@@ -115,19 +119,21 @@ class _SiblingFinder:
         if self._member and name.partition(".")[0] == self._member.top:
             return _find_in_package(name, path, self._member.root)
         file = self._folder / f"{name}.py"
-        if path is not None or name in sys.stdlib_module_names or name in RESERVED_MODULES:
+        is_submodule = path is not None  # Python passes the folders of the parent package
+        if is_submodule or name in sys.stdlib_module_names or name in RESERVED_MODULES:
             return None
         return _make_spec(file, name) if file.is_file() else None
 
 
 def _find_in_package(name: str, path: Sequence[str] | None, root: Path) -> ModuleSpec | None:
+    """Find a dotted name below `root`, the folder that holds the user's top package."""
     place = root.joinpath(*name.split("."))
     if (place / "__init__.py").is_file():
         return importlib.util.spec_from_file_location(name, place / "__init__.py")
     if (file := place.with_suffix(".py")).is_file():
         return _make_spec(file, name)
     if path is None or not place.is_dir() or PathFinder.find_spec(name, path):
-        return None
+        return None  # Python's own finders decide
     spec = ModuleSpec(name, None, is_package=True)  # a folder without __init__.py
     spec.submodule_search_locations = [str(place)]
     return spec
@@ -196,8 +202,10 @@ def _is_from_file(module: ModuleType, path: Path) -> bool:
 
 
 def _choose_name(path: Path, again: bool) -> str:
-    """Return the name under which to import a file: its plain name, unless it needs its package,
-    or may be reused and is imported as part of it.
+    """Return the name under which to import a file, such as `lcr` or `course.rings.lcr`.
+
+    It is the dotted name if the file imports from its own package, or if it is already imported
+    under that name and need not be imported `again`. Otherwise it is the plain one.
     """
     plain = f"{path.stem}_protocol" if path.stem in RESERVED_MODULES else path.stem
     member = find_member(path)
@@ -225,7 +233,7 @@ def reload_edited(protocol: ModuleType) -> Iterator[None]:
     old modules are restored: their classes are looked up by name while a session runs."""
     packages = {"protocols", (protocol.__package__ or "protocols").partition(".")[0]}
     before = _list_protocol_modules(packages)
-    # `import_file` reloads the others.
+    # Only packaged modules are dropped here. `import_file` notices edits of protocol files itself.
     packaged = {name: module for name, module in before.items() if not _source_file(module)}
     if edited := [module for module in packaged.values() if _is_edited(module)]:
         _forget(packaged)
@@ -268,7 +276,11 @@ def _is_edited(module: ModuleType) -> bool:
 
 
 def _import_path(path: Path, name: str, is_protocol: bool = False) -> ModuleType:
-    """Run a file as the module `name`, letting it import its siblings. Raises BadInput."""
+    """Run a file as the module `name`, letting it import its siblings. Raises BadInput.
+
+    For a protocol's own file, it also records the classes that `setup` does not create, because
+    they may be changes (see `changes.py`).
+    """
     module = importlib.util.module_from_spec(_make_spec(path, name))
     package, _, attribute = name.rpartition(".")
     finder = _SiblingFinder(path.resolve().parent, find_member(path) if package else None)
@@ -309,6 +321,7 @@ def _source_file(module: ModuleType) -> Path | None:
 
 
 def _has_changed(module: Any) -> bool:
+    """Check whether a protocol file differs from the source that its loader remembers."""
     try:
         return bool(module.__loader__.source != Path(module.__loader__.path).read_bytes())
     except OSError:

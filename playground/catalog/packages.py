@@ -1,4 +1,9 @@
-"""Finds the user's package that a protocol file belongs to, and whether the file depends on it."""
+"""Finds the user's package that a protocol file belongs to, and whether the file depends on it.
+
+A protocol file is usually imported under its plain name: `course/rings/lcr.py` as `lcr`. If it has
+an import such as `from .base import Node` or `from course.rings import base`, it needs its dotted
+name `course.rings.lcr` instead. `course` is then its *top* package. `modules.py` does the import.
+"""
 
 from __future__ import annotations
 
@@ -12,6 +17,7 @@ from playground.protocol.accidents.sources import parse_python
 from playground.shared_package import PACKAGE
 
 SIBLING_ENDINGS = ("_wrong", "_traitor")
+"""What follows a protocol's name in those of its files of known bugs and Byzantine strategies."""
 
 
 class Member(NamedTuple):
@@ -49,7 +55,9 @@ def _is_shared(folder: Path) -> bool:
 def find_rival(member: Member, included: Path) -> Path | None:
     """Return a file from another copy of the package that is imported in place of this copy's.
 
-    `included` holds the included protocols, with which a package may share its name.
+    Two students' folders, for example, may each have a package `course`. Python keeps only the
+    first under that name. Files below `included`, the playground's own folder, do not count,
+    because a user's package `protocols` shares its name with the included one.
     """
     for name, module in [*sys.modules.items()]:
         if member.holds(name) and (file := getattr(module, "__file__", None)):

@@ -1,8 +1,11 @@
 """The names by which links refer to the parts of a course.
 
-A position would open another lesson as soon as the course changed. So a part is named after its
-lesson, followed by its slide in an index, and by a count if that still fits an earlier part:
-`px_duel`, `px_happy.a-paxos-round`, `px_duel.2`. A page of text is `page.` and its title.
+A position would open another lesson as soon as the course changed. So a part has a name:
+
+    px_duel                 its lesson
+    px_happy.a-paxos-round  in an index of slides, its lesson and its slide
+    px_duel.2               the second part that would have the same name
+    page.summary            a page of text, with its title
 
 A link from an earlier release has a position. scenarios/released_parts.txt says what each opened in
 the bundled courses.
@@ -27,7 +30,7 @@ PAGE = "page"
 """What stands in place of the lesson in the name of a page of text."""
 
 LESSON = re.compile(r".*?\.toml(?![^.])|[^.]*", re.IGNORECASE)
-"""The start of a name: the path of a file, or the name of an installed lesson."""
+"""The start of a name: a path up to its `.toml`, or else everything before the first dot."""
 
 
 class PartName(NamedTuple):

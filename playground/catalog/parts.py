@@ -6,7 +6,10 @@ in 5a and 5b. A table with `stop = true` ends the lesson. The tables after it ar
 is played only for those who ask for its steps, and to check the expectations.
 
 Code that plays a script counts tables, and calls the number of played ones `done`. Whatever users
-read or write goes through `Numbering`.
+read or write goes through `Numbering`. For four tables, of which the third continues the second:
+
+    done   0  1  2   3   4
+    label  0  1  2a  2b  3
 """
 
 from __future__ import annotations
@@ -51,8 +54,10 @@ class Numbering:
         end = self._starts[number] if number < self.steps else self._total
         if not letter:
             return end
-        first = self._starts[number - 1] if 0 < number <= self.steps else end
-        if (done := first + ascii_lowercase.index(letter) + 1) > end:
+        step_exists = 0 < number <= self.steps
+        start = self._starts[number - 1] if step_exists else end
+        done = start + ascii_lowercase.index(letter) + 1
+        if done > end:
             raise BadInput(f"the script has no part {until}; name a step, such as {self.steps}")
         return done
 

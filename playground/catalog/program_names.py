@@ -26,7 +26,11 @@ def is_program(name: str) -> bool:
 
 
 def restore_setup(name: str, saved: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the set-up that repeats a saved run, where a program's shims may have no version."""
+    """Return the set-up that repeats a saved run.
+
+    `shims` is the version of the random values and clocks that a program sees. A run that does not
+    name one was saved with version 1.
+    """
     return {"shims": 1, **saved} if is_program(name) else dict(saved)
 
 

@@ -9,6 +9,9 @@ changes     subclasses in the file itself that no node runs by default (see `cha
 
 The setting `bug` selects a known bug or changes. Methods that only return a constant are there for
 `ProgramFile` to override.
+
+A protocol may also build on *layers*: nodes of another protocol, such as a failure detector, which
+its `setup` receives as an argument of the type `Layers`.
 """
 
 from __future__ import annotations
@@ -27,23 +30,12 @@ from typing import Any, TypeVar, get_type_hints
 from playground.catalog.adopted_pictures import adopt_pictures
 from playground.catalog.arguments import convert_argument
 from playground.catalog.bugs import Bug
-from playground.catalog.changes import (
-    SEPARATOR,
-    Change,
-    find_changes,
-    find_unchanged,
-    runs_change,
-)
+from playground.catalog.changes import SEPARATOR, Change, find_changes, find_unchanged, runs_change
 from playground.catalog.given_settings import give_states, split_setup
 from playground.catalog.importing import import_program, import_protocol
 from playground.catalog.masks import Mask, find_mask, find_unused
 from playground.catalog.mistakes import warn_of_foreign_strategies, warn_of_mistakes
-from playground.catalog.modules import (
-    find_imported,
-    import_sibling,
-    list_classes,
-    report_errors,
-)
+from playground.catalog.modules import find_imported, import_sibling, list_classes, report_errors
 from playground.catalog.packages import SIBLING_ENDINGS
 from playground.catalog.program_names import is_program
 from playground.catalog.protocol_index import bundled_files, name_module
@@ -74,11 +66,7 @@ from playground.protocol.pictures import Picture
 from playground.protocol.roles import kinds
 from playground.protocol.setups import Below, assumed, with_layers
 from playground.protocol.showpieces import Showpiece
-from playground.text.errors import (
-    BadInput,
-    Place,
-    describe_unknown,
-)
+from playground.text.errors import BadInput, Place, describe_unknown
 from playground.text.notation import fields_of, to_snake_case
 from playground.text.property_names import find_property
 from playground.text.value_types import classes_in, has_fields
@@ -137,7 +125,10 @@ class ProtocolFile:
         return self.namesakes(base, name)[0]
 
     def namesakes(self, base: type[E], name: str, fields: Collection[str] = ()) -> list[type[E]]:
-        """Return all events with this name. Each layer may have its own."""
+        """Return all events with this name. Each layer may have its own.
+
+        Only a program needs `fields`, because it declares no messages.
+        """
         known = [e for e in self._all_events if issubclass(e, base)]
         if found := [e for e in known if name == e.__name__]:
             return found
@@ -150,6 +141,7 @@ class ProtocolFile:
 
     @cached_property
     def roles(self) -> tuple[type[Role], ...]:
+        """The roles that the module defines or imports, followed by those of its layers."""
         named = [role for role in list_classes(self.module, Role) if role is not Role]
         hidden = [b for role in named for b in role.__bases__ if self._is_hidden_by(b, role)]
         own = tuple(dict.fromkeys((*hidden, *named)))

@@ -166,7 +166,9 @@ def find_candidates(
     accepted = [entry for entry in listed if entry.kind in kinds]
     others = [entry for entry in listed if entry.kind not in kinds]
 
-    if topic := _match_topic(name, accepted):  # before the many lessons of a course of that name
+    # A topic yields only to an accepted entry with this very name, alias or title. Otherwise the
+    # many lessons of a course of that name would stand in for the course, and be ambiguous.
+    if topic := _match_topic(name, accepted):
         return _match_first(name, accepted, (*NAME_MATCHERS, _match_title)) or topic
     loose_matchers = (match_slide, _match_family, _match_words)
     for matchers in (NAME_MATCHERS, TITLE_MATCHERS, loose_matchers, (_match_topic,)):
@@ -258,6 +260,8 @@ def describe_candidates(name: str, candidates: Sequence[Entry]) -> str:
 
 
 # ---- matchers
+# Each returns the entries that fit a name by one of the rules at the top of this file. A matcher
+# that ends in `[entry for entry in found if ...] or found` prefers those entries, if there are any.
 
 
 def _match_any(
@@ -347,7 +351,8 @@ def _match_words(name: str, listed: Sequence[Entry]) -> list[Entry]:
     protocols = {entry.name for entry in found if entry.kind == "protocol"}
     found = [e for e in found if e.kind == "protocol" or e.protocol not in protocols]
     plain = [entry for entry in found if not entry.is_challenge and not entry.has_bug]
-    found = plain if len(plain) == 1 else sorted(found, key=lambda entry: entry.kind != "protocol")
+    protocols_first = sorted(found, key=lambda entry: entry.kind != "protocol")
+    found = plain if len(plain) == 1 else protocols_first
     words = split_words(name)
     is_decided_by_one_word = len(found) == 1 and len(words) == 1
     if is_decided_by_one_word and words[0] not in _collect_words(found[0], titled=False):
@@ -393,7 +398,10 @@ def _relate(entry: Entry, accepted: Sequence[Entry], listed: Sequence[Entry]) ->
 
 
 def _find_played(entry: Entry, accepted: Sequence[Entry]) -> list[Entry]:
-    """Return the entries that a script or course names. A course may only share such a name."""
+    """Return the protocols that a script plays, or the scripts that a course plays.
+
+    Nothing plays a course, so one that merely has such a name counts only if no other entry does.
+    """
     parts = {*entry.parts, entry.protocol}
     played = [other for other in accepted if other.name in parts or other.short_name in parts]
     return [other for other in played if other.kind != "course"] or played
@@ -422,5 +430,7 @@ def _find_first_lesson(protocol: Entry, listed: Sequence[Entry]) -> Entry | None
     lessons = [entry for entry in listed if entry.kind == "scenario"]
     declared = [lesson for lesson in lessons if lesson.introduces(protocol.name)]
     declared += _match_alias(f"{protocol.short_name} {entries.NORMAL_CASE}", lessons)
+    if declared:
+        return declared[0]
     own = entries.group_lessons([protocol, *lessons])[protocol.name]
-    return next(iter(declared or sorted(own, key=entries.rank_lesson)), None)
+    return min(own, key=entries.rank_lesson, default=None)

@@ -57,6 +57,7 @@ def read_rules(doc: str) -> Rules | None:
 
 
 def find_rules_section(doc: str) -> RulesSection | None:
+    """Split a docstring around the first heading `Rules` that has a numbered list."""
     lines = doc.expandtabs().replace("\N{NO-BREAK SPACE}", " ").splitlines()
     for start, line in enumerate(lines):
         heading = _HEADING.match(line.lstrip())
@@ -79,7 +80,10 @@ def _measure_indent(line: str) -> int:
 
 
 def _take_section(lines: Sequence[str], margin: int) -> Sequence[str]:
-    """Return the lines up to the next section. `margin` is the indentation of the heading."""
+    """Return the lines up to the next section. `margin` is the indentation of the heading.
+
+    Blank and indented lines always belong to the section. Only one on the margin can end it.
+    """
     is_flush = False  # the list is not indented, so its rules may continue at the margin
     for index, line in enumerate(lines):
         if not line.strip() or _measure_indent(line) > margin or _UNDERLINE.fullmatch(line):
@@ -99,7 +103,10 @@ def _take_section(lines: Sequence[str], margin: int) -> Sequence[str]:
 
 
 def _precedes_rule(lines: Sequence[str]) -> bool:
-    """Check whether the list goes on in this paragraph, so that no line before is a new label."""
+    """Check whether a rule other than the first follows before the next blank line.
+
+    Then the first of these lines continues a rule, even if it looks like a heading.
+    """
     numbers = filter(None, map(_NUMBER.match, takewhile(str.strip, lines)))
     following = next(numbers, None)
     return following is not None and int(following["number"]) > 1
@@ -110,6 +117,7 @@ def _is_blank(line: str) -> bool:
 
 
 def _split_rules(lines: Sequence[str]) -> Rules:
+    """Join the lines of the section into its preamble and one text for each rule."""
     paragraphs: list[list[str]] = [[]]  # the preamble, and then each rule
     previous: re.Match[str] | None = None
     for line in (each for each in lines if not _is_blank(each)):
@@ -124,7 +132,11 @@ def _split_rules(lines: Sequence[str]) -> Rules:
 
 
 def _begins_rule(number: re.Match[str], previous: re.Match[str] | None, words: list[str]) -> bool:
-    """Tell a rule's number from one with which the sentence in `words` happens to continue."""
+    """Check whether a number at the start of a line begins a rule.
+
+    It may instead continue the current rule, whose number is `previous` and whose text so far is
+    `words`: a line break can fall between "as in rule" and "2.".
+    """
     if previous is None:
         return int(number["number"]) <= 1
     indent = len(number["indent"])

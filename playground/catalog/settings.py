@@ -53,8 +53,8 @@ def format_settings(setup: Mapping[str, Any]) -> list[str]:
 def create_nodes(protocol: ProtocolFile, setup: Mapping[str, Any]) -> Nodes:
     """Create the nodes of a set-up.  Raises BadInput if it is invalid or too large to show."""
     numbers = {name: value for name, value in setup.items() if type(value) is int}
-    # Building a huge cluster takes long, and a number may be a size or just a timeout.  Smaller
-    # values reveal which it is.
+    # Building a huge cluster takes long, and a number may be a size or just a timeout. So smaller
+    # values are tried first: if they already give too many nodes, the set-up is refused unbuilt.
     for cap in TRIAL_SIZES:
         if capped := {name: cap for name, value in numbers.items() if value > cap}:
             smaller: Nodes = []
@@ -67,6 +67,7 @@ def create_nodes(protocol: ProtocolFile, setup: Mapping[str, Any]) -> Nodes:
 
 
 def _check_size(protocol: ProtocolFile, setup: Mapping[str, Any], nodes: Nodes) -> None:
+    """Raise BadInput for too many nodes, unless the protocol has as many by default."""
     if len(nodes) > MAX_NODES and len(nodes) > len(protocol.setup()):
         raise BadInput(
             f"{', '.join(format_settings(setup))} needs more than {MAX_NODES} nodes; "

@@ -27,7 +27,7 @@ def make_silent(role: Any) -> type[Role]:
 @lru_cache
 def make_silent_to(role: Any, pids: frozenset[Pid]) -> type[Role]:
     """Return a subclass of `role` that sends nothing to `pids` and otherwise behaves the same."""
-    if role._ignores:
+    if role._ignores:  # it is already silent to some nodes, so both sets apply
         plain: Any = find_unsilenced_base(role)
         return make_silent_to(plain, pids | role._ignores)
     own = {"_ignores": pids, "__reduce__": _make_reducer(make_silent_to, role, pids)}

@@ -1,7 +1,7 @@
 """How stored files refer to scripts and protocols: an included one by its name, others by path.
 
-A name survives an upgrade or a move of the installation. Earlier versions stored the paths of
-included files too, which `recognize_script` and `recognize_protocol` turn into names.
+A name survives an upgrade or a move of the installation. Files from an earlier release may have
+the path of an included file, which `recognize_script` and `recognize_protocol` turn into its name.
 """
 
 from __future__ import annotations
@@ -62,7 +62,11 @@ def recognize_protocol(stored: str) -> str:
 
 
 def _was_bundled(path: Path, root: Path) -> bool:
-    """Check whether a path names a file of `root` in another installation, present or removed."""
+    """Check whether a path names a file of `root` in another installation, present or removed.
+
+    It must end like a bundled file, as in `scenarios/consensus/px_duel.toml`. If that folder still
+    exists without the playground's code beside it, it is the user's own.
+    """
     folder = path.parent.parent
     if folder.name != root.name or not _exists(root / path.parent.name / path.name):
         return False
@@ -70,6 +74,7 @@ def _was_bundled(path: Path, root: Path) -> bool:
 
 
 def _join_name(path: Path) -> str:
+    """Return family/name, from a file's folder and stem."""
     return f"{path.parent.name}/{path.stem}"
 
 

@@ -58,7 +58,10 @@ def command(file: Files, as_json: JSON = False) -> int:
 
 
 class _Checked(NamedTuple):
-    """The result for one file. Its names are not checked if that would start a program."""
+    """The result for one file.
+
+    names_checked  False if looking up the names of its nodes and messages would start a program
+    """
 
     file: str
     error: BadInput | None = None
@@ -214,7 +217,10 @@ def _report_place(error: BadInput) -> dict[str, Any] | None:
 
 
 def _validate(name: str) -> Mask:
-    """Return what a scenario's set-up masks. Raises BadInput, with the location."""
+    """Load a script with its protocol. Raises BadInput, with the location.
+
+    Return the setting, if any, that keeps a scenario's known bug from showing.
+    """
     from playground.teaching.slides.frames import check_figures
 
     if comparisons.exists(name):

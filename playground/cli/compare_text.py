@@ -1,4 +1,9 @@
-"""Prints a comparison as text: after each step of the script, the state of every lane."""
+"""Prints a comparison as text: after each step of the script, the state of every lane.
+
+A *lane* is the run of one of the compared protocols. Its *facts* are short phrases, such as a
+verdict or a client's last answer. A lesson may end before its script does; the remaining steps, its
+*tail*, are played unprinted so that their expectations are checked.
+"""
 
 from __future__ import annotations
 

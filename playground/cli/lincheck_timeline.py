@@ -1,4 +1,12 @@
-"""`lincheck` on a timeline: prints what was read and the answer, as text or JSON."""
+"""`lincheck` on a timeline: prints what was read and the answer, as text or JSON.
+
+A timeline is a history that is drawn by hand, with a *bar* for each operation:
+
+    C1: |--Wx1--|  |--Rx?--|
+
+A ? asks what that operation can return. An *outcome* is a result for each ?, with an order of the
+operations that explains it. Without any ?, the only possible outcome has the results ().
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Formats the answer to a timeline as JSON: the keys of every history, and those of a timeline."""
+"""Formats the answer to a timeline as JSON: the keys of every history, and those of a timeline.
+
+A timeline is a history that is drawn by hand, with a *bar* for each operation, as in `|--Wx1--|`. A
+bar with ? as its result is a *question*, and an *outcome* is a possible result for each question.
+The keys up to "order" are those that `lincheck_json` has for a recorded history.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +24,7 @@ def report(
     verdict = answer.verdict
     encoder = _Encoder(timeline, guarantee)
     explanation = " ".join(describe_conflict(timeline, guarantee, answer))
-    order = verdict.outcomes.get(())  # the key holds the result of each ?, so this is without any
+    order = verdict.outcomes.get(())  # the outcome of a timeline without questions
     return {
         "file": timeline.bars[0].place.file,
         "model": timeline.model,
@@ -60,7 +65,10 @@ class _Encoder:
         return words[verdict.holds]
 
     def encode_value(self, value: Any) -> Any:
-        """As in recorded histories, a `kv` has strings, and the other models numbers and null."""
+        """Convert a value, which a timeline holds as text.
+
+        As in recorded histories, the model `kv` has strings, and the others numbers and null.
+        """
         if isinstance(value, tuple | list):
             return [self.encode_value(part) for part in value]
         if not isinstance(value, str) or self.timeline.model == "kv":
@@ -106,6 +114,7 @@ class _Encoder:
         ]
 
     def encode_conflict(self, answer: Answer) -> dict[str, Any] | None:
+        """Describe the first result that no order explains, and the earlier ones against it."""
         if answer.conflict is None:
             return None
         return {
@@ -115,7 +124,10 @@ class _Encoder:
         }
 
     def encode_prefix(self, answer: Answer) -> dict[str, Any]:
-        """Return the keys that describe a recorded history that is not linearizable."""
+        """Return the keys that a recorded history has for its shortest failing prefix.
+
+        Here the prefix is the conflicting bar, after all bars that it does not precede.
+        """
         if answer.conflict is None or self.guarantee != "linearizable":
             return {"possible": [], "shortest": None, "prefix": None}
         last = answer.conflict.bar
@@ -129,6 +141,10 @@ class _Encoder:
         }
 
     def encode_touching(self, answer: Answer) -> dict[str, Any] | None:
+        """Describe the columns in which one bar ends and another starts.
+
+        Such bars count as concurrent. The keys say what would follow if they were ordered instead.
+        """
         other = answer.if_ordered
         if other is None:
             return None

@@ -1,4 +1,8 @@
-"""playground new change: lists the methods of a protocol, and copies some into subclasses"""
+"""playground new change: lists the methods of a protocol, and copies some into subclasses.
+
+A *change* is a subclass of a protocol's role, which nodes run in its place with `--set bug=NAME`.
+The new file starts as an exact copy of the chosen methods, for the user to edit.
+"""
 
 from __future__ import annotations
 
@@ -62,12 +66,12 @@ class Method(NamedTuple):
 
 def list_methods(protocol: ProtocolFile) -> list[Method]:
     """Return the methods that nodes run, by default or with one option, with base classes first."""
-    methods: dict[tuple[type, str], Method] = {}
+    methods: dict[tuple[type, str], Method] = {}  # by owner and name
     for role, setting in _find_roles(protocol).items():
         for method in _list_running_methods(role, setting):
             methods.setdefault((method.owner, method.name), method)
         has_recover = any(name == "recover" and issubclass(role, owner) for owner, name in methods)
-        if not has_recover:
+        if not has_recover:  # a change may still add one
             methods[role, "recover"] = Method(role, "recover", None, role, setting)
     owners = list(dict.fromkeys(owner for owner, _ in methods))
     return sorted(methods.values(), key=lambda method: owners.index(method.owner))
@@ -212,6 +216,7 @@ class Draft:
         return alias
 
     def _find_free(self, name: str) -> str:
+        """Return this name, or a variant of it that hides no global and no built-in."""
         while name in self._names or hasattr(builtins, name):
             name += "2"
         return name

@@ -19,7 +19,7 @@ from playground.text.english import format_count, join_words
 from playground.text.errors import shorten
 
 EXIT_OK = 0
-EXIT_FAILED = 1  # an expectation or a property
+EXIT_FAILED = 1  # an expectation is not met, or a property is violated
 EXIT_BAD_INPUT = 2
 EXIT_UNDECIDED = 3  # a check reached its limits
 EXIT_INTERNAL_ERROR = 3

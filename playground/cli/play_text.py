@@ -1,4 +1,9 @@
-"""Prints a scenario's playback as text."""
+"""Prints a scenario's playback as text.
+
+Each step of the script gets a heading, its narration, and a line for each event that it causes. The
+verdicts and the expectations follow. A lesson may end before its script does; the remaining steps
+are its *tail*.
+"""
 
 from __future__ import annotations
 
@@ -58,7 +63,7 @@ class PlaybackPrinter:
         self._out = StyledPrinter(Hues(do for step in playback.scenario.step for do in step.do))
         self._trace = TracePrinter(playback.session, self._out, verbose, speed)
         self._last = playback.session.state.step  # the event that was printed last
-        self._in_saved_run = False
+        self._in_saved_run = False  # whether the last step's heading also covers further ones
         self.compared: list[Expectation] = []
         """The expectations that have been checked so far."""
 
@@ -83,7 +88,10 @@ class PlaybackPrinter:
             unprinted = [e for played in playback.play(until) for e in played.expectations]
             if playback.done > printed:
                 self._out.print_sentence(describe_tail(numbering), "dim")
-            unprinted += playback.end() if playback.done == playback.total else playback.surprises()
+            if playback.done == playback.total:
+                unprinted += playback.end()
+            else:  # the final expectations do not apply yet, but an unexpected violation counts
+                unprinted += playback.surprises()
             self._print_checks(unprinted)
         except KeyboardInterrupt:
             raise KeyboardInterrupt(f"Interrupted at step {playback.place}.") from None
@@ -179,7 +187,9 @@ class PlaybackPrinter:
 
 
 def _describe_verdicts(session: Session) -> Iterator[tuple[str, str]]:
-    """Yield sentences with their styles: one for each verdict, but one for each violation."""
+    """Yield sentences with their styles. Properties with the same verdict share a sentence, except
+    that each violation has its own, which says what is to blame.
+    """
     titles = full_titles(session.properties)
     by_verdict: dict[str, list[str]] = {}
     for name, verdict in session.verdicts().items():

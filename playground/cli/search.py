@@ -1,4 +1,9 @@
-"""playground search"""
+"""playground search: runs the model checker, and prints or saves what it finds.
+
+Most flags come from `search.option_table`, and reach `command` in `given`. The check may run
+several searches and the fuzzer. Its outcome has the reported `search`, and a `finding` if the
+violation is the fuzzer's. For --auto, `_spell_command` writes a command that repeats just that.
+"""
 
 from __future__ import annotations
 
@@ -175,7 +180,8 @@ def _spell_command(ctx: typer.Context, outcome: PortfolioOutcome) -> str:
         chosen = () if ctx.params["property_"] else found.options.properties
         return " ".join([fuzz, *(f"--property {name}" for name in chosen)])
     repeated = ctx.params.keys() - {"target", "save", "force", "as_json"}
-    omits_all_inputs = found.options.asks == () and found.auto.inputs  # no flag asks for that
+    # No flag asks for a search without inputs, if the protocol has some.
+    omits_all_inputs = found.options.asks == () and found.auto.inputs > 0
     if outcome.finding or omits_all_inputs:
         options = _spell_typed(ctx, repeated)
     else:
@@ -189,6 +195,7 @@ def _spell_reported_search(ctx: typer.Context, found: SearchOutcome, kept: set[s
 
     assert found.auto is not None
     reported = found.auto.reported
+    # That search may have had other inputs than the user's, or only the first few.
     has_own_inputs = bool(reported.asks) or reported.inputs < found.auto.inputs
     words = _spell_typed(ctx, kept - {"ask"} if has_own_inputs else kept)
     for name, value in reported.list_options():

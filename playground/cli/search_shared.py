@@ -183,13 +183,19 @@ def print_sentences(sentences: Iterable[Sentence]) -> None:
 
 
 def print_mask(session: Session, target: str) -> None:
-    """End a report with what masks its bug, where a long list cannot scroll it away."""
+    """Warn if the set-up keeps the selected bug from showing, or leaves a change unused.
+
+    This ends a report, where a long list cannot scroll it away.
+    """
     if session.mask.why:
         print_text(session.mask.describe("file" if scenarios.exists(target) else "shell"), "warn")
 
 
 def print_given(session: Session, is_clean: bool) -> None:
-    """End a report with the given state that it is about, and what a clean result assumes."""
+    """If the set-up states the nodes' variables, say that the report is about that state.
+
+    If `is_clean`, no violation was found, so it adds what that result assumes.
+    """
     from playground.session.given import NO_OLD_MESSAGES
 
     if session.given is None:

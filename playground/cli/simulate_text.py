@@ -37,6 +37,7 @@ def print_summaries(
 
 
 def _print_side_by_side(plan: Plan, summaries: Mapping[str, Summary]) -> None:
+    """Print tables of verdicts and measures with a column for each set-up, then the failures."""
     first = next(iter(summaries.values()))
     fewer = [name for name, s in summaries.items() if len(s.outcomes) < len(first.outcomes)]
     remark = f"; one run fewer for {join_words(fewer)}" if fewer else ""  # after Ctrl-C
@@ -87,6 +88,7 @@ def _format_number(number: Number) -> str:
 
 
 def _draw_histogram(name: str, series: Mapping[str, Sequence[Number]]) -> None:
+    """Print a row for each value or range of a measure, with a bar for each set-up in `series`."""
     bars = histogram(list(series.values()))
     if not bars:
         print_text(f"No run has a value for {name}.", "warn")
@@ -125,6 +127,7 @@ def _print_summary(plan: Plan, summary: Summary, verbose: bool) -> None:
 
 
 def _print_verdicts(summary: Summary) -> None:
+    """Print each property's verdict or, for several runs, how many had each verdict."""
     verdicts = {_property_title(summary, name): each for name, each in summary.verdicts().items()}
     if not verdicts:
         print_text("The protocol has no properties to check.", "warn")
@@ -167,6 +170,7 @@ def _describe_runs(plan: Plan, summary: Summary) -> str:
 
 
 def _print_measures(summary: Summary) -> None:
+    """Print the protocol's own measures: their values, or their spread if there are several."""
     measures = {name: summary.numbers(name) for name in summary.outcomes[0].measures}
     if not measures:
         return
@@ -212,7 +216,8 @@ def _print_counterexample(plan: Plan, commands: Sequence[str], verbose: bool) ->
     for command in commands:
         session.say(command)
     steps = range(1, session.state.step + 1)
-    if earlier := len(steps[:-MAX_TRACED_STEPS]):
+    earlier = len(steps) - MAX_TRACED_STEPS
+    if earlier > 0:
         left_out = f"After {format_count(earlier, 'event')} (--verbose lists every command):"
         print_text(left_out, "dim", indent=2)
     TracePrinter(session, StyledPrinter(), verbose=False).print_steps(steps[-MAX_TRACED_STEPS:])

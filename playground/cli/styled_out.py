@@ -71,6 +71,7 @@ class StyledPrinter:
 
 
 def _pack_facts(margin: Line, facts: Sequence[Line], columns: int, hang: int) -> Iterator[Line]:
+    """Yield lines of facts, which are short phrases, joined by semicolons where they fit."""
     cells = margin + facts[0]
     for fact in facts[1:]:
         if line_width(cells + fact) + len("; ") <= columns:

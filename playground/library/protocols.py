@@ -69,9 +69,13 @@ def _load(given: object, beside: Path, again: bool) -> ProtocolFile:
 
 
 def _choose_folder(name: str, beside: Path) -> Path:
-    """Return the folder of the file `beside`, or `beside` if only that folder has the protocol."""
-    is_inside = os.path.isfile(beside / name) and not os.path.isfile(beside.parent / name)  # noqa: PTH113 - it never raises
-    return beside if is_inside else beside.parent
+    """Return the folder in which to look for a protocol's file.
+
+    `beside` is usually a file in that folder, but callers also pass the folder itself.
+    """
+    is_inside = os.path.isfile(beside / name)  # noqa: PTH113 - it never raises
+    is_beside = os.path.isfile(beside.parent / name)  # noqa: PTH113
+    return beside if is_inside and not is_beside else beside.parent
 
 
 def _adopt_module(module: ModuleType) -> ProtocolFile:

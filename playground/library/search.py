@@ -204,7 +204,8 @@ def _search_protocol(protocol: ProtocolFile, request: _Request) -> Result:
         liveness = False
     else:
         checked = request.selected
-        # Beside a safety property, goals are searched only if the caller has brought a property.
+        # Goals are searched for dead ends and livelocks if only goals are selected, or if the
+        # selection has a property that the protocol does not define.
         has_only_goals = all(p.kind == "eventually" for p in checked)
         has_foreign_property = any(p not in protocol.properties for p in checked)
         liveness = has_only_goals or has_foreign_property

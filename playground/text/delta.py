@@ -1,4 +1,9 @@
-"""Describes a change to a long collection as the entries that were added and removed."""
+"""Describes a change to a long collection as the entries that were added and removed.
+
+`format_delta` and `format_changes` write values in the notation. `change_label` writes their
+*labels*, the short texts that stand for them on the screen. A label may omit fields, so two
+different values can have the same one; then the differing fields are named.
+"""
 
 from __future__ import annotations
 
@@ -47,7 +52,11 @@ def _label_difference(added: Any, removed: Any) -> str:
 
 
 def _label_entries(entries: Any) -> list[str]:
-    """Label a collection, or each statement of signed ones, which one label would only count."""
+    """Return the label of a collection, or none if it is empty.
+
+    A set of signed values gets a label for each body that is signed, since one label would only
+    count them.
+    """
     signed = isinstance(entries, frozenset) and all(isinstance(e, Signed) for e in entries)
     if not signed:
         return [describe(entries)] if entries else []
@@ -56,7 +65,11 @@ def _label_entries(entries: Any) -> list[str]:
 
 
 def _describe_hidden(was: Any, now: Any, name: str = "") -> str:
-    """Describe the innermost parts in which two values with the same label differ."""
+    """Describe the innermost parts in which two values with the same label differ.
+
+    It descends into fields, entries and items until their labels differ, or the values no longer
+    have the same parts. `name` is that of the current part.
+    """
     old, new = _list_parts(was), _list_parts(now)
     if describe(was) != describe(now):
         return f"{name} {describe(was)} → {describe(now)}".lstrip()
@@ -67,6 +80,7 @@ def _describe_hidden(was: Any, now: Any, name: str = "") -> str:
 
 
 def _list_parts(value: Any) -> Mapping[Any, Any]:
+    """Return a map's entries, a record's fields or a tuple's items; nothing for other values."""
     if isinstance(value, Map):
         return value
     if (fields := parts_of(value)) is not None:
@@ -75,6 +89,7 @@ def _list_parts(value: Any) -> Mapping[Any, Any]:
 
 
 def _format_exactly(was: object, now: object) -> str:
+    """Format both values in the notation, abridged only if they then still differ."""
     show = format_compact if format_compact(was) != format_compact(now) else format_short
     return f"{show(was)} → {show(now)}"
 
@@ -120,7 +135,10 @@ def _diff_entries(was: Any, now: Any) -> tuple[Any, Any] | None:
         case _:
             return None
     share_entries = len(removed) < len(was) and len(added) < len(now)
-    if share_entries or (now and (_has_signed_messages(was) or _has_signed_messages(now))):
+    if share_entries:
+        return added, removed
+    # The difference repeats both values in full, which is worthwhile only for signed messages.
+    if now and (_has_signed_messages(was) or _has_signed_messages(now)):
         return added, removed
     return None
 

@@ -131,7 +131,10 @@ def count_common(one: str, other: str) -> int:
 
 
 def fit_change(now: str, was: str, columns: int) -> str:
-    """Fit a label into `columns`, dropping its first words if they would hide what has changed."""
+    """Fit a label into `columns`, dropping its first words if they would hide what has changed.
+
+    If only the last word of "term 2 · commit 5" is new, "… commit 5" says more than "term 2 …".
+    """
     shown = elide(now, columns)
     if shown == now or columns < 1:
         return shown
@@ -143,6 +146,7 @@ def fit_change(now: str, was: str, columns: int) -> str:
     shows_change = changed[0] in shown and shown != elide(was, columns)
     if shows_change:
         return shown
+    # Drop ever more words from the start, until the changed one fits.
     later_starts = [word.start() for word in words[1:] if word.start() <= changed.start()]
     for start in later_starts:
         up_to_change = f"… {now[start : changed.end()]}"

@@ -37,7 +37,7 @@ def parse(line: str) -> Command:
 
 _TIMER = rf"{NAME_PATTERN}(?:\.\([^()\s]*\)\.[\w.]+)?"
 """A timer name, which may include a layer whose key is a tuple: slots.(1,p1).Beat."""
-_ID = re.compile(r"m\d{1,18}(?!\d)'*")
+_ID = re.compile(r"m\d{1,18}(?!\d)'*")  # a message, as in m12, or m12' for its duplicate
 _NAMES = rf"{NAME_PATTERN}(?:\s*,\s*{NAME_PATTERN})*"
 _ARROW = r"(?:->|(?<!-)>|\u2192)"
 """The arrow of a link: >, ->, or the character that word processors make of ->."""
@@ -62,7 +62,7 @@ def _parse_fields(rest: str) -> Fields:
     return tuple(fields)
 
 
-_KIND_WITH_WILDCARD = re.compile(rf"([\w-]+)\s+\*(?!\s*{_ARROW})")
+_KIND_WITH_WILDCARD = re.compile(rf"([\w-]+)\s+\*(?!\s*{_ARROW})")  # Accept *, but not Accept *>a1
 
 
 _SELECTOR_HINT = (

@@ -25,13 +25,7 @@ from playground.protocol import Event, Map, Signed, Tagged
 from playground.protocol.typed_values import fields_of as fields_of
 from playground.text.errors import BadInput, describe_unknown, nearest_name
 from playground.text.numbers import MAX_LENGTH
-from playground.text.syntax_trees import (
-    BareWord,
-    BracketedItems,
-    QuotedString,
-    Tree,
-    read,
-)
+from playground.text.syntax_trees import BareWord, BracketedItems, QuotedString, Tree, read
 from playground.text.value_types import TYPE_NAMES, describe_type, has_fields
 
 Classes = Mapping[str, type[Any]]

@@ -1,5 +1,9 @@
 """How properties are named: by a label from the literature, a fixed name, and optional ids.
 
+    label  Leader Completeness  may be missing
+    name   leaders_have_it_all  usually that of its function
+    ids    IC1, PX.S4           a paper's number for it, or a code of this project
+
 Text leads with the label. All three are accepted as input.
 """
 
@@ -64,8 +68,9 @@ def quote_title(title: str) -> str:
     A title may be a clause, a plural or a negation. Without quotes, "Promises are kept is violated"
     is no sentence, and "No deadlock is violated" reads as good news.
     """
-    is_name = not any(word[0].islower() for word in title.split()[1:])
-    return title if is_name and not title.lower().startswith("no") else f'"{title}"'
+    is_title_case = not any(word[0].islower() for word in title.split()[1:])
+    may_be_negation = title.lower().startswith("no")
+    return title if is_title_case and not may_be_negation else f'"{title}"'
 
 
 def quote_full_title(name: str, label: str) -> str:
@@ -99,7 +104,8 @@ def describe_unmet(p: Property, wanted: str) -> str:
 
 def add_meaning(sentence: str, p: Property) -> str:
     """Append the first sentence of a property's docstring, which defines it, in parentheses."""
-    meaning = re.split(r"(?<=\.) (?=[A-Z])", " ".join(p.doc.split()))[0].removesuffix(".")
+    sentences = re.split(r"(?<=\.) (?=[A-Z])", " ".join(p.doc.split()))
+    meaning = sentences[0].removesuffix(".")
     if re.match(r"[A-Z][a-z]*\b", meaning):  # unlike a name such as S1
         meaning = meaning[0].lower() + meaning[1:]
     return f"{sentence} ({meaning})" if meaning else sentence

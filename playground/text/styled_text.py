@@ -44,7 +44,9 @@ TAGS: tuple[str, ...] = (
 )
 
 FILLS = ("card", "head", "chip", "pick", "target", "leader", "isolated", "traitor", "inverse")
-"""The backgrounds on the stage. `pick` is the selection, and `target` what it would affect."""
+"""The backgrounds on the stage, the screen's drawing of the cluster. `pick` is the selection, and
+`target` what it would affect.
+"""
 
 FILL_SEPARATOR = "/"
 """Separates a tag from its background, as in "dim/card"."""
@@ -164,6 +166,7 @@ def justify(left: Line, right: Line, columns: int) -> Line:
 
 
 def clip_line(cells: Line, columns: int) -> Line:
+    """Truncate a line to `columns`, ending it with an ellipsis."""
     if line_width(cells) <= columns:
         return cells
     kept: list[Cell] = []
@@ -191,7 +194,9 @@ def wrap(cells: Line, columns: int, indent: int = 0) -> list[Line]:
     return lines or [()]
 
 
-_WORD = re.compile(r"\s*(?:,+|(?:\([^\s()]*\)|\(\d+, \w+\)|[^\s,])+?(?:,+|(?<=\)):|(?=\s|$)))")
+_WORD_PIECE = r"\([^\s()]*\)|\(\d+, \w+\)|[^\s,]"  # a whole tuple, or one character
+_WORD_END = r",+|(?<=\)):|(?=\s|$)"  # commas, the colon after a tuple, or a space that follows
+_WORD = re.compile(rf"\s*(?:,+|(?:{_WORD_PIECE})+?(?:{_WORD_END}))")
 """A unit of wrapping: text up to a space or comma. Tuples such as "(c,l1)" and "(1, p2)" stay
 whole, but a line may break after one that is a map key.
 """

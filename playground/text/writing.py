@@ -79,7 +79,8 @@ def _overwrite(data: bytes, path: Path) -> None:
     try:
         put(data)
     except BaseException:
-        with suppress(OSError):  # if it stops where the first write did, the rest is unchanged
+        # This write may fail at the same offset as the first, but beyond that nothing was changed.
+        with suppress(OSError):
             put(earlier)
         raise
 

@@ -13,6 +13,7 @@ from typing import Any
 
 from playground import config
 from playground.catalog import catalog, comparisons, course, courses, scenario, scenarios
+from playground.catalog.packages import SIBLING_ENDINGS
 from playground.protocol.accidents.sources import parse_python
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
@@ -22,7 +23,6 @@ from playground.text.encodings import read_text
 from playground.text.errors import BadInput
 
 SUFFIXES = (".toml", ".py")
-SIBLING_SUFFIXES = ("_wrong", "_traitor")
 FILE_KEYS = ("protocol", "setup", "play", "beside")
 """The keys of a TOML file whose values may name other files."""
 
@@ -143,8 +143,9 @@ def _make_absolute(path: Path) -> Path:
 
 
 def _is_helper(path: Path) -> bool:
+    """Check for a Python file that is no protocol itself, without running it."""
     return path.suffix.lower() == ".py" and (
-        path.stem.endswith(SIBLING_SUFFIXES) or "def workload" not in read_text(path)
+        path.stem.endswith(SIBLING_ENDINGS) or "def workload" not in read_text(path)
     )
 
 
@@ -166,7 +167,7 @@ def _find_dependencies(path: Path) -> Iterator[Path]:
 
 def _python_names(path: Path) -> Iterator[str]:
     """Yield the names that a module's siblings, imports and layers would have as files."""
-    yield from (f"{path.stem}{ending}.py" for ending in SIBLING_SUFFIXES)
+    yield from (f"{path.stem}{ending}.py" for ending in SIBLING_ENDINGS)
     try:
         tree = parse_python(read_text(path))
     except (SyntaxError, ValueError):  # `check` reports it, with its line

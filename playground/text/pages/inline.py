@@ -76,8 +76,8 @@ class InlineReader:
         self._source_line = source_line
         self._findings = findings
         self._cells: list[Cell] = []
-        self._emphases = 0
-        self._target = ""
+        self._emphases = 0  # how many are open
+        self._target = ""  # the address of the open link
 
     def read(self, tokens: Sequence[Token]) -> Iterator[Line | ImageReference]:
         """Yield the images, and the text between them and between hard line breaks."""
@@ -135,6 +135,7 @@ class InlineReader:
             self._cells.append((text, tag))
 
     def _flush(self) -> Iterator[Line]:
+        """Yield the collected text without its outer spaces, unless it is blank, and start anew."""
         merged = merge_cells(self._cells)
         self._cells = []
         cells = tuple((make_visible(re.sub(r"\s+", " ", text)), tag) for text, tag in merged)

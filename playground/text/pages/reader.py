@@ -21,8 +21,8 @@ MAX_LIST_DEPTH = 8
 """markdown-it drops what is nested 20 levels deep, and a list with its item is two of them."""
 
 _ALIGNMENTS: dict[object, Alignment] = {"text-align:center": "center", "text-align:right": "right"}
-_RULE_OF_TABLE = re.compile(r"(?=.*\|)(?=.*--)[\s|:-]+")
-_CELL_BORDER = re.compile(r"(?<!\\)\|")
+_RULE_OF_TABLE = re.compile(r"(?=.*\|)(?=.*--)[\s|:-]+")  # the row under a heading: |---|:-:|
+_CELL_BORDER = re.compile(r"(?<!\\)\|")  # a bar that is not escaped
 
 
 class PageText(NamedTuple):
@@ -36,6 +36,8 @@ def read_page(text: str) -> PageText:
 
 
 class _PageReader:
+    """Walks markdown-it's tree. `depth` is the number of list items around the current node."""
+
     def __init__(self, rows: list[str]) -> None:
         self._rows = rows
         self._findings = Findings()
@@ -130,6 +132,7 @@ class _PageReader:
         return cells
 
     def _check_for_faulty_table(self, paragraph: SyntaxTreeNode) -> None:
+        """Warn of a paragraph that was meant as a table, but that the parser has rejected."""
         if any(map(_RULE_OF_TABLE.fullmatch, paragraph.children[0].content.split("\n"))):
             fix = "its heading and the row of dashes need the same number of cells"
             self._warn(paragraph, f"this table is not drawn; {fix}")

@@ -42,7 +42,7 @@ MAX_UNBROKEN_WORD = 16
 def read_for_terminal(text: str) -> list[Paragraph | Table]:
     """Return a page's blocks, with only the tags that the screen knows."""
     blocks: list[Paragraph | Table] = []
-    linking: list[Line] = []
+    linking: list[Line] = []  # the texts with their links' addresses, which underlining removes
     for block in read_page(text).blocks:
         match block:
             case ImageReference():
@@ -125,10 +125,11 @@ def format_table(table: Table, columns: int) -> list[Line]:
 def _format_row(
     row: Sequence[Line], widths: Sequence[int], alignments: Sequence[Alignment]
 ) -> Iterator[Line]:
+    """Yield the lines of one row of a table: as many as its tallest cell has when wrapped."""
     wrapped = map(wrap, row, widths)
     for parts in zip_longest(*wrapped, fillvalue=()):
         cells: Line = ()
-        left = 0
+        left = 0  # where the current column begins
         for part, room, alignment in zip(parts, widths, alignments, strict=True):
             spare = room - line_width(part)
             start = left + {"left": 0, "center": spare // 2, "right": spare}[alignment]

@@ -1,4 +1,9 @@
-"""Writes the site: `index.html`, and one folder of assets whose name changes with its content."""
+"""Writes the site: `index.html`, and one folder of assets whose name changes with its content.
+
+The site runs the app under Pyodide, which is CPython for WebAssembly. Building it has three steps:
+fetch the pinned packages, *rehearse* by running the app once under Node.js, and pack its files with
+the bytecode from that run. The rehearsal also takes the picture that is shown while the site loads.
+"""
 
 from __future__ import annotations
 
@@ -62,6 +67,7 @@ def build(folder: Path, shared: SharedFiles, say: Callable[[str], None]) -> int:
 
 
 def _check(folder: Path) -> None:
+    """Raise BadInput if the folder can't be written, or has a page that is not ours to replace."""
     index = folder / "index.html"
     if folder.suffix.lower() in (".toml", ".py") or (folder.exists() and not folder.is_dir()):
         raise BadInput(f"{folder} is not a folder; name the site's folder first, then your files")

@@ -79,6 +79,7 @@ class VisitorApp(Playground):
     # ---- where the visitor is
 
     def post_display_hook(self) -> None:
+        """After each frame, tell the page if its link or its touch keys have changed."""
         if self.screen_stack and (place := self._current_place()) != self._place:
             self._place = place
             self._page.send("place", place)
@@ -92,7 +93,8 @@ class VisitorApp(Playground):
         journal = ""
         if opened is None:
             link = link_to_screens(self.screen_stack)
-        elif not opened.journal.writing and self._place:  # an example, on top of the real session
+        elif not opened.journal.writing and self._place:
+            # An example is open on top of the visitor's session, which a reload should resume.
             return self._place
         else:
             if self._linked_session is not opened:
@@ -107,7 +109,9 @@ class VisitorApp(Playground):
 
     @property
     def _lecture(self) -> presenter.Presenter | None:
-        above = self.screen_stack[1:]  # it is never lowest, so the first frame needs no import
+        """The screen of the lecture that is being presented, if any."""
+        # It is never the lowest screen. Skipping that spares the first frame the lazy import.
+        above = self.screen_stack[1:]
         return next((s for s in above if isinstance(s, presenter.Presenter)), None)
 
     # ---- actions

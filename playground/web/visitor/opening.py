@@ -1,4 +1,12 @@
-"""Opens what a link names, and replays its commands within bounds."""
+"""Opens what a link names, and replays its commands within bounds.
+
+A link such as `?open=px_duel&until=3&do=crash+a1` is opened in three steps: find what its name
+means, play the script up to `until`, and run the commands in `do`. After a reload, the visitor's
+*journal*, the record of their run, is resumed instead.
+
+A name may be that of an included entry, of a file that the lecturer shares with the class, or of
+the visitor's own. Anybody can write a link, so it opens no other file, and its replay is bounded.
+"""
 
 from __future__ import annotations
 
@@ -121,6 +129,7 @@ def _open_part(name: str, link: Link, host: VisitorHost) -> FirstScreen:
 
 
 def _open_exact(name: str, link: Link, part: CoursePlace | None = None) -> FirstScreen:
+    """Open a resolved name. For a `part` of a course, open its page or its script."""
     if courses.exists(name):
         if part is None or part.script is None:
             return _open_course(name, part, link)
@@ -196,6 +205,7 @@ def _warn_if_ambiguous(name: str, host: VisitorHost) -> str:
         return ""
     alike = find_moved(name, host.shared)
     alike += [file for file in host.listed if Path(file).stem == name]
+    # A protocol and its scenario may share a name, so only files of one kind compete.
     alike = [file for file in alike if Path(file).suffix == Path(alike[0]).suffix]
     if len(alike) > 1:
         return f"{name} may mean {' or '.join(alike[:3])}; this is {alike[0]}."
@@ -216,6 +226,7 @@ def _find_part(name: str, reference: int | str | None) -> tuple[PartName, Course
 
 
 def _refuse_keys(link: Link, name: str, *keys: str) -> None:
+    """Raise BadInput if the link has one of these parameters."""
     for key in keys:
         if getattr(link, key) not in ((), None):
             raise BadInput(f"{key} does not apply to {Path(name).name}")
@@ -269,7 +280,7 @@ def _open_protocol(name: str, link: Link) -> OpenSession:
     protocol = catalog.load(name)
     setup = parse_settings([*link.set], "set")
     nodes = create_nodes(protocol, setup)
-    if link.until is None and not link.model:
+    if link.until is None and not link.model:  # only free play submits the default workload
         return OpenSession.free_play(protocol, setup)
     session = Session(protocol, setup, _parse_assumptions(link.model).over(protocol, nodes))
     return OpenSession(session, None, Journal.begin(session, None))
@@ -305,7 +316,7 @@ def _run_command(session: Session, line: str, deadline: float) -> None:
 
 
 def _check_length(lines: str, events: int) -> None:
-    """Raise BadInput if these commands may take a run that has so many events beyond the bounds."""
+    """Raise BadInput if these commands, after `events` earlier events, may exceed the bounds."""
     for line in lines.splitlines():
         try:
             command = parse(line)
@@ -319,6 +330,7 @@ def _check_length(lines: str, events: int) -> None:
 
 
 def _finish(task: LongTask[Any], deadline: float) -> None:
+    """Run a task to its end. Raises BadInput if the deadline comes first."""
     task.run_for(deadline - monotonic())
     if not task.over:
         task.end()

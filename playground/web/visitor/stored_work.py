@@ -2,6 +2,9 @@
 
 A shared file is named by its path below a root folder, which may differ from one build to the next:
 `task.toml` of the first week may be `week1/task.toml` in the second.
+
+A *journal* records a visitor's run, so that it can be resumed. Its header names the scenario, with
+a copy of its source, or else the protocol and its set-up. Its lines are the steps taken since.
 """
 
 from __future__ import annotations
@@ -21,7 +24,9 @@ from playground.text.errors import BadInput
 from playground.text.writing import write_text
 
 FILE_VALUE = re.compile(r"""(?<!solves)(?<! )( *= *["'])([^"'\n]+\.(?:py|toml))(?=["'])""")
-"""A TOML value that names a file to load. That of `solves` only names a challenge."""
+"""A TOML value that names a file to load, as in `protocol = "ring.py"`. The groups are the text
+from the end of the key to the quote, and the path. `solves` is skipped, as it loads nothing.
+"""
 
 
 def find_moved(name: str, shared: Sequence[str]) -> list[str]:
@@ -80,7 +85,7 @@ def _relocate_header(
         protocol = header["protocol"]
         moved = relocate(protocol, shared) if protocol.lower().endswith(".py") else protocol
         return header | {"protocol": moved, "setup": setup}
-    if any(Path(script) == Path.cwd() / name for name in own):
+    if any(Path(script) == Path.cwd() / name for name in own):  # the visitor's files do not move
         return header | {"source": relocate_source(header["source"], shared)}
     if find_script(header).exists():
         return header
@@ -108,7 +113,7 @@ def adopt_correction(journal: Path, own: Sequence[str]) -> tuple[Path | None, st
     if _describe_run(now.scenario) != _describe_run(old):
         is_included = not stored_names.is_path(stored_names.name_script(path))
         if is_included and not old.challenge:
-            return journal, ""  # an included lesson keeps its run, and only tells it in other parts
+            return journal, ""  # an upgrade may split a lesson's steps, but keeps its run
         return None, f"{changed}, so it starts again. The menu has your run of the old version."
     header |= {"source": now.source, "title": now.scenario.title}
     lines = [_limit_script(line, len(now.scenario.step)) for line in lines]

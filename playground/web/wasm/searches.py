@@ -58,6 +58,7 @@ class PageWorker:
         number, updates = self._searches.begin(request)
         self._number = number
         try:
+            # A message has either an update, or the reason for which the search is "lost".
             while "lost" not in (message := await updates.get()):
                 update: SearchUpdate = pickle.loads(b64decode(message["update"]))
                 if update.kind != "progress":

@@ -44,7 +44,7 @@ class Storage:
     def _file_stamps(self) -> Iterator[tuple[str, tuple[int, int]]]:
         """Yield the size and time of each file.  This runs at every frame, so it avoids pathlib."""
         waiting = [str(folder) for folder in self._folders]
-        prefix = len(str(self._home)) + 1
+        prefix = len(str(self._home)) + 1  # the characters before a path's relative part
         while waiting:
             try:
                 entries = list(os.scandir(waiting.pop()))
