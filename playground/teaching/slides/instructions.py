@@ -1,11 +1,16 @@
 """Finds the instructions in a sentence that work only on the screen or in a shell.
 
-An instruction names a control: a key, a command, or the mouse. Some can mean nothing else, such as
-`:tick`. Most can: `x` is also a variable, `enter` an operation, and `goto 3` pseudo-code. These
-count only where the reader operates them, as in "press `x`", or where they do their job, as in
-"`x` drops it". In doubt a sentence stays, because a lost fact does more harm than a useless hint.
+An instruction names a control: a key, a command, or the mouse. Some controls can mean nothing else,
+such as `:tick`. Most can: `x` is also a variable, `enter` an operation, and `goto 3` pseudo-code.
+These count only in two cases:
 
-The patterns search a *mask* of the text, in which code keeps its length and shows only its kind.
+- The reader is told to operate the control, as in "press `x`". `_PHRASINGS` lists the ways.
+- A key stands with the verb for what it does, as in "`x` drops it" or "drop it with `x`".
+
+In doubt a sentence stays, because a lost fact does more harm than a useless hint.
+
+The patterns search the sentence's *mask*, in which each character of code is replaced by a mark for
+its kind, such as `COMMAND` or `NAMED_KEY`. Positions in the mask and in the text are the same.
 """
 
 from __future__ import annotations
@@ -13,10 +18,16 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from playground.text.command_help import SCREEN_HELP
-from playground.text.errors import BadInput
-from playground.text.grammar import COMMAND_WORDS, parse
-from playground.text.styled_text import Line
+from playground.teaching.slides.code_mask import (
+    CHARACTER,
+    COMMAND,
+    COMMAND_WORD,
+    CONTROL,
+    KEY_NAMES,
+    NAMED_KEY,
+    OTHER_CODE,
+)
+from playground.text.grammar import COMMAND_WORDS
 
 KEY_VERBS = {
     "x": "drop",
@@ -36,98 +47,116 @@ KEY_VERBS = {
 }
 """What the keys for faults and messages do. A test compares this with the screen's own table."""
 
-_SCREEN_WORDS = tuple(example.split()[0] for example, _ in SCREEN_HELP)
-_KEY_NAME = r"space|enter|return|tab|esc(?:ape)?|backspace|pgup|pgdn|(?:ctrl|shift|alt)[+-]\w+"
 
-# The kinds of code, as characters of the private use area.
-_CONTROL = "\ue000"  # `:tick`, `playground why`, `ctrl+r`
-_COMMAND = "\ue001"  # `crash p1`
-_WORD = "\ue002"  # `finish`, `--seed 7`
-_NAMED_KEY = "\ue003"  # `space`
-_CHARACTER = "\ue004"  # `x`
-_OTHER = "\ue005"
+def _one_of(*patterns: str) -> str:
+    return f"(?:{'|'.join(patterns)})"
 
-# Code, and the ways to name a key: as code, in words, in quotes, or as a character on its own.
-_CODE = f"[{_CONTROL}-{_OTHER}]+"
-_KEY = f"[{_NAMED_KEY}{_CHARACTER}]+"
-_SPELLED_KEY = r"(?:the space ?bar|(?:the \S+|any) keys?|the (?:left|right|up|down) arrow)\b"
-_QUOTED_KEY = rf"""["'“\u2018\[<](?:{_KEY_NAME}|\S)["'”’\]>]"""
-_LONE_CHARACTER = r"\S(?= (?:to|on|for|twice|again|until)\b|[ .,]*$|, )"
-_BARE_KEY = rf"(?:{_KEY_NAME}|F\d|{_SPELLED_KEY}|{_QUOTED_KEY}|{_LONE_CHARACTER})(?![\w-])"
 
-_ADVERBS = r"(?:(?:and|or|so|now|then|first|next|just|also|simply|please|keep|let['’]s),? )*"
-_CLAUSE = rf"(?:^|[,;:–—] |\(){_ADVERBS}"
-_MODAL = r"(?:can|may|could|should|must|need to|have to) "
-_YOU = rf"\b(?:you (?:{_MODAL})?|students {_MODAL}){_ADVERBS}"
-_READER = rf"(?:{_CLAUSE}|{_YOU}|\b(?:and|or|then|by|try) )"
-"""What precedes a verb whose subject is the reader."""
+# ---- what an instruction names
 
-_TYPE = r"(?:typ(?:e|ing)|enter|run|try|execute|paste)"
-_TARGET = r"(?:it|them|(?:an?|the|this|that|any) (?:\w+ )?(?:message|node|card|link|network|run))\b"
-_CLICKED = rf"(?:(?:an?|the|any|its|it|here|[a-z]+\d+|[a-z])\b|{_CODE})"
+_ANY_CODE = f"[{CONTROL}-{OTHER_CODE}]+"  # the first mark to the last
 
-_INSTRUCTION = re.compile(
-    "|".join(
-        [
-            _CONTROL,
-            # Press `x`. You can hit the space bar.
-            rf"{_READER}(?!hit \d)(?:press|hit|tap)(?:ing|ting|ping)? (?:{_KEY}|{_BARE_KEY})",
-            # Now use the arrow keys.
-            rf"^{_ADVERBS}(?:press {_CODE}|use the (?:arrow keys|space ?bar)|type {_KEY} and then)",
-            # Type crash p1.
-            rf"^{_ADVERBS}type (?:{'|'.join(COMMAND_WORDS)}) [a-z]+\d",
-            # Then run `finish`.
-            rf"{_READER}{_TYPE} (?:in |the command )?[{_COMMAND}{_WORD}]",
-            # Use `x` to drop it.
-            rf"{_READER}(?:type|use) (?:{_KEY} to |[{_COMMAND}{_NAMED_KEY}])",
-            # Stop it with `crash p1`.
-            rf"(?:{_CLAUSE}| (?:with|using|via|as in) |\b(?:try|type|run): ){_COMMAND}",
-            # `space` plays the next step.
-            rf"{_CLAUSE}{_NAMED_KEY}+ (?:plays|advances|continues|shows|opens|closes|goes|steps)\b",
-            # Continue with `space`.
-            rf"\b(?:continue|advance|go on|go back|step) with {_NAMED_KEY}",
-            # Click on p1.
-            rf"(?:^{_ADVERBS}|{_YOU}|: )(?:double-|right-)?click (?:on |{_CLICKED})",
-            # Deliver it by clicking the message.
-            rf"{_READER}(?:click|clicking|a click)(?: on)? {_TARGET}",
-            # Try it yourself.
-            rf"(?:{_CLAUSE}|{_YOU})try (?:it|this|that)(?: out| now)?(?:[.:!]| yourself|$)",
-            # Try it with five nodes.
-            rf"^{_ADVERBS}try (?:it|this|that) (?:with|on|in|again)\b",
-            # To see why: playground why
-            r"(?:^|: |\()playground [a-z]",
-        ]
-    ),
-    re.IGNORECASE,
+_KEY = f"[{NAMED_KEY}{CHARACTER}]+"
+"""A key that is written as code: `space` or `x`."""
+
+_KEY_IN_WORDS = _one_of(
+    "the space ?bar", r"(?:the \S+|any) keys?", "the (?:left|right|up|down) arrow"
 )
+_OPENING_QUOTE = r"""["'“\u2018\[<]"""
+_CLOSING_QUOTE = r"""["'”’\]>]"""
+_WORD_END = r"(?![\w-])"
+
+_PLAIN_KEY = _one_of(
+    KEY_NAMES,  # space
+    r"F\d",  # F1
+    rf"{_KEY_IN_WORDS}\b",  # the left arrow
+    rf"{_OPENING_QUOTE}(?:{KEY_NAMES}|\S){_CLOSING_QUOTE}",  # "x", <enter>
+    r"\S(?= (?:to|on|for|twice|again|until)\b|[ .,]*$|, )",  # x, before "to" or a clause's end
+)
+"""A key that is not written as code."""
+
+_THING_ON_SCREEN = (
+    r"(?:it|them|(?:an?|the|this|that|any) (?:\w+ )?(?:message|node|card|link|network|run))\b"
+)
+"""Such as "it", "a node" or "the first message"."""
+
+_NODE_NAME = r"[a-z]+\d+"
+
+_CLICKED = _one_of(rf"(?:an?|the|any|its|it|here|{_NODE_NAME}|[a-z])\b", _ANY_CODE)
+"""The first word of what is to be clicked."""
+
+# ---- what stands before a verb whose subject is the reader
+
+_FILLERS = r"(?:(?:and|or|so|now|then|first|next|just|also|simply|please|keep|let['’]s),? )*"
+"""Any number of words that may precede an imperative, as in "Now just press"."""
+
+_SENTENCE_START = f"^{_FILLERS}"
+_CLAUSE_START = rf"(?:^|[,;:–—] |\(){_FILLERS}"
+
+_MODAL = "(?:can|may|could|should|must|need to|have to) "
+_YOU = rf"\b(?:you (?:{_MODAL})?|students {_MODAL}){_FILLERS}"
+"""Such as "you", "you can also" or "students should"."""
+
+_READER = _one_of(_CLAUSE_START, _YOU, r"\b(?:and|or|then|by|try) ")
+
+# ---- whole instructions
+
+_PRESS = r"(?!hit \d)(?:press|hit|tap)(?:ing|ting|ping)?"  # a counter may "hit 0"
+_TYPE = "(?:typ(?:e|ing)|enter|run|try|execute|paste)"
+_EFFECT = "(?:plays|advances|continues|shows|opens|closes|goes|steps)"
+
+_PHRASINGS = (
+    # `:tick`, wherever it stands
+    CONTROL,
+    # Press `x`. You can hit the space bar.
+    f"{_READER}{_PRESS} (?:{_KEY}|{_PLAIN_KEY}{_WORD_END})",
+    # Now use the arrow keys.
+    _SENTENCE_START
+    + _one_of(f"press {_ANY_CODE}", "use the (?:arrow keys|space ?bar)", f"type {_KEY} and then"),
+    # Type crash p1.
+    f"{_SENTENCE_START}type {_one_of(*COMMAND_WORDS)} {_NODE_NAME}",
+    # Then run `finish`.
+    f"{_READER}{_TYPE} (?:in |the command )?[{COMMAND}{COMMAND_WORD}]",
+    # Use `x` to drop it.
+    f"{_READER}(?:type|use) (?:{_KEY} to |[{COMMAND}{NAMED_KEY}])",
+    # Stop it with `crash p1`.
+    _one_of(_CLAUSE_START, " (?:with|using|via|as in) ", r"\b(?:try|type|run): ") + COMMAND,
+    # `space` plays the next step.
+    rf"{_CLAUSE_START}{NAMED_KEY}+ {_EFFECT}\b",
+    # Continue with `space`.
+    rf"\b(?:continue|advance|go on|go back|step) with {NAMED_KEY}",
+    # Click on p1.
+    f"(?:{_SENTENCE_START}|{_YOU}|: )(?:double-|right-)?click (?:on |{_CLICKED})",
+    # Deliver it by clicking the message.
+    f"{_READER}(?:click|clicking|a click)(?: on)? {_THING_ON_SCREEN}",
+    # Try it yourself.
+    f"(?:{_CLAUSE_START}|{_YOU})try (?:it|this|that)(?: out| now)?(?:[.:!]| yourself|$)",
+    # Try it with five nodes.
+    rf"{_SENTENCE_START}try (?:it|this|that) (?:with|on|in|again)\b",
+    # To see why: playground why
+    r"(?:^|: |\()playground [a-z]",
+)
+_INSTRUCTION = re.compile("|".join(_PHRASINGS), re.IGNORECASE)
+
+_OBJECT = _one_of(_THING_ON_SCREEN, f"(?:an?|the) (?:[A-Z]|{_ANY_CODE})", _NODE_NAME)
+"""What a key acts on: "it", "the Accept" or "p1"."""
+
+_KEY_AS_SUBJECT = re.compile(f"(?i:{_CLAUSE_START})(?P<key>{_KEY}) (?P<verb>[a-z]+) {_OBJECT}")
+_KEY_AS_MEANS = re.compile(rf"\b(?:with|using) (?P<key>{_KEY})|\((?P<aside>{_KEY})\)")
 
 _MAX_CLAUSE_LENGTH = 120
 """How far before "with `f`" its verb may stand. The limit keeps the search linear."""
 
-_OBJECT = rf"(?:{_TARGET}|(?:an?|the) (?:[A-Z]|{_CODE})|[a-z]+\d)"
-_WITH_KEY = re.compile(rf"\b(?:with|using) (?P<key>{_KEY})|\((?P<aside>{_KEY})\)")
-_KEY_AS_SUBJECT = re.compile(rf"(?i:{_CLAUSE})(?P<key>{_KEY}) (?P<verb>[a-z]+) {_OBJECT}")
-
-
-def mask_code(cells: Line) -> str:
-    """Return the text with each character of code replaced by the mark of its kind."""
-    return "".join(_classify(text) * len(text) if tag == "code" else text for text, tag in cells)
-
-
-def is_command(code: str) -> bool:
-    """Check whether a row of a block of code is one to type."""
-    return _classify(code.strip()) in (_CONTROL, _COMMAND) or code.strip() in COMMAND_WORDS
-
 
 def find_instruction(mask: str, text: str) -> int | None:
     """Return a position inside the first instruction of a sentence, if it has one."""
-    found = [match.end() - 1 for match in _INSTRUCTION.finditer(mask)]
-    found += _find_acting_keys(mask, text)
-    found += _find_keys_as_means(mask, text)
-    return min(found, default=None)
+    positions = [match.end() - 1 for match in _INSTRUCTION.finditer(mask)]
+    positions += _find_keys_as_subjects(mask, text)
+    positions += _find_keys_as_means(mask, text)
+    return min(positions, default=None)
 
 
-def _find_acting_keys(mask: str, text: str) -> Iterator[int]:
+def _find_keys_as_subjects(mask: str, text: str) -> Iterator[int]:
     """Yield where a key is the subject of its own verb, as in "`x` drops it"."""
     for match in _KEY_AS_SUBJECT.finditer(mask):
         start, end = match.span("key")
@@ -138,36 +167,12 @@ def _find_acting_keys(mask: str, text: str) -> Iterator[int]:
 
 def _find_keys_as_means(mask: str, text: str) -> Iterator[int]:
     """Yield where a key follows its own verb, as in "drop it with `x`" or "drop it (`x`)"."""
-    for match in _WITH_KEY.finditer(mask):
+    for match in _KEY_AS_MEANS.finditer(mask):
         start, end = match.span("key" if match["key"] else "aside")
         verb = KEY_VERBS.get(text[start:end])
+        if verb is None:
+            continue
+        # The reader is the verb's subject, and no punctuation stands between it and the key.
         imperative = re.compile(rf"{_READER}{verb}\b[^,;:]*$", re.IGNORECASE)
-        if verb and imperative.search(mask, max(start - _MAX_CLAUSE_LENGTH, 0), start):
+        if imperative.search(mask, max(start - _MAX_CLAUSE_LENGTH, 0), start):
             yield start
-
-
-def _classify(code: str) -> str:
-    """Return the character that stands for a piece of code in a mask."""
-    first = code.removeprefix("$ ").partition(" ")[0]
-    has_arguments = " " in code.strip()
-    if first == "playground" and has_arguments:
-        return _CONTROL
-    if first.startswith(":") and first[1:] in (*COMMAND_WORDS, *_SCREEN_WORDS):
-        return _CONTROL
-    if re.fullmatch(_KEY_NAME, code, re.IGNORECASE):
-        return _NAMED_KEY if code.isalpha() else _CONTROL
-    if len(code) == 1:
-        return _CHARACTER
-    if has_arguments and _is_notation(code):
-        return _COMMAND
-    if first in (*COMMAND_WORDS, *_SCREEN_WORDS) or first.startswith("--"):
-        return _WORD
-    return _OTHER
-
-
-def _is_notation(code: str) -> bool:
-    try:
-        parse(code)
-    except BadInput:
-        return False
-    return True
