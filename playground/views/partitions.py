@@ -28,12 +28,20 @@ MAX_LISTED_NEIGHBOURS = 3
 """The most consecutive names that are listed. More are written as a range."""
 
 
+class LinkCut(Record):
+    """The cut links from one node to some others. If `is_mutual`, those back are cut too."""
+
+    src: Pid
+    dsts: tuple[Pid, ...]
+    is_mutual: bool
+
+
 class Partition(Record):
     """The connectivity of a cluster.
 
     sides    groups with no link between them; a single group if there is no partition
     bridges  the clients and crashed servers that have links to several sides, and join none
-    links    the other cuts: "p1>p2" in one direction, "p1<>p2" in both
+    singles  the cuts that are no part of a wall between two sides
     labels   a word or two for each node that is affected
     names    "cut off" or "side 2" for each node of a side that has a name (see `name_of`)
     cut_off  the nodes of the sides that have fewer servers than another
@@ -41,7 +49,7 @@ class Partition(Record):
 
     sides: tuple[tuple[Pid, ...], ...]
     bridges: tuple[Pid, ...] = ()
-    links: tuple[str, ...] = ()
+    singles: tuple[LinkCut, ...] = ()
     labels: Map[Pid, str] = Map()
     names: Map[Pid, str] = Map()
     cut_off: frozenset[Pid] = frozenset()
@@ -49,6 +57,17 @@ class Partition(Record):
     @property
     def split(self) -> bool:
         return len(self.sides) > 1
+
+    @property
+    def links(self) -> tuple[str, ...]:
+        """The single cuts as text: "p1>p2" in one direction, "p1<>p2,p3" in both."""
+        return self.format_links(one_way=">", both_ways="<>")
+
+    def format_links(self, one_way: str, both_ways: str) -> tuple[str, ...]:
+        return tuple(
+            f"{cut.src}{both_ways if cut.is_mutual else one_way}{node_list(cut.dsts)}"
+            for cut in self.singles
+        )
 
     def name_of(self, side: Sequence[Pid]) -> str:
         """Return "cut off" or "side 2", or "" for the side with the most servers."""
@@ -82,8 +101,8 @@ def _compute_partition(world: World) -> Partition:
     single_links = {*world.cuts} - _find_walls(sides, mutual)
     names, cut_off = _name_sides(sides, servers)
     labels = {pid: LINK_CUT_LABEL for link in single_links for pid in link} | names
-    links = tuple(_format_links(pids, single_links))
-    return Partition(sides, bridges, links, Map(labels), Map(names), frozenset(cut_off))
+    singles = tuple(_group_cuts(pids, single_links))
+    return Partition(sides, bridges, singles, Map(labels), Map(names), frozenset(cut_off))
 
 
 def _find_walls(sides: Sequence[Sequence[Pid]], mutual: set[Link]) -> set[Link]:
@@ -138,16 +157,16 @@ def _divide(
     return tuple(map(tuple, members.values())), tuple(bridges)
 
 
-def _format_links(pids: Sequence[Pid], cuts: set[Link]) -> Iterator[str]:
-    """Yield "p1<>p2,p3" for a node's cuts in both directions, and "p1>p2" for its others."""
+def _group_cuts(pids: Sequence[Pid], cuts: set[Link]) -> Iterator[LinkCut]:
+    """Yield one entry for a node's cuts in both directions, and one for its others."""
     degree = Counter(src for src, _ in cuts)
     rest = [*pids]
     for src in sorted(pids, key=lambda pid: -degree[pid]):  # most cuts first, for few entries
         rest.remove(src)
         if both := [dst for dst in rest if {(src, dst), (dst, src)} <= cuts]:
-            yield f"{src}<>{node_list(both)}"
+            yield LinkCut(src, tuple(both), is_mutual=True)
         if one_way := [dst for dst in pids if (src, dst) in cuts and (dst, src) not in cuts]:
-            yield f"{src}>{node_list(one_way)}"
+            yield LinkCut(src, tuple(one_way), is_mutual=False)
 
 
 def node_list(pids: Iterable[Pid]) -> str:

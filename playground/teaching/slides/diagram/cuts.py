@@ -1,4 +1,8 @@
-"""How a diagram shows cut links: as walls between lifelines, or else in words."""
+"""How a diagram shows cut links: as walls between lifelines, or else in words.
+
+`lanes` are the nodes that have lifelines, from the top. A *wall* is a zigzag between two lifelines
+whose nodes are on different sides of a partition.
+"""
 
 from __future__ import annotations
 
@@ -30,8 +34,8 @@ def describe_cuts(world: World, lanes: Sequence[Pid]) -> str:
         parts.append(f"partition {' | '.join(map(node_list, partition.sides))}")
     if bridges := [pid for pid in partition.bridges if pid in lanes and pid not in world.down]:
         parts.append(f"not cut off: {node_list(bridges)}")
-    if partition.links:
-        parts.append(f"cut {_typeset_arrows(' '.join(partition.links))}")
+    if links := partition.format_links(one_way="→", both_ways="↔"):
+        parts.append(f"cut {' '.join(links)}")
     return " · ".join(parts)
 
 
@@ -40,7 +44,3 @@ def _has_exact_walls(world: World, lanes: Sequence[Pid]) -> bool:
     drawn_sides = {side for pid, side in number_sides(world).items() if pid in lanes}
     is_scattered = len(find_borders(world, lanes)) >= len(drawn_sides)
     return len(drawn_sides) == len(partition_of(world).sides) and not is_scattered
-
-
-def _typeset_arrows(notation: str) -> str:
-    return notation.replace("<>", "↔").replace(">", "→")
