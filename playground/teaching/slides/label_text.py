@@ -41,8 +41,8 @@ def has_no_value(part: str) -> bool:
 
 
 def has_initial_value(part: str) -> bool:
-    """Check whether a part has a counter or a ballot at its lowest, as "term 0" does."""
-    return part.endswith((" 0", LOWEST_BALLOT))
+    """Check whether a part ends with a zero or a ballot of no node, as "term 0" does."""
+    return part.endswith((" 0", ",none)"))
 
 
 def is_zero_tally(row: VariableRow) -> bool:
