@@ -83,6 +83,7 @@ def check_narration(path: Path) -> list[BadInput]:
 
 
 def _list_narration(value: object, keys: Keys) -> Iterator[tuple[Keys, str]]:
+    """Yield each text of narration in parsed TOML, with the path of keys that leads to it."""
     if isinstance(value, list):
         for index, item in enumerate(value):
             yield from _list_narration(item, (*keys, index))
@@ -95,7 +96,7 @@ def _list_narration(value: object, keys: Keys) -> Iterator[tuple[Keys, str]]:
 
 
 def _check_text(text: str, key: str | int) -> Iterator[Remark]:
-    is_plain = key == "question"  # which cannot have the links to the web that narration can
+    is_plain = key == "question"  # unlike other narration, it cannot link to the web
     page = read_page(text if is_plain else WEB_LINK.sub(r"\g<text>", text))
     link = "a link" if is_plain else "a link other than [text](https://…)"
     found = [(source_line, link) for source_line in page.findings.links]
@@ -111,6 +112,7 @@ def _check_text(text: str, key: str | int) -> Iterator[Remark]:
 
 
 def _locate(remarks: Iterable[Remark], source: str, path: Path, keys: Keys) -> list[BadInput]:
+    """Turn remarks on the text under `keys` into warnings with the lines of the file."""
     ordered = sorted(set(remarks))
     lines = locate_lines(source, keys) if ordered else []
     return [

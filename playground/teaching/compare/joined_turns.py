@@ -1,4 +1,8 @@
-"""Treats the joined steps of a comparison as one press of a key."""
+"""Lets one press of a key play, or undo, several steps of a comparison.
+
+A step without narration is *joined* to the next narrated one, and they are shown together. A *turn*
+is one step of the script, or one typed command, executed in all lanes.
+"""
 
 from __future__ import annotations
 
@@ -7,7 +11,7 @@ from playground.teaching.compare.lanes import SideBySide
 
 
 class JoinedTurns:
-    """Steps are joined only while the lanes follow the script."""
+    """Finds which turns belong together. Steps are joined only while no command has been typed."""
 
     def __init__(self, lanes: SideBySide) -> None:
         self._lanes = lanes
@@ -15,6 +19,7 @@ class JoinedTurns:
 
     @property
     def _follows_script(self) -> bool:
+        """Whether every turn so far has been a whole step of the script."""
         return self._lanes.done == len(self._lanes.turns)
 
     @property
@@ -27,7 +32,7 @@ class JoinedTurns:
         return not is_refused and all(each.ok for _, each in lanes.rows[-1].expectations)
 
     def find_start(self, lane: str) -> int:
-        """Return a lane's event before the last command, or before the last joined steps."""
+        """Return a lane's event number before the last command, or before the last joined steps."""
         turns = self._lanes.turns
         if not turns:
             return 0

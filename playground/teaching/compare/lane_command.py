@@ -1,4 +1,8 @@
-"""Executes commands in all lanes of a comparison in lockstep."""
+"""Executes commands in all lanes of a comparison in lockstep. A *lane* is one protocol's session.
+
+The work is a generator that yields how much it has done, so that the screen can show progress. To
+stop it, the screen throws `Cancelled` into it.
+"""
 
 from __future__ import annotations
 
@@ -122,7 +126,7 @@ class _TurnRunner:
         try:
             yield from self._run(runs, pace)
         except Cancelled:
-            for name, run in runs.items():
+            for name, run in runs.items():  # stop each, and show how far it got
                 with suppress(Cancelled):
                     run.throw(Cancelled())
                 self._turn.heading = self._turn.lines[name][-1]
@@ -131,7 +135,7 @@ class _TurnRunner:
         yield self._done
 
     def _run(self, runs: dict[str, Slices[None]], pace: Pace) -> Slices[None]:
-        """Advance all runs in batches of equal size."""
+        """Advance all runs by equally many steps at a time, which `pace` adapts to their speed."""
         steps = dict.fromkeys(runs, 0)
         while runs:
             begun = perf_counter()
@@ -147,6 +151,7 @@ class _TurnRunner:
             yield self._done + sum(steps.values())
 
     def _refuse(self, lane: str, error: BadInput) -> None:
+        """Note why a lane refused a command, and whether the protocol's own code is at fault."""
         self._turn.refused[lane].append(error.sentence)
         match error.__cause__:
             case HandlerFailed(event=Input(), cause=ValueError()):

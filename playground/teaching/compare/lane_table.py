@@ -124,6 +124,7 @@ def _keep_last_phases(phases: list[Column], verdicts: Column, room: int) -> list
 
 
 def _choose_fitting(full: Column, brief: Column, room: int) -> Column:
+    """Return the `full` form of each cell if it fits, and otherwise the `brief` one."""
     pairs = zip(full, brief, strict=True)
     return [long if _measure([long]) <= room else short for long, short in pairs]
 
@@ -183,7 +184,11 @@ def _list_good_news(lane: LaneSummary) -> Iterator[Cell]:
 
 @lru_cache(maxsize=16)
 def _qualify_goals(session: Session, state: State) -> dict[str, Cell]:
-    """Return each verdict of a lane with whom it affects, as far as a column has room for that."""
+    """Return the text for each verdict on a goal, such as "blocked for c1".
+
+    It names the nodes whose requests will never be answered, if there are any. This simulates the
+    run ahead, and so is cached by `state`.
+    """
     words = session.verdicts()
     outlook = run_to_end(foresee(state, session.properties, list_cut_off(state), words))
     unanswered = dict.fromkeys(request.pid for request in list_unanswerable(state, outlook))

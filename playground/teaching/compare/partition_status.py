@@ -91,7 +91,11 @@ class PartitionStatus:
         return tuple(status.who for status in self.clients if status.available is False)
 
     def judge_sides(self) -> Iterator[ClientStatus]:
-        """Yield `totals`, without credit for the replies from before the partition."""
+        """Yield the status of each side, judged only by what has happened since the sides formed.
+
+        Without a new reply, a side is not known to be available, and without a new read not known
+        to be consistent. A bad verdict stays in any case.
+        """
         for total in self.totals:
             replies = self._list_new_replies(total.side)
             has_read = any(isinstance(reply, registers.Returned) for reply in replies)
@@ -145,6 +149,7 @@ def partition_status(session: Session, last: PartitionStatus | None = None) -> P
     history = build_history(session, events)
     clients = tuple(_judge_clients(session, events, history))
     totals = tuple(_judge_groups(world, clients, history))
+    # Count the events from before the present sides formed.
     if last and last.sides == sides:
         earlier = min(last.earlier, len(events))
     elif len(sides) > 1:
@@ -258,6 +263,7 @@ def _as_register(world: World) -> Events:
 
 
 def _format_answer(last: Event, show: Callable[[Any], str]) -> str:
+    """Return a client's last reply as text, or "" if it has none since its last request."""
     match last:
         case Input() | Crashed():
             return ""
@@ -297,6 +303,7 @@ def find_stale_reads(history: History) -> set[Operation]:
 def _judge_groups(
     world: World, clients: Sequence[ClientStatus], history: History
 ) -> Iterator[ClientStatus]:
+    """Yield the status of each side as a whole, and of the clients between the sides if any."""
     is_split = partition_of(world).split
     for side, group in _group_nodes(world).items():
         own = [client for client in clients if client.side == side]

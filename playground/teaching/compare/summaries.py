@@ -43,6 +43,7 @@ class LaneSummary:
 
     @property
     def alarms(self) -> list[str]:
+        """The violated properties that count as failures."""
         return [name for name in self.broken if name not in self.waived]
 
     def short_title(self, name: str) -> str:
@@ -112,7 +113,7 @@ def summarize(
 
 
 def _find_last_outputs(session: Session) -> dict[Pid, Event]:
-    """Leave out a replica's execution of a request, which the client's reply reports."""
+    """Return each node's last output. A replica's `Executed` is left to the client's reply."""
     told = session.state.told
     outputs = {pid: told[pid].output for pid in session.world.rules.pids if pid in told}
     return {pid: output for pid, output in outputs.items() if not isinstance(output, Executed)}

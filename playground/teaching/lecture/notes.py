@@ -69,7 +69,10 @@ def _quote_page(text: str, columns: int) -> list[Line]:
 
 
 def _current_notes(script: Script, done: int, of_part: str) -> Iterator[list[Line]]:
-    """Yield the private notes first, then the narration, as the lecturer may not see the screen."""
+    """Yield the blocks of notes after `done` steps. `of_part` are the course's notes on this part.
+
+    Private notes come first. The narration follows, since the lecturer may not see the screen.
+    """
     numbering = Numbering(script.step)
     if not done:
         asking = [numbering.label(n + 1) for n in range(len(script.step)) if script.step[n].ask]
@@ -94,6 +97,7 @@ def _current_notes(script: Script, done: int, of_part: str) -> Iterator[list[Lin
 def _upcoming_notes(
     script: Script, here: LecturePlace, place: CoursePlace | None
 ) -> Iterator[list[Line]]:
+    """Yield what comes next: a vote that is due, and the next narrated step or part."""
     if here.step and script.step[here.step - 1].ask and not here.told:
         yield [line(("Take the vote now: the answer is shown next.", "now"))]
     if here.step >= Numbering(script.step).last:
@@ -130,4 +134,9 @@ def _add_label(label: str, text: str) -> list[Line]:
 
 def _join_blocks(*blocks: list[Line]) -> list[Line]:
     """Join the non-empty blocks with blank lines."""
-    return [each for block in blocks if block for each in (line(""), *block)][1:]
+    joined: list[Line] = []
+    for block in filter(None, blocks):
+        if joined:
+            joined.append(line(""))
+        joined += block
+    return joined

@@ -1,4 +1,9 @@
-"""The current position of a lecture, stored in a file that other terminals follow."""
+"""The current position of a lecture, stored in a file that other terminals follow.
+
+The lecturer's process rewrites the file at each change, and holds a lock while it runs. A
+*follower*, such as the terminal with the speaker notes, reads the file for as long as that lock is
+held.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +29,9 @@ from playground.text.writing import write_text
 MAX_BREAK_HOURS = 4
 """The length of a break, in hours, after which a lecture restarts its clock."""
 
+LOCK_ATTEMPTS = 5
+"""A follower takes the lock for an instant whenever it looks, so the first attempt may fail."""
+
 _locks: dict[Path, int] = {}
 """The lock files that this process holds as a lecturer, until it exits."""
 
@@ -45,7 +53,10 @@ class DisplaySettings(NamedTuple):
 
 
 class Wave(NamedTuple):
-    """A wave of a script's step, counted from 1, with each session's step before and after it."""
+    """A group of a script step's events that are shown together, counted from 1.
+
+    `since` and `until` have each session's step number before and after it.
+    """
 
     number: int
     total: int
@@ -97,7 +108,11 @@ def position_file() -> Path:
 
 
 def publish(here: LecturePlace) -> None:
-    """Publish the position of this process's lecture, ignoring disk errors."""
+    """Publish the position of this process's lecture, ignoring disk errors.
+
+    The file also has the time at which the lecture began. That is kept, unless this is another
+    lecture or follows a long break.
+    """
     path = position_file()
     now = time.time()
     before, began = _read_position() or (None, now)
@@ -134,11 +149,13 @@ def read() -> tuple[LecturePlace, float] | None:
 
 
 def _read_position() -> tuple[LecturePlace, float] | None:
+    """Return the stored position and start time, or None if the file is missing or invalid."""
     try:
         stored = json.loads(position_file().read_text(encoding="utf-8"))
         fields = LecturePlace._field_defaults | stored
         look = fields["look"]
-        fields["look"] = [*look[:3], *look[-2:]]  # earlier versions had two more in the middle
+        # Another installed version may write two more settings, between the third and the last two.
+        fields["look"] = [*look[:3], *look[-2:]]
         place = msgspec.convert([fields[name] for name in LecturePlace._fields], LecturePlace)
         return _restore_paths(place, fields.get("part_name")), float(fields["began"])
     except (OSError, ValueError, KeyError, TypeError, msgspec.ValidationError, BadInput):
@@ -146,7 +163,10 @@ def _read_position() -> tuple[LecturePlace, float] | None:
 
 
 def _replace_paths(here: LecturePlace) -> dict[str, Any]:
-    """Return the fields to store. Included files are named, for another installation's sake."""
+    """Return the fields to store, with names in place of the paths of included files.
+
+    A follower may run from another installation, where paths and the numbers of parts differ.
+    """
     fields = here._asdict()
     for key in ("script", "course"):
         if fields[key]:
@@ -185,7 +205,7 @@ def _hold_lock(path: Path) -> None:
     if path in _locks:
         return
     descriptor = os.open(path, os.O_WRONLY | os.O_CREAT, 0o600)
-    for _ in range(5):  # a follower takes the lock for an instant whenever it looks
+    for _ in range(LOCK_ATTEMPTS):
         if try_lock(descriptor):
             _locks[path] = descriptor
             return

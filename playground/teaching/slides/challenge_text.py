@@ -26,7 +26,7 @@ NUMBER_WORDS = {1: "one", 2: "two", 3: "three", 4: "four", 5: "five"}
 
 
 def describe_goal(task: Task) -> Line:
-    """Return the goal that is checked, for which the task's narration has its own words."""
+    """Return the goal as it is checked. The task's narration has its own words for it."""
     ending = ". Is that possible?" if task.challenge.asks_if_possible else "."
     return line(("Goal: ", "key"), task.goal, ending)
 
@@ -66,7 +66,7 @@ def _count(limit: int | None, noun: str) -> str:
 
 
 def _list_inputs(task: Task) -> Iterator[str]:
-    """Nodes that may get the same requests share a clause."""
+    """Yield a phrase for the requests that a player may start. Nodes with the same share one."""
     requests: dict[str, list[str]] = {}
     for pid, program in task.start.world.programs.items():
         kinds = join_words(type(each).__name__ for each in program.inputs)

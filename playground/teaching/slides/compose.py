@@ -1,4 +1,7 @@
-"""Places a page on a slide: a heading, a figure, the failing verdicts and the text."""
+"""Places a page on a slide: a heading, a figure, the failing verdicts and the text.
+
+An *alarm* is a line with failing verdicts. `abridge(line, size, n)` wraps to at most n rows.
+"""
 
 from __future__ import annotations
 
@@ -32,6 +35,10 @@ from playground.text.styled_text import Line, line
 
 HEADING_SIZES = (40, 34, MIN_SIZE)
 
+HEADING_BASELINE = HEADING_HEIGHT - 22
+PLACE_BASELINE = HEADING_HEIGHT - 24
+"""Those of a slide's title, and of its position in the smaller text at the right."""
+
 RULE_HEIGHT = 10
 """The coloured stripe along the top of each slide."""
 
@@ -46,6 +53,7 @@ NARRATION_WIDTH = TEXT_WIDTH - 40
 """It leaves room for a slightly wider font, which not every viewer can condense."""
 
 MAX_CHOICES_PER_ROW = 8
+SPACES_BETWEEN_CHOICES = 6
 
 
 def compose(page: Page) -> Slide:
@@ -69,9 +77,9 @@ def draw_heading(title: str, place: str) -> Iterator[Element]:
     size = next((each for each in HEADING_SIZES if measure(cells, each) <= room), MIN_SIZE)
     yield Band(0, RULE_HEIGHT, "rule")
     for row in abridge(cells, size, 1, room):
-        yield Text(MARGIN, HEADING_HEIGHT - 22, size, row.cells)
+        yield Text(MARGIN, HEADING_BASELINE, size, row.cells)
     if place:
-        yield Text(x, HEADING_HEIGHT - 24, MIN_SIZE, right)
+        yield Text(x, PLACE_BASELINE, MIN_SIZE, right)
 
 
 def wrap_caption(caption: str) -> list[Row]:
@@ -134,8 +142,12 @@ def pack_choices(paragraphs: Sequence[Paragraph], size: int) -> Iterator[Paragra
 
 
 def _share_lines(choices: list[Line], size: int) -> list[Line]:
+    """Return the choices with as many in each line as fit in all lines."""
     for count in range(min(len(choices), MAX_CHOICES_PER_ROW), 1, -1):
-        rows = [space_out(choices[n : n + count], 6) for n in range(0, len(choices), count)]
+        rows = [
+            space_out(choices[n : n + count], SPACES_BETWEEN_CHOICES)
+            for n in range(0, len(choices), count)
+        ]
         if all(measure(row, size) < NARRATION_WIDTH for row in rows):
             return rows
     return choices

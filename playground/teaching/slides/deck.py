@@ -47,7 +47,8 @@ class _Lesson(NamedTuple):
 class Deck:
     """Pages in order, and a sentence for each expectation that their scripts did not meet.
 
-    The `warnings` name what is not drawn on a course's pages, and each par that is unknown.
+    The `warnings` name what is not drawn on a course's pages, and each challenge whose least number
+    of moves is unknown.
     """
 
     def __init__(self) -> None:
@@ -83,10 +84,11 @@ class Deck:
             self.unmet += [f"{title}, step {frame.place}: {text}" for text in frame.unmet]
 
     def _add_causes(self, title: str, last: Frame, is_overview: bool) -> None:
-        """Explain a lesson's failures.
+        """Add a page that explains each of a lesson's failures.
 
-        The overview of stores in a partition shows a stale read and its cause, without the nodes
-        and messages that an explanation cites. If a lesson keeps to it, that goes to the notes.
+        An explanation cites nodes and messages. A comparison of stores in a partition that only
+        ever shows its overview has introduced neither, and already shows the stale read. There, the
+        explanation goes to the notes of the last page.
         """
         is_about_cap = last.standing is not None and last.standing.is_about_cap
         for run, explanation in last.failures:
@@ -116,7 +118,11 @@ class Deck:
         self._add_parts(file.list_week(week))
 
     def _add_parts(self, places: Sequence[CoursePlace]) -> None:
-        """An index of slides may name a lesson many times, and gets it once."""
+        """Add the parts of a course, each of which is a page of text or a script.
+
+        A course that is an index to a lecturer's slides may name a lesson many times. Only the
+        first gets its pages, and the others refer to it.
+        """
         first_pages: dict[Path, int] = {}
         for number, place in enumerate(places, 1):
             caption = place.part.slide or f"Part {number} of {len(places)}"
@@ -145,7 +151,7 @@ def _play_scenario(playback: Playback, until: Until | None, place: CoursePlace |
     script = playback.scenario
     frames = [*record_scenario(playback, until)]
     rules = LessonRules(script, playback.session, playback.file.path, place)
-    if script.challenge is not None:  # whose conclusion may give the solution away
+    if script.challenge is not None:  # its conclusion may give the solution away
         return _Lesson(script.title, "Challenge", frames, rules, conclusion=None)
     caption = playback.session.protocol.title
     return _Lesson(script.title, caption, frames, rules, playback.conclusion)
@@ -174,7 +180,7 @@ def _make_body(
 ) -> Iterator[Page]:
     """Yield the pages of the steps, with the rules after the step at which they are due."""
     waiting = [page for sheet in rules.list_introduced() for page in _make_rules_pages(sheet)]
-    if not rules.due:
+    if not rules.due:  # they come before the first step
         yield from waiting
         waiting = []
     for frame, following in zip(frames, [*frames[1:], None], strict=True):

@@ -23,6 +23,7 @@ def make_ending(title: str, last: Frame, conclusion: str) -> list[Page]:
         return [page for shot in shots for page in _conclude(title, shot, text)]
     if not run.state.step:
         return make_text_pages(title, "conclusion", text) if text else []
+    # Nothing is marked as new, and the conclusion's words decide what stands out.
     settled = run._replace(before=run.state, known=run.verdicts, words=list_words(conclusion))
     [whole] = shoot(settled, ["run"], asking=False)
     return _conclude(title, whole, text)

@@ -57,6 +57,7 @@ def _choose_size(text: Sequence[Paragraph]) -> int:
 
 
 def _measure_band(text: Sequence[Paragraph], size: int) -> int:
+    """Return the height of the band behind a page's text, which is at least the usual one."""
     if not text:
         return 0
     height = _measure(text, size)
@@ -91,6 +92,7 @@ def divide_text(
 
 
 def _is_overloaded(text: Sequence[Paragraph], is_question_whole: bool) -> bool:
+    """Check whether a text is too long for one page."""
     if is_question_whole and _has_question(text):
         return _choose_size(text) == MIN_SIZE
     return _measure(text, MIN_SIZE) > MAX_TEXT_HEIGHT

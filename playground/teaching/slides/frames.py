@@ -1,4 +1,11 @@
-"""Plays a script and records, for each narrated step, everything that its slides show."""
+"""Plays a script and records, for each narrated step, everything that its slides show.
+
+The record is a `Frame`. A step without narration usually gets none, and its events, notes and
+failed expectations go to the next frame. A script is a scenario with one run, or a comparison with
+a run for each *lane*; `lane_frames` records those. A script may have a *tail*: steps after the
+lesson's end, which get slides only on request. A *challenge* is a scenario that ends with a task
+for students.
+"""
 
 from __future__ import annotations
 
@@ -72,7 +79,7 @@ def follow(script: Playback | SideBySide) -> list[Recorder]:
     if isinstance(script, Playback):
         commands = (command for step in script.scenario.step for command in step.do)
         hues = Hues(commands, script.session.world.nodes)
-        return [Recorder(script.session, hues, _list_tables(script.scenario))]
+        return [Recorder(script.session, hues, _list_expectations(script.scenario))]
     nodes = (pid for session in script.sessions.values() for pid in session.world.nodes)
     hues = Hues(script.list_commands(), nodes)
     return [
@@ -91,7 +98,8 @@ def list_steps(script: Playback | SideBySide) -> Sequence[ScriptStep]:
     return script.scenario.step if isinstance(script, Playback) else script.comparison.step
 
 
-def _list_tables(script: Scenario) -> list[Mapping[str, Any]]:
+def _list_expectations(script: Scenario) -> list[Mapping[str, Any]]:
+    """Return the tables of expectations: each step's, and the final one."""
     return [*(step.expect for step in script.step), script.end]
 
 
@@ -115,9 +123,10 @@ def check_figures(script: Playback | SideBySide) -> None:
 def _find_fields(
     script: Playback | SideBySide, recorders: Sequence[Recorder], wanted: set[str]
 ) -> list[str]:
-    """Return the names of the fields that the nodes have, up to the last of the `wanted` ones.
+    """Return the names of the fields that the nodes have at some time of the run.
 
-    A card may have a row only for a while, so a name that is unknown now makes a copy play.
+    A node's card may have a row only for a while. So if a `wanted` name is unknown at the start, a
+    copy of the script is played until all have appeared.
     """
     known = _collect_fields(recorders)
     if not wanted <= known.keys():
@@ -157,7 +166,7 @@ def record_scenario(playback: Playback, until: Until | None) -> Iterator[Frame]:
         if task and number == task_step:
             frame = _add_task(frame, task, _is_narrated(step))
         yield frame
-        if number != last:  # the last frame keeps the list, and so also reports on the tail
+        if number != last:  # the last frame shares the list, so it also gets the tail's failures
             unmet = []
 
 
@@ -183,7 +192,7 @@ def _take_frame(
         figures=list_figures(step),
         unmet=unmet,
         notes=collect_notes(script.step, shown, number),
-        failures=[*explain_expected(run, _list_tables(script))] if concludes else [],
+        failures=[*explain_expected(run, _list_expectations(script))] if concludes else [],
         said=join_paragraphs(narration),
     )
     return frame._replace(is_blank=len(shown) > 1 and _is_blank(step, frame))
@@ -208,7 +217,7 @@ def choose_steps(
 
 
 def _is_narrated(step: ScriptStep) -> bool:
-    """Check whether a step has words for a slide, which an instruction is not."""
+    """Check whether a step has words for a slide. An instruction such as "Press space" is none."""
     return bool(step.ask or parse_narration(step.say))
 
 
@@ -259,6 +268,7 @@ def explain_failure(
 
 
 def _choose_failure(run: Snapshot, words: Collection[str], preferred: str) -> PropertyRow | None:
+    """Return the `preferred` violation, or else the worst, or else a goal with one of `words`."""
     worst = run._replace(known=()).violation  # whether or not it is new
     if worst is None:
         return next((row for row in run.verdicts if row.word in words), None)
@@ -280,19 +290,28 @@ def describe_commands(step: ScriptStep, run: Snapshot | None = None) -> list[Par
 
 
 def _find_task(steps: Sequence[ScriptStep], shown: Collection[int], last: int) -> int:
-    """Return the step whose slide sets a challenge's task. Hints follow it, without commands."""
+    """Return the step whose slide sets a challenge's task.
+
+    It is the first shown one at which all commands have run. Any later steps are hints.
+    """
     ready = max((n for n, step in enumerate(steps[:last], 1) if step.do), default=0)
     return min((number for number in shown if number >= ready), default=0)
 
 
 def _withhold_stuck_goals(run: Snapshot, expected: Mapping[str, Any]) -> Snapshot:
-    """What a run would do by itself says nothing true about what a challenge's player can do."""
+    """Hide that a challenge's goal is stuck, unless the step expects that.
+
+    The verdict says what the run would do by itself, while the player may still make other moves.
+    """
     hidden = [word for word in STUCK if word not in expected.values()]
     return run._replace(verdicts=[row for row in run.verdicts if row.word not in hidden])
 
 
 def _add_task(frame: Frame, task: Task, is_narrated: bool) -> Frame:
-    """Add the allowed moves. Narration states the goal, so its formal wording goes to the notes."""
+    """Add a challenge's task to a frame: the allowed moves, and how many are enough (the *par*).
+
+    Narration states the goal in its own words, so the formal wording then goes to the notes.
+    """
     try:
         par = find_par(task)
     except BadInput as error:  # the slide is still of use without it

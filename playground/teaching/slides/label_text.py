@@ -23,6 +23,9 @@ LOWEST_BALLOT = describe((0, ""))
 
 _ZERO_TALLY = re.compile(r"0/\d+")
 
+_OMITTED_COUNT = re.compile(r"(?<![^ ])\+\d+(?=,? |$)")
+"""A count such as "+6" that stands as a word of its own, and so not within braces."""
+
 
 def split_label(event: Event) -> list[str]:
     """Return the parts of an event's label. One without any has a single empty part."""
@@ -59,6 +62,11 @@ def repeats(row: VariableRow, texts: Iterable[str]) -> bool:
     """Check whether some texts have every word of a row's value."""
     words = {*re.findall(r"\w+", row.now.lower())}
     return bool(words) and words <= {*re.findall(r"\w+", " ".join(texts).lower())}
+
+
+def elide_counts(listing: str) -> str:
+    """Turn the shortened list "+6 A B" into "… A B", since an audience would read a sum."""
+    return _OMITTED_COUNT.sub("…", listing)
 
 
 def spell_none(value: str) -> str:

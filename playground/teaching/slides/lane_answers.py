@@ -1,9 +1,15 @@
 """The requests, replies and other outputs that the overview of a comparison shows for a lane.
 
-Each is an `Answer`: one line in the box of a side. A lane that is a store has a line for each read
-and write, with a mark on a stale read. Any other lane has one for each request, and then the latest
-outputs that are no replies, such as decisions. While `asking`, a question is open, and the lines do
-not judge what has just happened.
+A comparison runs one script on several protocols, each in its *lane*. Its overview has a box for
+each side of a lane's partition, and an `Answer` is one line in such a box:
+
+    read → A ✗ stale     a *store* has a line for each read and write
+    Acquire → waits      any other protocol has one for each request,
+    Decided A            and then the latest outputs that are no replies
+
+While `asking`, a question is open, and the lines do not judge what has just happened. `lane.run` is
+the lane at this step, and `lane.whole` knows its whole run. A *phase* is a part of the run in which
+the sides stay the same.
 """
 
 from __future__ import annotations
@@ -46,7 +52,11 @@ MAX_OUTPUTS = 5
 
 
 class Answer(NamedTuple):
-    """A request with its outcome, or the outputs of some nodes."""
+    """A request with its outcome, or the outputs of some nodes.
+
+    waits     the request has no reply yet
+    is_stale  it is a read whose result is out of date
+    """
 
     pids: Sequence[Pid]
     cells: Line
@@ -56,7 +66,11 @@ class Answer(NamedTuple):
 
 
 def list_answers(lane: LaneStanding, asking: bool) -> list[Answer]:
-    """Return what has happened during the present partition, or else in the last busy step."""
+    """Return a lane's lines.
+
+    In a partition, they cover all of it. Otherwise they go back to the last step of the script in
+    which any lane had a request or an output, but not beyond the last heal.
+    """
     run = lane.run
     phase_start = lane.whole.find_phase_start(run.state.step)
     since = phase_start if lane.is_split else max(phase_start, lane.since)
@@ -111,16 +125,17 @@ def _find_waiting(run: Snapshot, history: History) -> set[Operation]:
 
 
 def _find_outdated(lane: LaneStanding, history: History, asking: bool) -> set[Operation]:
-    """Return the stale reads of a written value.
+    """Return the stale reads whose result is a written value, or the initial None.
 
-    A set of siblings is no value of a register, but it is not out of date.
+    A store may also return a set of conflicting values. That is not linearizable, but it is not out
+    of date either.
     """
     written = {None, *(op.value for op in history)}
     return {op for op in list_stale_reads(lane, asking) if op.result in written}
 
 
 def _list_waiting_at_heal(lane: LaneStanding) -> set[int]:
-    """Return where the operations were invoked that had no reply when the last partition healed."""
+    """Return the `invoked` times of the operations that had no reply at the last heal."""
     track = lane.run.track
     heal = lane.whole.find_phase_start(lane.run.state.step)
     if lane.is_split or heal == track.start.step:
@@ -143,7 +158,10 @@ def _merge(requests: Sequence[Answer]) -> Sequence[Answer]:
 
 
 def _describe_wait(lane: LaneStanding, asking: bool) -> Cell:
-    """Without a partition, a reply may be on its way. That it is not may answer a question."""
+    """Return "waits" if a reply is held up, and "…" if it may just be on its way.
+
+    That a lane without a partition is stuck could answer a question, and is hidden while `asking`.
+    """
     is_held_up = lane.is_split or (lane.is_stuck and not asking)
     return ("waits", "warn") if is_held_up else ("…", "dim")
 
@@ -151,7 +169,7 @@ def _describe_wait(lane: LaneStanding, asking: bool) -> Cell:
 def _is_current(request: ClientRequest, run: Snapshot, since: int) -> bool:
     """Check whether a request was made or answered after step `since`, or still waits."""
     rule = reply_rule(request.reply) if request.reply is not None else None
-    if rule and rule.anywhere and not rule.final:  # its deliveries tell of it
+    if rule and rule.anywhere and not rule.final:  # a broadcast: the deliveries get lines instead
         return False
     if request.step > since:
         return True
@@ -162,7 +180,11 @@ def _is_current(request: ClientRequest, run: Snapshot, since: int) -> bool:
 
 
 def _waits(request: ClientRequest, run: Snapshot) -> bool:
-    """Return whether a client waits for a reply. A decision is for all, and a goal tells of it."""
+    """Return whether a client that is up still waits for a reply that can come.
+
+    A proposal or a broadcast does not count: it is answered at other nodes too, and whether that
+    happens is the verdict of a goal.
+    """
     world = run.state.world
     if declared_reply(request.input) == "final" or is_answered_remotely(request.input):
         return False
@@ -177,6 +199,7 @@ def _is_announced(reply: Output) -> bool:
 
 
 def _describe_request(request: ClientRequest, lane: LaneStanding, asking: bool) -> Answer:
+    """Return the line of a request, with its reply, "waits" or "ignored" if one applies."""
     asked = event_text(request.input)
     reply = request.reply
     if reply is not None and not _is_announced(reply):
@@ -195,12 +218,14 @@ def _describe_request(request: ClientRequest, lane: LaneStanding, asking: bool) 
 def _list_outputs(lane: LaneStanding, first: int, since: int) -> Iterator[Answer]:
     """Yield the nodes' latest outputs after step `first`, other than replies.
 
-    They are compared with each other, so all are shown if one has come `since` then.
+    The reader compares them, so either all are shown or none: all if any has come after step
+    `since`. Nodes with equal outputs share a line.
     """
     run = lane.run
     world = run.state.world
     outputs = _collect_outputs(run, first)
-    ignored = () if lane.summary.alarms else world.down  # it may share in a violation
+    # A node that is down is left out, unless its output may be part of a violation.
+    ignored = () if lane.summary.alarms else world.down
     pids = [pid for pid in world.rules.pids if pid in outputs and pid not in ignored]
     told = run.state.told
     if any(told[pid].step > since for pid in pids if pid in told):
@@ -224,6 +249,7 @@ def _collect_outputs(run: Snapshot, first: int) -> dict[Pid, list[Output]]:
 
 
 def _walk_outputs(run: Snapshot, first: int) -> Iterator[tuple[Pid, Output]]:
+    """Yield each output after step `first` with its node, in order."""
     for step in run.track.list_steps(first, run.state.step):
         for pid, output in step.record.told if step.record else ():
             is_kept = output in step.events[pid].emitted  # a crash may take it back

@@ -1,5 +1,8 @@
 """Fills the boxes in the overview of a comparison with their nodes and their clients' answers.
 
+A node is drawn as a *chip*, a rounded outline with a word in it. A *flag* such as "down" may stand
+below it. An answer is a line of text, such as "read → A".
+
 A box has its nodes at the left and the answers at the right or, if it is narrow, below. Whatever
 does not fit is broken, cut or left out, and each of these adds to the *loss* of a layout. Every
 choice takes the least loss: first between the two arrangements of a box, and then between the font
@@ -28,9 +31,19 @@ CHIP_GAP = 8
 FLAG_HEIGHT = 38
 """The room for a flag below its nodes."""
 
+FLAG_DESCENT = 3
+"""The part of that room below the flag's baseline."""
+
 CHIP_HEIGHT = 1.7
 CHIP_PADDING = 0.8
 """In units of the font size. The padding is that of both sides."""
+
+BASELINE_DROP = 0.35
+"""How far the baseline of a chip's text is below its middle, in units of the font size."""
+
+BRACE_TOP = -2
+BRACE_BOTTOM = 7
+"""From the lower edge of some chips: the two ends of the brace that joins them above their flag."""
 
 AWKWARD_LOSS = 1
 OMISSION_LOSS = 2
@@ -225,13 +238,15 @@ def _draw_chip(chip: Chip, area: Area, size: int) -> Iterator[Element]:
         yield Shape("node", outline, "wire", "paper", width=2)
     if chip.cells:
         x = area.x + (area.width - measure(chip.cells, size)) / 2
-        baseline = area.y + area.height / 2 + size * 0.35
+        baseline = area.y + area.height / 2 + size * BASELINE_DROP
         yield Text(round(x), round(baseline), size, chip.cells, centred=True)
 
 
 def _draw_flag(flag: Line, x: float, width: float, y: float, is_shared: bool) -> Iterator[Element]:
     if is_shared:
-        brace = trace_line((x, y - 2), (x, y + 7), (x + width, y + 7), (x + width, y - 2))
+        top = y + BRACE_TOP
+        bottom = y + BRACE_BOTTOM
+        brace = trace_line((x, top), (x, bottom), (x + width, bottom), (x + width, top))
         yield Shape("flag", brace, "wire", width=2)
     left = x + (width - measure(flag, MIN_SIZE)) / 2
-    yield Text(round(left), round(y + FLAG_HEIGHT - 3), MIN_SIZE, flag, centred=True)
+    yield Text(round(left), round(y + FLAG_HEIGHT - FLAG_DESCENT), MIN_SIZE, flag, centred=True)

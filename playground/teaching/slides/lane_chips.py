@@ -31,7 +31,7 @@ MAX_CIRCLES = 7
 """The longest value, and the most servers of a lane, for which each server gets a circle."""
 
 _SELF_EXPLANATORY = re.compile(r"(?!true|false).*[^\W\d]{3}")
-"""A value with a word in it, such as "prepared", needs no name before it."""
+"""A value with three letters in a row, such as "prepared", needs no name. A Boolean does."""
 
 
 class Chip(NamedTuple):
@@ -78,6 +78,7 @@ def _view(lane: LaneStanding, pid: Pid) -> NodeView:
 
 
 def _has_short_values(lane: LaneStanding) -> bool:
+    """Check whether a lane is a single register with few servers, whose values fit circles."""
     world = lane.run.state.world
     store = lane.whole.store
     servers = list_servers(world)
@@ -91,6 +92,7 @@ def _has_short_values(lane: LaneStanding) -> bool:
 
 
 def _describe_server(lane: LaneStanding, view: NodeView) -> Chip:
+    """Return the chip of a store's server, with the value that it holds."""
     store = lane.whole.store
     assert store and view.node and view.before
     flag = _find_fault(view) or _find_true_variable(lane, view)
@@ -104,6 +106,7 @@ def _describe_server(lane: LaneStanding, view: NodeView) -> Chip:
 
 
 def _word_contents(contents: Contents, has_keys: bool) -> str:
+    """Word what a server stores: "A", or "x=A y=B|C" with keys and conflicting values."""
     by_key = group_by(lambda pair: pair[0], naturally(contents))
     values = {key: "|".join(format_value(v) for _, v in pairs) for key, pairs in by_key.items()}
     words = (f"{key}={value}" if has_keys else value for key, value in values.items())
@@ -111,12 +114,14 @@ def _word_contents(contents: Contents, has_keys: bool) -> str:
 
 
 def choose_rows(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> list[VariableRow]:
+    """Return a node's fields with these names, as rows of its card."""
     if not names:
         return []
     return lane.run.track.diagram.wording.fields.choose_rows(_view(lane, pid), names)
 
 
 def _describe_fields(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> Chip:
+    """Return the chip of a node with the named fields, except those that have stayed empty."""
     view = _view(lane, pid)
     flag = _find_fault(view)
     if not view.up:

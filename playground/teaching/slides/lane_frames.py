@@ -65,7 +65,7 @@ def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]
         if row.number not in shown:
             continue
         yield recorder.take(row, unmet)
-        if row.number != last:  # the last frame keeps the list, and so also reports on the tail
+        if row.number != last:  # the last frame shares the list, so it also gets later failures
             unmet = []
 
 
@@ -140,6 +140,7 @@ def _describe_refusals(lanes: SideBySide, row: ComparisonRow) -> Iterator[Paragr
 
 
 def _explain_lanes(lanes: SideBySide, standing: Standing) -> list[tuple[Snapshot, Explanation]]:
+    """Return the explanation of each lane that has failed, with its snapshot."""
     preferred = CAP_CONSISTENCY if standing.is_about_cap else ""
     failures: list[tuple[Snapshot, Explanation]] = []
     for each, lane in zip(standing.lanes, lanes.lanes, strict=True):
@@ -150,6 +151,11 @@ def _explain_lanes(lanes: SideBySide, standing: Standing) -> list[tuple[Snapshot
 def _take_standing(
     runs: Sequence[Snapshot], summaries: Mapping[str, LaneSummary], previous: Standing | None
 ) -> Standing:
+    """Return the standing of all lanes after a step.
+
+    A step without requests or outputs keeps showing those of the last that had any. One in which no
+    lane moves, and which checks no field, keeps the fields of the step before.
+    """
     lanes = []
     for number, run in enumerate(runs):
         earlier = previous.lanes[number] if previous else None
@@ -178,6 +184,7 @@ def _list_costs(step: ComparisonStep) -> list[str]:
 
 
 def _names_nodes(step: ComparisonStep, runs: Sequence[Snapshot]) -> bool:
+    """Check whether a step's words, or without any its commands, name a node."""
     text = f"{step.say} {step.ask.question} {step.ask.why}" if step.ask else step.say
     words = set(re.findall(r"\w+", text or " ".join(step.do)))
     return any(not words.isdisjoint(run.state.world.rules.pids) for run in runs)
@@ -186,7 +193,11 @@ def _names_nodes(step: ComparisonStep, runs: Sequence[Snapshot]) -> bool:
 def _find_twins(
     step: ComparisonStep, featured: Sequence[int], count: int, previous: Standing | None
 ) -> Sequence[int]:
-    """Return the two lanes of a step if it calls them indistinguishable, or the last one did."""
+    """Return the two lanes of a step if they are twins, or else ().
+
+    They are if the step's words call them indistinguishable, or if they were twins in the step
+    before.
+    """
     is_about_both = count == 2 and step.lanes is None
     pair = [0, 1] if is_about_both else featured
     words = " ".join(f"{step.say} {step.ask.why if step.ask else ''}".split())

@@ -1,7 +1,9 @@
 """What stands below a lane's name in the overview of a comparison.
 
-These *marks* are its verdicts, the faults that no box of a side shows, and its cost. `answers` are
-the lines in its boxes. While `asking`, a question is open, and only earlier verdicts are shown.
+A *lane* is one protocol's run. Its *marks* are short lines such as "✗ inconsistent", "cut p1>p2" or
+"6 messages": its verdicts, the faults that the boxes of its sides do not show, and its cost.
+`standing` has all lanes at this step, and `answers` are the requests and outputs in the lane's
+boxes. While `asking`, a question is open, and only earlier verdicts are shown.
 """
 
 from __future__ import annotations
@@ -45,6 +47,7 @@ def list_marks(
 def _name_violations(
     standing: Standing, lane: LaneStanding, failures: Mapping[str, Status], asking: bool
 ) -> Iterator[Line]:
+    """Yield the violated properties. In a lesson on CAP, a stale read is just "inconsistent"."""
     violated = [name for name, word in failures.items() if word == "violated"]
     if standing.is_about_cap and list_stale_reads(lane, asking):
         yield line(("✗ inconsistent", "bad"))
@@ -64,7 +67,10 @@ def _name_stuck_goal(lane: LaneStanding, failures: Mapping[str, Status]) -> Iter
 def _judge_availability(
     known: Standing | None, index: int, answers: Sequence[Answer]
 ) -> Iterator[Line]:
-    """A client that waits may yet be served, unless the run shows that it will not be."""
+    """Yield "unavailable" if a client waits, and the run shows that it will not be served.
+
+    `known` is the standing that may be revealed, which for a question is the previous one.
+    """
     if known is None or not any(answer.waits for answer in answers):
         return
     lane = known.lanes[index]
@@ -100,6 +106,7 @@ def _describe_network(lane: LaneStanding, answers: Sequence[Answer]) -> Iterator
 
 
 def _describe_cost(lane: LaneStanding, measures: Sequence[str]) -> Iterator[Line]:
+    """Yield the numbers of messages and of message delays, as far as they are in `measures`."""
     if measures:
         costs = cost(lane.run.state)
         yield line(", ".join(format_count(costs[each], COST_NOUNS[each]) for each in measures))

@@ -28,7 +28,10 @@ def describe_stale_read(read: Operation, history: History) -> list[Cell]:
 
 
 def _name_newer(read: Operation, history: History) -> list[Cell]:
-    """Name the last write that lies wholly between a stale read and all writes of its result."""
+    """Name the write that makes a read stale, as in ": B is newer", if one clearly does.
+
+    It is the last that ended before the read began, and began after all writes of the result ended.
+    """
     writes = _list_writes(read, history)
     sources = [op for op in writes if op.value == read.result]
     earlier = (op for op in writes if _precedes(op, read))
@@ -37,9 +40,11 @@ def _name_newer(read: Operation, history: History) -> list[Cell]:
 
 
 def _explain_timing(op: Operation, history: History, was_held_up: bool) -> list[Cell]:
-    """The lines are in the order of the replies, which hides that an operation began earlier.
+    """Return a remark if an operation began earlier than its place in the list suggests.
 
-    A read that stands below an acknowledged write may have overlapped it, and so may miss it.
+    The lines are in the order of the replies. So a read that stands below a write may have
+    overlapped it, and may rightly miss it. An operation `was_held_up` if it began in the last
+    partition.
     """
     writes = _list_writes(op, history) if op.f == "read" else []
     above = (each for each in writes if (each.responded or inf) < (op.responded or inf))

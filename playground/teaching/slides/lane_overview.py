@@ -28,7 +28,6 @@ from playground.views.grouping import group_by
 MAX_LANES = 5
 """The most rows on a slide, which leaves each three lines of the smallest text."""
 
-
 NAME_SIZE = 36
 
 NAME_SPACING = 1.2
@@ -45,6 +44,9 @@ MAX_ROW_HEIGHT = 300
 
 LABEL_HEIGHT = 44
 """The room for the name of a side above its box."""
+
+LABEL_RISE = 12
+"""How far the baseline of that name is above the box."""
 
 ROW_GAP = 10
 WALL_WIDTH = 44
@@ -95,7 +97,7 @@ def _split_name(name: str) -> list[Line]:
 
 
 def _measure_name(cells: Line) -> float:
-    """A name that needs two lines anyway gets only the room for two even ones."""
+    """Return the width that a name needs. If it takes two lines, they are made most even."""
     whole = measure(cells, NAME_SIZE)
     if NUMBER_WIDTH + whole + PADDING <= MAX_NAME_WIDTH:
         return whole
@@ -148,7 +150,7 @@ def _divide_row(count: int, name_width: int, y: float, height: float) -> list[Ar
 def _draw_labels(row: LaneRow, areas: Sequence[Area]) -> Iterator[Text]:
     for box, area in zip(row.boxes, areas, strict=True):
         cells = shorten(line((box.label or "no partition", "dim")), MIN_SIZE, area.width)
-        yield Text(round(area.x + PADDING), round(area.y - 12), MIN_SIZE, cells)
+        yield Text(round(area.x + PADDING), round(area.y - LABEL_RISE), MIN_SIZE, cells)
 
 
 def _draw_walls(placed: Sequence[PlacedBox]) -> Iterator[Shape]:

@@ -22,7 +22,16 @@ GUTTER = 28
 
 HEADING_SIZE = 34
 HEADING_HEIGHT = 52
+HEADING_BASELINE = 40
+
 CAPTION_HEIGHT = 56
+"""The room below the diagrams for the box that names the nodes which see no difference."""
+
+CAPTION_BOX_HEIGHT = 46
+CAPTION_BASELINE = 33
+CAPTION_PADDING = 20
+
+DIVIDER_INSET = 8
 
 HALVES = ((MARGIN, WIDTH // 2 - GUTTER), (WIDTH // 2 + GUTTER, WIDTH - MARGIN))
 
@@ -70,13 +79,15 @@ def draw_runs(
 def _draw_halves(
     runs: Sequence[Snapshot], headings: Sequence[Line], draw: DrawHalf, top: int, bottom: int
 ) -> Figure:
-    divider = trace_line((WIDTH / 2, top + 8), (WIDTH / 2, bottom - 8))
+    divider = trace_line((WIDTH / 2, top + DIVIDER_INSET), (WIDTH / 2, bottom - DIVIDER_INSET))
     elements: list[Element] = [Shape("divider", divider, "faint", width=2)]
     remarks: list[str] = []
     halves = []
     for run, heading, (left, right) in zip(runs, headings, HALVES, strict=True):
         size = HEADING_SIZE if measure(heading, HEADING_SIZE) <= right - left else MIN_SIZE
-        elements.append(Text(left, top + 40, size, shorten(heading, size, right - left)))
+        elements.append(
+            Text(left, top + HEADING_BASELINE, size, shorten(heading, size, right - left))
+        )
         half = draw(run, top + HEADING_HEIGHT, bottom, left, right)
         elements += half.elements
         remarks += [f"{run.title}: {remark}" for remark in half.remarks]
@@ -92,8 +103,10 @@ def _draw_caption(marked: Sequence[Pid], bottom: int) -> Iterator[Element]:
     width = measure(cells, MIN_SIZE)
     left = round((WIDTH - width) / 2)
     top = bottom - CAPTION_HEIGHT
-    yield Shape("caption", trace_box(left - 20, top, width + 40, 46, radius=12), fill="chip")
-    yield Text(left, top + 33, MIN_SIZE, cells, centred=True)
+    box_width = width + 2 * CAPTION_PADDING
+    box = trace_box(left - CAPTION_PADDING, top, box_width, CAPTION_BOX_HEIGHT, radius=12)
+    yield Shape("caption", box, fill="chip")
+    yield Text(left, top + CAPTION_BASELINE, MIN_SIZE, cells, centred=True)
 
 
 def find_blind_nodes(first: Snapshot, second: Snapshot) -> list[Pid]:

@@ -71,7 +71,10 @@ def describe_lane(standing: Standing, index: int, asking: bool) -> LaneRow:
 
 
 def _align(sides: Sides, first: LaneStanding) -> Sides:
-    """Put each side below the one of the first lane that has the same nodes, if all have one."""
+    """Order the sides so that each stands below the side of the `first` lane with the same nodes.
+
+    If they do not correspond one to one, their order stays.
+    """
     above = partition_of(first.run.state.world).sides
     places = {
         label: [n for n, other in enumerate(above) if not {*side}.isdisjoint(other)]
@@ -108,7 +111,7 @@ def _fill_box(
 def _select_answers(
     standing: Standing, lane: LaneStanding, pids: Sequence[Pid], answers: Sequence[Answer]
 ) -> Iterator[Answer]:
-    """Yield the answers at these nodes. The fields that are shown of one stand for its outputs."""
+    """Yield the answers at these nodes. A node whose fields are shown needs no outputs too."""
     described = {pid for pid in pids if choose_rows(lane, pid, standing.shown_fields)}
     for answer in answers:
         shown = {*pids} if answer.is_request else {*pids} - described

@@ -1,8 +1,9 @@
 """Chooses the figures of a comparison's step: diagrams of some lanes, or the overview of all.
 
-A *shot* is a figure that is yet to be drawn. The *featured* lanes get diagrams, two side by side if
-they fit. *Twins* are two lanes that a node cannot tell apart, and are shown as whole runs. While
-`asking`, a question is open, and no figure may give its answer away.
+A *lane* is one protocol's run, and a `Standing` has all lanes at one step. A *shot* is a figure
+that is yet to be drawn. The *featured* lanes, which the step chooses or names, get diagrams, two
+side by side if they fit. *Twins* are two lanes that a node cannot tell apart, and are shown as
+whole runs. While `asking`, a question is open, and no figure may give its answer away.
 """
 
 from __future__ import annotations
@@ -37,9 +38,9 @@ def shoot_lanes(frame: Frame, runs: Sequence[Snapshot], asking: bool) -> list[Sh
 def shoot_last_lanes(frame: Frame) -> list[Shot]:
     """Return the figures of a conclusion.
 
-    Two lanes that the last step has shown side by side stay, if they are all or the twins that the
-    argument is about. Otherwise it is the overview; stores are shown in their last partition, where
-    they differ most.
+    Stores in a partition get the overview of their last partition, where they differ most. Twins
+    stay side by side, and so do the lanes of a comparison of two if the last step has featured
+    both. Any other comparison gets its final overview.
     """
     assert frame.standing
     standing = frame.standing
@@ -75,6 +76,7 @@ def _shoot_featured(
 def _shoot_pair(
     standing: Standing, lanes: Sequence[int], names: Sequence[FigureName], asking: bool
 ) -> Shot | None:
+    """Return one figure with two lanes side by side, or None if they need a slide each."""
     runs = [standing.lanes[n].run for n in lanes]
     are_diagrams = [*names] in ([], ["diagram"], ["run"]) and all(map(has_diagram, runs))
     if len(runs) != 2 or not are_diagrams:
@@ -114,9 +116,10 @@ def _choose_featured(frame: Frame, standing: Standing) -> Sequence[int]:
 
 
 def _needs_overview(standing: Standing, featured: Sequence[int]) -> bool:
-    """Return whether there is a partition to show, or a new failure in a lane without a figure.
+    """Return whether the overview has to follow the diagrams of the `featured` lanes.
 
-    The key `lanes` adds slides, so the lanes that it leaves out are still shown.
+    It does for a partition, and for a new failure in another lane. It also does if the step's key
+    `lanes` leaves some out, since that key only adds slides.
     """
     others = [n for n in range(len(standing.lanes)) if n not in featured]
     if others and standing.has_own_lanes and not standing.twins:

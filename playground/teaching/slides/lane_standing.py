@@ -1,8 +1,10 @@
-"""How the lanes of a comparison stand after a step: what has to be noted while the script plays.
+"""The state of a comparison after a step, as its slides need it.
 
-A `Standing` has a `LaneStanding` for each lane at one step. All standings of a lane share a
-`LaneRun`, which knows the whole run, so that early slides already have the form that later ones
-need. A *phase* is a part of a run in which the sides of the network stay the same.
+A comparison runs one script on several protocols, each in its *lane*. A `Standing` has a
+`LaneStanding` for each lane at one step. All standings of a lane share a `LaneRun`, which knows the
+whole run, so that early slides already have the form that later ones need. A *phase* is a part of a
+run in which the sides of the network stay the same. A lane is a *store* if its clients read and
+write, and a goal is *stuck* if it is blocked or in a livelock.
 """
 
 from __future__ import annotations
@@ -30,7 +32,7 @@ from playground.views.partitions import partition_of
 
 @dataclass
 class LaneRun:
-    """What is found in the whole of a lane's track, which must be complete by then."""
+    """Facts about a lane's whole run. They are cached, so ask only after the script has ended."""
 
     session: Session
     track: Track
@@ -71,7 +73,10 @@ class LaneRun:
 class LaneStanding(NamedTuple):
     """A lane after a step.
 
-    since  the start of the last step in which any lane had a request or an output
+    run      its snapshot at that step
+    whole    its whole run
+    summary  its verdicts and last outputs
+    since    the start of the last step in which any lane had a request or an output
     """
 
     run: Snapshot
@@ -85,14 +90,14 @@ class LaneStanding(NamedTuple):
 
     @property
     def has_clients_news(self) -> bool:
-        """Whether the step has had a request or an output."""
+        """Whether the step has had a request or an output, other than a replica's `Executed`."""
         before, after = self.start, self.run.state
         new = (each.output for each in after.told.values() if each.step > before.step)
         return after.asks != before.asks or not all(isinstance(each, Executed) for each in new)
 
     @property
     def start(self) -> State:
-        """The state before the step, also if its question has divided it."""
+        """The state before the step, also if a question has split the step into two slides."""
         return (self.run.paused or self.run).before
 
     @property
@@ -103,7 +108,8 @@ class LaneStanding(NamedTuple):
     def retries_in_vain(self) -> bool:
         """Whether a client has timed out, and gets no reply for the rest of this partition.
 
-        No goal may be known to be stuck then, as Raft's terms can grow forever.
+        This stands in for `is_stuck` where no goal is known to be stuck: Raft's terms can grow
+        forever, so its run never repeats a state.
         """
         if not self.is_split:
             return False
@@ -111,9 +117,11 @@ class LaneStanding(NamedTuple):
         now = self.run.state.step
         end = track.get_state(self.whole.find_phase_end(now))
         records = (step.record for step in track.list_steps(track.start.step, now))
-        timeouts = {each.pid: each.n for each in records if each and each.action is StepVerb.FIRE}
+        last_timeouts = {
+            each.pid: each.n for each in records if each and each.action is StepVerb.FIRE
+        }
         unanswered = (each for each in end.requests if each.pending and not each.crashed)
-        return any(timeouts.get(request.pid, 0) > request.step for request in unanswered)
+        return any(last_timeouts.get(request.pid, 0) > request.step for request in unanswered)
 
     @property
     def failures(self) -> dict[str, Status]:
@@ -161,15 +169,16 @@ class Standing(NamedTuple):
 
     @property
     def is_about_cap(self) -> bool:
+        """Whether it compares stores in a partition, as lessons on the CAP theorem do."""
         return self.has_partition and all(lane.whole.store for lane in self.lanes)
 
     @property
     def is_anonymous(self) -> bool:
-        """In a comparison about a partition, a node's side says more than its name."""
+        """Whether nodes go unnamed. In a partition, a node's side says more than its name."""
         return self.has_partition and not self.names_nodes
 
     def show(self, runs: Sequence[Snapshot]) -> Standing:
-        """Return the standing with other snapshots of the step, such as a question has."""
+        """Return the standing with other snapshots of the step, such as those for a question."""
         lanes = [lane._replace(run=run) for lane, run in zip(self.lanes, runs, strict=True)]
         return self._replace(lanes=lanes)
 

@@ -75,12 +75,16 @@ class Store:
         return copies.pop() if len(copies) == 1 else None
 
     def _read_copy(self, variable: Any) -> Contents | None:
-        """A plain value may be one that the store began with, and that nobody wrote."""
+        """Return the contents of a variable that is a copy of the store.
+
+        A plain value counts even if nobody wrote it, since the store may have begun with it.
+        """
         if isinstance(variable, str | int | float) and variable != "":
             return frozenset({(None, variable)})
         return self._extract(variable)
 
     def _gather_evidence(self, worlds: Iterable[World]) -> dict[_Variable, _Evidence]:
+        """Observe each server's variables in every state. Losing a value in a crash is allowed."""
         found: dict[_Variable, _Evidence] = defaultdict(_Evidence)
         nodes: dict[Pid, Role] = {}  # as last observed; most steps leave a node as it is
         filled: dict[Pid, set[str]] = defaultdict(set)

@@ -1,4 +1,9 @@
-"""Tells the names of values and nodes from the English words that are spelt like them."""
+"""Sets off the names of values and nodes in prose, without catching words that are spelt alike.
+
+A lesson may propose the value "commit", or have a node called "a". A slide colours values and
+prints such a node in bold, but not in "atomic commit" or "a message". `hues` knows the run's values
+and nodes, and `hues.paint` splits a text at each value, to give that the tag of its colour.
+"""
 
 from __future__ import annotations
 
@@ -14,9 +19,12 @@ _WORD = re.compile(r"[A-Za-z][a-z]+")
 _QUOTES = ('"', "“", "”", "'")
 
 _NODE_A = re.compile(
-    r"(?:^|(?<=[.?!] ))a(?= )"  # the article would have a capital
+    # It begins a sentence, where the article would have a capital.
+    r"(?:^|(?<=[.?!] ))a(?= )"
+    # No noun follows: "a, b", "a's vote", "a is down".
     r"|(?<![\w'(-])a(?=[,;:?]|\.(?!\w)|'s|$| (?:and|or|is|can|will|must|may|had|did)\b)"
-    r"|(?<![\w'-])a(?= (?!series|means|news|bias|alias)[a-z]*[^\Wsui]s\b)"  # before a verb
+    # A verb in -s follows: "a votes". Singular nouns in -s are listed, or end in -ss, -us or -is.
+    r"|(?<![\w'-])a(?= (?!series|means|news|bias|alias)[a-z]*[^\Wsui]s\b)"
 )
 """The letter "a" where it cannot be the article."""
 
@@ -24,7 +32,7 @@ _NODE_A = re.compile(
 def mark_names(cells: Line, hues: Hues) -> Line:
     """Colour the values in narration, and set off the node `a` with its peers.
 
-    A value that may be an ordinary word, as in "atomic commit", counts as one unless the author
+    A value that may be an ordinary word, as in "atomic commit", gets no colour unless the author
     has set it off: as code, by emphasis or in quotes.
     """
     painted = (part for cell in cells for part in _paint_values(cell, hues))
@@ -32,6 +40,7 @@ def mark_names(cells: Line, hues: Hues) -> Line:
 
 
 def _paint_values(cell: Cell, hues: Hues) -> Iterator[Cell]:
+    """Split a cell at its values, and colour those that cannot be meant as ordinary words."""
     whole, own_tag = cell
     at = 0
     # A single letter that the author has set off is a value, even if it could be an article.
@@ -39,7 +48,8 @@ def _paint_values(cell: Cell, hues: Hues) -> Iterator[Cell]:
     for text, tag in hues.paint((cell,), prose=is_prose):
         is_quoted = whole[:at].endswith(_QUOTES) and whole[at + len(text) :].startswith(_QUOTES)
         is_set_off = own_tag == "code" or (own_tag == "strong" and text == whole) or is_quoted
-        yield text, own_tag if _WORD.fullmatch(text) and not is_set_off else tag
+        is_ordinary_word = _WORD.fullmatch(text) and not is_set_off
+        yield text, own_tag if is_ordinary_word else tag
         at += len(text)
 
 
@@ -50,12 +60,13 @@ def mark_nodes(cells: Line, hues: Hues) -> Line:
     peers = "".join(pid for pid in hues.nodes if re.fullmatch("[b-z]", pid))
     pattern = _NODE_A.pattern
     if peers:
-        pattern += rf"|(?<![\w'.-])[{peers}](?![\w-]|\.\w)"  # alone, unlike those of "e.g."
+        # Any other letter is a node if it stands alone, unlike those of "e.g." or "x-axis".
+        pattern += rf"|(?<![\w'.-])[{peers}](?![\w-]|\.\w)"
     whole = "".join(text for text, _ in cells)
-    found = {match.start() for match in re.finditer(pattern, whole)}
+    node_positions = {match.start() for match in re.finditer(pattern, whole)}
     letters = [(letter, tag) for text, tag in cells for letter in text]
     marked = (
-        (letter, "name" if at in found and not tag else tag)
+        (letter, "name" if at in node_positions and not tag else tag)
         for at, (letter, tag) in enumerate(letters)
     )
     return tuple(merge_cells(marked))

@@ -1,4 +1,8 @@
-"""A run as one figure of a slide: all of it, or as far as it explains a failure."""
+"""A run as one space-time diagram on a slide: all of it, or as far as it explains a failure.
+
+A snapshot's `track` has the run's steps from `track.start` on. A `Page` selects some of them by
+index, a `Beat` has the narration's words and the last step, and a `Focus` says what stands out.
+"""
 
 from __future__ import annotations
 
@@ -51,10 +55,14 @@ def draw_cited(
     words: frozenset[str] = frozenset(),
     is_cycle: bool = False,
 ) -> Figure:
-    """Draw a run up to event `last`, with its `cited` events and `late` messages labelled.
+    """Draw a run up to event `last`, for the explanation of a failure.
 
-    Only a violation at that last event is marked, since it is the one to be explained. A run
-    that `is_cycle` is shown in whole attempts.
+    cited     the events that the explanation refers to, which get labels
+    decisive  the event that gets a ring
+    late      the messages to mark as late, each with the event that sends it
+    is_cycle  the run is a livelock, so the figure begins where one of its repetitions does
+
+    Only a violation at the last event is marked, since it is the one to be explained.
     """
     track = run.track
     start = track.start.step
@@ -72,7 +80,11 @@ def draw_cited(
 
 
 def _find_whole_attempts(diagram: Diagram, beat: Beat, first: int) -> int:
-    """Return the index of a step, up to `first`, from which enough attempts get their columns."""
+    """Return the index at which the figure of a livelock begins, which is at most `first`.
+
+    A livelock repeats *attempts*, such as ballots. The figure begins with one of them, early enough
+    to show `min(ATTEMPTS)`, since fewer would not be marked as a repetition.
+    """
     start = diagram.steps[0].n
     steps = diagram.steps[: beat.last - start + 1]
     attempts = Traffic(steps, beat, Focus("overview"), diagram.wording).attempts

@@ -51,7 +51,7 @@ def shoot(run: Snapshot, names: Sequence[FigureName], asking: bool) -> Iterator[
 
 
 def _choose_figures(run: Snapshot) -> Sequence[FigureName]:
-    """Choose the diagram of the step, unless that cannot explain it."""
+    """Choose the figures of a step that names none: its diagram, unless that cannot explain it."""
     if not run.state.step:
         return ["picture"] if _sets_scene(run) else ["diagram"]
     if _is_about_livelock(run):  # a repetition, which only the whole run shows

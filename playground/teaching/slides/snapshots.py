@@ -3,6 +3,11 @@
 The session moves on, and a script may even go back with `undo`. So each narrated step is kept as a
 `Snapshot`, which points into a `Track`: the run along one branch of the history. A track only
 grows. When the script goes back, a new track begins, and earlier snapshots keep the old one.
+
+One step of the script may take many steps of the run. A `Beat` stands for the former: it has the
+words of the narration, and the number of the `last` step of the run that they cover. A property's
+verdict is a word such as "holds" or "violated", and a goal is *stuck* if it is "blocked" or in a
+"livelock".
 """
 
 from __future__ import annotations
@@ -45,7 +50,10 @@ STUCK_WORDS = (*STUCK, "block", "deadlock")
 class Track:
     """One path through a run. It is laid out when it is first drawn, and must be complete then.
 
-    late  the messages to emphasise as late, each with the step that sends it
+    hues      the colours of the proposed values
+    expected  the names of the fields that the script checks
+    moves     the action and the result of each step after `start`
+    late      the messages to emphasise as late, each with the step that sends it
     """
 
     start: State
@@ -91,16 +99,17 @@ class Track:
 
 
 class Snapshot(NamedTuple):
-    """A run after a step of the script, which is a `beat` of its track, and `before` that step.
+    """A run after a step of the script.
 
-    name      that of its lane, in a comparison
-    fields    those that the step shows, or else checks
+    name      that of its lane, in a comparison; `title` is what slides call the lane
+    beat      the index of the step's beat in the track
+    before    the state before the step, and `state` that after it
+    fields    the fields that the step shows, or else those that it checks
     verdicts  violations, goals that are stuck or just reached, and what the step expects
     known     those of them that the previous step has shown too
     outside   the assumptions that the run has violated
     paused    the run before the output that answers the step's question, if there is one
-    words     those of the step, with the explanation of its answer
-    title     what slides call its lane
+    words     those of the step's narration and question, and of the explanation of its answer
     """
 
     name: str
@@ -121,7 +130,13 @@ class Snapshot(NamedTuple):
     def violation(self) -> PropertyRow | None:
         """The most important violation: a new one, then a bug, then the protocol's first."""
         violated = (row for row in self.verdicts if row.is_alarm)
-        return min(violated, key=lambda row: (row in self.known, not row.blame.bug), default=None)
+
+        def order(row: PropertyRow) -> tuple[bool, bool]:
+            is_old = row in self.known
+            is_excused = not row.blame.bug
+            return is_old, is_excused
+
+        return min(violated, key=order, default=None)
 
     @property
     def violating_steps(self) -> set[int]:
@@ -129,7 +144,7 @@ class Snapshot(NamedTuple):
         return self.find_violations([self.track.beats[self.beat]])
 
     def find_violations(self, beats: Sequence[Beat]) -> set[int]:
-        """Return the steps of violations. One that is waived counts only if a beat names it."""
+        """Return the steps of violations. One that is no failure counts only if a beat names it."""
         return {
             row.step
             for row in self.verdicts
@@ -173,7 +188,11 @@ class Recorder:
         self._fields = self._fields if fields is None else [*dict.fromkeys(fields)]
 
     def collect_fields(self) -> Iterator[str]:
-        """Take a snapshot. Yield the nodes' fields, and the rows of their cards since the last."""
+        """Yield every name that a script's `fields` could choose now. This takes a snapshot.
+
+        They are the nodes' variables, and the rows that their cards have had since the last
+        snapshot.
+        """
         earlier = self._track
         count = len(self._track.moves)
         track = self.take(ScenarioStep(), {}).track
@@ -218,6 +237,7 @@ class Recorder:
     def _add_verdicts(
         self, run: Snapshot, expected: Mapping[str, Any], may_be_stuck: bool
     ) -> Snapshot:
+        """Return a snapshot with its verdicts, and remember them for the next."""
         shown = {(row.name, row.word) for row in self._verdicts}
         self._verdicts = [*self._list_verdicts(expected, may_be_stuck)]
         known = [row for row in self._verdicts if (row.name, row.word) in shown]
@@ -229,7 +249,11 @@ class Recorder:
         return [*dict.fromkeys(name for _, name in filter(None, fields))]
 
     def _rewind(self) -> int:
-        """Return the last step that has stayed. If the script went back, begin a new track."""
+        """Return the last step that the previous snapshot shares with the session's present branch.
+
+        If that is not its last, the script has gone back, and a new track begins with the shared
+        past.
+        """
         history = self.session.history
         shared = min(self._before.step, history.step)
         while shared and history.branch.owner(shared) is not self._branch.owner(shared):
@@ -244,10 +268,11 @@ class Recorder:
         return shared
 
     def _find_answer(self, question: Question, first: int) -> int | None:
-        """Return the first step from `first` on with an output that spells a question's answer.
+        """Return the first step from `first` on with an output that gives a question's answer away.
 
-        If the question names nodes, only their outputs count. Otherwise the step's last output has
-        to spell the answer too. Any other question only refers to an output.
+        Such an output *spells* the answer: "Decided A" has every word of "A". If the question names
+        nodes, only their outputs count. Otherwise the last step with any output has to spell the
+        answer too, or the question is taken to ask for something else.
         """
         answer = list_words(question.answer.lower())
         if not answer:
@@ -265,7 +290,8 @@ class Recorder:
     ) -> Iterator[PropertyRow]:
         """Yield the failures, the goals that the step has reached, and what it expects.
 
-        Finding a stuck goal takes a long continuation, so one is only sought where it is likely.
+        To find a stuck goal, the run has to be simulated far ahead. So that is done only if the
+        caller says that it `may_be_stuck`, the step expects it, or the last snapshot had one.
         """
         session = self.session
         hints = [*expected.values(), *(row.word for row in self._verdicts)]
@@ -288,7 +314,7 @@ def _spells(record: StepRecord, answer: frozenset[str], nodes: Collection[Pid]) 
 
 
 def _read_known_verdicts(session: Session) -> dict[str, Status]:
-    """Return the verdicts that need no continuation. An open goal gets "holds"."""
+    """Return the verdicts that need no simulation. An open goal gets "holds"."""
     words: dict[str, Status] = dict.fromkeys((p.name for p in session.properties), "holds")
     words |= dict.fromkeys(session.state.goals, "reached")
     words |= dict.fromkeys((broken.property for broken in session.state.broken), "violated")

@@ -1,4 +1,4 @@
-"""Draws the stage: a card for each node, and the messages in flight.
+"""Draws the *stage*, a run's present state: a card for each node, and the messages in flight.
 
 Nodes with equal cards share one. If there are still too many cards, those that the step has changed
 stay, and a last one counts the other nodes.

@@ -2,6 +2,10 @@
 
 A step with several figures repeats its narration under each, and text that is too long continues
 under the last. An answer has a page of its own, so that a handout can leave it out.
+
+A `Frame` is the record of one narrated step, with a snapshot of each of its `runs`. A `Shot` is a
+figure that has been chosen but not yet drawn. The page of a question must not give the answer away.
+So it hides new verdicts, and if an output is the answer, it shows the run `paused` before that.
 """
 
 from __future__ import annotations
@@ -56,7 +60,10 @@ def make_step_pages(title: str, frame: Frame, following: Frame | None) -> list[P
 def _make_answer_pages(
     title: str, frame: Frame, question: Question, following: Frame | None
 ) -> list[Page]:
-    """Explain the answer under the figure that shows it."""
+    """Return the pages that explain an answer, under the figure that shows it.
+
+    For a prediction, that is the figure of the `following` step. Otherwise it is the step's own.
+    """
     answer = _describe_answer(question, frame.runs[0])
     if _is_text_only(frame):
         return make_text_pages(title, _name_place(frame, answer), answer)
@@ -77,13 +84,17 @@ def _make_answer_pages(
 
 
 def _is_text_only(frame: Frame) -> bool:
-    """Check whether a step wants no figure. One that contradicts its script needs one to say so."""
+    """Check whether a step has `figure = "none"`, and no failed expectation.
+
+    Those are reported below a figure, so a step with one gets a figure anyway.
+    """
     return [*frame.figures] == ["none"] and not frame.unmet
 
 
 def _make_pages(
     title: str, frame: Frame, pairs: Sequence[tuple[Shot, list[Paragraph]]]
 ) -> list[Page]:
+    """Return a page for each pair of a figure and the text below it."""
     pages = []
     for number, (shot, text) in enumerate(pairs):
         place = _name_place(frame, text, is_continued=number > 0)
@@ -92,6 +103,7 @@ def _make_pages(
 
 
 def _name_place(frame: Frame, text: Sequence[Paragraph], is_continued: bool = False) -> str:
+    """Return the position for a heading, such as "3 of 8 · question"."""
     roles = {paragraph.role for paragraph in text}
     word = next((role for role in ("answer", "question") if role in roles), "")
     if is_continued and not word:
@@ -100,6 +112,7 @@ def _name_place(frame: Frame, text: Sequence[Paragraph], is_continued: bool = Fa
 
 
 def _list_shots(frame: Frame, asking: bool) -> list[Shot]:
+    """Return a step's figures. While `asking`, they hide what would answer its question."""
     runs = [_withhold(run, frame) if asking else run for run in frame.runs]
     if frame.is_comparison:
         return shoot_lanes(frame, runs, asking)
@@ -107,8 +120,9 @@ def _list_shots(frame: Frame, asking: bool) -> list[Shot]:
 
 
 def _withhold(run: Snapshot, frame: Frame) -> Snapshot:
-    """Return a run without the verdicts that might answer a question. What an earlier slide or the
-    narration has revealed stays.
+    """Return a run without the verdicts that might answer a question.
+
+    What an earlier slide or the narration has revealed stays.
     """
     if run.paused:
         return run.paused
@@ -131,7 +145,11 @@ def _reveal(shot: Shot, asked: Frame) -> Shot:
 
 
 def _is_prediction(frame: Frame, question: Question, following: Frame) -> bool:
-    """Check whether a question asks for a prediction, which the next step then plays."""
+    """Check whether a question asks for a prediction, which the next step then plays.
+
+    The question's key `prediction` decides. Without it, any question counts that its own step does
+    not answer and that is not hypothetical.
+    """
     if not any(run.state.step > run.before.step for run in following.runs):
         return False
     if question.prediction is not None:

@@ -16,6 +16,9 @@ TableRow = Sequence[Sequence[Line]]
 CellPlace = tuple[int, int]
 """A row and a column."""
 
+INSET = 2
+"""A cell's box is so much smaller on each side, which leaves gaps between the boxes."""
+
 
 def measure_padding(size: int) -> int:
     """Return the space between a cell's text and its sides. That above and below is half of it."""
@@ -44,9 +47,9 @@ def draw_table(
     for number, row in enumerate(rows):
         height = measure_row(row, size)
         for column, (left, lines) in enumerate(zip(lefts, row, strict=False)):
-            box = trace_box(left + 2, y + 2, widths[column] - 4, height - 4)
+            box = trace_box(left + INSET, y + INSET, widths[column] - 2 * INSET, height - 2 * INSET)
             if column:  # a row's name has no box
-                yield _draw_cell(box, lines, not number, (number, column) in failed)
+                yield _draw_cell(box, lines, number == 0, (number, column) in failed)
             if (number, column) in changed:
                 yield Shape("changed", box, "now")
             yield from _draw_lines(lines, size, left, y)

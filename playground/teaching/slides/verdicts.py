@@ -1,4 +1,9 @@
-"""The verdicts on a page. Only those that fail are shown: silence means that all is well."""
+"""The verdicts on a slide. Only those that fail are shown: silence means that all is well.
+
+A line with such verdicts is an *alarm*. A safety property fails if it is "violated", and a goal if
+it is *stuck*: "blocked", or in a "livelock". A protocol may not *promise* a property, and then its
+loss is only remarked on. `run.known` are the verdicts that the previous slide has shown already.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +35,7 @@ def describe_alarms(run: Snapshot | None, unmet: Sequence[str]) -> list[Line]:
         alarms.append(line(("✗ This run contradicts its script: ", "bad"), "; ".join(unmet)))
     if run is None:
         return alarms
-    explained = run.violation if run.violation not in run.known else None
+    explained = None if run.violation in run.known else run.violation
     if explained:
         headline = f"✗ {quote_title(explained.caption)} is violated"
         account = quote_values(line(f": {explained.why}"), run.track.hues)
@@ -51,6 +56,7 @@ def _list_failing(run: Snapshot) -> list[PropertyRow]:
 
 
 def _name_other_failures(run: Snapshot, explained: PropertyRow | None) -> list[Line]:
+    """Name the failures besides the `explained` one, and the assumptions behind new ones."""
     failing = _list_failing(run)
     new = [row for row in failing if row not in run.known]
     promised = [row for row in failing if _is_promised(row) and row is not explained]
@@ -72,8 +78,9 @@ def keep_news(run: Snapshot) -> Snapshot:
 
 
 def _find_waiting_goals(run: Snapshot) -> Collection[str]:
-    """Return the goals that a run without faults misses only because it has not begun, or because
-    its failure detector has yet to report.
+    """Return the goals that are blocked for a harmless reason, in a run without faults.
+
+    Either the run has not begun, or its failure detector has yet to report.
     """
     state = run.state
     words = {row.name: row.word for row in run.verdicts if row.word == "blocked"}
@@ -83,7 +90,8 @@ def _find_waiting_goals(run: Snapshot) -> Collection[str]:
     has_begun = state.asks or state.numbers  # any input, or any message
     if not has_begun:
         return words
-    return run_to_end(foresee(state, run.session.properties, (), words)).detected
+    outlook = run_to_end(foresee(state, run.session.properties, (), words))
+    return outlook.detected  # the goals that reports of the failure detector would unblock
 
 
 def _is_promised(row: PropertyRow) -> bool:
@@ -96,7 +104,10 @@ def _name_violated(rows: Sequence[PropertyRow], heading: str) -> Iterator[Line]:
 
 
 def _name_stuck(rows: Sequence[PropertyRow], verdict: Status, run: Snapshot) -> Iterator[Line]:
-    """Once they are known, goals whose titles need a whole sentence are not named again."""
+    """Yield a line for the goals with this verdict, if there are any.
+
+    If none of them is new, it names only those whose title is a plain term, such as "Termination".
+    """
     goals = [row for row in rows if row.word == verdict]
     titles = [row.caption for row in goals]
     if all(row in run.known for row in goals):
@@ -112,10 +123,14 @@ def _name_unpromised(rows: Sequence[PropertyRow]) -> Iterator[Line]:
 
 
 def _name_broken_assumptions(rows: Sequence[PropertyRow], run: Snapshot) -> Iterator[Line]:
-    """A violation says which breaches are to blame. For a stuck goal, any of them may be."""
+    """Yield a line with the protocol's assumptions whose breach explains these failures.
+
+    A violation records which breaches are to blame. For a stuck goal, any of them may be.
+    """
     promised = [*filter(_is_promised, rows)]
     is_stuck = any(row.word in STUCK for row in promised)
     blamed = {what for row in promised for what in row.blame.left}
     breaches = [each.breach for each in run.state.outside] if run.outside else []
-    if broken := name_assumptions(b.assumption for b in breaches if is_stuck or b.what in blamed):
+    relevant = (breach for breach in breaches if is_stuck or breach.what in blamed)
+    if broken := name_assumptions(breach.assumption for breach in relevant):
         yield line((f"The protocol assumes {broken}", "warn"))

@@ -1,4 +1,8 @@
-"""The slide that closes a failed run: what failed and why, under a diagram of the cited events."""
+"""The slide that closes a failed run: what failed and why, under a diagram of the cited events.
+
+An `Explanation` is summed up in *points*: one for the failure, and one for each cause. A point has
+several `wordings`, from the longest to the shortest, and *cites* the `steps` that it refers to.
+"""
 
 from __future__ import annotations
 
@@ -21,49 +25,58 @@ from playground.why import EVENT_STYLE, Explanation
 from playground.why.summary import Point, list_causes, state_failure
 
 MAX_ROWS = 3
+"""The rows of text below the figure, for the failure and its causes together."""
 
 CAP_CONSISTENCY = "Linearizability"
 """The label of the property whose violation an overview of stores calls inconsistent."""
 
 
 def make_why_pages(
-    title: str, run: Snapshot, found: Explanation, is_about_cap: bool = False
+    title: str, run: Snapshot, explanation: Explanation, is_about_cap: bool = False
 ) -> list[Page]:
-    """Return the page that explains a failure. Its notes have the whole explanation."""
-    is_inconsistent = is_about_cap and found.failed.label == CAP_CONSISTENCY
-    failure = state_failure(found, "Inconsistent (not linearizable)" if is_inconsistent else "")
-    chosen = _choose_lines(run, found, _paint(run, failure))
-    shot = _shoot(run, found, [point for _, point in chosen])
+    """Return the page that explains a failure. Its notes have the whole explanation.
+
+    A lesson `is_about_cap` if it compares stores in a partition, in the terms of the CAP theorem.
+    """
+    is_inconsistent = is_about_cap and explanation.failed.label == CAP_CONSISTENCY
+    heading = "Inconsistent (not linearizable)" if is_inconsistent else ""
+    failure = state_failure(explanation, heading)
+    chosen = _choose_lines(run, explanation, _paint(run, failure))
+    shot = _shoot(run, explanation, [point for _, point in chosen])
     page = make_figure_page(title, "why", shot, [Paragraph(cells) for cells, _ in chosen])
-    return [page._replace(notes=list_why_notes(found))]
+    return [page._replace(notes=list_why_notes(explanation))]
 
 
-def list_why_notes(found: Explanation) -> list[Line]:
-    return [row.text for row in found.rows(style=EVENT_STYLE)]
+def list_why_notes(explanation: Explanation) -> list[Line]:
+    return [row.text for row in explanation.rows(style=EVENT_STYLE)]
 
 
-def _choose_lines(run: Snapshot, found: Explanation, failure: Point) -> list[tuple[Line, Point]]:
-    """Return the failure and its first causes. Each gets one row, unless rows are left over.
+def _choose_lines(
+    run: Snapshot, explanation: Explanation, failure: Point
+) -> list[tuple[Line, Point]]:
+    """Return the lines of text with their points: the failure, and then the causes that fit.
 
-    A point has several wordings, from the longest to the shortest.
+    One row is kept for the failure. Each cause takes its longest wording that fits one row, or else
+    its shortest if the spare rows hold that. The failure then gets whatever is left.
     """
     bug = run.session.bug
-    doc = bug.doc if bug and len(bug.changes) < 2 else ""
+    bug_doc = bug.doc if bug and len(bug.changes) < 2 else ""  # unless several changes are combined
     chosen = []
-    spare = MAX_ROWS - 1
-    for cause in list_causes(found, doc):
+    spare_rows = MAX_ROWS - 1
+    for cause in list_causes(explanation, bug_doc):
         point = _paint(run, cause)
-        in_one_row = _fit(point.wordings, min(spare, 1))
-        cells = in_one_row or _fit(point.wordings[-1:], spare)
+        in_one_row = _fit(point.wordings, min(spare_rows, 1))
+        cells = in_one_row or _fit(point.wordings[-1:], spare_rows)
         if cells:
             chosen.append((cells, point))
-            spare -= _count_rows(cells)
-    headline = _fit(failure.wordings, spare + 1)
+            spare_rows -= _count_rows(cells)
+    headline = _fit(failure.wordings, spare_rows + 1)
     headline = headline or shorten(failure.wordings[-1], MIN_SIZE, NARRATION_WIDTH)
     return [(headline, failure), *chosen]
 
 
 def _paint(run: Snapshot, point: Point) -> Point:
+    """Colour the proposed values in each wording of a point."""
     painted = (quote_values(cells, run.track.hues) for cells in point.wordings)
     return point._replace(wordings=tuple(painted))
 
@@ -77,15 +90,16 @@ def _count_rows(cells: Line) -> int:
     return len(wrap_paragraphs([cells], MIN_SIZE, NARRATION_WIDTH))
 
 
-def _shoot(run: Snapshot, found: Explanation, points: list[Point]) -> Shot:
-    """Return the run up to its failure, with a ring around the first decisive event if any."""
-    bare = run._replace(verdicts=(), outside=())
+def _shoot(run: Snapshot, explanation: Explanation, points: list[Point]) -> Shot:
+    """Return the figure: the run up to its failure, with labels on the cited steps."""
+    bare = run._replace(verdicts=(), outside=())  # the text states the failure, so no alarm does
     if not has_diagram(run):
         return Shot(partial(draw_stage, run), bare)
     cited = frozenset(step for point in points for step in point.steps)
-    late = found.late if any(point.is_late for point in points) else []
-    last = min(max(found.step, *cited, 0), run.state.step)
-    decisive = next((n for n in found.decisive[:1] if n in cited), None)
+    late = explanation.late if any(point.is_late for point in points) else []
+    last = min(max(explanation.step, *cited, 0), run.state.step)
+    # The first decisive step gets a ring, if the text refers to it.
+    decisive = next((n for n in explanation.decisive[:1] if n in cited), None)
     words = list_words(" ".join(plain_text(cells) for point in points for cells in point.wordings))
     draw = partial(
         draw_cited,
@@ -95,6 +109,6 @@ def _shoot(run: Snapshot, found: Explanation, points: list[Point]) -> Shot:
         decisive=decisive,
         late=late,
         words=words,
-        is_cycle=bool(found.cycle),
+        is_cycle=bool(explanation.cycle),
     )
     return Shot(draw, bare)

@@ -28,8 +28,9 @@ def list_batches(
     for message in sorted(messages, key=lambda message: message.n):
         causes = message.source.received
         hops[message] = max((hops.get(cause, 0) + 1 for cause in causes), default=0)
+        # Messages with the same look would get the same label.
         look = labels[message], message.origin, message.late, find_round(message)
-        sendings = waves[look, message.link]
+        sendings = waves[look, message.link]  # numbers the events that have sent this on this link
         wave = sendings.setdefault(message.source, len(sendings))
         batches[look, hops[message], wave].append(message)
     return [*batches.values()]

@@ -1,4 +1,7 @@
-"""What a figure could say about an event, a step or some messages, and how much it needs to."""
+"""A caption that a space-time diagram could have, and the rank that says how much it is needed.
+
+A figure has room for only some captions. So all are listed first, and `layout` keeps them by rank.
+"""
 
 from __future__ import annotations
 
@@ -14,11 +17,12 @@ from playground.teaching.slides.diagram.wording import measure_label
 from playground.text.styled_text import Line, plain_text
 
 FLAT_GAP = 85
-"""Between closer lifelines, a caption is one row."""
+"""If lifelines are closer than so many pixels, a caption's rows are joined into one."""
 
 Subject = Event | Message | Step
 
 Place = Literal["above", "below", "arrows", "moment"]
+"""Above or below an event's dot, on the arrows of messages, or at a step's vertical line."""
 
 
 class Rank(IntEnum):
@@ -27,7 +31,7 @@ class Rank(IntEnum):
     ESSENTIAL = 0  # violations, forgeries, faults and cited events
     STORY = 1  # inputs, outputs, losses, rounds, and the messages that the narration names
     KIND = 2  # the first message of each kind, timers and elections
-    FAN = 3  # any other message of a roomy figure, unless it is routine
+    FAN = 3  # any other message of a figure with few arrows, unless it is routine
     OPENING = 4  # a message with new values that begins an exchange
     VALUE = 5  # any other message with new values
     CHANGE = 6  # a value that a field has only for a while
@@ -53,8 +57,9 @@ class Caption:
         return measure_label(self.rows)
 
     def list_versions(self) -> list[Caption]:
-        """Return it, and then a shorter one if that is better than none: a message's bare kind."""
-        if self.place != "arrows" or self.rank > Rank.KIND or len(self.rows) == 1:
+        """Return this caption and, for an important message, a fallback with only its first row."""
+        is_important_message = self.place == "arrows" and self.rank <= Rank.KIND
+        if not is_important_message or len(self.rows) == 1:
             return [self]
         return [self, replace(self, rows=self.rows[:1])]
 
@@ -64,7 +69,10 @@ class Caption:
 
 
 def list_moments(steps: Sequence[Step]) -> list[Step]:
-    """Return the steps that get a vertical line. Time that passes twice in a row gets one."""
+    """Return the steps that get a vertical line: those that concern all nodes.
+
+    If time passes in several steps in a row, only the last gets one, and any in which a node acts.
+    """
     moments = []
     next_verbs = [*(step.verb for step in steps[1:]), None]
     for step, next_verb in zip(steps, next_verbs, strict=True):

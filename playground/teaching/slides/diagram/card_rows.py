@@ -1,11 +1,14 @@
 """Lists the rows that a node's card could have after some steps, each with the reason for it.
 
-A row is worth having if the steps have changed it, if the narration mentions it, or if the script
-chooses it. It is left out if a caption in the figure already says the same. `cards` then drops rows
-by their `Need`, until the rest fit.
+A *card* stands at the right end of a node's lifeline in a slide's diagram, and shows a little of
+the node's state, in rows such as "✗ down", "LEADER · term 2" or "accepted: A". A row is worth
+having if the steps have changed it, if the narration mentions it, or if the script *chooses* it
+with its key `fields`. It is left out if a caption in the figure already says the same. `cards` then
+drops rows by their `Need`, until the rest fit.
 
-The page's `beat` has the words of the narration, and the chosen fields or None. A page is *still*
-if its narration only comments on earlier steps, or on the start.
+`beat.words` are the words of the slide's narration, and `beat.fields` the chosen fields or None.
+`focus.view` says whether the figure shows one "step" of the script, or is the "overview" of a run.
+A field's *rank* says how much it matters in this run; see `fields`.
 """
 
 from __future__ import annotations
@@ -34,29 +37,29 @@ MAX_ROW_WIDTH = 460
 USUAL_FIELDS = 2
 """The most fields on a card that are neither mentioned nor chosen."""
 
-
 STATUS_RANK = VALUE_POINTS + 1
-"""A status matters more than a field with a value, and less than one that the script checks."""
+"""A status ranks above a field that only holds a proposed value, below one that a script checks."""
 
 STEM_LETTERS = 4
-"""A field and an output that share so many first letters are akin, as "decision" and "Decided"."""
+"""A field and an output with so many equal first letters mean the same: "decision", "Decided"."""
 
 
 class Need(IntEnum):
     """Why a card has a row. If there is no room for all, the first reasons win."""
 
-    FAULT = 0
+    FAULT = 0  # the node is down, or a traitor
     NEWS = 1  # it has changed, and is mentioned or chosen
     ASKED = 2  # it is mentioned or chosen
-    CHANGED = 3
-    CONTEXT = 4
-    PEER = 5  # an event has said it, but without it the node would seem to differ from another
+    CHANGED = 3  # it has changed
+    CONTEXT = 4  # it only helps to follow the narration
+    PEER = 5  # a caption says it already; it stays only if another node's card has the row too
 
 
 class Row(NamedTuple):
     """A row of a card.
 
-    topic   rows with the same stay or go together, so that cards can be compared
+    topic   rows with one topic stay or go together on all cards, so that these can be compared
+    is_new  it is marked as just changed
     field   the field that it shows, if any, with its `rank`
     status  the whole status of which it shows a part, if any
     """
@@ -82,12 +85,14 @@ class RowChooser:
         self._focus = focus
         self._wording = wording
         self._fields = wording.fields
+        # The narration only comments on earlier steps, or on the start.
         self._is_still = page.is_still or not self._state.step
         self._has_violation = any(step.n in focus.violations for step in steps)
-        self._named = page.beat.words.intersection(self._state.world.nodes)
+        self._narrated_nodes = page.beat.words.intersection(self._state.world.nodes)
         self._events: dict[Pid, list[Event]] = {pid: [] for pid in self._state.world.nodes}
-        for event in (event for step in steps for event in step.events.values()):
-            self._events.setdefault(event.pid, []).append(event)
+        for step in steps:
+            for event in step.events.values():
+                self._events.setdefault(event.pid, []).append(event)
 
     def list_rows(self, pid: Pid) -> list[Row]:
         if pid not in self._state.world.nodes:  # it joins later
@@ -109,15 +114,19 @@ class RowChooser:
         rows = [
             *self._list_faults(view),
             *self._list_status(view),
-            *self._list_calls(view, fields),
+            *self._list_request_or_output(view, fields),
             *fields,
         ]
         if self._beat.fields is None:
-            rows += self._list_times(view)
+            rows += self._list_clock_and_timers(view)
         return rows
 
     def _list_overview_rows(self, view: NodeView) -> list[Row]:
-        """Return only fields, all optional, since outputs and faults have captions here."""
+        """Return only fields, all optional, since outputs and faults have captions in an overview.
+
+        Unless the script chooses them, only those of high rank count. A role whose last news is an
+        output gets none, because that output already tells its result.
+        """
         if not view.up:
             return []
         fields = self._list_fields(view)
@@ -128,17 +137,19 @@ class RowChooser:
         return [row._replace(need=max(row.need, Need.CHANGED)) for row in fields]
 
     def _ends_with_output(self, role: str) -> bool:
-        """Check whether a node of a role has had an output since its last change of interest."""
+        """Check whether some node of a role has had an output since its last change of interest."""
         for events in self._events.values():
-            telling = [e for e in events if e.outputs or self._fields.list_changes(e, None)]
-            if telling and telling[-1].outputs and telling[-1].view.role == role:
+            news = [e for e in events if e.outputs or self._fields.list_changes(e, chosen=None)]
+            if news and news[-1].outputs and news[-1].view.role == role:
                 return True
         return False
 
     def _is_addressed(self, view: NodeView) -> bool:
         """Check whether the narration is about a node: by name, by role, or as one of all."""
-        is_general = not self._named or any(map(self._beat.mentions, ("all", "each", "every")))
-        return is_general or view.pid in self._named or self._beat.mentions(view.role)
+        is_general = not self._narrated_nodes or any(
+            map(self._beat.mentions, ("all", "each", "every"))
+        )
+        return is_general or view.pid in self._narrated_nodes or self._beat.mentions(view.role)
 
     def _has_done(self, pid: Pid, verb: StepVerb) -> bool:
         return any(event.verb is verb for event in self._events[pid])
@@ -147,16 +158,18 @@ class RowChooser:
         return any(event.outputs for event in self._events[pid])
 
     def _list_faults(self, view: NodeView) -> Iterator[Row]:
+        """Yield a row for a traitor, and for a node whose crash is earlier than the figure."""
         if not view.up and not self._has_done(view.pid, StepVerb.CRASH):
             yield Row("down", line(("✗ down", "bad")), Need.FAULT)
         if view.corrupt:
             yield Row("traitor", line(("☠ traitor", "bad")), Need.FAULT)
 
     def _list_status(self, view: NodeView) -> Iterator[Row]:
+        """Yield the row for a status such as "LEADER · term 2", if there is a need for it."""
         parts = self._list_status_parts(view)
         is_named = any(self._beat.mentions(part.split()[0]) for part in parts)
         is_asked = is_named and self._is_addressed(view)
-        if _is_phase(view):  # which the messages show
+        if _is_phase(view):  # the arrows show a phase too, so it needs the narration's mention
             parts = [view.status] if is_asked and self._beat.fields is None else []
         need = _find_status_need(view, is_asked)
         if parts and need is not None:
@@ -165,7 +178,10 @@ class RowChooser:
             yield Row("status", cells, need, is_new, rank=STATUS_RANK, status=view.status)
 
     def _list_status_parts(self, view: NodeView) -> list[str]:
-        """Return a status without its role and round. A leader among peers keeps its title."""
+        """Return the parts of a status, without the role and the round, which the figure shows.
+
+        A leader keeps all parts if other nodes have its class, since its title then sets it apart.
+        """
         parts = view.status.split(SEPARATOR)
         if view.leads and self._has_peers(view):
             return parts
@@ -176,22 +192,29 @@ class RowChooser:
         others = (node for pid, node in self._state.world.nodes.items() if pid != view.pid)
         return any(type(node) is type(view.node) for node in others)
 
-    def _list_calls(self, view: NodeView, fields: Sequence[Row]) -> Iterator[Row]:
-        """Yield an open operation or the last output, unless it stands beside its event."""
+    def _list_request_or_output(self, view: NodeView, fields: Sequence[Row]) -> Iterator[Row]:
+        """Yield a client's open request, or else a node's last output.
+
+        Neither is needed if its event is in the figure, and no output if one of the `fields` has
+        it.
+        """
         operation = find_operation(view.pid, self._state)
         if operation is not None:
             if not self._has_done(view.pid, StepVerb.ASK):
                 yield Row("called", line(("called: ", "dim"), event_text(operation)), Need.CONTEXT)
             return
-        output = view.since or view.decision
-        wants_no_state = self._beat.fields == []
+        output = view.since or view.decision  # the later of the two
+        wants_no_state = self._beat.fields == []  # the script has chosen to show no field
         if not output or wants_no_state or self._has_output(view.pid):
             return
-        if not any(row.field and _is_akin(output, row.field.name) for row in fields):
+        if not any(row.field and _has_same_stem(output, row.field.name) for row in fields):
             yield from self._recall_output(view, output)
 
     def _recall_output(self, view: NodeView, output: str) -> Iterator[Row]:
-        """An old output may no longer be true of its node, so it needs a good reason to show."""
+        """Yield a row for an output from before the figure, such as "Decided A".
+
+        It may no longer be true of its node, so it shows only at a violation, or if it is narrated.
+        """
         kind, *values = output.split()
         [cells] = self._wording.describe_output(output, 1)
         names_value = any(map(self._beat.mentions, values))
@@ -202,7 +225,8 @@ class RowChooser:
         elif is_addressed and self._is_still and names_value:
             yield Row("output", cells, Need.CONTEXT)
 
-    def _list_times(self, view: NodeView) -> Iterator[Row]:
+    def _list_clock_and_timers(self, view: NodeView) -> Iterator[Row]:
+        """Yield a narrated node's clock if it drifts or is mentioned, and its mentioned timers."""
         if not self._is_addressed(view):
             return
         if view.clock and (self._beat.mentions("clock") or view.drifts):
@@ -242,7 +266,10 @@ class RowChooser:
     def _choose_fields(
         self, view: NodeView, candidates: Sequence[VariableRow], changed: Collection[str]
     ) -> dict[str, Need]:
-        """Take the fields by their rank. Once there are a few, only those that are asked for."""
+        """Return the need of each field to show, by name.
+
+        Fields are taken by rank. Beyond `USUAL_FIELDS`, only mentioned or chosen ones are.
+        """
         needs: dict[str, Need] = {}
         for row in sorted(candidates, key=lambda row: -self._fields.rank(view, row)):
             need = self._find_need(view, row, is_new=row.name in changed)
@@ -254,9 +281,9 @@ class RowChooser:
     def _find_need(self, view: NodeView, row: VariableRow, is_new: bool) -> Need | None:
         """Return why a card has a field, or None."""
         if is_blank(row):
-            return Need.NEWS if is_new and self._is_loss(view, row) else None
+            return Need.NEWS if is_new and self._is_notably_emptied(view, row) else None
         is_chosen = self._beat.fields is not None
-        is_round = row.name == "round" and self._state.ticks  # which a vertical line names
+        is_round = row.name == "round" and self._state.ticks  # the figure labels each round
         if self._is_output(view, row) or (is_round and not is_chosen):
             return None
         if is_chosen or self._is_mentioned(view, row):
@@ -266,17 +293,24 @@ class RowChooser:
         return self._find_optional_need(view, row, is_new)
 
     def _find_optional_need(self, view: NodeView, row: VariableRow, is_new: bool) -> Need | None:
-        if self._beat.mentions(row.name):  # of another node, with which it may be compared
+        """Return why a card has a field that is neither chosen nor mentioned for its node."""
+        if self._beat.mentions(row.name):  # for another node, so the reader may compare the two
             return Need.CHANGED if is_new else Need.CONTEXT
         if not self._fields.is_telling(view, row):
             return None
         if is_new and view.up:
             return Need.CHANGED
-        is_subject = view.pid in self._named or (self._is_still and self._is_addressed(view))
+        is_subject = view.pid in self._narrated_nodes or (
+            self._is_still and self._is_addressed(view)
+        )
         return Need.CONTEXT if is_subject and self._fields.rank(view, row) >= VALUE_POINTS else None
 
-    def _is_loss(self, view: NodeView, row: VariableRow) -> bool:
-        """Check whether it is news that a field has become blank. After an output, it is not."""
+    def _is_notably_emptied(self, view: NodeView, row: VariableRow) -> bool:
+        """Check whether it is news that a field has become blank.
+
+        It is if a recovery has lost the value. It also is if the script chooses or names the field,
+        unless an output shows that the node has simply finished.
+        """
         if self._focus.view != "step":
             return False
         if self._has_done(view.pid, StepVerb.RECOVER):
@@ -287,7 +321,7 @@ class RowChooser:
     def _is_output(self, view: NodeView, row: VariableRow) -> bool:
         """Check whether a field is an output in other words, as "decision: A" is "Decided A"."""
         outputs = (output for event in self._events[view.pid] for output in event.outputs)
-        return repeats(row, (output for output in outputs if _is_akin(output, row.name)))
+        return repeats(row, (output for output in outputs if _has_same_stem(output, row.name)))
 
     def _is_mentioned(self, view: NodeView, row: VariableRow) -> bool:
         return self._beat.mentions(row.name) and self._is_addressed(view)
@@ -300,6 +334,7 @@ def _is_phase(view: NodeView) -> bool:
 
 
 def _find_status_need(view: NodeView, is_asked: bool) -> Need | None:
+    """Return why a card has a status, or None. It `is_asked` if the narration mentions it."""
     if view.status_changed:
         return Need.NEWS if is_asked or view.leads else Need.CHANGED
     if view.leads:
@@ -307,5 +342,5 @@ def _find_status_need(view: NodeView, is_asked: bool) -> Need | None:
     return Need.CONTEXT if is_asked else None
 
 
-def _is_akin(output: str, field: str) -> bool:
+def _has_same_stem(output: str, field: str) -> bool:
     return output.lower()[:STEM_LETTERS] == field[:STEM_LETTERS]

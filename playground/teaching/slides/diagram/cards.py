@@ -3,6 +3,9 @@
 Cards are read by comparing them, so an optional topic goes from all cards at once, the least needed
 first, until they have few enough words. A row that is a fault, mentioned or chosen stays, unless
 its card is too low for it. Neighbours with equal cards share one.
+
+A row's `topic` is what it is about, such as one field, and its `need` why it is there. A smaller
+`Need` is a stronger one, and any above `Need.ASKED` is optional.
 """
 
 from __future__ import annotations
@@ -111,7 +114,8 @@ def _group(rows: RowsByNode, gap: int) -> list[Card]:
 def _list_optional(rows: RowsByNode) -> list[str]:
     """Return the topics that may go, the least needed first.
 
-    The best of them stays, unless the cards have a narrated change other than a status.
+    The most needed one is not among them, so that the cards keep some state. That is unnecessary if
+    they have a row of `Need.NEWS` other than a status.
     """
     every = [row for own in rows.values() for row in own]
     optional = sorted((row for row in every if row.need > Need.ASKED), key=_order_by_need)

@@ -35,6 +35,8 @@ MAX_ROW_PITCH = 290
 
 ROLE_WIDTH = 330
 ROLE_SIZE = SIZE + 6
+ROLE_DROP = ROLE_SIZE // 3
+"""How far the baseline of a role's name is below the middle of its row."""
 
 
 def draw_cast(
@@ -55,7 +57,7 @@ def draw_cast(
     for n, (role, members) in enumerate(roles.items()):
         y = (top + bottom) / 2 + (n - (len(roles) - 1) / 2) * row_pitch
         name = shorten(line((role, "dim")), ROLE_SIZE, ROLE_WIDTH - PADDING)
-        elements.append(Text(round(left), round(y) + 12, ROLE_SIZE, name))
+        elements.append(Text(round(left), round(y) + ROLE_DROP, ROLE_SIZE, name))
         for column, view in enumerate(members):
             x = middle + (column - (len(members) - 1) / 2) * pitch
             elements += _draw_node(view, rows.get(view.pid, ()), x, y - height / 2, (width, height))

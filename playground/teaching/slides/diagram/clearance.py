@@ -63,6 +63,7 @@ class Clearer:
         self._xs = window.layout.events
 
     def clear(self) -> None:
+        """Try to repair each touch. This changes the positions in the window's layout."""
         if len(self._arrows) > MAX_ARROWS:
             return
         touches = [*self._list_touches(self._arrows, self._events)]
@@ -84,6 +85,7 @@ class Clearer:
     def _list_touches(
         self, arrows: Sequence[Arrow], events: Sequence[Event]
     ) -> Iterator[tuple[Arrow, Event]]:
+        """Yield each arrow with each of the events that it passes too closely."""
         for arrow in arrows:
             for (ax, ay), (bx, by) in pairwise(self._trace(arrow)):
                 for event in events:

@@ -1,4 +1,4 @@
-"""Draws the steps of a page, once they are laid out: emphasised, after a little of the past.
+"""Draws a space-time diagram that has been laid out: its own steps, after a few faint earlier ones.
 
 A page shows nothing of what comes later, so that it can pose a question. In particular, a message
 in flight looks the same whatever will become of it.
@@ -72,7 +72,6 @@ MAX_LOSS_LABELS = 3
 MIN_LOSS_DISTANCE = 80
 """Crosses that are closer share their word."""
 
-
 RING_RADIUS = 20
 CRASH_RADIUS = 14
 DOT_RADIUS = 7
@@ -86,6 +85,7 @@ MARK_MARGIN = 3
 """The room around an event's mark that labels avoid."""
 
 HIGHLIGHT_HEIGHT = 36
+"""The band behind a highlighted lifeline."""
 
 
 class Scene(NamedTuple):
@@ -95,8 +95,9 @@ class Scene(NamedTuple):
     steps    the figure's own, and `before` the state before them
     past     earlier steps, which show if the layout has room for them
     carried  earlier messages that show in any case
-    traffic  its own messages
-    rings    the events to ring
+    traffic  its own messages, and which of them are routine
+    rings    the events that get a ring: those of a violation, and a decisive one
+    focus    whether it is a step or an overview, and what it highlights
     has_band its own steps are new, and shaded if there is a past
     """
 
@@ -112,7 +113,7 @@ class Scene(NamedTuple):
 
 
 class Drawing:
-    """A scene in its window."""
+    """Draws a scene, at the positions that its `window` has for lifelines and events."""
 
     def __init__(self, scene: Scene, window: Window) -> None:
         self._scene = scene
@@ -155,6 +156,7 @@ class Drawing:
         return {message.source for message in self._arrows if message.is_tampered}
 
     def finish(self) -> Figure:
+        """Return the figure. Arrows and events lie on the background, and labels on top."""
         marks = [*self._draw_arrows()]
         marks += (shape for event in self._events for shape in self._draw_event(event))
         marks.sort(key=lambda shape: not shape.faded)  # the faded ones lie behind the others
@@ -170,6 +172,7 @@ class Drawing:
         return Figure(elements, [*self._list_remarks(dropped)], len(self._emphasised), dropped)
 
     def _list_remarks(self, dropped: int) -> Iterator[str]:
+        """Yield what the figure leaves out, such as `dropped` labels, for the speaker notes."""
         captions = (each for each in self._layout.captions if each.place == "arrows")
         kinds = {m.kind for each in captions for m in each.subjects if isinstance(m, Message)}
         if unnamed := [m for m in list_messages(self._shown) if m.kind not in kinds]:
@@ -241,9 +244,11 @@ class Drawing:
         return weights
 
     def _is_special(self, message: Message) -> bool:
+        """Check whether a message is forged, edited, copied or late, or ends in a cited step."""
         return bool(message.origin) or message.late or message.end in self._scene.focus.cited
 
     def _draw_arrows(self) -> Iterator[Shape]:
+        """Draw the arrows, and note their lines, heads and crosses as obstacles for labels."""
         around = self._around
         for arrow in self._arrows.values():
             yield from draw_arrow(arrow)
@@ -256,7 +261,7 @@ class Drawing:
             obstacles.append(Box.around(middle.real, middle.imag, HEAD_RADIUS))
 
     def _label_losses(self) -> list[Label]:
-        """Return a word for each loss of equal messages."""
+        """Return one label "lost" for each group of equal lost messages, if there are few."""
         labels: dict[object, Label] = {}
         crosses: list[Point] = []
         for message in self._emphasised:
@@ -283,6 +288,7 @@ class Drawing:
         return event.acts or event in self._captioned
 
     def _draw_event(self, event: Event) -> Iterator[Shape]:
+        """Draw an event's dot, cross or ring, and note it as an obstacle for labels."""
         x = self._window.locate(event)
         y = self._window.ys[event.pid]
         faded = event.n < self._first or self._is_routine(event)
@@ -315,6 +321,7 @@ class Drawing:
         return is_quiet and event.verb in (None, StepVerb.FIRE)
 
     def _measure_mark(self, event: Event) -> int:
+        """Return the radius that labels keep clear around an event."""
         if event in self._rings:
             return RING_RADIUS + MARK_MARGIN
         is_large = event.verb is StepVerb.CRASH or event in self._tampered
@@ -377,7 +384,7 @@ class Drawing:
 
 
 def _order_caption(caption: Caption) -> tuple[bool, int, Rank]:
-    """Of the captions that are needed, place those first that have the fewest spots."""
+    """Sort needed captions before optional ones, and then those with few spots first."""
     places = "moment", "above", "below", "arrows"
     is_optional = caption.rank > Rank.STORY
     return is_optional, places.index(caption.place), caption.rank

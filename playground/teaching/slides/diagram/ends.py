@@ -1,4 +1,8 @@
-"""Draws the two ends of a lifeline: the node's name, and its card."""
+"""Draws the two ends of a node's lifeline in a diagram.
+
+At the left is its name, with its role below. At the right is its *card*, a box with rows of its
+state. Lengths are pixels, and the `y` of a text is its baseline.
+"""
 
 from __future__ import annotations
 
@@ -7,7 +11,7 @@ from itertools import groupby
 
 from playground.protocol import Pid
 from playground.teaching.slides.diagram.cards import Card
-from playground.teaching.slides.diagram.wording import ROW_HEIGHT, SIZE
+from playground.teaching.slides.diagram.wording import BASELINE, ROW_HEIGHT, SIZE
 from playground.teaching.slides.geometry import trace_box
 from playground.teaching.slides.prose import measure, shorten
 from playground.teaching.slides.slide import Element, Shape, Text
@@ -22,6 +26,14 @@ KEPT_ENDING = 4
 
 MIN_LARGE_NAME_GAP = 41
 """Between closer lifelines, names have the size of labels."""
+
+NAME_DROP = 11
+NAME_DROP_WITH_ROLE = 2
+ROLE_DROP = 38
+"""How far these baselines are below the lifeline. A name moves up to make room for its role."""
+
+CHANGE_BAR_WIDTH = 7
+CHANGE_BAR_INSET = 3
 
 CARD_PADDING = 16
 CARD_MARGIN = 2
@@ -65,8 +77,8 @@ def draw_name(rows: Sequence[Line], x: int, y: int, gap: int) -> Iterator[Text]:
     """Draw a name level with the lifeline at `y`, or a little higher if a role follows."""
     name, *role = rows
     size = NAME_SIZE if gap >= MIN_LARGE_NAME_GAP else SIZE
-    yield Text(x, y + (2 if role else 11), size, name)
-    yield from (Text(x, y + 38, SIZE, cells) for cells in role)
+    yield Text(x, y + (NAME_DROP_WITH_ROLE if role else NAME_DROP), size, name)
+    yield from (Text(x, y + ROLE_DROP, SIZE, cells) for cells in role)
 
 
 def measure_cards(cards: Sequence[Card]) -> int:
@@ -99,6 +111,8 @@ def _draw_rows(card: Card, x: int, y: int) -> Iterator[Element]:
     """Draw a card's rows, with a bar beside each that has changed."""
     for row in card.all_rows:
         if row.is_new:
-            yield Shape("changed", trace_box(x, y + 3, 7, ROW_HEIGHT - 6, 0), fill="now")
-        yield Text(x + CARD_PADDING, y + SIZE - 3, SIZE, row.cells)
+            height = ROW_HEIGHT - 2 * CHANGE_BAR_INSET
+            bar = trace_box(x, y + CHANGE_BAR_INSET, CHANGE_BAR_WIDTH, height, radius=0)
+            yield Shape("changed", bar, fill="now")
+        yield Text(x + CARD_PADDING, y + BASELINE, SIZE, row.cells)
         y += ROW_HEIGHT

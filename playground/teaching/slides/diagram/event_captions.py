@@ -1,8 +1,14 @@
-"""Lists what a figure could say about its events, and about steps that concern all nodes.
+"""Lists the captions that the events of a space-time diagram could have, each with a rank.
 
-An event has at most two captions: its cause above its dot, and below it its outputs or else its
-changes. Each gets a `Rank`, by which `layout` keeps as many as fit. The `beat` has the words of the
-narration, and the `focus` says how the figure is shown and which steps an explanation cites.
+An event is a dot on a node's lifeline. It has at most two captions. Above it stands its *cause*: an
+input, a timer or a fault. Below it stand its outputs, or else the fields that it changes. A
+*moment* is a step that concerns all nodes, such as the end of a round, and is a vertical line with
+a caption.
+
+A figure has room for few captions, so `layout` keeps them by `Rank`, from ESSENTIAL down to REPEAT.
+`beat` has the words of the slide's narration. `focus.cited` are the steps that an explanation
+refers to, and `focus.view` is "step" for one step of a script, "overview" for a whole run, and
+"row" for a part of a figure that labels everything.
 """
 
 from __future__ import annotations
@@ -31,13 +37,14 @@ MAX_NAMED_TIMES = 3
 
 MIN_STAMPS = 4
 MIN_STAMP_PARTS = 3
-"""So many outputs of one kind, each with so many parts, are taken for timestamps."""
+"""A figure whose outputs are so many, of one kind, and have so many parts, is taken to be about
+timestamps. These are there to be compared, so all are shown."""
 
 TWO_ROW_GAP = 125
-"""Between lifelines further apart, a caption has two rows, and leaves one to the next node."""
+"""If lifelines are further apart than so many pixels, a caption may have two rows."""
 
 MAX_NAMED_INPUTS = 9
-"""An outline with more names the first and the last, or their captions would take all its width."""
+"""With more inputs, the outline of a long run captions only the first and the last."""
 
 
 class _Outputs:
@@ -50,6 +57,7 @@ class _Outputs:
 
     def __init__(self, events: Sequence[Event]) -> None:
         self.events = events
+        # By outputs, the first node that has them. In reverse, the first overwrites the others.
         first_nodes = {tuple(event.outputs): event.pid for event in reversed(events)}
         self.echoes = {event for event in events if first_nodes[tuple(event.outputs)] != event.pid}
         is_varied = len({tuple(event.outputs) for event in self.echoes}) > 1
@@ -66,7 +74,10 @@ def _are_stamps(events: Sequence[Event]) -> bool:
 
 
 class EventCaptioner:
-    """Captions some steps. It does not repeat what is `on_cards`, at the ends of the lifelines."""
+    """Captions some steps of a figure whose lifelines are `gap` pixels apart.
+
+    It does not repeat what is `on_cards`, the boxes with each node's state at the right.
+    """
 
     def __init__(
         self,
@@ -121,6 +132,11 @@ class EventCaptioner:
             yield Caption(rank, "moment", [step], [self._wording.name_moment(step)])
 
     def _caption_cause(self, event: Event, is_repeat: bool) -> Iterator[Caption]:
+        """Yield the caption above an event, if it has a cause or a ring with words such as
+        "violation".
+
+        It `is_repeat` if its node has had the same cause earlier in the figure.
+        """
         cause = self._wording.describe_cause(event, self._max_rows)
         alarm = self._rings[event].caption if event in self._rings else ()
         if alarm or event.n in self._focus.cited or event.is_fault:
@@ -132,24 +148,27 @@ class EventCaptioner:
         else:
             rank = Rank.STORY
         if rows := [*alarm, *cause]:
-            rows = [space_out(rows, 2)] if self._gap < FLAT_GAP else rows
-            yield Caption(rank, "above", [event], rows, len(rows))
+            if self._gap < FLAT_GAP:  # there is room for only one row
+                rows = [space_out(rows, 2)]
+            yield Caption(rank, "above", [event], rows, least=len(rows))
 
     def _rank_timer(self, event: Event, is_repeat: bool) -> Rank:
+        """Rank a timer's caption. Repeats rank lowest, as do unnarrated timers without effect."""
         is_routine = self._traffic.routine.issuperset(event.sent) and not self._changes[event]
         if is_repeat or (is_routine and not self._beat.mentions(event.cause_kind)):
             return Rank.REPEAT
         return Rank.VALUE if self._traffic.is_outline else Rank.KIND
 
     def _caption_outputs(self, event: Event) -> Caption:
+        """Caption an event's outputs. An echo of another node's is shortened, and may rank low."""
         outputs = self._outputs
         rows = self._wording.describe_outputs(event, self._max_rows)
         if outputs.are_stamps and self._max_rows > 1:
             rows = self._wording.stack_stamp(event.emitted[0])
-            return Caption(Rank.ESSENTIAL, "below", [event], rows, len(rows))
+            return Caption(Rank.ESSENTIAL, "below", [event], rows, least=len(rows))
         if event in self._rings or event.n in self._focus.cited:
             return Caption(Rank.ESSENTIAL, "below", [event], rows)
-        if event.mode == "traitor":  # whose outputs mean nothing
+        if event.mode == "traitor":  # a Byzantine node's outputs mean nothing
             return Caption(Rank.REPEAT, "below", [event], rows)
         if event not in outputs.echoes or self._focus.view == "row":
             is_result = event is outputs.events[-1]
@@ -160,7 +179,7 @@ class EventCaptioner:
         return Caption(rank, "below", [event], rows)
 
     def _caption_changes(self, event: Event) -> Iterator[Caption]:
-        """Caption an election or a mishap, or else the changes that the slide is about."""
+        """Caption a new leader or a mishap, such as an ignored message, or else changed fields."""
         status = self._describe_status(event)
         if status and (event.view.leads or event.mishap):
             yield Caption(Rank.KIND, "below", [event], status)

@@ -19,12 +19,10 @@ from playground.views.hues import Hues
 from playground.views.node_rows import VariableRow
 from playground.views.node_view import NodeView
 
-EXPECTED_POINTS = 4
-VALUE_POINTS = 2
-PROXY_POINTS = 2
-NARRATED_POINTS = 1
-"""The script checks the field; it holds a proposed value; it stands for a variable that the script
-checks, as a row "ballot" may for `n`; its name is in the narration, which may be by chance."""
+EXPECTED_POINTS = 4  # the script checks the field
+VALUE_POINTS = 2  # it holds a proposed value
+PROXY_POINTS = 2  # it stands for a variable that the script checks, as "ballot" may for `n`
+NARRATED_POINTS = 1  # its name is in the narration, which may be by chance
 
 MIN_PROXY_SHARE = 0.25
 """A row stands for a variable if it changes only with it, and in over this share of its changes."""
@@ -34,7 +32,11 @@ Field = tuple[str, str]
 
 
 class FieldRanks:
-    """`views` are all that the run has, and `expected` the fields that its script checks."""
+    """The rank of each field in a run.
+
+    `views` are all views of its nodes, `expected` the names that its script checks, and `narrated`
+    the words of its narration. A row whose `was` is not None has just changed.
+    """
 
     def __init__(
         self,
@@ -112,6 +114,7 @@ def _rank_fields(
 
 
 def _is_proxy(of_row: set[Event], of_variable: set[Event]) -> bool:
+    """Check whether a row stands for a variable, given the events that change each."""
     return of_row <= of_variable and len(of_row) > MIN_PROXY_SHARE * len(of_variable)
 
 

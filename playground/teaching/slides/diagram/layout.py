@@ -1,4 +1,4 @@
-"""Fits some steps into the width of one figure.
+"""Fits some steps of a run into the width of one space-time diagram.
 
 Every message is drawn, and it is the captions that give way:
 
@@ -6,7 +6,7 @@ Every message is drawn, and it is the captions that give way:
    width. The scale shortens or lengthens arrows, and leaves the room of captions as it is.
 2. Each caption is added, in the order of its rank, if the figure still fits and is not too wordy.
 3. The scale grows as far as the room allows.
-4. What room is left goes to a little of the past.
+4. What room is left goes to the *past*: a few earlier steps, drawn faintly at the left.
 5. All positions are multiplied by one *zoom*. It stretches a sparse figure, and squeezes one that
    needed captions have made too wide.
 
@@ -38,7 +38,6 @@ BARE_SHARE = 0.6
 
 SCALE_STEP = 1.2
 """The factor by which a scale grows. A smaller one would fit better, and try more layouts."""
-
 
 MAX_STRETCH = 3.4
 """Arrows that are stretched further get too flat to follow."""
@@ -85,9 +84,13 @@ PAST_STRETCH = 2
 
 @dataclass
 class Layout:
-    """The positions in pixels of what a figure shows, and its captions.
+    """The horizontal positions in pixels of what a figure shows, and its captions.
 
-    `start` and `end` enclose its own steps. An event without a position lies before the figure.
+    start, end  the two ends of its own steps; its past lies left of `start`
+    events      an event without a position lies before the figure
+    moments     the steps that concern all nodes, each of which is a vertical line
+    tips        where each message ends that is lost or still in flight
+    breaks      the gaps that stand for omitted steps
     """
 
     start: float
@@ -101,6 +104,7 @@ class Layout:
     breaks: list[Break] = field(default_factory=list)
 
     def add(self, positions: Positions, origin: float, zoom: float) -> None:
+        """Take over some positions, multiplied by `zoom` and moved right to `origin`."""
         self.events |= {event: origin + x * zoom for event, x in positions.events.items()}
         self.moments |= {step: origin + x * zoom for step, x in positions.moments.items()}
         self.tips |= {message: origin + x * zoom for message, x in positions.tips.items()}
@@ -126,7 +130,7 @@ class Past:
     messages   earlier ones that are drawn in any case, as they end in the figure or outlast it
     captions   those of forgeries, violations, and messages that the narration mentions
     overtaken  messages in flight that reach across the whole figure
-    is_cut     it is left out of an overview, and needs a break
+    is_cut     an overview omits earlier steps, and so begins with a break
     """
 
     steps: Sequence[Step] = ()
@@ -137,8 +141,9 @@ class Past:
 
     @property
     def least_width(self) -> float:
-        """The room that it needs. The caption of an overtaken message can lie further right."""
-        if confined := [each for each in self.captions if each.subjects[0] not in self.overtaken]:
+        """The room that it needs. An overtaken message's caption needs none: its arrow is long."""
+        confined = [each for each in self.captions if each.subjects[0] not in self.overtaken]
+        if confined:
             return max(CAPTIONED_PAST_WIDTH, *(each.width + PAST_WIDTH for each in confined))
         return PAST_WIDTH if self.steps or self.messages or self.is_cut else 0
 
@@ -186,7 +191,7 @@ class Fitter:
             # Spare room goes to the arrows first, since a zoom also widens the gaps of captions.
             positions = _widen(positions, place_chosen, MAX_SCALE, ARROWS_SHARE * room)
         layout = self._lay_out_past(past, positions.width)
-        if past.steps and not layout.shows_past:
+        if past.steps and not layout.shows_past:  # start again, without reserving room for them
             return self.fit(steps, shown, past.drop_steps(), captions, is_complete)
         self._fill(layout, positions)
         layout.tips |= dict.fromkeys(past.overtaken, layout.end)
@@ -196,7 +201,7 @@ class Fitter:
 
     def _fill(self, layout: Layout, positions: Positions) -> None:
         """Add a figure's own steps, zoomed to the room that its past has left."""
-        most_zoom = MAX_STRETCH / sqrt(max(positions.scale, 1))  # wider arrows need less
+        most_zoom = MAX_STRETCH / sqrt(max(positions.scale, 1))  # wide arrows flatten sooner
         zoom = min((self._left + self._room - layout.start) / positions.width, most_zoom)
         layout.add(positions, layout.start, zoom)
         layout.end = layout.start + positions.width * zoom
@@ -211,7 +216,7 @@ class Fitter:
     def choose_steps(
         self, steps: Sequence[Step], past: Past, needed: Collection[int]
     ) -> list[Step]:
-        """Return the steps that fit. The `needed` ones are among them."""
+        """Return all steps if their arrows fit, or else fewer. The `needed` ones always stay."""
         most = MAX_STEPS
         while True:
             numbers = choose_shown(steps, most, needed)
@@ -227,9 +232,14 @@ class Fitter:
         return BARE_SHARE * room / Positions(steps, self._lanes, self._gap).width
 
     def _find_spare(self, own_width: float) -> float:
-        """Return the room for the past: half of what is left, and any that cannot be stretched."""
+        """Return the room for the past, beside own steps of this width.
+
+        It gets half of what is left, up to its usual share. It gets more if the own steps could not
+        fill the rest even when they are stretched.
+        """
         half = min((self._room - own_width) / 2, USUAL_PAST_SHARE * self._room)
-        return max(half, self._room - max(MAX_STRETCH * own_width, MIN_OWN_WIDTH))
+        widest_own = max(MAX_STRETCH * own_width, MIN_OWN_WIDTH)
+        return max(half, self._room - widest_own)
 
     def _lay_out_past(self, past: Past, own_width: float) -> Layout:
         """Return a layout of the past alone. Its `start` is where the figure's own steps begin.
@@ -283,9 +293,13 @@ def _widen(
 def _choose_captions(
     captions: Sequence[Caption], place: Callable[[Sequence[Caption]], Positions], room: float
 ) -> list[Caption]:
-    """Return the captions that fit. Essential ones may squeeze the figure a little."""
+    """Return the captions that fit, adding them greedily in their order.
+
+    `place` lays out the steps with some captions. Important ones may exceed the `room` by their
+    factor in `SQUEEZES`.
+    """
     tried = captions[:MAX_TRIED]
-    do_all_fit = place(tried).width <= room  # which saves a layout for each
+    do_all_fit = place(tried).width <= room  # then none needs a trial of its own
     are_few = sum(1 for caption in tried if caption.rank in SQUEEZES) <= MAX_FEW_CAPTIONS
     chosen: list[Caption] = []
 

@@ -25,12 +25,22 @@ MAX_GAP = 300
 MARGINS = ((104, 66), (76, 46), (58, 22))
 """The room above the first lifeline and below the last, for fewer and fewer rows of labels."""
 
+REQUEST_HALF_HEIGHT = 9
+"""An open request is a frame around its client's lifeline, which reaches so far to each side."""
+
+BREAK_TOOTH_LENGTH = 40
+
 ROOMY_GAP = 80
 """Lifelines that would be closer get narrower margins, and no roles below their names."""
 
 
 class Window(NamedTuple):
-    """A figure's area for its lifelines, their heights, and where its events go."""
+    """Where a figure's parts go.
+
+    area    the room for its lifelines
+    ys      the height of each node's lifeline; `gap` is the distance between them
+    layout  the horizontal positions
+    """
 
     area: Box
     ys: Mapping[Pid, int]
@@ -81,14 +91,19 @@ def _list_mode_changes(
 
 
 def _draw_section(mode: Mode, left: float, right: float, y: int, is_over: bool) -> Iterator[Shape]:
-    """Each mode differs in shape as well as in colour. A request is open until it returns."""
+    """Draw a part of a lifeline. Each mode differs in shape as well as in colour.
+
+    The frame of a request stays open at the right until the request `is_over`.
+    """
     band = trace_line((left, y), (right, y))
     if mode == "leads":
         yield Shape("leader", band, "leader", width=18)
     elif mode == "traitor":
         yield Shape("traitor", band, "traitor", width=20, dashes="7 5")
     elif mode == "waits":
-        sides = trace_line((right, y - 9), (left, y - 9), (left, y + 9), (right, y + 9))
+        top = y - REQUEST_HALF_HEIGHT
+        bottom = y + REQUEST_HALF_HEIGHT
+        sides = trace_line((right, top), (left, top), (left, bottom), (right, bottom))
         yield Shape("request", sides._replace(closed=is_over), "message", width=2)
     if mode == "down":
         yield Shape("down", band, "wire", dashes="2 10")
@@ -111,9 +126,11 @@ def draw_partitions(window: Window, start: State, steps: Sequence[Step]) -> Iter
 
 def draw_break(window: Window, x: float) -> Iterator[Shape]:
     """Draw a gap through the whole figure, as in the broken axis of a chart."""
-    top = window.area.top + ROW_HEIGHT + 6
+    top = window.area.top + ROW_HEIGHT + 6  # a little below the row of its label
     bottom = window.area.bottom - 4
     half = BREAK_WIDTH / 4
     yield Shape("break", trace_box(x - half, top, 2 * half, bottom - top, 0), fill="paper")
     for edge in (x - half, x + half):
-        yield Shape("break-edge", trace_zigzag((edge, top), (edge, bottom), 40), "wire")
+        yield Shape(
+            "break-edge", trace_zigzag((edge, top), (edge, bottom), BREAK_TOOTH_LENGTH), "wire"
+        )

@@ -1,12 +1,17 @@
-"""Lists the labels that a figure's messages could have. Those that its words name come first.
+"""Lists the labels that the arrows of a space-time diagram could have, each with a rank.
 
-Each batch of equal messages gets at most one caption. The batches are taken in the order of their
-sending, and the `Rank` of each depends on what is new in it: its kind, only its values, or nothing.
-A label then loses its values where they would add words but no insight.
+A figure has room for few labels, so `layout` keeps them by `Rank`, from ESSENTIAL down to REPEAT. A
+lower number is needed more, so `rank <= Rank.STORY` means "at least as needed as STORY".
+
+A label has the message's *kind* and some *parts*, as in "Accept" and "value A". A *batch* is the
+equal messages of one phase, such as a broadcast, and gets at most one label. The batches are taken
+in the order of their sending, and the rank of each depends on what is new in it: its kind, only its
+values, or nothing. A label then loses its parts where they would add words but no insight.
 
 `traffic` has the batches, and knows which messages are *routine*, such as heartbeats. It also says
-whether the figure is *roomy*, with few arrows, or the *outline* of a long run. "The words" are
-those of the slide's narration.
+whether the figure is *roomy*, with few arrows, or the *outline* of a long run. `beat` has the words
+of the slide's narration. `focus.view` is "step" for one step of a script, "overview" for a whole
+run, and "row" for a part of a figure that labels everything.
 """
 
 from __future__ import annotations
@@ -29,15 +34,21 @@ MAX_DETAILED_FORGERIES = 4
 """An overview with more gives only their kinds. Their colours still tell their values apart."""
 
 NAMED_ENOUGH = 3
-"""Words that name so many of a message's two ends, its kind and its parts are about it."""
+"""Narration is about a message if it names so many of: sender, receiver, kind, and any part."""
 
 MAX_UNCROWDED_BATCHES = 3
 MAX_BRIEF_WORDS = 2
-"""Among more batches, a longer part is shown only with the first kind of message that has it."""
+"""With more batches than that, a part with more words than this is shown only on the first kind of
+message that carries it."""
 
 
 class _Known(NamedTuple):
-    """What the earlier batches of a figure have had of a batch. Its `part` is its best one."""
+    """What earlier batches of the figure have in common with a batch.
+
+    kind   one has the same kind of message, from the same role, and is a refusal if this one is
+    label  one also has the same label, in the same round
+    part   one of another kind has the same first part, so this batch only passes that on
+    """
 
     kind: bool
     label: bool
@@ -56,7 +67,7 @@ class MessageCaptioner:
         self._is_overview = traffic.focus.view == "overview"
 
     def list_captions(self) -> list[Caption]:
-        """Return a caption for each batch, those first of which the words name most."""
+        """Return a caption for each batch. Those that the narration names most come first."""
         traffic = self._traffic
         captions = []
         known_kinds: set[Hashable] = set()
@@ -80,7 +91,10 @@ class MessageCaptioner:
                 continue
             caption = caption_batch(batch, self._choose_label(batch, rank, known), rank, self._gap)
             captions.append(replace(caption, favoured=self._find_favoured(batch)))
-        return sorted(captions, key=lambda caption: -max(map(self._count_named, caption.favoured)))
+        return sorted(captions, key=self._count_most_named, reverse=True)
+
+    def _count_most_named(self, caption: Caption) -> int:
+        return max(map(self._count_named, caption.favoured))
 
     def _choose_label(self, batch: Sequence[Message], rank: Rank, known: _Known) -> Rows:
         """Return a batch's whole label, or its kind with only the parts that it needs here."""
@@ -102,29 +116,31 @@ class MessageCaptioner:
         return routine.issuperset(batch) and has_others and self._focus.view != "row"
 
     def _is_beside_the_point(self, batch: Sequence[Message], rank: Rank) -> bool:
-        """Check whether messages come late and to no effect, while the words are about others."""
+        """Check whether a batch arrives late and to no effect, in a step about other kinds."""
         traffic = self._traffic
         if rank <= Rank.STORY or self._beat.is_about_delay:
             return False
-        kinds = {each[0].kind for each in traffic.batches if not traffic.is_straggler(each[0])}
-        has_others = bool(kinds) and batch[0].kind not in kinds
-        return self._focus.view == "step" and has_others and all(map(traffic.is_straggler, batch))
+        firsts = (each[0] for each in traffic.batches)
+        main_kinds = {first.kind for first in firsts if not traffic.is_straggler(first)}
+        is_other_kind = bool(main_kinds) and batch[0].kind not in main_kinds
+        is_straggling = all(map(traffic.is_straggler, batch))
+        return self._focus.view == "step" and is_other_kind and is_straggling
 
     def _list_narrated_news(self, message: Message) -> list[str]:
-        """Return the values that a reply reports, if the words of an outline name its kind."""
+        """Return the new values in a reply, if an outline's narration mentions its kind."""
         is_named = self._traffic.is_outline and self._beat.mentions(message.kind)
         return self._traffic.list_news(message) if is_named and not message.is_refusal else []
 
     def _list_needed_parts(self, message: Message) -> list[str]:
-        """Return the parts without which a kind would mislead, or miss what the words name."""
-        verdicts = [part for part in message.fields if part in REFUSAL_WORDS]
-        return [*verdicts, *list_named_fields(message, self._beat)]
+        """Return the parts that even a short label needs: a refusal, and the narrated ones."""
+        refusals = [part for part in message.fields if part in REFUSAL_WORDS]
+        return [*refusals, *list_named_fields(message, self._beat)]
 
     def _count_named_ends(self, message: Message) -> int:
         return len(self._beat.words.intersection(message.link))
 
     def _count_named(self, message: Message) -> int:
-        """Return how much of a message the words name: its ends, its kind, and any of its parts."""
+        """Count what the narration names of a message: sender, receiver, kind, and any part."""
         beat = self._beat
         count = self._count_named_ends(message)
         if beat.mentions(message.kind):
@@ -134,7 +150,7 @@ class MessageCaptioner:
         return count
 
     def _is_narrated(self, batch: Sequence[Message]) -> bool:
-        """Check whether the words are about these messages, and not just about their kind."""
+        """Check whether the narration is about these messages, and not just about their kind."""
         first = batch[0]
         if self._list_narrated_news(first):
             return True
@@ -143,12 +159,17 @@ class MessageCaptioner:
         return max(map(self._count_named, batch)) >= NAMED_ENOUGH
 
     def _find_favoured(self, batch: Sequence[Message]) -> list[Message]:
-        """Return those of equal messages that run between the nodes that the words name."""
+        """Return the messages of a batch that best suit its label: those between narrated nodes."""
         most = max(map(self._count_named_ends, batch))
         return [message for message in batch if self._count_named_ends(message) == most]
 
     def _is_kind_enough(self, message: Message, rank: Rank, is_passed_on: bool) -> bool:
-        """Check whether a label does without values. An earlier kind may have `passed on` these."""
+        """Check whether a label can do without its values.
+
+        An essential one can only as one of many forgeries. Any other can in an outline. It also can
+        in a crowded figure, if its first part is long and `is_passed_on` from an earlier kind of
+        message.
+        """
         batches = self._traffic.batches
         if rank == Rank.ESSENTIAL:
             forgeries = sum(1 for batch in batches if batch[0].is_tampered)
@@ -159,7 +180,11 @@ class MessageCaptioner:
         return self._traffic.is_outline or is_repeated
 
     def _is_in_focus(self, message: Message) -> bool:
-        """Check whether a message is sent at the decisive step, or ends where the reader looks."""
+        """Check whether the slide draws attention to a message.
+
+        It does if the message is sent in the decisive step of an explanation, or ends in a cited
+        step, at a highlighted node, or with a violation in an overview.
+        """
         focus = self._focus
         if message.n == focus.decisive:
             return True
@@ -170,6 +195,7 @@ class MessageCaptioner:
         return self._is_overview and message.fate == "delivered" and message.end in focus.violations
 
     def _rank_batch(self, batch: Sequence[Message], known: _Known) -> Rank:
+        """Rank a batch's label. The first case that applies decides."""
         first = batch[0]
         if first.is_tampered or first.late or any(map(self._is_in_focus, batch)):
             return Rank.ESSENTIAL
@@ -190,6 +216,7 @@ class MessageCaptioner:
         return is_lost and message not in self._traffic.routine
 
     def _rank_repetition(self, message: Message) -> Rank:
+        """Rank a label that an earlier batch has too."""
         if self._traffic.is_roomy:
             return Rank.FAN
         # In an overview, a retransmission is part of the story.
@@ -197,6 +224,7 @@ class MessageCaptioner:
         return Rank.VALUE if is_resent else Rank.REPEAT
 
     def _rank_new_values(self, batch: Sequence[Message]) -> Rank:
+        """Rank a label whose kind an earlier batch has, but with other values."""
         if self._is_narrated(batch):
             return Rank.KIND
         if self._traffic.is_roomy:
@@ -205,7 +233,7 @@ class MessageCaptioner:
 
 
 def caption_batch(batch: Sequence[Message], label: Rows, rank: Rank, gap: int) -> Caption:
-    """Return the one caption of equal messages."""
+    """Return the one caption of a batch, with a mark such as "late" or "forged" before its kind."""
     first = batch[0]
     marks = []
     if first.late and first.fate != "lost":

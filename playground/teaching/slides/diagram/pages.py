@@ -93,7 +93,7 @@ class Diagram:
         return narrowed
 
     def list_rows(self, page: Page, gap: int) -> Iterator[Page]:
-        """Divide a page into as many as it takes to label everything."""
+        """Divide a page into consecutive ones, each of which has room for all its labels."""
         fitter = Fitter(self.lanes, gap, 0, TEXT_WIDTH - ends.MAX_NAME_WIDTH)
         flying = page.carried
         first = page.steps.start
@@ -150,6 +150,7 @@ class Diagram:
         return [node_view(pid, None, state) for pid in self.lanes if pid in state.world.nodes]
 
     def _list_cards(self, page: Page, focus: Focus, gap: int) -> list[cards.Card]:
+        """Return the boxes with the nodes' state. A row, or a long or citing overview, has none."""
         is_short = len(page.steps) <= MAX_STEPS_WITH_CARDS and not focus.cited
         if focus.view == "row" or (focus.view == "overview" and not is_short):
             return []
@@ -169,6 +170,7 @@ class Diagram:
         left: float,
         right: float,
     ) -> tuple[Scene, Layout]:
+        """Choose the past, the steps and the captions that fit between `left` and `right`."""
         steps = self.list_steps(page)
         past = recall_past(self.steps, page, focus, self.wording, gap)
         fitter = Fitter(self.lanes, gap, left, right)
@@ -209,6 +211,7 @@ class Diagram:
         return traffic, sorted(captions, key=lambda caption: caption.rank)
 
     def _describe_unseen(self, page: Page, carried: Sequence[Message]) -> Iterator[str]:
+        """Yield remarks on the nodes and the messages in flight that a figure does not draw."""
         state = self.steps[page.steps.stop - 1].state
         if unused := len(state.world.nodes.keys() - {*self.lanes}):
             yield f"{format_count(unused, 'idle node')} not drawn"
@@ -229,6 +232,7 @@ def order_lanes(steps: Sequence[Step]) -> list[Pid]:
 
 
 def _find_first_sides(steps: Sequence[Step]) -> dict[Pid, int]:
+    """Return the number of each node's side in the run's first partition, or {}."""
     for step in steps:
         if step.verb is StepVerb.CUT and partition_of(step.state.world).split:
             return number_sides(step.state.world)

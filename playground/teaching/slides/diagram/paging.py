@@ -1,4 +1,4 @@
-"""Divides a run into pages: one for each beat of its narration.
+"""Divides a run into pages: one for each *beat*, which is one piece of its narration.
 
 A page usually has the steps since the previous beat, and knows the messages that are in flight
 before them. It reaches further back in two cases. A beat in which nothing happens keeps the
@@ -65,6 +65,7 @@ def find_row_end(steps: Sequence[Step]) -> int:
     """Return the index of the step that best begins the next row, in the last third of `steps`."""
 
     def rate(index: int) -> tuple[bool, bool, bool, int]:
+        """Prefer a step after a violation, then no delivery, then a new kind, then a late one."""
         step = steps[index]
         previous = steps[index - 1]
         is_no_delivery = step.verb is not StepVerb.DELIVER

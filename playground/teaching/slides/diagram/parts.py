@@ -4,6 +4,9 @@ The label "Accept n (1,p1) · value A" has two parts. An arrow has room for one 
 gets a `Worth`: by whether it holds a proposed value, and by whether the reader could have guessed
 it from the arrow, from the request, or from the other messages of its kind. Afterwards, a message's
 `fields` are all its parts, and its `parts` those worth showing, the best first.
+
+Each proposed value has a colour, its *hue*. `hues.find(text)` returns that of the first value in a
+text, or "", and so it also tells whether the text has a value.
 """
 
 from __future__ import annotations
@@ -22,6 +25,7 @@ from playground.views.hues import Hues
 TAMPERED_HUE = "bad"
 
 _OPERATION_ID = re.compile(r"\w+ \(\d+,\d+\)")
+"""A part whose value is a pair of numbers, such as "id (1,2)". A ballot would name a node."""
 
 
 class Worth(IntEnum):
@@ -48,7 +52,10 @@ def label_run(steps: Sequence[Step], hues: Hues, narrated: Collection[str]) -> N
 
 
 def _split_message(message: Message) -> tuple[str, ...]:
-    """Return the parts of a message's label, and its layer if its sender has many of those."""
+    """Return the parts of a message's label.
+
+    If its sender runs many instances of a sub-protocol, a last part names one, as in "slots.3".
+    """
     parts = split_label(message.envelope.message)
     node = message.source.view.node
     if node and message.envelope.path:
@@ -88,6 +95,8 @@ def _inherit_hue(event: Event, proposed: Mapping[Pid, str]) -> str:
 
 
 class _PartRanker:
+    """Chooses the parts of each message, given all `messages` of the run."""
+
     def __init__(self, messages: Sequence[Message], hues: Hues, narrated: Collection[str]) -> None:
         self._hues = hues
         self._narrated = narrated
@@ -107,10 +116,11 @@ class _PartRanker:
         return tuple(echoes[:1])
 
     def _weigh_parts(self, message: Message, step: Step) -> dict[str, Worth]:
+        """Return the worth of each part, which an edit or a forgery raises."""
         echoed = {part for request in message.source.received for part in request.fields}
         expected = echoed | self._constant[message.kind]
         worth = {part: self._weigh(part, message, expected) for part in message.fields}
-        if step.verb is StepVerb.TICK:  # whose vertical line names the round
+        if step.verb is StepVerb.TICK:  # the figure already labels each round
             worth.pop(f"round {step.state.ticks}", None)
         if message.origin == "edited":
             original = {part for replaced in step.ended for part in replaced.fields}
@@ -120,11 +130,12 @@ class _PartRanker:
         return worth
 
     def _weigh(self, part: str, message: Message, expected: Collection[str]) -> Worth:
+        """Return a part's worth. `expected` are the parts that the reader could have guessed."""
         if self._hues.find(part):
             return Worth.VALUE
         src, dst = message.link
-        names_end = part.endswith(f" {src}") or part in (f"for {dst}", f"to {dst}")
-        if names_end or part.endswith(f" {NO_VALUE}") or _OPERATION_ID.fullmatch(part):
+        names_endpoint = part.endswith(f" {src}") or part in (f"for {dst}", f"to {dst}")
+        if names_endpoint or part.endswith(f" {NO_VALUE}") or _OPERATION_ID.fullmatch(part):
             return Worth.NOTHING
         if part in expected:
             name, _, value = part.partition(" ")

@@ -2,7 +2,7 @@
 
 Labels are placed greedily, in the order given, and a placed one never moves. Each has a list of
 spots. A spot is ruled out if the label would leave the figure, or cover an earlier label or a large
-mark. Otherwise it costs its own price, plus one for each lifeline, dot and arrow that it covers.
+mark. Otherwise it has its own cost, plus a penalty for each lifeline, dot and arrow that it covers.
 The label takes the cheapest, loses its last rows if it must, and is dropped if it still finds no
 room.
 """
@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
-from playground.teaching.slides.diagram.wording import ROW_HEIGHT, SIZE, measure_label
+from playground.teaching.slides.diagram.wording import BASELINE, ROW_HEIGHT, SIZE, measure_label
 from playground.teaching.slides.geometry import trace_box
 from playground.teaching.slides.prose import measure
 from playground.teaching.slides.slide import Element, Shape, Text
@@ -32,7 +32,7 @@ HEAD_COST = 45
 CROSSING_COST = 20
 """What it costs to cut an arrow with the text of an event: more than any spot around its dot."""
 
-STRANGER_COST = 24
+OTHER_MESSAGE_COST = 24
 """What it costs a message's label to lie on another message, which it then seems to describe. It
 outweighs any choice among the label's own spots, and counts twice if the values differ."""
 
@@ -47,7 +47,16 @@ TOUCH = 5
 
 LIFELINE_MARGIN = 4
 DOT_MARGIN = 6
-"""So close to a lifeline counts as on it. So close to a dot, a message's label seems to be its."""
+"""A label this close to a lifeline covers it. A message's label this close to a dot seems to be the
+dot's."""
+
+MIN_GAP_X = 3
+MIN_GAP_Y = 1
+"""The least visible gap between two boxes."""
+
+PADDING_X = 3
+PADDING_Y = 2
+"""How far a text's backing extends to its sides, and a label's box above and below its rows."""
 
 REACH = 1.2
 """No label extends further from its spot's point than this many times its width."""
@@ -72,10 +81,10 @@ class Box(NamedTuple):
     def overlaps(self, other: Box) -> bool:
         """Check whether two boxes overlap, or lack a visible gap."""
         return (
-            self.left < other.right + 3
-            and other.left < self.right + 3
-            and self.top < other.bottom + 1
-            and other.top < self.bottom + 1
+            self.left < other.right + MIN_GAP_X
+            and other.left < self.right + MIN_GAP_X
+            and self.top < other.bottom + MIN_GAP_Y
+            and other.top < self.bottom + MIN_GAP_Y
         )
 
     def contains(self, other: Box) -> bool:
@@ -95,7 +104,11 @@ class Box(NamedTuple):
 
 
 class Anchor(NamedTuple):
-    """A point, and where a label's centre may lie from it, in halves of its width and height."""
+    """A spot for a label: a point, and the cost of choosing it.
+
+    The label's centre lies `across` half widths right of the point, and `down` half heights below
+    it.
+    """
 
     cost: float
     x: float
@@ -114,9 +127,10 @@ class Stroke(NamedTuple):
 
 
 class Label(NamedTuple):
-    """Rows of text, of which `least` are needed.
+    """Rows of text, of which the first `least` are needed, and the spots where they may stand.
 
-    That of messages has a border of their colour, and is true of arrows with these `contents`.
+    Only the label of messages has a `border`, in their colour. It may lie on any arrow with one of
+    its `contents`, since it describes that too.
     """
 
     rows: Sequence[Line]
@@ -134,7 +148,11 @@ class Label(NamedTuple):
 
 
 class Surroundings(NamedTuple):
-    """The area for labels, the `marks` that they never cover, and what they avoid if they can."""
+    """What is already drawn in the `area` for labels.
+
+    A label never covers the `marks`, such as crosses and rings. It covers the others only at a
+    cost: events' dots, arrowheads, the lines of arrows, and the lifelines at these heights.
+    """
 
     area: Box
     marks: list[Box]
@@ -179,17 +197,18 @@ def _weigh_stroke(stroke: Stroke, label: Label) -> float:
         return 0 if stroke.is_faint else CROSSING_COST
     if stroke.content in label.contents:
         return 0
-    cost = STRANGER_COST if stroke.colour == label.border else 2 * STRANGER_COST
+    cost = OTHER_MESSAGE_COST if stroke.colour == label.border else 2 * OTHER_MESSAGE_COST
     return FAINT_SHARE * cost if stroke.is_faint else cost
 
 
 def _find_box(label: Label, scene: Surroundings, taken: Sequence[Box]) -> Box | None:
+    """Return the cheapest free box for a label, trying it with fewer and fewer rows."""
     best = None
     lowest = inf
     spots = sorted(label.spots)
     for count in range(len(label.rows), label.least - 1, -1):
         half_width = measure_label(label.abridge(count)) / 2
-        half_height = ROW_HEIGHT * count / 2 + 2
+        half_height = ROW_HEIGHT * count / 2 + PADDING_Y
         for spot in spots:
             cost = spot.cost + ROW_COST * (len(label.rows) - count)
             if cost >= lowest:  # the further spots cost even more
@@ -228,8 +247,9 @@ def draw_label(label: Label, box: Box) -> Iterator[Element]:
         yield Shape("label", plate, label.border, "paper", width=2)
     for n, row in enumerate(label.abridge(round(height / ROW_HEIGHT))):
         length = measure(row, SIZE)
-        top = round(box.top) + 2 + ROW_HEIGHT * n
+        top = round(box.top) + PADDING_Y + ROW_HEIGHT * n
         left = round((box.left + box.right - length) / 2)
         if not label.border:
-            yield Shape("label", trace_box(left - 3, top, length + 6, ROW_HEIGHT), fill="paper")
-        yield Text(left, top + SIZE - 3, SIZE, row, centred=True)
+            backing = trace_box(left - PADDING_X, top, length + 2 * PADDING_X, ROW_HEIGHT)
+            yield Shape("label", backing, fill="paper")
+        yield Text(left, top + BASELINE, SIZE, row, centred=True)

@@ -14,6 +14,9 @@ outputs and faults also keep their order in real time, on which linearizability 
 Captions lie in horizontal *strips*: above, on or below a lifeline, and for those of arrows in a gap
 between lifelines. For each strip, it is enough to know how far it is taken. This only makes room
 for the captions; `placement` chooses their exact spots.
+
+Distances are pixels. To fit a figure's width, those of arrows and events are multiplied by a
+*scale*, while captions keep their size.
 """
 
 from __future__ import annotations
@@ -58,12 +61,14 @@ TIGHT_GAP = 72
 
 COMPRESSED_SCALE = 0.5
 OVERHANG = 0.3
-"""Below that scale, this share of a caption may reach beyond each end of its arrows."""
+"""Below `COMPRESSED_SCALE`, this share of a caption may reach beyond each end of its arrows."""
 
 ARROW_SHARE = 0.6
+"""An arrow is at least this share as wide as its caption."""
+
 RESERVED_SHARE = 0.9
-"""As shares of a caption's width: the least width of its arrows, and what it takes of its gap. Both
-are below 1, which trades a little room for `placement` against a narrower figure."""
+"""The share of its width that an arrow's caption takes of its strip. Both shares are below 1, which
+leaves `placement` less room but makes the figure narrower."""
 
 CAPTION_MARGIN = 6
 ARROW_CAPTION_MARGINS = 16
@@ -75,9 +80,8 @@ MAX_STAGGERED_LANES = 5
 LOSS_LABEL_WIDTH = 50
 """The room for the word beside the cross of a lost message."""
 
-BEFORE = -30
-"""Where an event of an earlier step is taken to be."""
-
+EARLIER_X = -30
+"""Where an event from before these steps is taken to be."""
 
 Strip = tuple[Literal["above", "on", "below", "gap"], int]
 """A strip by the index of its lifeline, or of its gap."""
@@ -132,11 +136,11 @@ class Positions:
             for caption in captions
             for subject in caption.subjects
         }
-        self._reach = 0.0  # the rightmost event
-        self._extent = 0.0  # the same, with captions and messages in flight
+        self._rightmost_event = 0.0
+        self._extent = 0.0  # the right end of the captions, and of the messages in flight
         self._floor = EVENT_GAP * scale  # no new event lies before it
-        self._ink = 0.0  # how far the arrows would reach side by side
-        self._ends: dict[Strip, float] = defaultdict(float)  # how far each strip is taken
+        self._arrows_end = 0.0  # grows by `ARROW_PITCH` for each arrow; the next ends no sooner
+        self._strip_ends: dict[Strip, float] = defaultdict(float)  # how far each strip is taken
         self._last_input = 0.0
         self._last_output = 0.0
         self._moment_captions_end = 0.0
@@ -156,17 +160,21 @@ class Positions:
                 self._place(step, previous, step in moments)
             else:
                 self._omit(step, is_first=previous is None or previous.n in shown)
-            self.extents.append(max(self._extent, self._reach))
+            self.extents.append(max(self._extent, self._rightmost_event))
             previous = step
 
     def _omit(self, step: Step, is_first: bool) -> None:
+        """Put a step that is not shown at a break. Omitted steps in a row share one."""
         if is_first:
-            self.breaks.append(Break(max(self._reach, self._extent) + BREAK_WIDTH, []))
+            self.breaks.append(Break(max(self._rightmost_event, self._extent) + BREAK_WIDTH, []))
         x, omitted = self.breaks[-1]
         omitted.append(step)
         self.events |= dict.fromkeys(step.events.values(), x)
         self.tips |= dict.fromkeys((*step.sent, *step.ended), x)
-        self._reach = self._floor = self._ink = x + BREAK_WIDTH
+        after_break = x + BREAK_WIDTH
+        self._rightmost_event = after_break
+        self._floor = after_break
+        self._arrows_end = after_break
 
     def _place(self, step: Step, previous: Step | None, is_moment: bool) -> None:
         self._raise_floor(step, previous)
@@ -184,13 +192,18 @@ class Positions:
                 self._place_flight(message)
 
     def _raise_floor(self, step: Step, previous: Step | None) -> None:
-        """A step may lag a little behind earlier ones, unless it must be seen to come later."""
+        """Set the least position for a step's events.
+
+        A step may lie a little left of earlier, concurrent ones. A late message and a new exchange
+        may not, since they must be seen to come later.
+        """
         is_late = any(message.late for message in step.ended)
         is_new_exchange = previous is not None and _begins_exchange(step, previous)
         offset = EVENT_GAP if is_late or is_new_exchange else -LAG
-        self._floor = max(self._floor, self._reach + offset * self.scale)
+        self._floor = max(self._floor, self._rightmost_event + offset * self.scale)
 
     def _place_flight(self, message: Message) -> None:
+        """Place the tip of a message that is still in flight after the last step."""
         stub = self._find_start(message) + STUB * self.scale
         self.tips[message] = max(self._find_arrival(message), stub)
         self._extent = max(self._extent, self.tips[message])
@@ -200,13 +213,15 @@ class Positions:
         half_caption = self._measure("moment", step) / 2
         # Before a heal, the messages in flight need room to wait at the partition.
         waiting = STUB if step.verb is StepVerb.HEAL and step.state.flights else 0
-        limits = [self._reach + (ORDER_GAP + waiting) * self.scale]
+        limits = [self._rightmost_event + (ORDER_GAP + waiting) * self.scale]
         if half_caption:
             limits.append(self._moment_captions_end + half_caption)
         limits += (self.events[event] for event in step.events.values())
         x = max(limits)
         self.events |= dict.fromkeys(step.events.values(), x)
-        self.moments[step] = self._reach = self._ink = x
+        self.moments[step] = x
+        self._rightmost_event = x
+        self._arrows_end = x
         self._floor = x + ORDER_GAP * self.scale
         if self.scale > 1:  # there is room for outputs to the right of the line
             widths = (self._measure("below", event) for event in step.events.values())
@@ -224,6 +239,7 @@ class Positions:
         return self._lanes.get(event.pid, -1)
 
     def _list_claims(self, event: Event) -> Iterator[_Claim]:
+        """Yield the room that each of an event's captions takes."""
         lane = self._get_lane(event)
         above = self._measure("above", event)
         below = self._measure("below", event)
@@ -240,16 +256,18 @@ class Positions:
             yield _claim_centred(("below", lane), below)
 
     def _find_position(self, event: Event) -> float:
-        lifeline_end = self._ends["on", self._get_lane(event)]
+        """Return the leftmost position that satisfies all limits on an event."""
+        lifeline_end = self._strip_ends["on", self._get_lane(event)]
         limits = [self._floor, lifeline_end, *map(self._find_arrival, event.received)]
         if not event.is_visible:
             return max(limits)
         event_gap = EVENT_GAP * self.scale
-        if event.interrupts in self.events:
+        if event.interrupts in self.events:  # a crash in mid-step follows that step at once
             return lifeline_end + event_gap
-        limits.append(lifeline_end + event_gap * (2 if event.cause else 1))
+        gaps = 2 if event.cause else 1  # an input, a timer or a fault stands apart
+        limits.append(lifeline_end + event_gap * gaps)
         limits += self._list_sibling_arrivals(event)
-        limits += (self._ends[claim.strip] + claim.left for claim in self._list_claims(event))
+        limits += (self._strip_ends[claim.strip] + claim.left for claim in self._list_claims(event))
         limits += self._list_real_time_limits(event)
         x = max(limits)
         if len(self._lanes) > MAX_STAGGERED_LANES or self._overhang:
@@ -257,17 +275,20 @@ class Positions:
         return max((self._miss_siblings(message, x) for message in event.received), default=x)
 
     def _list_sibling_arrivals(self, event: Event) -> Iterator[float]:
-        """Messages that were sent together, its *siblings*, arrive in the order of their steps."""
+        """Yield where the earlier *siblings* of an event's messages have arrived.
+
+        Siblings are messages that one event sent. They are drawn to arrive in their real order.
+        """
         for message in event.received:
             for sibling in message.source.sent:
                 if sibling.target and sibling.target.n < event.n:
                     yield self.events.get(sibling.target, 0)
 
     def _list_real_time_limits(self, event: Event) -> Iterator[float]:
-        """Keep a fault after all events, and inputs and outputs in their order."""
+        """Yield the limits that keep a fault after all events, and inputs and outputs in order."""
         order_gap = ORDER_GAP * self.scale
         if event.is_fault:
-            yield self._reach + order_gap
+            yield self._rightmost_event + order_gap
         if event.verb not in (None, StepVerb.FIRE):  # an observer outside does not see a timer
             yield self._last_output + order_gap
         if event.verb is StepVerb.ASK:
@@ -278,7 +299,7 @@ class Positions:
 
     def _find_start(self, message: Message) -> float:
         """Return where an arrow begins to slant: at its sender, or at the heal that frees it."""
-        sent = self.events.get(message.source, BEFORE)
+        sent = self.events.get(message.source, EARLIER_X)
         return max(sent, self.moments.get(message.healed, sent)) if message.healed else sent
 
     def _find_arrival(self, message: Message) -> float:
@@ -287,8 +308,8 @@ class Positions:
         Of the arrows that share a caption, the first reserves the room for that.
         """
         sent = self._find_start(message)
-        self._ink += ARROW_PITCH * self.scale
-        limits = [sent + SLANT * self.scale, self._ink]
+        self._arrows_end += ARROW_PITCH * self.scale
+        limits = [sent + SLANT * self.scale, self._arrows_end]
         if caption := self._captions.get(("arrows", message)):
             if caption not in self._reserved:
                 self._reserved[caption] = self._reserve(message, sent, caption)
@@ -297,19 +318,24 @@ class Positions:
         return max(limits)
 
     def _reserve(self, message: Message, sent: float, caption: Caption) -> float:
-        """Take room in the emptiest gap that a message crosses. Return where its arrow can end."""
+        """Take room for a caption in the emptiest gap that its message crosses.
+
+        Return the earliest position at which the arrow can end. Gaps that are lower than the
+        caption are joined into one strip.
+        """
         top, bottom = sorted(self._lanes[pid] for pid in message.link)
         crossed = range(top, max(bottom, top + 1))
         height = len(caption.rows) * ROW_HEIGHT + ARROW_CAPTION_MARGINS
         gaps_per_strip = ceil(height / self._gap)
         strips: list[Strip] = [("gap", n // gaps_per_strip) for n in crossed]
-        strip = min(strips, key=self._ends.__getitem__)
+        strip = min(strips, key=self._strip_ends.__getitem__)
         overhang = self._overhang * caption.width
-        left = max(sent - overhang, self._ends[strip])
-        self._ends[strip] = left + RESERVED_SHARE * caption.width + EVENT_GAP
-        return self._ends[strip] - overhang
+        left = max(sent - overhang, self._strip_ends[strip])
+        self._strip_ends[strip] = left + RESERVED_SHARE * caption.width + EVENT_GAP
+        return self._strip_ends[strip] - overhang
 
     def _place_loss(self, message: Message, step: Step) -> None:
+        """Place the cross of a lost message. One that expires at a vertical line ends there."""
         has_expired = message.n < step.n and step in self.moments
         if has_expired:
             x = self.moments[step]
@@ -319,7 +345,7 @@ class Positions:
         self.tips[message] = x
         # The receiver's next message must miss the cross.
         self._take(("on", self._lanes[message.envelope.dst]), x - 2 * EVENT_GAP * self.scale)
-        self._reach = max(self._reach, x)
+        self._rightmost_event = max(self._rightmost_event, x)
         self._extent = max(self._extent, x + LOSS_LABEL_WIDTH)
 
     def _miss_siblings(self, message: Message, x: float, shortfall: float = 0) -> float:
@@ -327,7 +353,7 @@ class Positions:
 
         It ends `shortfall` gaps before its receiver.
         """
-        sent = self.events.get(message.source, BEFORE)
+        sent = self.events.get(message.source, EARLIER_X)
         src, dst = (self._lanes[pid] for pid in message.link)
         rise = dst - src - copysign(shortfall, dst - src)
         earlier = (m.target for m in message.source.sent if m.target and m.end < message.end)
@@ -346,7 +372,7 @@ class Positions:
         self._take(("on", self._get_lane(event)), x)
         if not event.is_visible:
             return
-        self._reach = max(self._reach, x)
+        self._rightmost_event = max(self._rightmost_event, x)
         for claim in self._list_claims(event):
             self._take(claim.strip, x + claim.right)
             self._extent = max(self._extent, x + claim.right)
@@ -358,7 +384,7 @@ class Positions:
             self._last_output = max(self._last_output, x)
 
     def _take(self, strip: Strip, end: float) -> None:
-        self._ends[strip] = max(self._ends[strip], end)
+        self._strip_ends[strip] = max(self._strip_ends[strip], end)
 
 
 def _claim_centred(strip: Strip, width: float) -> _Claim:
@@ -367,7 +393,7 @@ def _claim_centred(strip: Strip, width: float) -> _Claim:
 
 
 def _begins_exchange(step: Step, previous: Step) -> bool:
-    """Check whether a step after a delivery is no delivery, or that of an overtaken message."""
+    """Check whether a delivery is followed by another kind of step, or by an overtaken message."""
     if previous.verb is not StepVerb.DELIVER:
         return False
     if step.verb is not StepVerb.DELIVER:

@@ -1,10 +1,12 @@
-"""Chooses what a page shows of the time before its own steps.
+"""Chooses what a slide's diagram shows of the time before its own steps.
 
 Narration often relies on something earlier: a delayed message, or a value that a node has output.
 So a step's figure begins with a few faint steps, and with the messages still in flight. Of all
-these, only what the words name gets a caption, and any forgery or violation.
+these, only what the narration names gets a caption, and any forgery or violation.
 
-A page's *own* steps and messages are those that its narration, its `beat`, covers.
+A page's *own* steps and messages are those that its narration covers, and `beat` has the words of
+that. *Flying* messages are earlier ones that stay in flight throughout. A *value* is one that the
+script proposes or writes, such as A. Narration can name a message by its kind, or by a value in it.
 """
 
 from __future__ import annotations
@@ -36,19 +38,18 @@ MAX_PAST_CAPTIONS = 3
 MAX_OVERTAKEN = 6
 """So many delayed messages can cross the whole figure without hiding its own."""
 
-
 MAX_RECALLED = 2
-"""Words that fit more different messages or outputs are about none in particular."""
+"""Narration that fits more different messages or outputs is about none in particular."""
 
 MAX_OWN_ARROWS = 12
 """A step with more arrows needs the room, and the attention, for itself."""
 
 
 def recall_past(run: Sequence[Step], page: Page, focus: Focus, wording: Wording, gap: int) -> Past:
-    """Return the past of a page of a run."""
+    """Return a page's earlier steps, messages and captions. Its lifelines are `gap` apart."""
     own_steps = run[page.steps.start : page.steps.stop]
     own = list_messages(own_steps)
-    # This includes an edited message and a copy, which start where their original did.
+    # Arrows that begin before the figure. An edit or a duplicate begins where its original did.
     arriving = [message for message in own if message.source.n < own_steps[0].n]
     if focus.view != "step":
         has_earlier_steps = run[max(page.steps.start - 1, 0)].n > 0
@@ -73,11 +74,13 @@ def recall_past(run: Sequence[Step], page: Page, focus: Focus, wording: Wording,
 
 
 def _list_past_steps(run: Sequence[Step], page: Page) -> Sequence[Step]:
+    """Return the earlier steps that a page may show, or [] if nothing happens in them."""
     steps = run[page.past : page.steps.start]
     return steps if any(step.is_visible for step in steps) else []
 
 
 def _list_bystanders(flying: Sequence[Message]) -> Sequence[Message]:
+    """Return the flying messages to draw in any case: all if they are few, else only forgeries."""
     if len(flying) <= MAX_BYSTANDERS:
         return flying
     return [message for message in flying if message.is_tampered]
@@ -94,28 +97,35 @@ def _label_forgeries(messages: Sequence[Message], wording: Wording) -> dict[Mess
 
 
 def _caption_last_batches(labels: Mapping[Message, Rows], gap: int) -> list[Caption]:
+    """Caption the most recent groups of equal messages."""
     batches = list_batches([*labels], labels)[-MAX_PAST_CAPTIONS:]
     return [caption_batch(batch, labels[batch[0]], Rank.STORY, gap) for batch in batches]
 
 
 def _caption_rings(steps: Sequence[Step], focus: Focus) -> Iterator[Caption]:
+    """Caption the earlier events that are ringed, with a word such as "violation"."""
     for event, ring in find_rings(steps, focus).items():
         if ring.caption:
             yield Caption(Rank.STORY, "above", [event], ring.caption)
 
 
 class _Recall:
-    """What the words of `beat` name, apart from the step's `own` messages."""
+    """Finds the earlier messages and outputs that the narration names.
+
+    A value that one of the page's `own` messages has is taken to mean that message, and no earlier
+    one.
+    """
 
     def __init__(self, own: Sequence[Message], beat: Beat, wording: Wording) -> None:
         self._own = own
         self._beat = beat
         self._wording = wording
         self._is_crowded = len(own) > MAX_OWN_ARROWS
-        self._own_values = wording.find_named_values((p for m in own for p in m.parts), beat)
+        own_parts = (part for message in own for part in message.parts)
+        self._own_values = wording.find_named_values(own_parts, beat)
 
     def find_flying(self, flying: Sequence[Message]) -> list[Message]:
-        """Return the messages in flight that the words name by a value."""
+        """Return the messages in flight that the narration names by a value."""
         return self._find_by_value(list_at_named_nodes(flying, self._own, self._beat))
 
     def _find_by_value(self, messages: Sequence[Message]) -> list[Message]:
@@ -123,7 +133,10 @@ class _Recall:
         return self._keep_if_few([*filter(self._has_other_value, messages)])
 
     def find_arrived(self, ended: Sequence[Message], flying: Sequence[Message]) -> list[Message]:
-        """Return the named ones of the `ended` messages, unless a `flying` twin has the label."""
+        """Return those of the `ended` messages that the narration names, by kind or else by value.
+
+        One is left out if an equal message among the `flying` ones is labelled already.
+        """
         labelled = {message.content for message in flying}
         others = [message for message in ended if message.content not in labelled]
         by_kind = [*filter(self._is_named_by_kind, others)]
@@ -141,7 +154,7 @@ class _Recall:
         return [Caption(Rank.STORY, "below", [e], wording.describe_outputs(e, 1)) for e in named]
 
     def _is_named_by_kind(self, message: Message) -> bool:
-        """Check for a named kind. If the step has that too, its words mean only equal messages."""
+        """Check for a narrated kind. If own messages have that kind, only equal ones are meant."""
         contents = {each.content for each in self._own if each.kind == message.kind}
         return message.kind in self._beat.words and (not contents or message.content in contents)
 
@@ -149,5 +162,6 @@ class _Recall:
         return bool(self._wording.find_named_values(message.parts, self._beat) - self._own_values)
 
     def _keep_if_few(self, messages: list[Message]) -> list[Message]:
+        """Return the messages, or [] if they differ too much or the figure has no room for them."""
         is_few = len({message.content for message in messages}) <= MAX_RECALLED
         return messages if is_few and not self._is_crowded else []

@@ -101,7 +101,7 @@ class _Recorder:
             event.cause = _describe_cause(record)
             event.cause_kind = record.kind or ""
         is_interruption = isinstance(record.done, CrashInStep)
-        if not is_interruption:  # whose handlers are those of the previous step
+        if not is_interruption:  # its handlers are those of the previous step, already noted
             self._note_queued_inputs(result)
         for pid in crashed:
             self._note_crash(pid, is_interruption)

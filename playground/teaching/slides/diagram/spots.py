@@ -40,21 +40,28 @@ ARROW_SIDES = (
 """The cost, `across` and `down` of a label that lies on a point of an arrow, beside it, above or
 below it, or with a corner on it."""
 
+CROSS_DISTANCE_X = 16
+CROSS_DISTANCE_Y = 14
+"""From the centre of a lost message's cross to its label."""
+
 FLUSH = 0.95
 """The `across` of a label that begins at its point."""
 
 MOMENT_SHIFTS = (0, 0.5, -0.5, FLUSH, -FLUSH)
 EVENT_SHIFTS = (*MOMENT_SHIFTS, 1.1, -1.1, 1.3, -1.3)
+"""The values of `across` that are tried for the label of a vertical line, and of an event."""
 
 TOP_COST = 2
 BOTTOM_COST = 9
 """At the two ends of a vertical line."""
 
-ON_LIFELINE_COST = 9
-WRONG_SIDE_COST = 5
-SHIFT_COST = 4
-"""For an event's label: on its lifeline although there is room beside that, below where it belongs
-above or the reverse, and for each half of its width that it is shifted."""
+ON_LIFELINE_COST = 9  # an event's label lies on the lifeline, although there is room beside that
+WRONG_SIDE_COST = 5  # it lies below its event and belongs above, or the reverse
+SHIFT_COST = 4  # for each half of its width that it is shifted sideways
+
+MARK_DISTANCE = 2
+EXTRA_SIDE_DISTANCE = 3
+"""The pixels between an event's mark and its label, and the further ones if that is beside it."""
 
 FURTHER_OUT = 14
 FURTHER_OUT_COST = 3.5
@@ -88,10 +95,10 @@ def list_loss_spots(cross: Point) -> list[Anchor]:
     """Return the spots around the cross of a lost message. Its arrow comes from the left."""
     x, y = cross
     return [
-        Anchor(0, x + 16, y, across=1),
-        Anchor(2, x, y + 14, down=1),
-        Anchor(2, x, y - 14, down=-1),
-        Anchor(3, x - 16, y, across=-1),
+        Anchor(0, x + CROSS_DISTANCE_X, y, across=1),
+        Anchor(2, x, y + CROSS_DISTANCE_Y, down=1),
+        Anchor(2, x, y - CROSS_DISTANCE_Y, down=-1),
+        Anchor(3, x - CROSS_DISTANCE_X, y, across=-1),
     ]
 
 
@@ -116,12 +123,14 @@ def list_spots_around(
 ) -> list[Anchor]:
     """Return the spots around an event's mark. A label that `is_rightward` should begin there."""
     x, y = dot
-    side = -1 if caption.place == "above" else 1  # on its lifeline, that is before and after
-    nearest = radius + 2
+    # The side where it belongs: -1 is above or, on the lifeline, left; 1 is below or right.
+    side = -1 if caption.place == "above" else 1
+    nearest = radius + MARK_DISTANCE
+    beside = nearest + EXTRA_SIDE_DISTANCE
     on_lifeline = 0 if window.gap < TIGHT_GAP else ON_LIFELINE_COST
     spots = [
-        Anchor(on_lifeline, x + side * (nearest + 3), y, across=side),
-        Anchor(on_lifeline + 1, x - side * (nearest + 3), y, across=-side),
+        Anchor(on_lifeline, x + side * beside, y, across=side),
+        Anchor(on_lifeline + 1, x - side * beside, y, across=-side),
     ]
     best_shift = FLUSH if is_rightward else 0
     for down in (-1, 1):

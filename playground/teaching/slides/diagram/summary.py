@@ -131,9 +131,10 @@ def find_mentioned(
 def _find_named_by_kind(
     flying: Sequence[Message], own: Sequence[Message], beat: Beat, is_question: bool
 ) -> list[Message]:
-    """The name of a kind means the figure's `own` messages, unless the words are about delay.
+    """Return the messages in flight whose kind the narration names.
 
-    With such words, and in a question, "votes" may also mean the kind `Vote`.
+    A kind that the figure's `own` messages have too is taken to mean those, unless the narration is
+    about delay. Then, and in a question, an inflected word counts as well: "votes" for `Vote`.
     """
     own_kinds = {message.kind for message in own}
     candidates = [m for m in flying if beat.is_about_delay or m.kind not in own_kinds]
@@ -160,13 +161,17 @@ def _find_named_by_sender(
 
 
 def choose_shown(steps: Sequence[Step], most: int, needed: Collection[int]) -> set[int]:
-    """Return the numbers of about `most` steps: at both ends, and up to each `needed` one."""
+    """Return the numbers of about `most` steps to draw.
+
+    They form equally long runs: one from the first step, one up to each `needed` step, and one up
+    to the last.
+    """
     first = steps[0].n
     last = steps[-1].n
     if len(steps) <= most:
         return {*range(first, last + 1)}
     ends = [*sorted(n for n in needed if first <= n < last), last]
-    share = max(most // (len(ends) + 1), 1)  # the start gets one too
+    share = max(most // (len(ends) + 1), 1)  # one more for the run from the first step
     shown = {*range(first, first + share)}
     for end in ends:
         shown.update(range(max(end - share + 1, first), end + 1))
@@ -174,6 +179,7 @@ def choose_shown(steps: Sequence[Step], most: int, needed: Collection[int]) -> s
 
 
 def count_kinds(messages: Iterable[Message]) -> str:
+    """Return a summary such as "3 Prepare, 1 Promise"."""
     counts = Counter(message.kind for message in messages)
     if len(counts) > MAX_COUNTED_KINDS:
         return f"{counts.total()} messages"

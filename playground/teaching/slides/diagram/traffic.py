@@ -1,17 +1,21 @@
-"""Decides which messages of a figure stand out, and which are routine and recede.
+"""Decides which arrows of a space-time diagram stand out, and which are drawn faintly.
 
-Every message is drawn; a *routine* one is only faint. How many are routine depends on the figure:
+Every message is drawn, and a *routine* one is faint. Which are routine depends on the figure:
 
-- In a step or a short run, *idle* exchanges are, such as heartbeats that change nothing, and so is
-  what a round sends to nodes that are down.
+- In one step of a script, or in a short run, only *idle* messages are: a timer sent them, and
+  neither they nor their replies change anything, as with heartbeats. So are the messages that a
+  round sends to nodes that are down.
 - The overview of a long run would be a tangle, so it is an *outline*. Acknowledgements, repetitions
-  and messages in flight recede too, and what the slide's words name is *salient*. A run that tries
-  again and again is divided into its *attempts*.
-- An outline that explains a failure needs only what leads to its cited events, and the faults.
+  and messages in flight are routine too, and what the narration names is *salient*, drawn thick. If
+  timers start ballot after ballot, or term after term, each is an *attempt*.
+- An outline that explains a failure needs only the faults, and what leads to the *cited* steps,
+  which are those that the explanation refers to.
 
-The `beat` has the slide's words and its last step. The `focus` says whether the figure is a step or
-an overview, and which steps it cites. A *batch* is some equal messages of one phase, and a *fan*
-those of them with one sender or receiver. The limits below trade detail against clutter.
+`beat` has the narration's words and the figure's last step. `focus` says whether the figure is a
+"step" or an "overview", and which steps it cites. A message is sent in step `n` by its `source`
+event, and arrives or is lost in step `end`. Its `parts` are those of its label, such as "term 2",
+the most important first. A *batch* is the equal messages of one phase, such as a broadcast, and a
+*fan* those of them with one sender or receiver. The limits below trade detail against clutter.
 """
 
 from __future__ import annotations
@@ -31,10 +35,10 @@ MAX_DETAILED_ARROWS = 20
 """The overview of a larger run is an outline, whose labels have hardly any values."""
 
 MAX_TRACEABLE_ARROWS = 80
-"""In a longer outline, each kind of message recedes after its first phase."""
+"""In a longer outline, each kind of message is routine after its first batch."""
 
 MAX_SPARSE_ARROWS = 10
-"""An overview with so few arrows tells a story in which each counts, also one without effect."""
+"""In an overview with so few arrows, each is part of the story, and none counts as idle."""
 
 MAX_SPARSE_STEP_ARROWS = 5
 """The same for a step, in which a round of heartbeats among three nodes may still be routine."""
@@ -43,17 +47,18 @@ MAX_LABELLED_FANS = 8
 """A figure with more fans is crowded, and equal messages of one phase share a label."""
 
 ATTEMPTS = range(3, 9)
-"""How many attempts, such as ballots or terms, an outline counts."""
+"""An outline marks its attempts only if their number is in this range."""
 
 
 class Traffic:
     """The messages of some steps, as a slide with the words of `beat` shows them.
 
-    batches   those that share one of the `labels`
-    is_roomy  each fan is a batch of its own, and deserves its label
+    labels    the rows of each message's label
+    batches   the groups of messages that share a label
+    is_roomy  there are so few arrows that each fan is a batch of its own, with its own label
     attempts  the messages with which an outline's attempts begin, one for each
     salient   those that stand out of an outline
-    routine   those that recede
+    routine   those that are faint
     """
 
     def __init__(self, steps: Sequence[Step], beat: Beat, focus: Focus, wording: Wording) -> None:
@@ -75,9 +80,10 @@ class Traffic:
         self.attempts: list[Message] = []
         self.salient: set[Message] = set()
         if self.is_outline:
-            self._outline()
+            self._make_outline()
 
     def _find_routine(self) -> set[Message]:
+        """Return the messages that are routine in any figure: the idle and the undeliverable."""
         messages = self._messages
         if self.focus.view == "step" and len(messages) <= MAX_SPARSE_STEP_ARROWS:
             return set()
@@ -87,21 +93,23 @@ class Traffic:
         return undeliverable | _find_idle(messages, self.beat, self._find_changing())
 
     def is_straggler(self, message: Message) -> bool:
-        """Check whether a message of an earlier step arrives, and its receiver does nothing."""
+        """Check whether a message from before the figure arrives in it, to no effect."""
         event = message.target
         if message.n >= self._steps[0].n or event is None or not self.has_ended(message):
             return False
         return not (event.sent or event.outputs or self._wording.fields.list_changes(event, None))
 
     def list_news(self, message: Message) -> list[str]:
-        """Return the values that a reply tells, and that its request lacks."""
+        """Return the parts of a reply that hold a proposed value, and that its request lacks."""
         requests = _list_requests(message)
+        if not requests:
+            return []
         asked = {part for request in requests for part in request.parts}
-        news = (part for part in message.parts if requests and part not in asked)
-        return [*filter(self._wording.hues.find, news)]
+        has_value = self._wording.hues.find  # only proposed values have colours
+        return [part for part in message.parts if part not in asked and has_value(part)]
 
-    def _outline(self) -> None:
-        """Find the attempts and the salient messages, and let the background recede."""
+    def _make_outline(self) -> None:
+        """Find the attempts and the salient messages, and make the background routine."""
         messages = self._messages
         self.attempts = self._find_attempts()
         # A narrated refusal and the start of an attempt count even if they change nothing.
@@ -129,7 +137,11 @@ class Traffic:
         return bool(event.outputs or event.status or fields.list_changes(event, self.beat.fields))
 
     def _find_attempts(self) -> list[Message]:
-        """Return the messages with which timers begin one attempt after another, if any do."""
+        """Return the first message of each attempt, or [] if the run is no series of attempts.
+
+        That takes one kind of message with enough different ballots, and a timer behind one of
+        them.
+        """
         elections = [event for event in self._events if event.status and event.view.leads]
         if len(elections) > 1:
             return []  # their captions already divide the run
@@ -140,9 +152,10 @@ class Traffic:
         return []
 
     def _group_openings(self) -> list[list[Message]]:
-        """Group by kind the messages that nodes send unprompted, one for each ballot or term.
+        """Return, for each kind of message, the first one of each ballot or term.
 
-        That is taken to be a message's best part. An idle message counts only if it is refused.
+        Only those count that an input, a timer or a fault sets off, and idle ones only if they are
+        refused. A message's first part is taken to be its ballot or term.
         """
         refusals = (message for message in self._messages if message.is_refusal)
         refused = {request for refusal in refusals for request in refusal.source.received}
@@ -154,11 +167,15 @@ class Traffic:
         return [[*by_part.values()] for by_part in by_kind.values()]
 
     def _is_faulty(self, message: Message) -> bool:
+        """Check whether a message is forged, edited, copied, late, lost or held up by a cut."""
         is_lost = message.fate == "lost" and self.has_ended(message)
-        is_held = not self.has_ended(message) and message.link in self._steps[-1].state.world.cuts
-        return bool(message.origin or message.late or is_lost or is_held)
+        is_held_up = (
+            not self.has_ended(message) and message.link in self._steps[-1].state.world.cuts
+        )
+        return bool(message.origin or message.late or is_lost or is_held_up)
 
     def _begins_attempt(self, message: Message) -> bool:
+        """Check whether a message has the kind and the ballot of one of the `attempts`."""
         openings = {(first.kind, first.parts[:1]) for first in self.attempts}
         return (message.kind, message.parts[:1]) in openings
 
@@ -179,7 +196,11 @@ class Traffic:
         return self._is_acknowledgement(message)
 
     def _find_repeats(self) -> list[Message]:
-        """Return what recedes because the run is a cycle of attempts, or is very long."""
+        """Return the messages that only repeat a pattern which the figure has already shown.
+
+        If attempts lead to no outcome, the first stands for all. In a very long run, the first
+        batch of each kind does.
+        """
         has_outcome = self.focus.violations or any(event.outputs for event in self._events)
         if self.attempts and not has_outcome:
             second_attempt = self.attempts[1].n
@@ -203,7 +224,7 @@ class Traffic:
         return bool(_list_requests(message)) and not self.list_news(message)
 
     def _find_uncited(self) -> set[Message]:
-        """Return the ordinary messages that neither lead to a cited event nor come from one."""
+        """Return the fault-free messages that neither lead to a cited step nor come from one."""
         cited = {*self.focus.cited, self._steps[-1].n}
         # An event with an output is cited for that, and not for what it sends.
         needed = {m for m in self._messages if m.n in self.focus.cited and not m.source.outputs}
@@ -237,7 +258,7 @@ def _find_idle(
         source = message.source
         if source.verb is StepVerb.FIRE and source not in changing:
             has_idle_cause = _is_idle_timer(source, beat, effective)
-        else:
+        else:  # a reply is idle if all that it answers is
             has_idle_cause = bool(source.received) and idle.issuperset(source.received)
         is_faulty = message.origin or (message.fate == "lost" and message.end <= beat.last)
         if has_idle_cause and not is_faulty and message.kind not in beat.words:
@@ -258,7 +279,10 @@ def _find_effective(
 
 
 def _is_idle_timer(event: Event, beat: Beat, effective: set[Message]) -> bool:
-    """A timer proves idle only once one of its messages has ended. A narrated one never does."""
+    """Check whether none of a timer's messages is `effective`, and the narration ignores it.
+
+    That is known only once one of them has arrived or been lost.
+    """
     has_ended = any(message.end <= beat.last for message in event.sent)
     is_named = event.cause_kind in beat.words
     return has_ended and effective.isdisjoint(event.sent) and not is_named

@@ -24,6 +24,7 @@ from playground.teaching.slides.diagram.fields import FieldRanks
 from playground.teaching.slides.diagram.step_looks import find_look
 from playground.teaching.slides.diagram.summary import Beat
 from playground.teaching.slides.label_text import (
+    elide_counts,
     find_part_name,
     has_no_value,
     spell_none,
@@ -40,6 +41,8 @@ from playground.views.node_view import NodeView, node_view
 
 SIZE = MIN_SIZE
 ROW_HEIGHT = 34
+BASELINE = SIZE - 3
+"""The font size of labels, the height of their rows, and the depth of a baseline in its row."""
 
 PART_WIDTH = 320
 JOINED_WIDTH = 200
@@ -47,6 +50,7 @@ NOTE_WIDTH = 460
 """The widest part of a message, the widest row that holds two parts, and the widest note."""
 
 Rows = tuple[Line, ...]
+"""The rows of a message's label."""
 
 MAX_SPARSE_LABELS = 2
 """A figure with so few different labels has room for a second part in each."""
@@ -60,14 +64,12 @@ MAX_LISTED_OUTPUTS = 2
 """Of more outputs in one event, a caption has the last, and counts the others."""
 
 MAX_ABBREVIATION_WORDS = 3
+"""An abbreviated output keeps its first part if that has at most so many words, with its kind."""
 
 MAX_CUTS_WIDTH = 640
 
 FILLERS = ("at", "by", "for", "from", "in", "of", "on", "to")
 """Parts may begin with these words, which any narration has without meaning the part."""
-
-_OMITTED_ENTRIES = re.compile(r"(?<![^ ])\+\d+(?=,? |$)")
-"""The count of a listing's other entries, which an audience would read as a sum."""
 
 
 class Wording:
@@ -117,7 +119,7 @@ class Wording:
                 assert_never(verb)
 
     def _name_round(self, tick: Step) -> str:
-        """Name the round that a tick begins. The last tick of a protocol only ends one."""
+        """Name the round that a tick begins. A final tick, which sends nothing, only ends one."""
         number = tick.state.ticks
         is_final = tick is self._last_tick or any(event.outputs for event in tick.events.values())
         if number > 1 and is_final and not tick.sent:
@@ -129,8 +131,8 @@ class Wording:
     def label_messages(self, messages: Sequence[Message], beat: Beat) -> dict[Message, Rows]:
         """Label the messages of one figure with their kinds, and with one or two parts.
 
-        The first part is a message's best. The second is the first that has one of the reasons
-        below, in their order.
+        The first part is a message's best. A second is shown only for a reason, and `candidates`
+        lists the parts that have one, the strongest reason first.
         """
         distinctive = _find_distinctive_parts(messages)
         grounds = _find_grounds(messages, beat)
@@ -142,9 +144,9 @@ class Wording:
             rest = message.parts[1:]
             has_room = is_sparse or (message.is_tampered and is_one_forgery)
             candidates = [
-                *distinctive[message],
-                *list_named_fields(message, beat),
-                *_list_refused_fields(message, grounds),
+                *distinctive[message],  # it tells the message from a similar one
+                *list_named_fields(message, beat),  # the narration has its name
+                *_list_refused_fields(message, grounds),  # a refusal objects to it
                 *(part for part in rest if self.hues.find(part) or _is_named(part, beat)),
                 *(rest if has_room else ()),
             ]
@@ -153,12 +155,15 @@ class Wording:
         return labels
 
     def find_named_values(self, texts: Iterable[str], beat: Beat) -> set[str]:
-        """Return the values in some texts that the words name."""
+        """Return the proposed values in some texts that the narration has too."""
         words = (word for each in texts for word in re.findall(r"\w+", each))
         return {word for word in words if word in beat.words and self.hues.find(word)}
 
     def stack(self, message: Message, parts: Sequence[str]) -> Rows:
-        """Return the rows of a message's label: its kind, and then these parts."""
+        """Return the rows of a message's label: its kind, and then these parts.
+
+        A part joins the row before it if both are short.
+        """
         tag = "bad" if message.is_refusal else "strong"
         rows = [shorten(line((message.kind, tag)), SIZE, NOTE_WIDTH)]
         # A long value needs two rows, and is not worth cutting for the sake of another part.
@@ -190,7 +195,11 @@ class Wording:
         return rows
 
     def _shows_clock(self, event: Event) -> bool:
-        """Show a skewed clock wherever time may matter, and at a violation the others too."""
+        """Check whether an event's caption has its node's clock.
+
+        A clock that differs from real time is shown wherever time may matter. At a violation, the
+        exact clocks are shown too, for comparison.
+        """
         is_compared = bool(self._skewed) and event.n in self._violating
         if not event.view.clock or not (event.pid in self._skewed or is_compared):
             return False
@@ -198,6 +207,7 @@ class Wording:
         return has_timed_cause or bool(event.outputs or event.status)
 
     def describe_outputs(self, event: Event, most: int) -> list[Line]:
+        """Return the caption of an event's outputs. Of many, it has the last and a count."""
         outputs = [_omit_evident_sender(output, event) for output in event.outputs]
         if len(outputs) > MAX_LISTED_OUTPUTS:
             others = line((f"after {len(outputs) - 1} other outputs", "good"))
@@ -209,7 +219,7 @@ class Wording:
         return self._wrap(f"→ {output}", "good", most)
 
     def stack_stamp(self, output: ProtocolEvent) -> list[Line]:
-        """Return one of many outputs of a kind, such as timestamps, as narrow rows of its parts."""
+        """Return an output such as a timestamp in two rows, the second with its last part."""
         parts = split_label(output)
         upper = self._wrap(SEPARATOR.join(parts[:-1]), "good", 1)
         return upper + self._wrap(parts[-1], "good", 1)
@@ -243,7 +253,7 @@ class Wording:
         for columns in VALUE_COLUMNS:
             value = spell_none(fit_value(row, columns))
             if row.listing:
-                value = _OMITTED_ENTRIES.sub("…", value)
+                value = elide_counts(value)
             cells = self.hues.paint(line((f"{name}: ", tag), value))
             if measure(cells, SIZE) <= room:
                 return cells

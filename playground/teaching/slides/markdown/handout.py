@@ -85,6 +85,7 @@ class _Handout:
         return self._parts
 
     def _add_heading(self, page: Page, is_within_lesson: bool) -> None:
+        """Add a page's title, unless it only continues the previous page of text."""
         if page.kind == "text" and page.title == self._title:
             return
         self._title = page.title
@@ -113,6 +114,7 @@ class _Handout:
         self._add_blocks(page, question)
 
     def _add_answer(self, number: int, pages: Sequence[Page]) -> None:
+        """Add the answer to question `number`: its text once, and then its figures."""
         text = pages[0].paragraphs
         for before, page in pairwise(pages):
             if page.text != before.text:  # or it only shows another figure

@@ -76,6 +76,7 @@ def _choose_mark(char: str) -> str:
 
 
 def _find_command(char: str) -> str:
+    """Return TeX's command for a symbol or a Greek letter, or "" if there is none."""
     if char in _GREEK_BY_NAME:
         letter = unicodedata.name(char).split()[-1]
         return f"\\{letter.title() if char.isupper() else letter.lower()}"
@@ -90,6 +91,7 @@ def _find_position(char: str) -> str:
 
 
 def _flatten(text: str) -> str:
+    """Return the plain form of characters, such as "1" for "₁"."""
     return unicodedata.normalize("NFKC", text).replace("\N{MINUS SIGN}", "-")
 
 

@@ -11,7 +11,10 @@ from playground.text.english import capitalise
 from playground.text.styled_text import Line, line
 from playground.views.marks import text_of
 
-CLAUSE_END = re.compile(r"(?<=[.:;]) |, (?:or |and )?(?=[^\w\s] )")
+CLAUSE_END = re.compile(
+    r"(?<=[.:;]) "  # the space after a clause
+    r"|, (?:or |and )?(?=[^\w\s] )"  # a comma before a symbol
+)
 """The end of a clause, or of an entry in a legend such as "✓ committed, ? unknown"."""
 
 SYMBOL = re.compile(r"(?<!\S)[^\w\s](?![^\s.,])")

@@ -58,6 +58,10 @@ BASELINE_DROP = 0.35
 TIP_LENGTH = 24
 """In pixels. The tip of an ongoing bar may reach into the margin."""
 
+AXIS_HEAD_LENGTH = 18
+AXIS_HEAD_HALF_WIDTH = 8
+"""The arrowhead of the time axis, in pixels."""
+
 FILLS = {"bad": "alarm", "warn": "step"}
 
 Place = tuple[int, int]
@@ -83,7 +87,7 @@ class Layout(NamedTuple):
     """Rows of spans that do not overlap, and the position of each of their ends."""
 
     rows: list[Lane]
-    xs: dict[float, float]
+    xs: dict[float, float]  # by time
     row_height: float
 
     @property
@@ -163,6 +167,7 @@ def _mark_gaps(lanes: Sequence[Lane], kept: Collection[Place]) -> list[Lane]:
 def _lay_out(lanes: Sequence[Lane]) -> Layout:
     """Place each end of a bar right of the one before, and far enough for the bar's label."""
     spans = [span for lane in lanes for span in lane.spans]
+    # Each time at which a span starts or ends, with the spans that end then.
     ending: dict[float, list[Span]] = {span.start: [] for span in spans}
     for span in spans:
         ending.setdefault(span.end, []).append(span)
@@ -170,7 +175,8 @@ def _lay_out(lanes: Sequence[Lane]) -> Layout:
     x = max(measure(lane.name, 1) for lane in lanes)
     for at in sorted(ending):
         needed = (xs[span.start] + _measure_label(span) for span in ending[at])
-        x = xs[at] = max([x + MIN_ADVANCE, *needed])
+        x = max([x + MIN_ADVANCE, *needed])
+        xs[at] = x
     row_height = max(len(span.label) for span in spans) * LINE_SPACING + 2 * PADDING
     return Layout([row for lane in lanes for row in _stack(lane)], xs, row_height)
 
@@ -240,7 +246,9 @@ def _draw_label(label: Sequence[Line], x: float, y: float, size: int) -> Iterato
 
 def _draw_axis(left: float, right: float, y: float) -> Iterator[Element]:
     name = line(("time", "dim"))
-    head = trace_line((right, y), (right - 18, y - 8), (right - 18, y + 8), closed=True)
-    yield Shape("axis", trace_line((left, y), (right - 18, y)), "wire", width=2)
+    base = right - AXIS_HEAD_LENGTH
+    barbs = (base, y - AXIS_HEAD_HALF_WIDTH), (base, y + AXIS_HEAD_HALF_WIDTH)
+    head = trace_line((right, y), *barbs, closed=True)
+    yield Shape("axis", trace_line((left, y), (base, y)), "wire", width=2)
     yield Shape("axis", head, fill="wire")
     yield Text(round(right - measure(name, MIN_SIZE)), round(y + MIN_SIZE + 4), MIN_SIZE, name)

@@ -121,6 +121,7 @@ def _unwrap(rows: Sequence[Row], whole: Line) -> Line:
 
 
 def _list_letters(cells: Line) -> str:
+    """Return a text without its spaces, which wrapping may have changed."""
     return make_visible(plain_text(cells)).replace(" ", "")
 
 

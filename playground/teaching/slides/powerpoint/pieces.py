@@ -32,6 +32,7 @@ class Box:
     rows: list[Text] = field(default_factory=list)
 
     def takes_row(self, text: Text) -> bool:
+        """Check whether a text lies inside the box, and continues its rows."""
         if isinstance(self.plate.outline, Circle) and not text.centred:
             return False  # viewers give an oval's text margins of their own
         x, y, width, height = find_area(self.plate.outline)
@@ -40,6 +41,7 @@ class Box:
         return is_inside and (not self.rows or _continues(self.rows, text))
 
     def takes_border(self, shape: Shape) -> bool:
+        """Check whether a shape is the same outline without a fill, drawn before any text."""
         is_bare = not self.rows and not self.border.stroke
         return is_bare and shape.outline == self.plate.outline and not shape.fill
 
@@ -87,6 +89,7 @@ def find_anchor(text: Text) -> float:
 
 
 def _continues(rows: list[Text], text: Text) -> bool:
+    """Check whether a text is the next of some rows: alike, aligned and evenly spaced."""
     last = rows[-1]
     distance = text.y - last.y
     is_alike = text.size == last.size and text.centred == last.centred

@@ -55,6 +55,7 @@ def _read_parts(file: Path | BytesIO) -> dict[str, bytes]:
 
 
 def _compute_checksum(parts: dict[str, bytes]) -> bytes:
+    """Hash the names and contents of all parts, leaving out the checksum itself."""
     unsigned = parts | {_PROPERTIES: _IDENTIFIER.sub(rb"\1", parts[_PROPERTIES])}
     checksum = sha256()
     for name, content in sorted(unsigned.items()):
