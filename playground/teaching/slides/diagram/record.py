@@ -43,7 +43,7 @@ from playground.session.transitions import (
     SessionAction,
     Transition,
 )
-from playground.session.verbs import ORACLE_VERBS, StepVerb, inflect
+from playground.session.verbs import StepVerb, inflect
 from playground.teaching.slides.diagram.events import Event, Message, Step, find_mode
 from playground.teaching.slides.diagram.step_looks import Fate, find_look
 from playground.text.node_names import name_text
@@ -252,7 +252,7 @@ def _describe_cause(record: StepRecord) -> str:
     """Return the caption of a step at its node. It lacks the node's name, which is on the left."""
     action = record.done
     match action:
-        case Ask(_, Oracle(who) as report) if type(report) in ORACLE_VERBS:
+        case Ask(_, Oracle(who)) if record.action is not StepVerb.ASK:  # such as `suspect`
             return f"{record.action} {name_text(who)}"
         case Ask(_, Oracle() as report, later):
             return f"ask {' then '.join(map(spell_event, (report, *later)))}"
