@@ -46,14 +46,15 @@ class Alarm:
 
     @contextmanager
     def watch(self, wanted: bool = True) -> Iterator[None]:
-        """Enforce the limits within this block. Unless that is `wanted`, they only end a call of
-        protocol code that has taken seconds.
+        """Enforce the limits within this block. If `wanted` is false, enforce them only while one
+        call of protocol code has been running for seconds.
         """
         thread = get_ident()
         ticked = process_time()
         long_call: Place | None = None
 
         def listen() -> None:
+            """Run in the watchdog's thread, and pass an interrupt on to the watched one."""
             nonlocal ticked, long_call
             if process_time() - ticked < TICK_SECONDS:
                 return
@@ -65,7 +66,7 @@ class Alarm:
                     self.tick()
             except KeyboardInterrupt:
                 long_call = place
-                if listen in watchdog.listeners:
+                if listen in watchdog.listeners:  # else the block has ended meanwhile
                     raise_in(thread, KeyboardInterrupt)
 
         watchdog.start()

@@ -320,7 +320,11 @@ def mark_interrupted(result: Result | None) -> Result:
 
 
 def merge_results(before: Result | None, result: Result) -> Result:
-    """Merge the results of two searches that differ only in their traitors or their walks."""
+    """Merge the results of two searches for one request, such as with different traitors.
+
+    The counts add up. The whole is bounded if either part is, unless the later one found a
+    violation. A goal counts as never reached, and a property as unseen, only if it is so in both.
+    """
     if before is None:
         return result
     if result.behaviour is not None and before.behaviour is not None:

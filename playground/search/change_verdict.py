@@ -1,4 +1,7 @@
-"""The sentences about a change that a search and the fuzzer share."""
+"""The sentences about a change that a search and the fuzzer share.
+
+A *change* is a user's variant of a protocol, which overrides some of its methods.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Tells the violation of a lemma from that of a promise."""
+"""Tells the violation of a lemma from that of a promise.
+
+A *promise* is a safety property that users rely on, such as agreement. A *lemma* is an invariant
+that only serves its proof, so a variant of the protocol may violate it and still be correct.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Finds where the verdict on a change depends on the sizes of its quorums and of its cluster."""
+"""Finds where the verdict on a change depends on the sizes of its quorums and of its cluster.
+
+A *change* is a user's variant of a protocol, which overrides some of its methods. If it uses other
+quorums, a property that counts a majority may fail although the change is safe.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +20,7 @@ MAJORITY_NAMES = frozenset({"majority", "is_majority"})
 def counts_majority(function: object) -> bool:
     """Check whether a function counts a majority, itself or through the functions that it calls."""
     pending = [function]
-    for each in pending:
+    for each in pending:  # it grows in the loop
         if isfunction(each):
             names = {name for name in list_names(each.__code__) if isinstance(name, str)}
             if names & MAJORITY_NAMES:

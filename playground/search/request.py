@@ -98,7 +98,7 @@ def read(session: Session, line: str, stored: bool = False) -> SearchRequest:
     if verb in ("search", "fuzz", "reach"):
         what = _name_properties(session, what)
     if stored:
-        limits = list(dict(reversed(limits)).items())
+        limits = list(dict(reversed(limits)).items())  # only the first value of each
     last = {name: index for index, (name, _) in enumerate(limits)}
     overridden = tuple((name, value) for i, (name, value) in enumerate(limits) if i < last[name])
     request = SearchRequest(verb, what, Map(limits), overridden, auto)
@@ -239,6 +239,9 @@ def goals(session: Session) -> list[str]:
 
 
 def make_options(session: Session, request: SearchRequest, asks: Sequence[Ask]) -> SearchOptions:
+    """Convert a request to the options of a search. A showpiece adds its own opening actions and
+    inputs.
+    """
     limits = default_limits(session, request) | request.given
     first: list[Action] = []
     if request.verb == "show":

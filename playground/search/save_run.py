@@ -81,7 +81,10 @@ def regression_test(
 
 
 def is_saved_run(source: str) -> bool:
-    """Check whether a file is a saved counterexample that the user has not extended."""
+    """Check whether a file is a saved counterexample that the user has not extended, so that it may
+    be overwritten. Only its text can tell: a test has the template's first words and a single
+    definition, and a scenario has the generated title and lesson, and no challenge.
+    """
     if source.startswith(_TEST_TEMPLATE.partition("{")[0]):
         return len(re.findall(r"^(?:def|class) ", source, re.MULTILINE)) == 1
     head = r'title = "How .*"\nprotocol = .*\nlesson = "+\n?(Found by (a search|fuzzing):|Then) '

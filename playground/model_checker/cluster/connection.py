@@ -51,8 +51,10 @@ MAX_LOSSES = 4
 class Task:
     """Work for one worker. The caller may lower `limit`; at 0, a task that waits never starts.
 
-    report  the latest one, which begins anew if another worker repeats the task
+    limit   a number that the work reads while it runs, such as the greatest depth to search
+    report  its latest progress report, which begins anew if another worker repeats the task
     worker  the last one that has sent a report or the answer
+    losses  how many workers were lost while they ran it
     """
 
     number: int
@@ -84,10 +86,10 @@ class Cluster:
         self._scheduler = scheduler
         self._numbers = count()
         self._waiting: asyncio.PriorityQueue[Task] = asyncio.PriorityQueue()
-        self._listed: list[str] = []
-        self._ready: set[str] = set()
+        self._listed: list[str] = []  # the workers that the scheduler knows
+        self._ready: set[str] = set()  # those that have answered the greeting, and are not lost
         self._refused: set[str] = set()
-        self._problems: dict[str, str] = {}
+        self._problems: dict[str, str] = {}  # the latest of each worker, or of the scheduler
         self._calls: dict[object, tuple[str, float]] = {}  # whom each open call awaits, since when
         self._loop = asyncio.new_event_loop()
         self._main = self._loop.create_task(self._run())
@@ -185,12 +187,13 @@ class Cluster:
             del self._calls[future]
 
     async def _run(self) -> None:
+        """Connect and watch the workers, until `close` cancels this. Then release them."""
         drivers: dict[str, asyncio.Task[None]] = {}
         address = self._scheduler.address
         try:
             await self._ask(address, self._scheduler.open())
             await self._watch(drivers)
-            await asyncio.Event().wait()
+            await asyncio.Event().wait()  # until `close`
         except Exception as error:  # noqa: BLE001 - another service on that port may send anything
             self._problems.clear()
             how = "stopped answering" if isinstance(error, TimeoutError) else "was lost"
@@ -239,7 +242,7 @@ class Cluster:
                 try:
                     task = await asyncio.wait_for(self._waiting.get(), 1)
                 except TimeoutError:
-                    await call(relay.poll, [], 0)  # else it would end the child
+                    await call(relay.poll, [], 0)  # a child that nobody polls is ended
                 else:
                     if task.limit:
                         await self._run_task(worker, call, task)
@@ -260,6 +263,7 @@ class Cluster:
                 await asyncio.wait_for(self._scheduler.call(worker, relay.stop, name), 1)
 
     def _blame(self, worker: str, error: Exception) -> None:
+        """Record why a worker has failed. Unless it was only lost, refuse it from now on."""
         if isinstance(error, TimeoutError):
             self._note(worker, "stopped answering")
         elif isinstance(error, OSError):
@@ -271,6 +275,9 @@ class Cluster:
             self._refused.add(worker)
 
     async def _run_task(self, worker: str, call: Callable[..., Any], task: Task) -> None:
+        """Send a task to a worker's child, and poll until its answer arrives. Pass on each lower
+        limit, and check each reply for a difference in code. Raises OSError or _Refused.
+        """
         messages: list[object] = [task.work]
         task.is_running = True
         limit = inf

@@ -54,6 +54,7 @@ class Job:
             inner = pickle.dumps((names, self.start, self.faults, self.exact, self.copies))
         except (pickle.PicklingError, AttributeError, TypeError) as error:
             raise SearchError(f"this can't be sent to another process: {error}") from error
+        # If the pickle may refer to a class of the user's script, the worker must import that too.
         script = getattr(sys.modules["__main__"], "__file__", "") if b"__main__" in inner else ""
         return pickle.dumps((script, load, inner))
 

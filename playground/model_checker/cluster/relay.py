@@ -28,7 +28,9 @@ async def start(name: str) -> None:
 
 
 def _watch(name: str) -> None:
-    """End a child that nobody polls. Ticks count, so that time spent suspended does not."""
+    """End a child that nobody polls. This runs once a second, and counts its calls instead of
+    reading the clock, so that time in which this process is suspended does not count.
+    """
     if name in _children:
         _idle_seconds[name] += 1
         then = stop if _idle_seconds[name] > CLIENT_TIMEOUT else _watch

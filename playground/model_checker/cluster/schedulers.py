@@ -26,6 +26,7 @@ class Scheduler:
     address = "local"
 
     def __init__(self, size: int = 0) -> None:
+        # Only some systems can tell which of the cores this process may use.
         cores = getattr(os, "sched_getaffinity", lambda _: range(os.cpu_count() or 1))(0)
         self._size = size or len(cores)
 

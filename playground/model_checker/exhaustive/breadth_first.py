@@ -66,6 +66,7 @@ class Search:
     clock     the monotonic time from which its time limit counts
     frontier  the number of worlds that are found but not yet expanded
     broken    the first violation
+    advance   the inner loop: it adds the unseen successors of some worlds to `seen` and to a list
     """
 
     def __init__(
@@ -154,7 +155,7 @@ class Search:
         """Expand one level, and return the number of new worlds."""
         chunk = _choose_chunk_size(len(self.space.pids))
         new: list[int] = []
-        checked = 0
+        checked = 0  # how many of the new worlds are from finished chunks
         for at in range(0, len(level), chunk):
             part = level[at : at + chunk]
             try:

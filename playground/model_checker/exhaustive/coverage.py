@@ -107,8 +107,10 @@ class LineTracer:
         self._methods = [value for value in defined if isinstance(value, FunctionType)]
         codes = {id(method.__code__): method.__code__ for method in self._methods}
         self._codes = list(codes.values())
-        # By identity, because hashing a code object reads all of it.
+        # The lines of each method that have not run. The key is its code's identity, because
+        # hashing a code object reads all of it.
         self._missing = {key: _list_line_numbers(code) for key, code in codes.items()}
+        # For each handler, the sets in `_missing` of the methods that it may call.
         self._reachable: dict[tuple[type[Role], str], list[set[int]]] = {}
         self._monitored: int | None = None  # the thread that is in `monitor`
         self._is_recording = False
@@ -130,7 +132,11 @@ class LineTracer:
     def run_call(
         self, node: Role, call: LayerCall, clock: Instant | None
     ) -> tuple[Role, list[Effect]]:
-        """Run a handler as `core.layers.run_call` does, and record its lines."""
+        """Run a handler as `core.layers.run_call` does, and record its lines.
+
+        A handler that can reach no new line runs untraced. What it asks of the layers below it is
+        still traced, since that runs other handlers.
+        """
         is_stacked = node.layers and (call.path or call.handler in FOR_ALL_LAYERS)
         if is_stacked or self._monitored or self._may_run_new_lines(node, call.handler):
             return self.trace(run_call, node, call, clock)
@@ -191,6 +197,7 @@ class LineTracer:
         return self._note_line(code, code.co_firstlineno)
 
     def _note_line(self, code: CodeType, number: int) -> object:
+        """Strike out a line, as a callback of `sys.monitoring`, and switch off one that has run."""
         if self._monitored != get_ident():
             return None
         missing = self._missing[id(code)]
@@ -234,6 +241,7 @@ def _holds_roles(value: object) -> bool:
 
 
 def _claim_tool_id() -> int | None:
+    """Reserve an id for `sys.monitoring`. Return None if there is none, or before Python 3.12."""
     for tool in (4, 3) if _MONITORING else ():  # the others are for debuggers and similar tools
         with suppress(ValueError):  # it is in use
             _MONITORING.use_tool_id(tool, "playground")

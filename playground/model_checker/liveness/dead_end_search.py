@@ -92,6 +92,7 @@ class _Search(Search):
 
     merges_shifts  a world that repeats another with higher ballots is not expanded
     initial        the actions that lead to each initial world
+    viable         the worlds from which the goal is, or may be, reachable
     excused        the first dead end that the goal's assumptions exclude
     cycle          the length of a cycle of shifted worlds that avoids the goal, or 0
     """
@@ -148,7 +149,7 @@ class _Search(Search):
         return nearest + others[:MAX_SUSPECTS]
 
     def _select_entries(self, dead_ends: list[int]) -> list[int]:
-        """Return the dead ends whose parent is none, in which a run has just lost the goal."""
+        """Return the dead ends in which a run has just lost the goal: the parent is no dead end."""
         is_dead = set(dead_ends)
         return [world for world in dead_ends if self.seen[world] not in is_dead]
 
@@ -174,6 +175,7 @@ class _Search(Search):
         return is_dead_end(suspect.world, self.goal, self.query.faults.recoveries - recovered)
 
     def _expand(self, level: list[int]) -> int:
+        """Expand a level. After the first, add the initial worlds with a crash during an input."""
         count = super()._expand(self._select_unsettled(level))
         if self.depth == 0:
             crashed = [world for world in self.initial if world not in self.seen]

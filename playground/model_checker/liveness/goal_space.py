@@ -1,4 +1,8 @@
-"""The state space of a search that checks whether a goal remains reachable."""
+"""The state space of a search that checks whether a goal remains reachable.
+
+A world is one integer (`packed.layout`). `i` is the index of a node, and `bits` are the bits of a
+world on which its moves depend. A table is a list of (mask, cache of steps), as in `Space`.
+"""
 
 from __future__ import annotations
 
@@ -49,6 +53,7 @@ class GoalSpace(DetectorSpace):
         return self.pack(world) - (1 << budget.at)
 
     def has_too_many_down(self, world: int) -> bool:
+        """Return whether more nodes are down than `most_down`, so that the goal is not required."""
         if self._most_down >= len(self._counted):
             return False
         down = sum(1 for i in self._counted if self._detector_state(i, world).is_down)
@@ -61,6 +66,7 @@ class GoalSpace(DetectorSpace):
         return own + common + self._report_table
 
     def _first_moves(self, i: int, bits: int) -> Iterator[Move]:
+        """Also yield the input that a node's user owes, such as the release of a lock."""
         yield from super()._first_moves(i, bits)
         pid = self.pids[i]
         body = self.body(i, bits)
@@ -76,6 +82,7 @@ class GoalSpace(DetectorSpace):
         return lambda bits: self._compile_moves(_filter_fault_free(self.local_moves(i, bits)))
 
     def _link_fault_moves(self, i: int, bits: int, arriving: list[Envelope]) -> Iterator[Move]:
+        """Also yield the loss of each message to a crashed node that may still recover."""
         yield from super()._link_fault_moves(i, bits, arriving)
         if self.body(i, bits).down and self._has_budget(bits, "recoveries"):
             for e in arriving:

@@ -48,8 +48,8 @@ LIVELOCK_SHARE = 5.0
 """The livelock search, with its extension, gets at most the time limit divided by this number."""
 
 MAX_LIVELOCK_SECONDS = 1.0
-"""The most time for the livelock search, before its extension. It runs for every goal, and finds
-nothing in a correct protocol.
+"""The most time for the livelock search, before its extension. It runs for every goal that was
+named, and finds nothing in a correct protocol.
 """
 
 SINGLE_COPY_SHARE = 0.5
@@ -59,8 +59,8 @@ the remaining time or, without a time limit, this number of states.
 """
 
 EXACT_STATES = 30_000
-"""The states after which a goal that was not named is left to the search with one copy of each
-message, if that was complete.
+"""The state limit of the full search with `only_owed`, once the search with one copy of each
+message is complete. If the full search needs more, the result of the other is reported.
 """
 
 

@@ -2,8 +2,8 @@
 
 The search takes random walks that never step into a world where the goal holds, until a walk comes
 back to an earlier world. Ballots only grow, so worlds are compared modulo the ranks of their
-ballots (`playground.core.ranks`). Once a cycle is known, later walks are cut off before its length,
-so each further one is shorter.
+ballots (`playground.core.ranks`). Once a walk has found a cycle, later walks get fewer steps than
+it took, so each further counterexample is shorter.
 
 A cycle counts only if it is *fair*: it handles everything that is pending at its start. Otherwise
 any protocol would have a livelock, in which a timer fires forever while a message waits.

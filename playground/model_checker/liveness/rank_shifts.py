@@ -1,8 +1,9 @@
 """Detects worlds that repeat with higher ballots or rounds, so that a goal search terminates.
 
-Two proposers that outbid each other never reach the same world twice, but the world with ballots 3
-and 4 behaves like the one with 1 and 2. So each world gets a key in which such numbers are only
-ranked (`core.ranks`), and only the first world with a key is expanded. This assumes that the
+Two proposers that outbid each other never reach the same world twice, but the world with ballots 11
+and 12 behaves like the one with 1 and 2. So each world gets a key in which all such numbers are
+lowered by the same amount (`core.ranks`), and only the first world with a key is expanded. The
+amount is a multiple of a *period*, which depends on the numbers of nodes. This assumes that the
 protocol compares these numbers only with each other, which the verdict says.
 """
 
@@ -39,9 +40,10 @@ class ShiftDetector:
         self._first = dict[object, int]()
         # The bits that are compared as they are, such as the budgets, the facts and the history.
         all_bodies = sum(field.mask for field in space.body_fields)
-        self._unranked = ~(all_bodies | space.traffic) | space.history
+        self._unshifted = ~(all_bodies | space.traffic) | space.history
         roles = Counter(type(node) for node in space.start.nodes.values())
-        # Leaders may take turns, as in "view mod n"; traitors have a class of their own.
+        # Leaders may take turns, as in "view mod n", so only a shift by a multiple of every such n
+        # is a repetition. A traitor has a class of its own, so any role may lack some members.
         traitors = range(len(space.start.corrupt) + 1)
         self._period = lcm(len(space.pids), *(n + k for n in roles.values() for k in traitors))
 
@@ -50,8 +52,8 @@ class ShiftDetector:
         if depth < MIN_DEPTH or len(level) > MAX_LEVEL_SIZE or self._space.timed:
             return level
         for world in level:
-            ranked = shift_invariant_key(self._space.unpack(world), self._period)
-            first = self._first.setdefault((ranked, world & self._unranked), world)
+            lowered = shift_invariant_key(self._space.unpack(world), self._period)
+            first = self._first.setdefault((lowered, world & self._unshifted), world)
             if first != world:
                 self.same[world] = first
         return [world for world in level if world not in self.same]

@@ -7,6 +7,10 @@ check that the handler is deterministic.
 Throughout, `i` is the index of a node, and `body` is one of its states (`Body`) or the number of
 that state. The invariant is that numbers never change their meaning, so a cached `Reaction` stays
 valid for the whole search.
+
+What properties observe of the past is in `World.ghosts`, with one entry per observation. Here it is
+split into *facts*, which are unordered and kept per node, and *traces*, which are ordered and
+global. `spoken` are the signatures that have been sent; they are kept as a last set of facts.
 """
 
 from __future__ import annotations
@@ -108,6 +112,7 @@ class Behaviour:
     effective  the (role, event type) pairs that ever had an effect
     forged     the message types that could be forged
     trusting   check only a sample for determinism, because another search has checked the handlers
+    bodies     the states of each node, by their numbers
     poll       called between pieces of slow work; it may raise an exception to end the search
     """
 
@@ -121,7 +126,7 @@ class Behaviour:
         self._rules = _isolate_rules(start.rules)
         auth = start.rules.model.auth
         self._auth = auth if auth in ("mac", "sig") else None
-        self._is_plain = not (start.tampered or start.cuts)
+        self._is_plain = not (start.tampered or start.cuts)  # no attack and no partition
         self._empty: Network = type(start.network)()
         self._clocks = start.time.clocks if start.time else None
 
@@ -130,7 +135,7 @@ class Behaviour:
         self._sets = [k for k, o in enumerate(observed) if not isinstance(o, Trace)]
         self._traces = [k for k, o in enumerate(observed) if isinstance(o, Trace)]
         self.traces = [o for o in observed if isinstance(o, Trace)]
-        self._unseen = tuple(o.none for o in observed)
+        self._unseen = tuple(o.none for o in observed)  # the ghosts before any event
         self.no_facts, self.no_traces = self.split_observations(self._unseen, frozenset())
 
         # Records for the report of coverage and assumptions.
@@ -154,6 +159,7 @@ class Behaviour:
             self.body_id(i, body)
 
     def split(self, world: World) -> list[Body]:
+        """Return the state of each node in a world."""
         return [Body.of(world, pid) for pid in self.pids]
 
     @property
@@ -177,6 +183,7 @@ class Behaviour:
         return held
 
     def body_id(self, i: int, body: Body) -> int:
+        """Return the number of a state of node `i`. Raises SearchError if it is not hashable."""
         try:
             return self._ids[i].number(body)
         except TypeError as error:
@@ -186,6 +193,7 @@ class Behaviour:
     def split_observations(
         self, ghosts: tuple[Any, ...], spoken: frozenset[Any]
     ) -> tuple[Facts, Traces]:
+        """Split `World.ghosts` into sets of facts, followed by the signatures, and traces."""
         facts = (*(ghosts[k] for k in self._sets), spoken)
         return facts, tuple(ghosts[k] for k in self._traces)
 
@@ -336,13 +344,14 @@ class Behaviour:
         return Time(self._clocks | {pid: body.clock}, now, due)
 
     def _compute_reaction(self, i: int, body: int, action: Action, now: Instant | None) -> Reaction:
+        """Compute a transition that is not cached, and check it. Raises Raised or SearchError."""
         state = self.bodies[i][body]
         if self._trusting and isinstance(action, Deliver) and self._is_ignored_again(state, action):
             self._calls[i] += 1
             return Reaction(body, None, (), (), 0)
         after, facts, traced, sent, node_steps = self._perform(i, state, action, now)
         if self._trusting and now is None and not sent and after == state:
-            self._ignored.add(action)
+            self._ignored.add(action)  # next time, try the shortcut above
         self._examine_call(i, state, action, now, node_steps)
         effects = [effect for step in node_steps for effect in step.effects]
         # The network has already merged equal messages of one step, so look at the effects.
@@ -409,6 +418,7 @@ class Behaviour:
             self.effective.update(product(roles, kinds))
 
     def _perform(self, i: int, body: Body, action: Action, now: Instant | None) -> _Performed:
+        """Take an action in a world that has only this node, and extract what it did."""
         network = self._empty
         if isinstance(action, Deliver):
             network = network.put(action.envelope)

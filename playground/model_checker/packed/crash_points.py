@@ -96,10 +96,10 @@ class _Step(NamedTuple):
 
     def changes_disk(self) -> bool:
         """Return whether the step changes what a crash leaves of the node."""
-        before, after = self.body, self.whole.body
-        return self._crashed(before) != self._crashed(after)
+        return self._crashed(self.body) != self._crashed(self.whole.body)
 
     def _crashed(self, body: int) -> int:
+        """Return the number of the state that a crash leaves of this one."""
         return body if self.is_down(body) else self.crash(body).body
 
 
@@ -160,13 +160,15 @@ def _is_redundant(step: _Step, cut: Reaction, pairs: Sequence[Property]) -> bool
 
 
 def _records_fact_for(step: _Step, properties: Sequence[Property]) -> bool:
+    """Return whether the whole step records a fact that one of these properties reads."""
     facts = step.whole.facts
-    place = step.behaviour.observation_index
-    return facts is not None and any(facts[place(o)] for p in properties for o in p.sees)
+    index_of = step.behaviour.observation_index
+    return facts is not None and any(facts[index_of(o)] for p in properties for o in p.sees)
 
 
 def _has_outcome_of(cut: Reaction, *steps: Reaction) -> bool:
     """Return whether taking `steps` in order gives the node state and observations of `cut`."""
+    # For each observation, what the steps add to it: sets are united, and traces concatenated.
     facts = zip(*(step.facts for step in steps if step.facts), strict=True)
     traced = zip(*(step.traced for step in steps if step.traced), strict=True)
     return (

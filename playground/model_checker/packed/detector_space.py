@@ -1,7 +1,8 @@
 """A state space in which nodes also get the reports of a perfect failure detector.
 
 A report depends on which other nodes are down, so it is no local move of its receiver, and has a
-transition table of its own.
+transition table of its own. A world is one integer (`layout`), `i` is the index of a node, and
+`bits` are the bits of a world on which that node's moves depend.
 """
 
 from __future__ import annotations
@@ -58,6 +59,7 @@ class DetectorSpace(Space):
         self._report_caches.clear()
 
     def _report_steps(self, world: int) -> Steps:
+        """Return the compiled moves for the reports that are due, cached per receiver."""
         found: Steps = ()
         for i, asks in self._list_reports(world):
             cache = self._report_caches.get((i, asks))
@@ -68,6 +70,9 @@ class DetectorSpace(Space):
         return found
 
     def _list_reports(self, world: int) -> Reports:
+        """Return the reports that are due. They depend only on the nodes' detector states, so the
+        world is unpacked only for a new combination of those.
+        """
         states = tuple([self._detector_state(i, world) for i in range(len(self.pids))])
         reports = self._reports.get(states)
         if reports is None:
@@ -100,6 +105,7 @@ class DetectorSpace(Space):
         cost = self._budget_delta("reports")
         for ask in asks:
             move = self._local_move(i, bits, number, ask, cost)
-            if move.delta != cost or move.sent:
+            has_effect = move.delta != cost or move.sent
+            if has_effect:
                 yield move
                 yield from self._crash_point_moves(i, bits, number, ask, cost)

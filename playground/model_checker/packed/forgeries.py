@@ -21,6 +21,9 @@ class Forgery(NamedTuple):
 
 
 def prepare_forgery(start: World, wanted: Envelope) -> Forgery:
+    """Return a forgery as it arrives once the signatures that it needs have been sent. A signed
+    kind of message in a correct node's name also needs that node's signature on the whole.
+    """
     auth = start.rules.model.auth
     needs = needed(wanted.message, auth, start.corrupt)
     if wanted.src not in start.corrupt:

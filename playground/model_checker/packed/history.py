@@ -1,4 +1,9 @@
-"""Ordered traces in packed worlds, for properties that check a whole history."""
+"""Ordered traces in packed worlds, for properties that check a whole history.
+
+A *trace* is the sequence of the events that one observation records, and the *history* is the tuple
+of all traces. Each distinct history gets a number, which a packed world (one integer) holds in a
+bit field. So appending events adds the difference of two such numbers to the world.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +37,7 @@ class HistoryNetwork:
     ) -> None:
         def extend(history: Traces, news: Traces) -> Traces:
             each = zip(traces, history, news, strict=True)
-            return tuple(trace.longer(a, b) for trace, a, b in each)
+            return tuple(trace.longer(old, new) for trace, old, new in each)
 
         nothing: Traces = tuple(trace.none for trace in traces)
         self.history = SequenceField("history", bits, width, nothing, extend)
@@ -51,7 +56,9 @@ class HistoryNetwork:
         return self.below.guard
 
     def compile(self, move: Move) -> Any:
-        return self.below.compile(move), self.history.append(move.traced) if move.traced else None
+        network_step = self.below.compile(move)
+        append = self.history.append(move.traced) if move.traced else None
+        return network_step, append
 
     def after(self, world: int, step: Any) -> int:
         network_step, append = step
@@ -59,6 +66,7 @@ class HistoryNetwork:
         return after if append is None else after + append[world & self.history.mask]
 
     def advance(self, worlds: Iterable[int], table: Table, seen: ParentMap, new: list[int]) -> int:
+        """Expand these worlds as `PackedBag.advance` does, and extend their histories."""
         count = 0
         history = self.history.mask
         apply = add if type(self.below) is PackedBag else self.below.after  # `add` is faster

@@ -1,6 +1,7 @@
 """Packs a world into one integer, and unpacks it.
 
-The fields are, from the lowest bit up:
+A node's state is called its *body*, and *facts* are what observations have recorded at it. Such
+values are numbered, and the integer holds their numbers. Its fields are, from the lowest bit up:
 
     body_fields  for each node, the number of its state in `Behaviour.bodies`
     fact_fields  for each node, the number of the facts observed at it in `fact_tables`
@@ -95,7 +96,7 @@ class Layout:
     def _allocate_fields(self, widths: Widths) -> None:
         faults = self.faults
         bits = self.bits = BitAllocator()
-        self._limit = 1 << widths.body
+        self._max_bodies = 1 << widths.body
         self.body_fields = [Field(bits, widths.body) for _ in self.pids]
         no_facts = self.behaviour.no_facts
         has_facts = len(no_facts) > 1 or self.signed  # one of the sets is for signatures
@@ -110,7 +111,7 @@ class Layout:
         self.outages = [(group, Field(bits, len(group.members).bit_length())) for group in groups]
         self.now = Field(bits, widths.time if self.timed else 0)
         self.moments = Interned[Instant]("time", widths.time)
-        self.extras = [(a, self._owner(a), Field(bits, 1)) for a in faults.extra]
+        self.extras = [(action, self._owner(action), Field(bits, 1)) for action in faults.extra]
         self.traffic = -1 << bits.used  # the bits of all messages, including future ones
 
     def pack(self, world: World) -> int:
@@ -168,6 +169,7 @@ class Layout:
 
     @property
     def history(self) -> int:
+        """The mask of the history's field; 0 if no trace is observed."""
         return self.network.history.mask if isinstance(self.network, HistoryNetwork) else 0
 
     @property
@@ -198,6 +200,7 @@ class Layout:
         return found
 
     def is_choosing(self, packed: int) -> bool:
+        """Return whether some node has a pending nondeterministic choice."""
         return any(self.body(i, packed).options for i in range(len(self.pids)))
 
     def body(self, i: int, packed: int) -> Body:
@@ -209,7 +212,7 @@ class Layout:
 
     def body_id(self, number: int) -> int:
         """Return the number of a node's state, or raise Overflow if it does not fit its field."""
-        if number >= self._limit:
+        if number >= self._max_bodies:
             raise Overflow("body")
         return number
 
@@ -251,6 +254,7 @@ def _join_clocks(bodies: dict[Pid, Body], now: Instant | None) -> Time | None:
 
 
 def _finite_budgets(faults: Faults) -> dict[str, int]:
+    """Return the budgets that need a field: those that are neither 0 nor unlimited."""
     found = {name: getattr(faults, name) for name in BUDGETS}
     found |= crash_budgets(faults.crashes)
     return {name: most for name, most in found.items() if most}

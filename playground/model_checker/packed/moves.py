@@ -1,13 +1,15 @@
 """The moves of a packed world: what may happen next, and the difference that it makes.
 
-This is `core.enabled_actions` and `core.step` for integers, within the fault budgets. The package's
-docstring says which moves are omitted, and why that is safe. The methods share these parameters:
+A *packed world* is the state of all nodes and links as bit fields of one integer (`Layout`), so a
+move is applied by adding its *delta*. This is `core.enabled_actions` and `core.step` for such
+integers, within the fault budgets. The package's docstring says which moves are omitted, and why
+that is safe. The methods share these parameters:
 
     i       the index of the node that moves
     bits    the world, of which only the bits under `mask(i)` may be read
-    number  the number of that node's state in `bits`
-    cost    what the move adds to the world besides the node's reaction: it takes a message out of
-            the network, or a unit out of a budget, so it is negative or 0
+    number  the number of that node's state in `bits`; `body` is the state itself
+    cost    what the move adds to the world besides the node's reaction: the delta that takes a
+            message out of the network, or a unit out of a budget
     before  the actions that are merged into the move, such as the forgery before its delivery
 
 The invariant is that a node's moves depend on no bits outside its mask, because `Space` caches them
@@ -80,8 +82,9 @@ class MoveGenerator(Layout):
         # Setting a crash point in advance takes a state for each, so their number must be bounded.
         self._presets_crash_points = exact and faults.crash_points != ALL_CRASH_POINTS
         drift = self.start.rules.model.drift
-        self._rates = (1 - drift, 1 + drift) if faults.drifts else ()
+        self._rates = (1 - drift, 1 + drift) if faults.drifts else ()  # the slowest and fastest
         budget_names = budget_of(self.start, faults.crashes)
+        # For each node, the field that counts its remaining crashes; None if it may not crash.
         self._crash_budgets = [self.budgets.get(budget_names.get(pid, "")) for pid in self.pids]
         forgeable = faults.forgeable if faults.forgeries != 0 else ()
         self.forgeries = [prepare_forgery(self.start, e) for e in forgeable]
@@ -192,27 +195,25 @@ class MoveGenerator(Layout):
         """Yield the moves in which the node handles an event, and perhaps crashes meanwhile."""
         actions = (*before, action)
         reaction = self._reaction(i, bits, number, *actions)
-        changed = self._state_delta(i, bits, number, reaction)
+        state_delta = self._state_delta(i, bits, number, reaction)
         # A message without effect may as well stay in flight, unless something waits for it.
-        effective = self.patient or changed or reaction.sent or reaction.traced
-        if effective:
-            yield Move(actions, cost + changed, reaction.sent, reaction.traced)
-        for cut in self._crash_point_moves(i, bits, number, action, cost, *before):
+        is_kept = self.patient or state_delta or reaction.sent or reaction.traced
+        if is_kept:
+            yield Move(actions, cost + state_delta, reaction.sent, reaction.traced)
+        for crash in self._crash_point_moves(i, bits, number, action, cost, *before):
             # A step without effect may write a value to disk and restore the old one before it
             # ends. A crash in between matters if it leaves something else than a plain crash.
-            if effective or cut.delta - cost != next(self.crash_moves(i, bits)).delta:
-                yield cut
+            if is_kept or crash.delta - cost != next(self.crash_moves(i, bits)).delta:
+                yield crash
 
     def _crash_point_moves(
         self, i: int, bits: int, number: int, action: Action, cost: int, *before: Action
     ) -> Iterator[Move]:
         """Yield the moves in which the node crashes after some effects of this step."""
         budget = self._crash_budgets[i]
-        if (
-            self._presets_crash_points
-            or budget is None
-            or not (bits & budget.mask and self._has_room(i, bits))
-        ):
+        if self._presets_crash_points or budget is None:
+            return
+        if not (bits & budget.mask and self._has_room(i, bits)):
             return
         cost -= 1 << budget.at
         # If the node crashes before the step instead, the message stays in flight. That is another
@@ -221,13 +222,13 @@ class MoveGenerator(Layout):
             self.patient and self._has_budget(bits, "recoveries")
         )
         loses = loss_matters and isinstance(action, Deliver)
-        for k, cut in interrupted(
+        for point, reaction in interrupted(
             self.behaviour, self.faults, i, number, action, self.time(bits),
             every=self.exact, loses=loses, pairs=self.pairs,
         ):  # fmt: skip
-            actions = (*before, Crash(self.pids[i], k), action)
-            delta = cost + self._state_delta(i, bits, number, cut)
-            yield Move(actions, delta, cut.sent, cut.traced)
+            actions = (*before, Crash(self.pids[i], point), action)
+            delta = cost + self._state_delta(i, bits, number, reaction)
+            yield Move(actions, delta, reaction.sent, reaction.traced)
 
     def _state_delta(self, i: int, bits: int, number: int, reaction: Reaction) -> int:
         """Return the number to add to a packed world to give node `i` the state and observed facts
@@ -245,8 +246,8 @@ class MoveGenerator(Layout):
         return delta
 
     def _outage_delta(self, i: int, old: int, new: int) -> int:
-        """Return the change of the groups' counters when node `i` goes from one state to another.
-        A node counts as down as soon as its crash point is set.
+        """Return the delta of the counters of crashed nodes, one per group with a crash bound, when
+        node `i` goes from one state to another. A node counts as down once its crash point is set.
         """
         before, after = self.behaviour.bodies[i][old], self.behaviour.bodies[i][new]
         was_out = before.down or before.crash_point is not None
@@ -257,7 +258,7 @@ class MoveGenerator(Layout):
         return units if is_out else -units
 
     def _has_room(self, i: int, bits: int) -> bool:
-        """Return whether the model's groups allow node `i` to go down."""
+        """Return whether every group of node `i` may have one more node down."""
         mine = ((g, count) for g, count in self.outages if self.pids[i] in g.members)
         return all(count.of(bits) < group.crashes for group, count in mine)
 
@@ -304,18 +305,22 @@ class MoveGenerator(Layout):
                     yield self._local_move(i, bits, number, Crash(pid, k), cost)
 
     def _local_move(self, i: int, bits: int, number: int, action: Action, cost: int) -> Move:
+        """Return the move in which node `i` takes an action, with no crash in its middle."""
         reaction = self._reaction(i, bits, number, action)
         delta = cost + self._state_delta(i, bits, number, reaction)
         return Move((action,), delta, reaction.sent, reaction.traced)
 
     def _forgery_moves(self, i: int, bits: int) -> Iterator[Move]:
+        """Yield the moves that forge a message to node `i`. A forgery is accepted only if the
+        signatures that it needs have been sent, so that the attacker can copy them.
+        """
         if not (self._forgeries_to[i] and self._has_budget(bits, "forgeries")):
             return
-        spoken = self._sent_signatures(bits)
+        signatures = self._sent_signatures(bits)
         # Unlimited forgeries are delivered as they are made, since they would pile up in flight.
         forgeries_travel = self.patient and self.faults.forgeries is not None
         for wanted, made, needs in self._forgeries_to[i]:
-            if needs <= spoken:
+            if needs <= signatures:
                 self.behaviour.forged.add(type(made.message))
                 if forgeries_travel:
                     yield Move((Forge(wanted),), self._budget_delta("forgeries"), (made,))
@@ -324,7 +329,7 @@ class MoveGenerator(Layout):
             elif self.counts_messages:
                 # Its receiver rejects a bad tag, but until then it is in flight.
                 with suppress(NotEnabled):
-                    bad = forge_envelope(replace(self.start, spoken=spoken), wanted)
+                    bad = forge_envelope(replace(self.start, spoken=signatures), wanted)
                     yield Move((Forge(wanted),), self._budget_delta("forgeries"), (bad,))
 
     def _forge_and_deliver(self, i: int, bits: int, e: Envelope, forge: Forge) -> Iterator[Move]:
@@ -412,5 +417,6 @@ class MoveGenerator(Layout):
         return bool(bits & field.mask)
 
     def _budget_delta(self, budget: str) -> int:
+        """Return the delta that spends one unit of a budget; 0 if that is unlimited."""
         field = self.budgets.get(budget)
         return 0 if field is None else -(1 << field.at)

@@ -1,6 +1,7 @@
 """Networks packed into the bits of a world, and the inner loops of the search.
 
-The ways to store the messages in flight:
+A world is one integer, and a move changes it by adding a number. The ways to store the messages in
+flight:
 
     PackedBag     a counter per distinct message; delivery decrements it
     MonotonicBag  one bit per message, which stays set: the message can arrive any number of times
@@ -17,6 +18,9 @@ have the same methods:
     compile   the step for a move
     after     the world after a step
     contents  all messages in flight
+
+They also have masks: `inbox[i]` has the bits of the messages to node `i`, and `guard` has the bits
+that are set only in a world in which some counter has overflowed.
 """
 
 from __future__ import annotations
@@ -83,7 +87,9 @@ class Move(NamedTuple):
 
 
 class StepCache(dict[int, Steps]):
-    """A cache of the steps for each value of the bits under `mask`."""
+    """The steps for each value of some bits of a world, computed on demand. `Space` keeps the mask
+    of those bits in `mask`. Without `remember`, nothing is stored.
+    """
 
     def __init__(self, compute: Callable[[int], Steps], remember: bool = True) -> None:
         self.mask = 0
@@ -116,7 +122,11 @@ ParentMap = dict[int, int | None]
 
 
 class BitAllocator:
-    """An allocator of bit fields. `offsets` is the sum of their offsets."""
+    """Hands out the bits of a world, from the lowest up.
+
+    used     the number of bits so far
+    offsets  the sum of all fields' offsets, from which the memory of their masks is estimated
+    """
 
     def __init__(self) -> None:
         self.used = 0
@@ -139,6 +149,7 @@ class Interned(Generic[T]):
         self._numbers = {value: number for number, value in enumerate(first)}
 
     def number(self, value: T) -> int:
+        """Return a value's number, which is the next free one if it is new. Raises Overflow."""
         found = self._numbers.get(value)
         if found is None:
             found = self._numbers[value] = len(self.values)
@@ -186,7 +197,12 @@ class _Slot(NamedTuple):
 
 
 class PackedBag:
-    """An unordered network with a counter per message. A guard bit above each detects overflow."""
+    """An unordered network with a counter per distinct message, allocated on first use.
+
+    Sending adds the counter's lowest bit to the world, and delivery subtracts it. A counter of
+    width 2 holds up to three copies. A fourth carries into a spare *guard* bit above it, and so
+    does not change the next counter.
+    """
 
     def __init__(self, pids: Sequence[Pid], bits: BitAllocator, width: int) -> None:
         self.guard = 0
@@ -195,8 +211,8 @@ class PackedBag:
         self._bits = bits
         self._width = width
         self._slots: dict[Envelope, _Slot] = {}
-        self._by_bit: dict[int, _Slot] = {}
-        self._sent: dict[Pid, int] = {}
+        self._by_bit: dict[int, _Slot] = {}  # the counter that each bit position belongs to
+        self._sent: dict[Pid, int] = {}  # the mask of each node's outgoing messages
         self._by_receiver: list[list[_Slot]] = [[] for _ in pids]
         self._plural_bits = 0  # the bits of the counters above their lowest
 
@@ -256,6 +272,7 @@ class PackedBag:
         return count
 
     def _sum_counters(self, sent: Iterable[Envelope]) -> int:
+        """Return the number to add to a world to send these messages. Raises Overflow."""
         total = 0
         copies: dict[Envelope, int] = {}
         for envelope in sent:
@@ -266,6 +283,7 @@ class PackedBag:
         return total
 
     def _slot(self, envelope: Envelope) -> _Slot:
+        """Return a message's counter. For a new message, allocate one and extend the masks."""
         slot = self._slots.get(envelope)
         if slot is None:
             i = self._index[envelope.dst]
@@ -311,7 +329,8 @@ class MonotonicBag(PackedBag):
         return move.delta + self._sum_counters(filter(self._is_access, move.sent)), messages
 
     def after(self, world: int, step: Any) -> int:
-        result: int = (world + step[0]) | step[1]
+        delta, sent = step
+        result: int = (world + delta) | sent
         return result
 
     def advance(self, worlds: Iterable[int], table: Table, seen: ParentMap, new: list[int]) -> int:
@@ -381,8 +400,9 @@ class PackedFifo:
         return move.delta, self._appends(move.sent)
 
     def after(self, world: int, step: Any) -> int:
-        result: int = world + step[0]
-        for mask, append in step[1]:
+        delta, appends = step
+        result: int = world + delta
+        for mask, append in appends:
             result += append[result & mask]
         return result
 
@@ -411,12 +431,13 @@ class PackedFifo:
 
     def sent_by(self, pid: Pid) -> int:
         """Return the mask of the links on which a node sends."""
-        return sum(link.mask for ends, link in self._links.items() if ends[0] == pid)
+        return sum(link.mask for (src, _), link in self._links.items() if src == pid)
 
     def _appends(self, sent: Iterable[Envelope]) -> tuple[tuple[int, Memo], ...]:
         return tuple((self._link(e).mask, self._link(e).append(e)) for e in sent)
 
     def _link(self, envelope: Envelope) -> _Queues:
+        """Return the field of a message's link, which is allocated on first use."""
         ends = envelope.src, envelope.dst
         link = self._links.get(ends)
         if link is None:

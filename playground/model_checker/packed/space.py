@@ -1,9 +1,9 @@
 """The transition table of packed worlds: the moves of each node, compiled and cached.
 
 A *step* is a `Move` that the network has compiled for its inner loop, usually to one integer that
-is added to the world. The table is a list of (mask, cache), and the steps from a world are those
-under `cache[world & mask]` for each entry. A miss asks `MoveGenerator`, so the caches can be
-cleared or regrouped at any time without changing the set of successors.
+is added to the world, which is an integer too. The table is a list of (mask, cache), and the steps
+from a world are those under `cache[world & mask]` for each entry. A miss asks `MoveGenerator`, so
+the caches can be cleared or regrouped at any time without changing the set of successors.
 
 There are three levels, of which each is filled from the one below:
 
@@ -40,7 +40,7 @@ LARGE_CLUSTER = 16
 """The number of nodes above which single worlds take noticeable time and memory."""
 
 BITS_PER_BYTE = 7
-"""Python stores 30 bits of an integer in 4 bytes."""
+"""The bits of an integer per byte of memory, rounded down: Python stores 30 bits in 4 bytes."""
 
 
 class _NodeSteps(NamedTuple):
@@ -115,6 +115,7 @@ class Space(MoveGenerator):
             self._groups = sorted([*others, merged], key=lambda group: group.members)
 
     def forget(self) -> None:
+        """Empty the caches to save memory. They fill again on demand."""
         for cache in (*self._node_caches, self._common_cache):
             cache.clear()
         self._parts.clear()
@@ -150,6 +151,7 @@ class Space(MoveGenerator):
         return self.network.after(world, self.network.compile(move))
 
     def _make_step_function(self, i: int) -> Callable[[int], Steps]:
+        """Return the function that fills node `i`'s cache, given the bits under its mask."""
         if self.fifo or self.capacity or i in self._uncached:
             return lambda bits: self._compile_moves(self.local_moves(i, bits))
         return partial(self._assemble_steps, i)
@@ -185,6 +187,8 @@ class Space(MoveGenerator):
         return [_Group((i,), cache) for i, cache in enumerate(self._node_caches)]
 
     def _merge_caches(self, members: tuple[int, ...]) -> Callable[[int], Steps]:
+        """Return the function that fills a group's cache from those of its members."""
+
         def collect_steps(bits: int) -> Steps:
             parts = [self._node_caches[i][bits & self.mask(i)] for i in members]
             return tuple(step for steps in parts for step in steps)

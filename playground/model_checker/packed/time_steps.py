@@ -1,4 +1,4 @@
-"""The passing of time in packed worlds."""
+"""The passing of time in packed worlds, which are integers with a bit field for the time."""
 
 from __future__ import annotations
 
@@ -49,7 +49,11 @@ class TimeSteps:
         return sorted(spans)
 
     def _until_due(self, world: int, now: Instant) -> Instant | None:
-        """Compute `core.enabled.time_until_due` on a packed world."""
+        """Return the time until the next deadline, as `core.enabled.time_until_due` does.
+
+        With a bound on delays, an overdue timer is due now, and so holds up time. Without one,
+        timers may be late.
+        """
         deadlines = self._timer_deadlines(world, now)
         if self._delay is None:
             return min((when - now for when in deadlines if when > now), default=None)
@@ -75,6 +79,7 @@ class TimeSteps:
         return found
 
     def _message_deadlines(self, world: int, delay: Instant) -> list[Instant]:
+        """Return the times by which the messages to running nodes must arrive."""
         flying = self._layout.network.contents(world)
         down = self._crashed_nodes(world)
         return [e.at + delay for e in flying if e.at is not None and e.dst not in down]

@@ -1,9 +1,13 @@
 """Safety proofs for asynchronous models, with one region per set of sent messages.
 
+A *region* has the messages sent so far, the history, the time, and a set of states for each node.
+It *covers* every world that combines one state per node. A step that sends a new message or extends
+the history is an *exit*, and leads to another region. Any other step is *local*, and only adds a
+state to its node's set.
+
 The package's docstring has the rules and the argument. This is their worklist algorithm: take the
 region with the earliest time and the fewest events and messages, close each node's set under its
-local steps, check the properties, and add each *exit* to the region that it leads to. An exit is a
-step that sends a new message or extends the history.
+local steps, check the properties, and add each exit to the region that it leads to.
 
 Sets of states only grow, and a region whose sets have grown is queued again. So once the queue is
 empty, every step from a covered world leads to a covered world.
@@ -44,10 +48,10 @@ class AsyncRegions(Regions):
 
     def begin(self) -> None:
         space = self.space
-        self._known = dict[Key, Sequence[States]]()
-        self._pasts = dict[Key, int]()
-        self._waiting = set[Key]()
-        self._queue = list[tuple[float, int, Key]]()
+        self._known = dict[Key, Sequence[States]]()  # each region's set of states per node
+        self._pasts = dict[Key, int]()  # a number for each region in which time has advanced
+        self._waiting = set[Key]()  # the keys in the queue
+        self._queue = list[tuple[float, int, Key]]()  # a heap by time, then by size
         # Sets of states are interned and recur in many regions, so functions of them are cached.
         self._closure = cache(self._compute_closure)
         self._min_spending = cache(self.budgets.min_spending)
@@ -66,7 +70,7 @@ class AsyncRegions(Regions):
             free = self._free_messages(region) & ~sent
             if not free:  # else the region with those messages covers this one, and is checked
                 self.check_region(shared, region)
-            heappop(self._queue)  # only now, as the slice may have expired
+            heappop(self._queue)  # only now, so that an interrupted region is taken again
             self._waiting.remove(key)
             if not all(closure.states for closure in region):
                 continue  # together the nodes would exceed the fault budgets
@@ -76,8 +80,9 @@ class AsyncRegions(Regions):
                 self._follow_exits(key, region)
 
     def _close_region(self, sent: int, sets: Sequence[States]) -> list[Closure]:
+        """Close each node's set under its local steps, within its share of the fault budgets."""
         shares = self.budgets.shares(tuple(map(self._min_spending, sets)))
-        near = self.messages.near
+        near = self.messages.near  # other messages do not concern a node, and would spoil its cache
         return [
             self._closure(node, states, sent & near[node.pid], share)
             for node, states, share in zip(self.nodes, sets, shares, strict=True)
@@ -93,13 +98,15 @@ class AsyncRegions(Regions):
         return free
 
     def _follow_exits(self, key: Key, region: Sequence[Closure]) -> None:
+        """Add the regions that follow when one node takes an exit, or when time passes."""
         sent, shared, past = key
         sets = [closure.states for closure in region]
         for i, closure in enumerate(region):
-            for more, traced, states in closure.exits:
+            for new_messages, traced, states in closure.exits:
                 after = sets.copy()
                 after[i] = states
-                self._add((sent | more, self.space.with_events(shared, traced), past), after)
+                extended = self.space.with_events(shared, traced)
+                self._add((sent | new_messages, extended, past), after)
         if self.space.timed:
             self._advance_time(key, sets)
 
@@ -143,12 +150,12 @@ class AsyncRegions(Regions):
             if self._is_redundant(state, seen):
                 continue
             for needs, after, sent, traced in node.edges(state, inbox):
-                if needs & absent:
+                if needs & absent:  # it delivers a message that has not been sent
                     continue
                 spends_budget = (state ^ after) & budgets
                 if spends_budget and not within(after & budgets, share):
                     continue
-                if traced or sent & absent:
+                if traced or sent & absent:  # an exit
                     targets[sent & absent, traced].add(after)
                 elif after not in seen:
                     seen.add(after)
@@ -189,15 +196,15 @@ class AsyncRegions(Regions):
         deadlines = [when for when in map(self._due, self.nodes, sets) if when is not None]
         if deadlines and (until is None or min(deadlines) <= until):
             sent, shared, _ = key
-            time_delta = (
-                space.moments.number(min(deadlines)) - space.now.of(shared)
-            ) << space.now.at
+            moment = space.moments.number(min(deadlines))
+            time_delta = (moment - space.now.of(shared)) << space.now.at
             past = self._pasts.setdefault(key, len(self._pasts) + 1)
             each = zip(self.nodes, sets, strict=True)
             aged = [node.intern(state + time_delta for state in states) for node, states in each]
             self._add((sent, shared + time_delta, past), aged)
 
     def _next_deadline(self, node: Automaton, states: States) -> Instant | None:
+        """Return the earliest future time at which a timer is due in any of these states."""
         deadlines = []
         for state in states:
             body = self.space.body(node.i, state)

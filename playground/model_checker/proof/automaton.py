@@ -3,7 +3,10 @@
 A proof looks at one node at a time, so a *state* here is a packed world that has only this node's
 fields, the budgets and the time. Its edges are the node's moves in `Space`, but a delivery does not
 consume its message: it only *needs* it. Edges are computed when a state first meets a message, and
-serve every region.
+serve every region (a set of sent messages, with a set of states for each node).
+
+A set of messages is an integer with a bit for each (`Messages`), so `inbox & ~tried` are those in
+`inbox` that have not been tried. `traced` are the events that a step adds to the history.
 """
 
 from __future__ import annotations
@@ -82,9 +85,10 @@ class Automaton:
         self._messages = messages
         self._effort = effort
         self._edges = dict[int, list[Edge]]()
-        self._tried = dict[int, int]()  # the messages whose edges are known
+        self._tried = dict[int, int]()  # for each state, the messages whose edges are known
         self._cause = dict[int, int]()  # the message that first led to a state
         self._sets = dict[States, States]()
+        # The set that has only the node's initial state.
         self.first = self.intern({space.first & space.mask(i) & ~space.traffic})
 
     def intern(self, states: Iterable[int]) -> States:
@@ -117,20 +121,24 @@ class Automaton:
                     yield state, edge.after
 
     def signatures(self, states: Iterable[int]) -> frozenset[Signed]:
+        """Return the signatures that the node has sent in any of these states."""
         field = self._space.fact_fields[self.i]
         facts = self._space.fact_tables[self.i].values
         numbers = {field.of(state) for state in states} if self._space.signed else ()
         return frozenset[Signed]().union(*(facts[number][SIGNATURES] for number in numbers))
 
     def _compute_edges(self, state: int, inbox: int) -> None:
+        """Add a state's spontaneous edges if it is new, and those for the untried messages of
+        `inbox`. Charge the work to the proof's effort.
+        """
         space = self._space
         messages = self._messages
-        calls = space.behaviour.calls
+        calls_before = space.behaviour.calls
         if state not in self._edges:
             self._edges[state] = [*self._as_edges(state, 0, space.local_moves(self.i, state))]
         tried = self._tried.get(state, 0)
         for bit, envelope in messages.iter_envelopes(inbox & ~tried):
-            for edge in self._as_edges(state, bit, self._arrival_edges(state, bit, envelope)):
+            for edge in self._as_edges(state, bit, self._arrival_moves(state, bit, envelope)):
                 self._edges[state].append(edge)
                 if edge.after not in self._cause:
                     self._cause[edge.after] = bit
@@ -138,20 +146,22 @@ class Automaton:
                         self._require_termination(state, bit, envelope)
         self._tried[state] = tried | inbox
         lookups = (inbox & ~tried).bit_count()
-        self._effort.spend(CALL_COST * (space.behaviour.calls - calls) + STATE_COST * lookups)
+        new_calls = space.behaviour.calls - calls_before
+        self._effort.spend(CALL_COST * new_calls + STATE_COST * lookups)
 
-    def _arrival_edges(self, state: int, bit: int, envelope: Envelope) -> Iterator[Move]:
+    def _arrival_moves(self, state: int, bit: int, envelope: Envelope) -> Iterator[Move]:
         if bit & self._messages.forged:
             return self._space.forged_arrival_moves(self.i, state, envelope)
         return self._space.arrival_moves(self.i, state, envelope)
 
     def _require_termination(self, state: int, bit: int, envelope: Envelope) -> None:
-        """Raise UnsupportedModel if duplicates of this message would keep the proof from
-        terminating."""
+        """Deliver a message again and again, until it is ignored or a state recurs. Raise
+        UnsupportedModel if neither happens, as with a counter: the proof would never end.
+        """
         body = self._space.body_fields[self.i]
         seen = {body.of(state)}
         while len(seen) <= MAX_DUPLICATES:
-            move = next(self._arrival_edges(state, bit, envelope), None)
+            move = next(self._arrival_moves(state, bit, envelope), None)
             if move is None:
                 return
             state += move.delta
@@ -179,5 +189,6 @@ class Automaton:
             yield Edge(needs, after, self._messages.bits(sent), move.traced)
 
     def _crashes_to(self, state: int, whole: Move, after: int) -> bool:
+        """Return whether the uninterrupted move `whole`, followed by a crash, leads to `after`."""
         done = state + whole.delta
         return any(done + crash.delta == after for crash in self._space.crash_moves(self.i, done))

@@ -5,7 +5,8 @@ budget that is left. Each node gets a *share* instead: the total, minus the leas
 nodes have spent in any state of their sets. With one crash allowed, every node may crash until
 some node has crashed in all its states. A share is never less than what a real run leaves.
 
-`left` stands for the budget bits of a state, which hold what remains.
+A state is an integer with a bit field for what remains of each budget; `left` stands for these
+bits. Amounts are tuples with one number per budget, and are added and compared item by item.
 """
 
 from __future__ import annotations
@@ -24,7 +25,9 @@ class Budgets:
     """Arithmetic on the fault budgets that are stored in node states. Each state holds the budgets
     that would remain if no other node failed.
 
-    mask  the bits of the budgets
+    mask     the bits of the budgets
+    total    the amount that a run may spend
+    nothing  the amount of a run without faults
     """
 
     def __init__(self, space: Space) -> None:
@@ -45,9 +48,11 @@ class Budgets:
         return self._least(frozenset(map(self.mask.__and__, states)))
 
     def _min_spent(self, lefts: frozenset[int]) -> SpentBudgets:
-        return tuple(map(min, zip(*map(self.spent, lefts), strict=True)))
+        per_budget = zip(*map(self.spent, lefts), strict=True)
+        return tuple(map(min, per_budget))
 
     def _spent(self, left: int) -> SpentBudgets:
+        """Return the amount that has been spent in a state."""
         return tuple(map(sub, self.total, (field.of(left) for field in self._fields)))
 
     def _is_within(self, left: int, share: SpentBudgets) -> bool:
@@ -59,8 +64,9 @@ class Budgets:
 
     def _shares(self, least: tuple[SpentBudgets, ...]) -> list[SpentBudgets]:
         """Return what each node may spend: the total minus the others' minimum."""
-        left = tuple(map(sub, self.total, map(sum, zip(*least, strict=True))))
-        return [tuple(map(add, left, own)) for own in least]
+        spent_by_all = map(sum, zip(*least, strict=True))
+        unspent = tuple(map(sub, self.total, spent_by_all))
+        return [tuple(map(add, unspent, own)) for own in least]
 
     def _add_spent(self, one: SpentBudgets, other: SpentBudgets) -> SpentBudgets | None:
         """Return the sum of two amounts, or None if it exceeds the budgets."""

@@ -1,14 +1,18 @@
 """Checks a property on a region, evaluating it once per group of indistinguishable worlds.
 
-A region stands for every combination of one state per node, which are far too many to try. But a
-property reads few fields (its `ReadSet`), so each node's states fall into few classes that it can
-distinguish. One *representative* stands for each class, and the property is evaluated on the
-combinations of representatives that fit the fault budgets. A *witness* is a combination that
-violates the property or, for a goal, reaches it.
+A *region* has a set of states for each node (its `Closure`), and stands for every combination of
+one state per node, which are far too many to try. But a property reads few fields (its `ReadSet`),
+so each node's states fall into few classes that it can distinguish: if it reads only `decided`,
+a node's states form one class per decision. One *representative* stands for each class, and the
+property is evaluated on the combinations of representatives that fit the fault budgets. A *witness*
+is a combination that violates the property or, for a goal, reaches it.
 
 The read set is only learned by evaluating. The invariant is that every cached class and verdict was
 computed with the current read set: when it grows, all are discarded and the region is checked anew.
-`shared` are the bits of the time and the history.
+
+A representative is an integer with only its node's bits, so `|` combines several into a world.
+`shared` are the bits of the time and the history. A `between` property compares the worlds before
+and after a step, so for it a node's steps fall into classes too.
 """
 
 from __future__ import annotations
@@ -91,20 +95,21 @@ class RegionChecker:
 
         Raises SliceExpired.
         """
-        while self.property.kind == "between":
+        if self.property.kind != "between":
+            return False
+        while True:
             try:
-                return self._check_combinations(
+                return self._has_witness_among(
                     shared, [self._project(i, each) for i, each in enumerate(steps)]
                 )
             except ReadSetGrew:
                 self._reset_caches()
-        return False
 
     def _reset_caches(self) -> None:
         self._representative_of = [
             cache(partial(self._representative, node.i)) for node in self._nodes
         ]
-        self._first_alike = dict[int, int]()
+        self._first_alike = dict[int, int]()  # the representative of each class, by its number
         self._classes = Numbering()
         self._interned = dict[Representatives, Representatives]()
         self._cached_states = cache(self._project_states)
@@ -114,20 +119,23 @@ class RegionChecker:
 
     def _find_witness(self, shared: int, region: Sequence[Closure]) -> bool:
         nodes = self._nodes
-        still = tuple(map(self._cached_states, nodes, [closure.states for closure in region]))
-        moving = (
-            tuple(map(self._cached_steps, nodes, region)) if self.property.kind == "between" else ()
-        )
-        key = shared & self._shared_read, still, moving
-        if key not in self._passed_regions:
-            # In a step, one node moves and all others stand still.
-            steps = [(*still[:i], each, *still[i + 1 :]) for i, each in enumerate(moving) if each]
-            if any(self._check_combinations(shared, classes) for classes in (still, *steps)):
-                return True
-            self._passed_regions.add(key)
+        states = tuple(map(self._cached_states, nodes, [closure.states for closure in region]))
+        steps: tuple[Representatives, ...] = ()
+        if self.property.kind == "between":
+            steps = tuple(map(self._cached_steps, nodes, region))
+        key = shared & self._shared_read, states, steps
+        if key in self._passed_regions:
+            return False
+        # Either no node takes a step, or one does while the others stay in their states.
+        cases = [states]
+        cases += [(*states[:i], own, *states[i + 1 :]) for i, own in enumerate(steps) if own]
+        if any(self._has_witness_among(shared, classes) for classes in cases):
+            return True
+        self._passed_regions.add(key)
         return False
 
     def _project_states(self, node: Automaton, states: States) -> Representatives:
+        """Return the classes of a node's states, each as a step that changes nothing."""
         return self._project(node.i, ((state, state) for state in states))
 
     def _project_steps(self, node: Automaton, closure: Closure) -> Representatives:
@@ -155,7 +163,8 @@ class RegionChecker:
         own = state & (space.body_fields[i].mask | space.fact_fields[i].mask)
         return self._first_alike.setdefault(self._classes.number(seen), own)
 
-    def _check_combinations(self, shared: int, classes: Sequence[Representatives]) -> bool:
+    def _has_witness_among(self, shared: int, classes: Sequence[Representatives]) -> bool:
+        """Return whether some combination of one of these classes per node is a witness."""
         for before, after in self._combinations(classes):
             key = shared & self._shared_read, before, after
             if key not in self._passed_combinations:

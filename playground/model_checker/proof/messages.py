@@ -55,6 +55,7 @@ class Messages:
         return found
 
     def _bit(self, e: Envelope, forged: bool) -> int:
+        """Return a message's bit. A new message gets the next one, which joins the masks."""
         bit = self._bits.get((e, forged))
         if bit is None:
             bit = self._bits[e, forged] = 1 << len(self._envelopes)

@@ -3,9 +3,10 @@
 Neither is known to win: only the search finds counterexamples, and only the proof finishes on a
 large correct protocol, but it may never end. So the prover's allowance grows with the work that the
 search has done, at first faster (WORK_RATIO) and then at the same rate (MAX_LEAD). Work is counted,
-not timed, so the result is the same on every machine.
+not timed, so they alternate in the same way on every machine.
 
-The proof has a `Space` of its own. It reads the search's only to learn the bounds and the work.
+A proof explores *regions*, each of which stands for many worlds (see the package's docstring). It
+has a `Space` of its own, and takes the model, the faults and the work done from the search's.
 """
 
 from __future__ import annotations
@@ -121,6 +122,7 @@ class Prover:
         )
 
     def _begin(self, searched: Space) -> Regions:
+        """Return the first region of a proof for this search. Raises UnsupportedModel."""
         _require_supported(searched)
         # Regions cover losses and duplicates anyway, and add the forgeries themselves.
         faults = replace(searched.faults, drops=0, duplicates=0, forgeable=())

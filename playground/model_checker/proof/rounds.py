@@ -1,11 +1,15 @@
 """Safety proofs for round-based models, with one region per possible start of a round.
 
-The regions are searched breadth first. In each, every node explores alone the orders in which its
-messages may arrive, and then takes the tick. The node's *exits* are the different things that it
-may send and output at that tick, and each combination of one exit per node starts a further region.
+A *region* has the messages of a round, the history, and a set of states for each node. The regions
+are searched breadth first. In each, every node explores alone the orders in which its messages may
+arrive, and then takes the tick that ends the round. The node's *exits* are the different things
+that it may send and output then, and each combination of one exit per node starts a further region.
 
 This is sound only while nodes cannot influence each other within a round. So the proof is given up
 as soon as one sends, signs or outputs between two ticks.
+
+A set of messages is an integer with a bit for each (`Messages`). A node's `share` is the part of
+the fault budgets that it may spend (`budgets`).
 """
 
 from __future__ import annotations
@@ -38,9 +42,10 @@ class RoundRegions(Regions):
         self._known = set[Round]()
         self._queue = deque[Round]()
         self._closure = cache(self._compute_closure)
-        self._ticks = dict[Closure, Steps]()
+        self._ticks = dict[Closure, Steps]()  # a node's (state before, state after) at the tick
         sent = self.messages.bits(self.space.start.network)
-        self._add((sent, self.space.first & self.space.history, tuple(n.first for n in self.nodes)))
+        history = self.space.first & self.space.history
+        self._add((sent, history, tuple(node.first for node in self.nodes)))
 
     def explore(self) -> None:
         while self._queue:
@@ -54,9 +59,10 @@ class RoundRegions(Regions):
             for exits in product(*(closure.exits for closure in region)):
                 self._add(self._next_round(history, exits))
                 self.effort.spend(STATE_COST)
-            self._queue.popleft()  # only now, as the slice may have expired
+            self._queue.popleft()  # only now, so that an interrupted region is taken again
 
     def _close_region(self, sent: int, sets: Sequence[States]) -> list[Closure]:
+        """Return what each node can reach in the round, given its messages and all forgeries."""
         receivable = sent | self.messages.forgeable_bits(
             tuple(map(Automaton.signatures, self.nodes, sets))
         )
@@ -67,6 +73,7 @@ class RoundRegions(Regions):
         ]
 
     def _next_round(self, history: int, exits: Sequence[Exit]) -> Round:
+        """Return the region that begins when each node takes one of these exits."""
         sent = 0
         for each in exits:
             sent |= each.sent
@@ -83,6 +90,9 @@ class RoundRegions(Regions):
     def _compute_closure(
         self, node: Automaton, first: States, inbox: int, share: SpentBudgets
     ) -> Closure:
+        """Return a node's states during the round, and its exits from those in which every message
+        has arrived.
+        """
         seen = self._receive_messages(node, first, inbox, share)
         states = node.intern(state for state, _ in seen)
         if not node.signatures(states) <= node.signatures(first):
@@ -99,10 +109,10 @@ class RoundRegions(Regions):
         """Return each state of a node in the round, with the messages still undelivered."""
         within = self.budgets.within
         budgets = self.budgets.mask
-        due = inbox & ~self.messages.forged
+        due = inbox & ~self.messages.forged  # a forgery may arrive, but need not
         todo = [(state, due) for state in sorted(first) if within(state & budgets, share)]
         seen = set(todo)
-        for state, missing in todo:
+        for state, missing in todo:  # it grows in the loop
             self.effort.spend(STATE_COST)
             for needs, after, sent, traced in node.edges(state, inbox):
                 if needs & ~inbox or not within(after & budgets, share):

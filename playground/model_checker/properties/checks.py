@@ -1,8 +1,9 @@
 """Checks properties on packed worlds, once for each value of their read sets.
 
-Evaluating a property costs far more than finding a world, so most worlds must be skipped. There are
-two filters. A world is skipped if it equals a checked one in all the *bits* that properties have
-read. The rest go to each property's `VerdictCache`, which compares only the *fields* read.
+A packed world is one integer, with bit fields for each node's state. Evaluating a property costs
+far more than finding a world, so most worlds must be skipped. There are two filters. A world is
+skipped if it equals a checked one in all the *bits* that properties have read. The rest go to each
+property's `VerdictCache`, which compares only the nodes' *fields* that were read.
 
 The invariant is that the set of checked worlds was built with the current mask: it is emptied
 whenever a property reads a further bit. A `between` property is checked on steps in the same way,
@@ -64,12 +65,15 @@ class Checks:
         self._goals = _Group(p for p in properties if p.kind == "eventually")
         self._between = _Group(p for p in properties if p.kind == "between")
         self._verdicts = {id(p): VerdictCache(p, space) for p in properties}  # names may repeat
+        # The steps that have passed, as (the bits read before the step, the delta of those bits).
         self._done_steps: set[tuple[int, int]] = set()
+        # For each node, its moves that change those bits.
         self._changes = [StepCache(self._changes_of(i)) for i in range(len(space.pids))]
         for p in self._between.members:
-            self._evaluate_step(p, space.first, space.first)
+            self._evaluate_step(p, space.first, space.first)  # learn what it reads
 
     def check_worlds(self, worlds: Sequence[int]) -> PackedViolation | None:
+        """Return the first violation of an invariant in these worlds, and note reached goals."""
         broken = self._check_group(self._always, worlds)
         if self._goals.members:
             self._check_group(self._goals, worlds)
@@ -83,6 +87,7 @@ class Checks:
         return True
 
     def check_steps(self, worlds: Sequence[int]) -> PackedViolation | None:
+        """Return the first violation of a `between` property by a step from these worlds."""
         if not self._between.members:
             return None
         done = self._done_steps
@@ -100,8 +105,10 @@ class Checks:
         return None
 
     def _check_group(self, group: _Group, worlds: Sequence[int]) -> PackedViolation | None:
-        """Return the first violation of the group's properties in `worlds`, or None. A property
-        skips worlds that it cannot distinguish from one it has already checked.
+        """Return the first violation of the group's properties in `worlds`, or None.
+
+        This is a faster `_check_each` for the usual case, in which nothing is found: it filters all
+        worlds at once. At the first surprise, it hands the rest to `_check_each`.
         """
         if len(worlds) < MIN_BATCH_SIZE or self._images(worlds[0]):
             return self._check_each(group, worlds)
@@ -113,25 +120,26 @@ class Checks:
                 new.setdefault(key, at)
         if not new:
             return None
-        places = list(new.values())
+        first_indices = list(new.values())
         distinct = list(new)
-        columns = dict[int, list[int]]()
+        columns = dict[int, list[int]]()  # a cache that the calls of `find_unknown` share
         members = [(p, self._verdicts[id(p)]) for p in group.members]
-        todo: list[tuple[int, int]] = []
+        todo: list[tuple[int, int]] = []  # (index in `distinct`, index in `members`)
         for k, (_, verdicts) in enumerate(members):
             todo += [(at, k) for at in verdicts.find_unknown(distinct, columns)]
         for at, k in sorted(todo):  # in the order of the worlds, to find the first violation
             p, verdicts = members[k]
             version = verdicts.version
-            verdict = self._evaluate(group, p, worlds[places[at]])
+            verdict = self._evaluate(group, p, worlds[first_indices[at]])
             is_violated_or_reached = bool(verdict) == (p.kind == "eventually")
             has_read_more = verdicts.version != version  # which splits the classes
             if is_violated_or_reached or has_read_more:
-                return self._check_each(group, worlds[places[at] :])
+                return self._check_each(group, worlds[first_indices[at] :])
         done.update(new)
         return None
 
     def _check_each(self, group: _Group, worlds: Sequence[int]) -> PackedViolation | None:
+        """Check each world and its symmetric images in turn. Drop each goal that is reached."""
         done = group.done
         read = group.read
         for world in worlds:
@@ -152,6 +160,7 @@ class Checks:
         return None
 
     def _evaluate(self, group: _Group, p: Property, world: int) -> Verdict:
+        """Return a property's verdict. If it has read further bits, widen the group's mask."""
         verdicts = self._verdicts[id(p)]
         verdict = verdicts.evaluate(world)
         if verdicts.read & ~group.read:
@@ -200,6 +209,7 @@ class Checks:
         return None
 
     def _evaluate_step(self, p: Property, world: int, after: int) -> Verdict:
+        """Return a `between` property's verdict. If it has read further bits, forget all steps."""
         verdicts = self._verdicts[id(p)]
         verdict = verdicts.evaluate(world, after)
         if verdicts.read & ~self._between.read:

@@ -6,6 +6,9 @@ Equal projections get the same number, and a verdict is cached under these numbe
 
 A read set starts empty, and grows as evaluations read further fields. That is safe because a
 deterministic property reads the same things again in a world that agrees on all that it has read.
+
+A world is one integer with bit fields for each node. A `Body` is the state of a node, and its
+`Facts` are what observations have recorded at it.
 """
 
 from __future__ import annotations
@@ -47,12 +50,14 @@ class ReadSet:
         ]
 
     def facts(self, facts: Facts) -> Facts:
+        """Return those of a node's sets of facts that the property observes."""
         return tuple(facts[k] for k in self._sets)
 
     def project(self, body: Body) -> tuple[Any, ...]:
         """Return the projection of a node and its layers onto the read set."""
         found: list[Any] = [body.down] if DOWN_FIELD in self.fields else []
         found += [body.clock] if CLOCK_FIELD in self.fields else []
+        # The roles whose nodes the property has asked for.
         roles = tuple(role for role, name in self.fields if name == ANY_FIELD)
         for _, part in stack(body.role) if roles else ():
             kind = type(part)
@@ -115,6 +120,7 @@ class VerdictCache:
         `columns` caches the masked worlds, in reverse order, across properties. The loops use
         built-ins for speed.
         """
+        # In effect: keys = [self._key((world,)) for world in reversed(worlds)].
         for mask, _ in self._parts:
             if mask not in columns:
                 columns[mask] = [*map(and_, repeat(mask), reversed(worlds))]
@@ -134,15 +140,16 @@ class VerdictCache:
         rest = self.read
         self._known = dict[tuple[int, ...], Verdict]()
         self._projections = Numbering()
-        self._parts = list[tuple[int, Memo]]()
+        self._parts = list[tuple[int, Memo]]()  # a mask, and the number for each value under it
         for i, (body, facts) in enumerate(zip(space.body_fields, space.fact_fields, strict=True)):
             if mask := self.read & (body.mask | facts.mask):
                 self._parts.append((mask, Memo(partial(self._project, i))))
                 rest &= ~mask
         if rest or not self._parts:
-            self._parts.append((rest, Memo(int)))
+            self._parts.append((rest, Memo(int)))  # these bits are their own number
 
     def _project(self, i: int, bits: int) -> int:
+        """Return the number of node `i`'s projection."""
         space = self._space
         reads = self._reads
         facts = space.facts(i, bits)

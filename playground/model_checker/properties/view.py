@@ -25,6 +25,7 @@ R = TypeVar("R", bound=Role)
 
 
 Field = tuple[type[Role], str]
+"""A role, and the name of one of its fields."""
 
 ALL_FIELDS = "*"
 """The pseudo field that stands for a role's entire state."""
@@ -34,6 +35,7 @@ ANY_FIELD = "?"
 
 DOWN_FIELD: Field = (Role, "down")
 CLOCK_FIELD: Field = (Role, "clock")
+"""The pseudo fields for whether nodes are down, and for their clocks."""
 
 
 class _ReadLog:
@@ -58,6 +60,7 @@ _READ_LOG = _ReadLog()
 
 
 def _note_read(node: Role, name: str) -> Any:
+    """Record the read of a field. This is the `__getattribute__` of a watched role."""
     if name in ("__dict__", "_hash"):
         _READ_LOG.fields.add((type(node), ALL_FIELDS))
     elif name in object.__getattribute__(node, "__dict__"):
@@ -66,8 +69,10 @@ def _note_read(node: Role, name: str) -> Any:
 
 
 def watch_role(role: type[Role]) -> None:
-    """Record the reads of a role's fields until `track_reads` ends. Patching a class takes time for
-    each of its subclasses, so `Role` itself is patched only below a user's own `__getattribute__`.
+    """Record the reads of a role's fields until `track_reads` ends.
+
+    Patching a class takes time for each of its subclasses, so normally only this role is patched.
+    If it has a `__getattribute__` of its own, that stays, and the one of `Role` is patched.
     """
     if role.__getattribute__ is not _note_read:
         patched: Any = role if role.__getattribute__ is Role.__getattribute__ else Role
@@ -117,6 +122,7 @@ class View(SystemView):
         return space.body(i, self._world).local_time(space.time(self._world))
 
     def recorded(self, observation: Observation[Any]) -> Any:
+        """Return what an observation has recorded: a trace, or the union of all nodes' facts."""
         granted(observation, self._sees)
         space = self._space
         k = space.behaviour.observation_index(observation)

@@ -12,6 +12,9 @@ little time but misses no violation.
 The reduction is sound if renaming commutes with every step, and no property can tell the nodes
 apart. The first is sampled here and verified in `detection.py`. For the second, properties are also
 checked on renamed worlds. Every counterexample is replayed with the real names.
+
+A world is one integer with bit fields for each node. It is renamed in parts: each node's bits are
+looked up in a cache of what they become, and the results are added.
 """
 
 from __future__ import annotations
@@ -113,6 +116,7 @@ class Symmetry:
         self._check_commutation(space.first)
 
     def canonical(self, world: int) -> int:
+        """Return the world renamed so that the group is in the order of its signatures."""
         if self._known_kinds != self._network.kinds:
             self._refresh()
         order = self._canonical_order(world)
@@ -133,6 +137,7 @@ class Symmetry:
         self.space.stop_caching(node)
 
     def _other_orders(self) -> list[tuple[Pid, ...]]:
+        """Return the orders to test: all but the identity or, in a large group, all swaps."""
         if len(self._group) <= MAX_SMALL_GROUP:
             return list(permutations(self._group))[1:]
         return [self._swap(a, b) for a, b in combinations(self._group, 2)]
@@ -167,6 +172,7 @@ class Symmetry:
                 self.trials = 0  # a large group has many swaps, so it is trusted from here on
                 self._tested_orders = []
             for mask, cache in table:
+                # Test only where a cache misses, since a hit can offer no new move.
                 if self.trials and world & mask not in cache and self._is_novel(world):
                     self.trials -= 1
                     self._check_commutation(world)
@@ -217,6 +223,7 @@ class Symmetry:
                 raise AsymmetricNodes(f"{message}: they behave differently when swapped", (a, b))
 
     def _rename_sample(self, world: int, order: tuple[Pid, ...]) -> int:
+        """Rename a world for a test, and count that against MAX_SAMPLES."""
         self._samples += 1
         if self._known_kinds != self._network.kinds:
             self._refresh()
@@ -242,6 +249,7 @@ class Symmetry:
         return tuple(actions)
 
     def _find_move(self, before: int, after: int) -> tuple[Move, int]:
+        """Return a move between two canonical worlds, and its result before the renaming."""
         for move in self.space.moves(before):
             reached = self.space.after(before, move)
             if self.canonical(reached) == after:
@@ -256,6 +264,9 @@ class Symmetry:
         return tuple([self._group[k] for k in sorted(self._places, key=signatures.__getitem__)])
 
     def _signature_index(self, pid: Pid, bits: int) -> int:
+        """Return the number of a node's signature. Any fixed order will do for sorting, so it is
+        that of discovery.
+        """
         return self._signature_numbers.setdefault(
             self._signature(pid, bits), len(self._signature_numbers)
         )

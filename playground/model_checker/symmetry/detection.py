@@ -79,8 +79,8 @@ class DetectedSymmetry(Symmetry):
     The reruns are verified in turn, so all permutations are eventually covered.
     """
 
-    trials = 0
-    _verified = 0
+    trials = 0  # no sampling, since every transition is verified
+    _verified = 0  # the number of cached transitions that have passed
 
     def verify(self) -> Iterator[None]:
         """Verify all new transitions. Raises AsymmetricNodes."""
@@ -105,6 +105,7 @@ class DetectedSymmetry(Symmetry):
         j = pids.index(names.get(pids[i], pids[i]))
 
         def image(number: int) -> int:
+            """Rename a state of node `i` to one of node `j`. Both are given by their numbers."""
             state = rename_body(behaviour.bodies[i][number], behaviour.bodies[j][0].role, names)
             return behaviour.body_id(j, state)
 

@@ -8,7 +8,9 @@ from collections.abc import Iterator, Sequence
 class Chunks:
     """Yields ever smaller chunks of `items`, the last first, until no single item can be removed.
 
-    The first chunks have `size` items. After a pass that leaves at most `few`, they go one by one.
+    The caller tries to do without each chunk, and calls `keep` if that works. With the items 0 to
+    3, a `size` of 2 and no success, the chunks are {2, 3}, {0, 1}, {3}, {2}, {1} and {0}. The size
+    is halved after each pass, and drops to 1 once at most `few` items are left.
     """
 
     def __init__(self, items: Sequence[int], size: int, few: int = 0) -> None:

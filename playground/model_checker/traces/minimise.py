@@ -52,6 +52,8 @@ def shrink_run(begin: Callable[[], Attempt], run: Actions) -> Iterator[Actions]:
 
 
 class _Shrinking:
+    """The state of one shrinking: the best trace so far, and the candidates already replayed."""
+
     def __init__(self, begin: Callable[[], Attempt], run: Actions) -> None:
         self._begin = begin
         self._best = run
@@ -76,6 +78,7 @@ class _Shrinking:
     def _edit(
         self, edits: Edits, attempt: Callable[[Actions], Actions | None]
     ) -> Iterator[Actions]:
+        """Keep the first edit that succeeds and yield the result, until none succeeds."""
         while any(attempt(edited) is not None for edited in edits(self._best)):
             yield self._best
 
@@ -94,7 +97,7 @@ class _Shrinking:
                 continue
             self._tried.add(key)
             found, exact = replay(self._begin(), actions, tolerance, self._forged_for)
-            if exact:
+            if exact:  # an exact replay would take the same steps
                 self._tried.add((hash(actions), "exact"))
             if found is not None and cost_of(found) < cost_of(self._best):
                 self._best = found

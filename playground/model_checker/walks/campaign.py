@@ -161,10 +161,10 @@ class Campaign(Generic[R_co]):
         self._began = budget.clock()
         self._next = Batch(0, budget.steps)
         self._tallies: dict[int, Tally] = {}
-        self._running: set[int] = set()
+        self._running: set[int] = set()  # the numbers of the batches in other processes
         self._decisive = inf  # the number of the first batch with a decisive failure
         self._others = Tally()  # the sum of all batches but the one that runs here
-        self._here = Tally()
+        self._here = Tally()  # that of the batch that runs in this process
         self._workers: Workers | None = None
         self.stopped: Reason | None = None
         self.seconds = 0.0
@@ -224,12 +224,14 @@ class Campaign(Generic[R_co]):
         return any(number <= self._decisive for number in self._running)
 
     def _take_next(self) -> Batch:
+        """Return the next batch, and deduct its size from the steps that are left."""
         batch = self._next
         size = self._sampler.count_steps(self._next.number)
         self._next = Batch(batch.number + 1, 0 if size == inf else batch.allowance - size)
         return batch
 
     def _run_here(self) -> None:
+        """Run the next batch in this process, until it ends or an earlier one is decisive."""
         batch = self._take_next()
         tally = self._here = Tally()
 

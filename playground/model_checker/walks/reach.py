@@ -2,6 +2,11 @@
 
 Terms, views, ballots and logs are found by their types, not by their names: every integer in a
 node's variables has a range of values, and every collection a range of lengths.
+
+For example, the variable `ballot = (3, "p1")` gives the quantities ("ballot",) with the length and
+width 2, and ("ballot", 0) with the value 3. If its width is 2 in all runs, it is taken for a
+record, and the range of "ballot[0]" is reported. Otherwise it is a sequence, and the range of its
+length is.
 """
 
 from __future__ import annotations
@@ -104,6 +109,7 @@ class Meter:
         return Reach(self.lines.unrun, dict(self._extremes))
 
     def _measure_pending(self) -> None:
+        """Measure the recorded states, one variable of one role at a time."""
         nodes = _deduplicate(self._pending)
         layers = [part for node in nodes if node.layers for path, part in stack(node) if path]
         for role, parts in _group_by_type([*nodes, *layers]):
@@ -130,6 +136,7 @@ class Meter:
     def _measure_items(
         self, role: str, path: tuple[str | int, ...], tuples: list[tuple[Any, ...]]
     ) -> None:
+        """Widen the range of the integers at each position of these short tuples."""
         for at in range(MAX_WIDTH):
             tuples = [each for each in tuples if len(each) > at]
             if numbers := [item for item in map(itemgetter(at), tuples) if type(item) is int]:
@@ -139,6 +146,7 @@ class Meter:
 def _widen(
     extremes: dict[Quantity, tuple[int, int]], quantity: Quantity, values: Iterable[int]
 ) -> None:
+    """Extend a quantity's least and greatest value to include these values."""
     every = (*values, *extremes.get(quantity, ()))
     extremes[quantity] = min(every), max(every)
 

@@ -3,6 +3,9 @@
 A Run is a mutable equivalent of a World.  Node reactions come from `core.perform` through the cache
 of `Behaviour`; this module adds the network, the observers and time.  Nothing that a caller can
 choose from depends on what is cached, so a seed gives the same run in every process.
+
+A node's state is a `Body`. The cache numbers the states of each node, and a run holds only these
+numbers, so it is cheap to copy.
 """
 
 from __future__ import annotations
@@ -67,7 +70,14 @@ class Agenda(NamedTuple):
 
 
 class Runner:
-    """The caches shared by all runs from one world. `poll` may raise an exception to stop a run."""
+    """The caches shared by all runs from one world.
+
+    poll     called now and then; it may raise an exception to stop a run
+    meter    records what the fuzzer's runs reach; None for other runs
+    sets     the indices in `Run.ghosts` of the observations that are sets
+    traces   those that are sequences, each with its index
+    agendas  for each node, the agenda of each of its states
+    """
 
     def __init__(self, behaviour: Behaviour, poll: Callable[[], None] = lambda: None) -> None:
         self.behaviour = behaviour
@@ -99,6 +109,7 @@ class Runner:
         return found
 
     def forgery(self, wanted: Envelope, corrupt: frozenset[Pid]) -> Forgery:
+        """Return how a message arrives if these traitors forge it, and the signatures it needs."""
         found = self._forgeries.get((wanted, corrupt))
         if found is None:
             if len(self._forgeries) >= MAX_CACHED:
@@ -135,8 +146,11 @@ class Run:
     ghosts   what each observation has recorded, as in a World
     spoken   the signatures that have been sent
     log      the actions taken
+    now      the real time; None without clocks
     changes  the nodes' changes of state since the run was forked or the list was cleared
     stride   invariants are checked after this many steps that changed something
+
+    Once a run is `tampered` with by an attack, an exception in a handler only discards its event.
     """
 
     def __init__(self, runner: Runner, checker: Checker) -> None:
@@ -207,7 +221,7 @@ class Run:
         if delay is None:  # timers may be late, so one that is overdue does not hold up time
             due = [when for when in due if when > now]
         else:
-            oldest = now - delay
+            oldest = now - delay  # the messages sent before then are overdue already
             sent = (e.at for e in self.network if e.at is not None and e.dst not in self.down)
             if (first := min((at for at in sent if at >= oldest), default=None)) is not None:
                 due.append(first + delay)
@@ -285,6 +299,7 @@ class Run:
             raise
 
     def has_effect(self, action: Action, *before: Action) -> bool:
+        """Return whether an action would change, send or record anything, without taking it."""
         if isinstance(action, Tick):
             up = (pid for pid in self.pids if pid not in self.down)
             return bool(self.network) or any(self._affects(pid, action) for pid in up)
@@ -342,6 +357,7 @@ class Run:
         self.checker.check_state(self.snapshot())
 
     def _perform(self, action: Action) -> Sequence[Envelope]:
+        """Change the run as `core.step` changes a world, and return the messages to add."""
         if type(action) is Deliver:
             self.network.remove(action.envelope)
             return self._react(action.envelope.dst, action)
@@ -375,6 +391,7 @@ class Run:
         assert_never(action)
 
     def _elapse(self, by: Instant) -> None:
+        """Advance the time, and remove the messages to crashed nodes that are overdue by then."""
         assert self.now is not None
         self.now += by
         self._changed = True
@@ -385,6 +402,7 @@ class Run:
             ]
 
     def _react(self, pid: Pid, action: Action) -> Sequence[Envelope]:
+        """Apply a node's reaction to an action, and return the messages that it sends."""
         done = self.reaction(pid, action)
         i = self.runner.index[pid]
         if done.body != self.bodies[i]:
@@ -401,6 +419,7 @@ class Run:
         return done.sent
 
     def _observe(self, done: Reaction) -> None:
+        """Add a reaction's facts, signatures and events to what the run has recorded."""
         ghosts = list(self.ghosts)
         if done.facts:
             *sets, signatures = done.facts

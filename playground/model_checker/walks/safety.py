@@ -33,13 +33,21 @@ VERDICT_BYTES = 600
 """The approximate memory that a cached verdict retains."""
 
 _SELECT_NONE = itemgetter(slice(0))
+"""Selects no item of a tuple; `itemgetter` can't be called without arguments."""
 
 Strategies = tuple[tuple[Pid, type[Role]], ...]
 """The roles that traitors have taken."""
 
 
 class Snapshot(Record):
-    """The state that properties can read. The network is empty unless one of them observes it."""
+    """The state that properties can read.
+
+    bodies    the number of each node's state in `Behaviour.bodies`
+    ghosts    what each observation has recorded
+    network   the messages in flight; empty unless a property observes them
+    corrupt   the traitors
+    tampered  an attack may have given nodes values that their code does not expect
+    """
 
     bodies: tuple[int, ...]
     ghosts: tuple[Any, ...]
@@ -70,6 +78,7 @@ class Check:
         self.property = checked
         self.reads_time = False
         self.roles: set[type[Role]] = set()
+        # The index in `Snapshot.ghosts` of each observation that the property reads.
         self.places = {o: behaviour.start.rules.observed.index(o) for o in checked.sees}
         self.verdicts: dict[Hashable, bool] = {}
         self._nodes_of: dict[tuple[type[Role], Strategies], list[int]] = {}
@@ -78,6 +87,7 @@ class Check:
         self._select_ghosts = itemgetter(*self.places.values()) if self.places else _SELECT_NONE
 
     def holds(self, *states: Snapshot) -> bool:
+        """Return the verdict on a state, or on a step between two. Raises PropertyRaised."""
         verdict = self.verdicts.get(self.make_key(*states))
         if verdict is None:
             try:
@@ -87,7 +97,7 @@ class Check:
                 raise PropertyRaised(f"the property {self.property.name} raised {cause}") from error
             if len(self.verdicts) >= MAX_CACHED_VERDICTS:
                 self.verdicts.clear()
-            self.verdicts[self.make_key(*states)] = verdict
+            self.verdicts[self.make_key(*states)] = verdict  # the key may have grown meanwhile
         return verdict
 
     def read_nodes(self, role: type[Role], strategies: Strategies) -> list[int]:
@@ -113,7 +123,9 @@ class Check:
             self.verdicts.clear()
 
     def is_stutter(self, before: Snapshot, after: Snapshot) -> bool:
-        """Return whether a step changes nothing that the property reads, as sessions skip those."""
+        """Return whether a step changes nothing that the property reads. A session does not check
+        such a step, so it is no violation here either.
+        """
         old, new = _View(self, before), _View(self, after)
         return (
             not self.reads_time
@@ -122,6 +134,7 @@ class Check:
         )
 
     def make_key(self, state: Snapshot, after: Snapshot | None = None) -> Hashable:
+        """Return all that the property has read of a state, or of both states of a step."""
         return (
             self._select_watched(state.bodies),
             state.now if self.reads_time else None,
@@ -142,6 +155,7 @@ class Checker:
         self.goals = [c for c in checks if c.property.kind == "eventually"]
         self._invariants = [c for c in checks if c.property.kind == "always"]
         self.transitions = [c for c in checks if c.property.kind == "between"]
+        # The step properties that are about the whole system, and not about each node alone.
         self._global = [c for c in self.transitions if c.property.each is None]
         # The (node, state before, state after) that have passed the properties about each node.
         self._local_steps: set[tuple[int, int, int]] = set()
@@ -160,11 +174,14 @@ class Checker:
                 if not check.holds(state):
                     raise Violated(check.property)
 
-        # Since Python 3.12, starting a limit costs more than most checks, so they share one.
+        # A forged value, such as a huge number, may make a property run without end, so its work is
+        # `bounded`. Since Python 3.12, starting a limit costs more than most checks, so they share
+        # one.
         if unknown and state.tampered:
             with suppress(Violated, Overrun):
                 return bounded(check_all)
-            for check in unknown:  # together they may have exceeded it, so each gets its own
+            # Together they may have exceeded the limit, so check again, each with its own.
+            for check in unknown:
                 check.verdicts.pop(check.make_key(state), None)
         return check_all()
 
@@ -173,7 +190,8 @@ class Checker:
         old, new = before.bodies, after.bodies
         changed_nodes = compress(count(), map(ne, old, new))  # with built-ins, for speed
         steps = {(i, old[i], new[i]) for i in changed_nodes}
-        checks = self._global if steps <= self._local_steps else self.transitions
+        have_passed_before = steps <= self._local_steps
+        checks = self._global if have_passed_before else self.transitions
         for check in checks:
             if not (check.holds(before, after) or check.is_stutter(before, after)):
                 raise Violated(check.property)

@@ -4,6 +4,9 @@ Random runs meet a new (state, event) pair in most steps, so the cost of a miss 
 `Behaviour` builds a world around the node, calls `core.perform` and takes the result apart again.
 This module runs the same handlers and applies the common effects to the node's state directly.
 Anything unusual, including every error, is left to the core, which then runs the handler again.
+
+Throughout, `i` is the index of a node, a `Body` is its state, and `number` is the number of that
+state. `ghosts` has what each observation has recorded.
 """
 
 from __future__ import annotations
@@ -50,16 +53,19 @@ class Transitions(Behaviour):
         self.meter = meter
         self._cached = 0
         model = start.rules.model
+        # The nodes that each node can send to.
         self._links = {
             pid: set(self.pids if model.graph is None else model.graph.get(pid, ())) & {*self.pids}
             for pid in self.pids
         }
+        # The observations, each with its index in `ghosts`.
         self._observers = every = list(enumerate(self._rules.observed))
-        # Those that may record the handling of an event of some type with only local effects.
+        # For a type of event, those of them that may record a step with only `_LOCAL_EFFECTS`.
         self._observers_of: Callable[[type], list[tuple[int, Any]]]
         self._observers_of = cache(lambda kind: [(k, o) for k, o in every if not is_blind(o, kind)])
 
     def react(self, i: int, body: int, action: Action, now: Instant | None = None) -> Reaction:
+        """Return a node's transition: from the cache, or computed directly, or else by the core."""
         key = body, action, now
         reaction = self._reactions[i].get(key)
         if reaction is None:
@@ -94,10 +100,11 @@ class Transitions(Behaviour):
             found = self._find_call(body, action, now)
             if found is None:
                 return None
-            steps = run_handlers(body.role, *found, self.meter.lines.run_call)
+            event, call, clock = found
+            steps = run_handlers(body.role, event, call, clock, self.meter.lines.run_call)
             is_sampled = self._calls[i] % SAMPLE_INTERVAL == 0
-            if is_sampled and steps != run_handlers(body.role, *found):
-                raise SearchError(nondeterminism_message(self.pids[i], body.role, found[0]))
+            if is_sampled and steps != run_handlers(body.role, event, call, clock):
+                raise SearchError(nondeterminism_message(self.pids[i], body.role, event))
             reaction = self._apply(i, number, action, now, steps)
         except (CannotStep, TypeError):  # a handler raised, or a message holds a mutable value
             return None
@@ -106,6 +113,9 @@ class Transitions(Behaviour):
         return reaction
 
     def _crash(self, i: int, body: Body, crash: Crash) -> Reaction | None:
+        """Return the transition that crashes a node or sets its crash point, or None if only the
+        core can compute it.
+        """
         if body.down or body.crash_point is not None or not self._is_plain:
             return None
         if crash.after is not None:
@@ -114,11 +124,11 @@ class Transitions(Behaviour):
         if body.program:
             return None
         try:
-            left = self.meter.lines.trace(reset_volatile, body.role)
+            survivor = self.meter.lines.trace(reset_volatile, body.role)
         except Exception:  # noqa: BLE001 - `initially` runs protocol code, and the core reports it
             return None
         facts, traced = self._observe([NodeStep(crash.pid, Crashed(), body.role, body.role, ())])
-        after = self.body_id(i, Body(left, down=True, clock=body.clock))
+        after = self.body_id(i, Body(survivor, down=True, clock=body.clock))
         return Reaction(after, facts, traced, (), 0)
 
     def _apply(
@@ -152,7 +162,8 @@ class Transitions(Behaviour):
         role = steps[-1].after
         after = _with_timers(body, timers, now) if timers else body
         # Comparing the fields by identity is cheap, and spares an unchanged state its hashing.
-        if body.down or not all(map(is_, vars(body.role).values(), vars(role).values())):
+        has_recovered = body.down  # a crashed node handles nothing else
+        if has_recovered or not all(map(is_, vars(body.role).values(), vars(role).values())):
             after = Body(
                 role, after.timers, False, after.crash_point, after.clock, after.due, after.program
             )
@@ -201,7 +212,8 @@ def _with_timers(body: Body, changes: dict[Any, Instant | None], now: Instant | 
     if body.clock is not None and now is not None:
         local = body.clock.shows(now)
         kept = [deadline for deadline in due if deadline[0] not in changes]
-        due = frozenset([*kept, *[(timer, local + after) for timer, after in started.items()]])
+        new = [(timer, local + after) for timer, after in started.items()]
+        due = frozenset(kept + new)
     elif timers == body.timers:
         return body
     return Body(body.role, timers, body.down, body.crash_point, body.clock, due, body.program)

@@ -55,7 +55,8 @@ class UniformStrategy:
         self._random = random
         self._exact = exact
         model = run.model
-        # Elsewhere a lost message is simply one that never arrives.
+        # Whether something waits for messages or counts them. If not, a lost message is simply one
+        # that never arrives.
         self._network_matters = bool(
             exact
             or model.fifo
@@ -77,7 +78,7 @@ class UniformStrategy:
         self._crash_budget = budget_of(run.runner.start, faults.crashes)
         self._groups = binding_groups(run.runner.start, faults.crashes)
         self._extra: list[Move] = [(action, EXTRA_BUDGET) for action in faults.extra]
-        self._forgeries_to: list[Move] = [(Forge(e), "forgeries") for e in faults.forgeable]
+        self._forgeries: list[Move] = [(Forge(e), "forgeries") for e in faults.forgeable]
 
     def step(self) -> bool:
         """Take a step, or return False if none is possible."""
@@ -93,6 +94,7 @@ class UniformStrategy:
         return False
 
     def _moves(self) -> list[Move]:
+        """List the moves whose budget is not spent. Some of them may not be enabled."""
         run = self._run
         left = self._left
         moves: list[Move] = [(Deliver(e), NO_BUDGET) for e in run.network]
@@ -102,15 +104,17 @@ class UniformStrategy:
         if left["duplicates"]:
             moves += [(Duplicate(e), "duplicates") for e in run.network]
         if left["forgeries"]:
-            moves += self._forgeries_to
+            moves += self._forgeries
         moves += self._node_moves()
         if run.model.timing == "rounds":
             moves.append((Tick(), NO_BUDGET))
+            # A node that crashes in a round may lose what it has sent in that round.
             moves += [(Drop(e), NO_BUDGET) for e in run.network if e.src in run.down]
         moves += self._time_moves()
         return moves
 
     def _node_moves(self) -> Iterator[Move]:
+        """Yield each node's recovery, or else its timeouts or choices, next input and crash."""
         run = self._run
         left = self._left
         for pid in run.pids:
@@ -128,6 +132,7 @@ class UniformStrategy:
                 yield Crash(pid), budget
 
     def _time_moves(self) -> Iterator[Move]:
+        """Yield the advances of time, to the next deadline or by the grain, and clock drift."""
         run = self._run
         until = self._faults.until
         if run.now is None:
@@ -146,7 +151,8 @@ class UniformStrategy:
         run = self._run
         if isinstance(action, Forge):
             run.runner.behaviour.forged.add(type(action.envelope.message))
-        # Unlimited copies would pile up in flight, and unseen ones gain nothing by waiting.
+        # Unlimited forgeries or duplicates would pile up in flight. And if the network does not
+        # matter, making one before it arrives changes nothing.
         arrives_at_once = self._left[budget] == inf or not self._network_matters
         if isinstance(action, Forge | Duplicate) and budget != EXTRA_BUDGET and arrives_at_once:
             return self._inject(action)

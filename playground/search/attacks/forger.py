@@ -1,5 +1,7 @@
 """Edits drafts: suggests values, fills in what can be computed, and spells the command.
 
+A *draft* is a forged message under construction: a syntax tree, with a `Row` for each of its parts.
+
 A draft starts as a real message, so that it is plausible before anything is changed. A part's
 suggestions are the values that such parts had in real messages, then invented ones, and then
 examples of its type. After each edit, the digests and signatures that depend on the part are
@@ -174,6 +176,7 @@ class Forger:
         return self._suggested[pool]
 
     def _candidates(self, kind: Any, name: str) -> Iterator[Tree]:
+        """Yield values for a part with this type and name. Some may not be valid."""
         pids = self.world.rules.pids
         if kind == Pid:
             yield from map(to_tree, pids)
@@ -386,7 +389,9 @@ def _spell_fields(message: Message, names: Iterable[str]) -> str:
 
 
 def _pool_of(kind: Any, name: str) -> Any:
-    """Return the key under which parts share values. Plain types say too little on their own."""
+    """Return the key under which parts share their suggestions: their type. A plain type says too
+    little, so the part's name is added, without the number of a list's item.
+    """
     return (kind, name.rstrip(" 0123456789")) if kind in (Any, str, int) else kind
 
 

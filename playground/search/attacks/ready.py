@@ -70,7 +70,9 @@ MAX_PER_KIND = 2
 """The number of effective attacks to offer: in all, of the selected kind, and of any other."""
 
 MAX_IMPOSSIBLE = 3
-"""The number of impossible attacks to offer. Ignored ones fill up the others to this number."""
+"""The number of impossible attacks to offer. If fewer than this are effective, ignored ones make
+up the difference.
+"""
 
 MAX_COMPARED_FLIGHTS = 240
 """How many of the latest messages in flight a forgery is compared with, to notice a duplicate."""

@@ -93,6 +93,7 @@ def _formulas(message: Message, name: str) -> Iterator[Formula]:
 
 
 def _hash_fields(hash_of: Callable[[Any], Any], names: list[str], unsign: bool, m: Message) -> Any:
+    """Hash one field of a message, or a tuple of several. `unsign` removes their signatures."""
     values = [getattr(m, name) for name in names]
     values = [v.body if unsign and isinstance(v, Signed) else v for v in values]
     return hash_of(values[0] if len(values) == 1 else tuple(values))
