@@ -6,8 +6,7 @@ import threading
 from maelstrom import Node, RpcError
 
 node = Node()
-seen = set()
-neighbours = []
+seen, neighbours = set(), []
 lock = threading.Lock()
 
 

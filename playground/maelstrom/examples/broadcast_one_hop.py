@@ -4,8 +4,7 @@
 from maelstrom import Node
 
 node = Node()
-seen = set()
-neighbours = []
+seen, neighbours = set(), []
 
 
 @node.on

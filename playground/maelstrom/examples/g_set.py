@@ -27,8 +27,7 @@ async def main():
     tasks = []
     async for line in stdin:
         request = json.loads(line)
-        body = request["body"]
-        reply = {}
+        body, reply = request["body"], {}
         match body["type"]:
             case "init":
                 tasks.append(asyncio.create_task(replicate(body["node_id"], body["node_ids"])))

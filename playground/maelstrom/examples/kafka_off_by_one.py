@@ -7,8 +7,7 @@ from collections import defaultdict
 from maelstrom import Node
 
 node = Node()
-logs = defaultdict(list)
-committed = {}
+logs, committed = defaultdict(list), {}
 lock = threading.Lock()
 
 

@@ -8,8 +8,7 @@ from collections import defaultdict
 from maelstrom import Node
 
 node = Node()
-logs = defaultdict(list)
-committed = {}
+logs, committed = defaultdict(list), {}
 lock = threading.Lock()
 
 
@@ -22,8 +21,7 @@ def ask_owner(key, **request):
 @node.on
 def execute(body):
     with lock:
-        key = body["key"]
-        log = logs[body["key"]]
+        key, log = body["key"], logs[body["key"]]
         if "append" in body:
             log.append([len(log), body["append"]])
             return {"result": len(log) - 1}

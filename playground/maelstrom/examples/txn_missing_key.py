@@ -13,8 +13,7 @@ lock = threading.Lock()
 @node.on
 def txn(body):
     with lock:
-        draft = dict(database)
-        done = []
+        draft, done = dict(database), []
         for f, key, value in body["txn"]:
             if f == "w":
                 draft[key] = value
