@@ -1,4 +1,9 @@
-"""The fuzzer of a protocol as a campaign's Sampler, here and in the process of a worker."""
+"""Lets a campaign run the fuzzer of a protocol, in this process or in a worker's.
+
+A campaign consists of numbered *batches* of random runs, which it gets from a *sampler*. A worker
+is sent a pickled *job* (the session and the scope), builds the same sampler from it, and sends back
+pickled reports on its batch.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +35,11 @@ from playground.values import pause_gc
 
 
 def fuzzer_for(session: Session, scope: Scope) -> Fuzzer:
-    """Plan a fuzzer. Handlers also run outside its runs, and no line of theirs may go unnoticed."""
+    """Return a fuzzer for the session's present state.
+
+    The result lists the lines of the protocol that never ran. Planning, forging and confirming a
+    stall call handlers too, so they are traced as well as the runs.
+    """
     lines = LineTracer(session.world.nodes.values())
     plan = lines.trace(make_plan, copy_session(session), scope)  # a copy has no cached runs
     plan = replace(plan, forgeries=cache(partial(lines.trace, plan.forgeries)))

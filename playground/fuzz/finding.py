@@ -3,7 +3,8 @@
 The fuzzer's runs use a faster engine, so nothing is reported until a session has shown the same
 failure. A *stall* is a goal that a run misses although its faults have stopped and its clients have
 asked again. It is reported as a dead end if an exhaustive search finds no way to the goal, and
-otherwise as a lack of progress.
+otherwise as a lack of progress. The *live schedule* is the fair order of steps, without faults,
+that a session takes on `run live`.
 """
 
 from __future__ import annotations
@@ -111,6 +112,7 @@ class Finding:
         )
 
     def fold(self, may_pad: bool) -> Counterexample:
+        """Turn the steps into a script. If they do not show the failure, no property is named."""
         if not self.is_shown:
             attempt = fold_run(self.session, self.first, None)
             return replace(attempt, script=(*attempt.script, *self.ending), ending=len(self.ending))
@@ -122,6 +124,7 @@ class Finding:
         return f"{verdict_phrase(self.property, verb, name_first=name_first)}: {self.why}."
 
     def assessment(self) -> str:
+        """Return a sentence on whether the failure is a bug."""
         if self.blame.bug and self.kind == "no_progress":
             return "The run is inside the model. This is likely a bug, but not a proven dead end."
         return self.blame.sentence()
@@ -166,7 +169,8 @@ def confirm_stall(session: Session, stall: Stall) -> StallKind | None:
     first = session.state.step
     session = copy_session(session)
     replay_actions(session, stall.faulty)
-    live = run_live(session, stall)  # it may lower a crash bound that depends on the state
+    live = run_live(session, stall)
+    # A crash bound may depend on the state, so even these steps without faults can exceed it.
     breached = {each.breach.assumption for each in session.state.outside if each.step > first}
     if live is None or "crash bound" in breached & stall.goal.needs:
         return None
@@ -234,7 +238,8 @@ class ProtocolReduction:
         found = _build_stall_finding(self._session, stall, minimal=False)
         if found is None or found.kind != "dead_end" or not found.ending:
             return
-        live = found.session.history.skim(found.ending[0].steps.start, found.session.state.step)
+        first_live_step = found.ending[0].steps.start
+        live = found.session.history.skim(first_live_step, found.session.state.step)
         whole = (*stall.faulty, *(result.action for _, result in live if result.action))
 
         def is_dead(shorter: Stall) -> bool:
@@ -296,6 +301,7 @@ class ProtocolReduction:
 def _confirm_violation(
     session: Session, name: str, actions: tuple[Action, ...], minimal: bool
 ) -> Finding:
+    """Replay a run that violates this property. Raises SearchError if the replay does not."""
     session = copy_session(session)
     steps = replay_actions(session, actions)
     broken = next((b for b in session.state.broken if b.property == name), None)
@@ -327,6 +333,7 @@ def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Findi
     sequel = list[LiveLine]()
     was_dead_before = is_dead and is_dead_end(after_faults.world, goal)
     if was_dead_before and after_faults.verdicts()[goal.name] in FAILURES:
+        # The faults alone lead into the dead end, so the counterexample can stop with them.
         session = after_faults
         ending = []
         sequel = live.lines

@@ -52,7 +52,9 @@ class LiveContinuation:
                 self._execute(f"release {flight.name}")
 
     def advance(self, requests: Iterable[Ask] = ()) -> bool:
-        """Submit requests, and let the run settle. Return whether it reaches the goal."""
+        """Submit requests, and let the run settle, with the inputs that users owe, such as unlocks.
+        Return whether it reaches the goal.
+        """
         self._submit(requests)
         reached = self._run_schedule()
         for _ in range(OWED_PER_NODE * len(self._session.nodes)):
@@ -83,8 +85,11 @@ class LiveContinuation:
 
 
 def run_live(session: Session, stall: Stall) -> LiveRun | None:
-    """Continue a session whose faults have stopped, with the stall's rounds of requests. Return
-    None if it reaches the goal after any of them, or without them if there are none.
+    """Continue a session whose faults have stopped, and return the run if it misses the goal.
+
+    The session settles once, and again after each of the stall's rounds of new requests. Reaching
+    the goal after any round counts. Reaching it before them counts only if there are no rounds,
+    since a system may have answered all old requests and yet be unable to serve a new one.
     """
     live = LiveContinuation(session, stall.goal)
     since = session.state.step
@@ -106,7 +111,8 @@ def _settle(session: Session, goal: Property) -> tuple[int, bool]:
     while steps < MAX_LIVE_STEPS and (action := live.next(session.state)) is not None:
         session.history.do(action)
         steps += 1
-        # Where traffic never ends, the goal may hold only now and then. The second half counts.
+        # Where traffic never ends, the goal may hold only now and then. So it is enough that it
+        # holds at any step in the second half.
         if steps > MAX_LIVE_STEPS // 2 and goal.name in session.state.goals:
             reached = True
     return steps, reached or goal.name in session.state.goals

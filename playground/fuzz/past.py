@@ -20,7 +20,9 @@ from playground.session.state import State
 
 
 def find_past_exemptions(state: State, properties: Iterable[Property]) -> dict[str, Exemption]:
-    """Return the goals that may need a further request because of the run so far."""
+    """Return the goals that may need a further request because of the run so far, each with the
+    reason: a fault that excuses the goal, a node that has failed, or a request that was refused.
+    """
     world = state.world
     faults = state.faults | list_excuses((), world.down, world.down, world.corrupt)
     exemptions: dict[str, Exemption] = {}

@@ -28,8 +28,8 @@ from playground.session.session import Session
 from playground.session.verdicts import is_guaranteed
 
 LISTED_FORGERY_WEIGHT = 3
-"""How much more often a run draws a forgery that the protocol lists than one that is derived. The
-listed ones are more targeted."""
+"""About how many draws go to the forgeries that the protocol lists, for each that goes to those
+derived from its messages. The listed ones are more targeted."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -134,14 +134,17 @@ def _observe_also(start: World, whole: World, wanted: Sequence[Observation[Any]]
 
 
 def _select_properties(session: Session, names: Sequence[str]) -> tuple[Property, ...]:
+    """Return the named properties, or else those that the model promises. A goal is left out if the
+    session has already broken one of its assumptions.
+    """
     if names:
         return tuple(session.protocol.property(name) for name in names)
     model = session.world.rules.model
-    left = {each.breach.assumption for each in session.state.outside}
+    breached = {each.breach.assumption for each in session.state.outside}
     return tuple(
         p
         for p in session.properties
-        if is_guaranteed(model, p) and not (p.kind == "eventually" and p.needs & left)
+        if is_guaranteed(model, p) and not (p.kind == "eventually" and p.needs & breached)
     )
 
 

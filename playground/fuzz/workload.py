@@ -94,7 +94,7 @@ def _spread_over_keys(request: AskTemplate) -> AskTemplate:
     """Spread a request over more keys, which a store may place on other nodes."""
 
     def spread(template: Template) -> Template:
-        match template.fields.get("key"):
+        match template.fields.get("key"):  # a single key, in a field that takes any text
             case [str(key)] if fields_of(template.kind)["key"] is str:
                 keys = [key, f"{key}1", f"{key}2"]
                 return Template(template.kind, {**template.fields, "key": keys})
@@ -110,25 +110,25 @@ def _repeat_one_access(request: AskTemplate) -> Iterator[AskTemplate]:
     """
     accesses = [template for template in request.templates if "key" in template.fields]
     kinds = {access.kind.__name__ for access in accesses}
-    if kinds == {"Read", "Write"} and len(accesses) < len(request.templates):
-        for access in accesses:
-            yield AskTemplate(
-                request.pid, tuple(access if t in accesses else t for t in request.templates)
-            )
+    is_transaction = len(accesses) < len(request.templates)  # it also has a commit, for example
+    if kinds == {"Read", "Write"} and is_transaction:
+        for access in accesses:  # it takes the place of every access
+            templates = tuple(access if each in accesses else each for each in request.templates)
+            yield AskTemplate(request.pid, templates)
 
 
 def _vary_operation(example: Input, others: list[Input], domains: _Domains) -> Iterator[Template]:
     """Yield the example with the operations that no example has, such as a `remove` of what it
     adds. An operation is a value of an enumerated field other than the payload, or a set of nodes
     that is the only field, as in a change of membership."""
-    same = {name: [getattr(example, name)] for name in example.names()}
+    unchanged = {name: [getattr(example, name)] for name in example.names()}
     alike = [each for each in others if type(each) is type(example)]
     for name, kind in fields_of(type(example)).items():
         used = [getattr(each, name) for each in alike]
         unused = [option for option in _enumerate_values(kind) if option not in used]
         if unused and kind is not bool and name != _payload_name(example):
-            yield Template(type(example), {**same, name: unused})
-        elif len(same) == 1 and (sets := domains.list_like_sets(getattr(example, name))):
+            yield Template(type(example), {**unchanged, name: unused})
+        elif len(unchanged) == 1 and (sets := domains.list_like_sets(getattr(example, name))):
             yield Template(type(example), {name: sets})
 
 
@@ -208,11 +208,10 @@ class _Domains:
         if example is not None:
             yield self.vary(example, pid)
             return
-        fields = {
-            name: [key for key in self._keys.get(name, ()) if type(key) is field]
-            or self._values_of_type(field)
-            for name, field in fields_of(kind).items()
-        }
+        fields: dict[str, Sequence[Any]] = {}
+        for name, field_type in fields_of(kind).items():
+            known_keys = [key for key in self._keys.get(name, ()) if type(key) is field_type]
+            fields[name] = known_keys or self._values_of_type(field_type)
         if all(fields.values()):
             yield Template(kind, fields)
 
@@ -238,6 +237,7 @@ def _collect_keys(examples: Sequence[Input]) -> dict[str, list[Any]]:
 
 
 def _enumerate_values(kind: Any) -> Sequence[Any]:
+    """Return all values of a Literal, an Enum or bool, and none for any other type."""
     if get_origin(kind) is Literal:
         return get_args(kind)
     if isinstance(kind, type) and issubclass(kind, Enum):

@@ -49,7 +49,12 @@ class CheckCounts:
         self._count([name for name in names if has_results or name == "well_behaved"], gave_up)
 
     def count_ending(self, ops: History, gave_up: str = "", sees_storms: bool = True) -> None:
-        """Count a run for the properties that only its end decides."""
+        """Count a run for the properties that only its end decides.
+
+        gave_up      why the check did not come to an end, if it did not
+        sees_storms  whether this kind of run can tell that the nodes never stop sending
+        """
+        # Without a successful update, the nodes have had nothing to converge on.
         read = type(self._workload.probe)
         has_updates = any(op.outcome == "ok" and not isinstance(op.request, read) for op in ops)
         applies = {"converged": has_updates, "available": True, "quiescent": sees_storms}

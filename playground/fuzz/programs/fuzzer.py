@@ -1,8 +1,8 @@
 """Tries random runs of a program in virtual time, step by step.
 
 A run has a few phases of requests and faults. Then it may *settle*: the faults stop, and every node
-is asked, as in `finish`. That takes many steps, so every run settles only if the workload promises
-convergence. Each run has a seed of its own, and starts with new processes.
+is asked, as in `finish`. That takes many steps, so only some runs settle, unless the workload
+promises convergence. Each run has a seed of its own, and starts with new processes.
 """
 
 from __future__ import annotations
@@ -85,6 +85,7 @@ class ProgramFuzzer:
         subject = self._subject
         random = Random(f"{subject.seed} {self.runs}")
         self.runs += 1
+        # A node's past is the root of a tree, which remembers its reactions to all later inputs.
         pasts = [node.past for node in self._start.all(Node) if node.past]
         earlier_children = [dict(past.children) for past in pasts]
         run = SteppedRun(self._start, subject.properties, self.poll)

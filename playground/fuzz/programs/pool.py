@@ -16,7 +16,7 @@ from playground.protocol import Property
 
 RUNS_PER_JOB = 4
 PROCESSES_PER_JOB = 30
-"""What one core is given. More would delay the nodes so much that they might seem faulty."""
+"""The most runs and processes for each core. More may delay the nodes until they seem faulty."""
 
 FILES_PER_PROCESS = 6
 MAX_PROCESSES = 1_000

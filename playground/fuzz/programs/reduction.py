@@ -32,6 +32,7 @@ from playground.text.errors import BadInput
 from playground.values import replace
 
 SHRINK_SECONDS = 120
+"""The limit on shrinking. It is a time, because every attempt also has to start processes."""
 
 LAGS = (0, 2, 3, 8, 32)
 """The numbers of stale answers in a row with which the end of a timed run is repeated."""
@@ -82,12 +83,12 @@ class ProgramReduction:
         so a node is woken when a message of its own is due and not yet in flight.
         """
         subject = self._subject
-        length = None
+        length = None  # of the run before `finish`
         run = SteppedRun(subject.start.world, [self._failure.property], poll)
         try:
             for action in actions:
                 if isinstance(action, Deliver | Drop | Duplicate):
-                    while run.world.choosing:
+                    while run.world.choosing:  # a service has yet to pick its answer
                         run.apply(Fire(*pending_options(run.world)[0]))
                     if find_most_similar(run, action.envelope) is None:
                         apply_if_possible(run, Fire(action.envelope.src, Wake()))
@@ -109,6 +110,7 @@ class ProgramReduction:
                 self._failure = replace(self._failure, actions=tuple(run.actions[:length]))
 
     def shrink(self, poll: Poll) -> Iterator[int]:
+        """Yield the length of ever shorter failing runs. Raises Stopped if it cannot go on."""
         subject = self._subject
         if self._failure.world is None:
             raise Stopped
@@ -124,6 +126,7 @@ class ProgramReduction:
             raise Stopped from error
 
     def confirm(self, minimal: bool) -> Finding:
+        """Replay the failure in a session. `minimal` says whether shrinking ran to its end."""
         failure = self._failure
         subject = self._subject
         self._verify()

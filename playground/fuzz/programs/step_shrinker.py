@@ -68,8 +68,9 @@ def shrink_steps(
 def _replay(
     run: SteppedRun, workload: Workload, actions: Sequence[Action], finishes: bool
 ) -> ProgramFailure | None:
+    """Take those of the actions that are possible, and then `finish` if the failure needs that."""
     down = run.world.down
-    length = None
+    length = None  # of the run before `finish`
     try:
         for action in actions:
             if not (isinstance(action, Fire) and _overtakes_service(run, action)):

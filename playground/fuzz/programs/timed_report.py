@@ -92,7 +92,7 @@ def list_timeline(outcome: TrialResult) -> tuple[str, ...]:
         f"{format_seconds(at):>9}  {what}" for at, what in entries if last is None or at <= last
     ]
     hidden = len(lines) - MAX_TIMELINE_LINES
-    if hidden <= 1:  # the note would take that line
+    if hidden <= 1:  # a note in place of a single line would save nothing
         return tuple(lines)
     return f"({hidden:,} earlier events)", *lines[hidden:]
 

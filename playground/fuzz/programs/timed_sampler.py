@@ -1,4 +1,9 @@
-"""Timed runs of a program as a campaign's Sampler."""
+"""Timed runs of a program as a campaign's Sampler.
+
+A *timed run* follows a *schedule* of requests and faults on one clock, as Maelstrom's tests do, and
+a `Trial` carries out one. A failure is shrunk twice: first as a schedule, and then as the steps of
+a session that repeats it.
+"""
 
 from __future__ import annotations
 
@@ -61,7 +66,8 @@ class TimedSampler:
             poll()
 
         def is_wanted(trial: Trial) -> bool:
-            is_first = self.last is None and budget.seconds > 0  # or a slow start would be a pass
+            """Return whether a run may go on. One must end, or a slow start would be a pass."""
+            is_first = self.last is None and budget.seconds > 0
             return self.stopped != "seconds" or trial.is_settling or is_first
 
         schedules = takewhile(lambda _: self.stopped is None, self._schedules)
@@ -80,7 +86,7 @@ class TimedSampler:
     def _count_checks(self, outcome: TrialResult) -> None:
         checks = self._subject.checks
         ops = outcome.operations
-        if outcome.is_delayed:  # the others must not count as requests that never succeed
+        if outcome.is_delayed:  # the machine may have caused the failed requests, so leave them out
             ops = [op for op in ops if op.outcome == "ok"]
         checks.count_history(ops, outcome.undecided)
         if outcome.has_settled or outcome.abandoned:

@@ -4,6 +4,9 @@ Most moves take a `side`: the nodes that are connected at present, to which the 
 Partitions need no action of their own, since a message that is not delivered stays in flight.  It
 is *fresh* until a strategy passes it over, and *delayed* from then on.  Where a round or a delay
 bound forbids further delay, it is delivered or lost just before time passes.
+
+A *traitor* is a Byzantine node, and a *forgery* a message that it makes up.  An *oracle* is a
+failure detector, a leader elector or a membership service, whose reports reach nodes as inputs.
 """
 
 from __future__ import annotations
@@ -95,14 +98,16 @@ class Recovery(NamedTuple):
 class Adversary:
     """Drives one run.
 
+    rates      the probabilities of faults, which each strategy sets
+    policy     the random settings that the run passes on to those that continue it
     fresh      messages that the strategy has neither delivered nor delayed yet
     unasked    what is left of the workload
     requests   further inputs, of which `quota` may be drawn; `serial` counts those drawn
-    side       the nodes that the last wave reached
+    side       the nodes that the last wave (see `waves`) left connected
     strayed    whether it has had an input that may rightly put a goal out of reach
-    operation  the only kind of input that the run gets, if it is an operator's
+    operation  the only kind of input that the run gets, such as removing a server, if it has one
     recovery   the last recovery in which a node sent messages
-    twins      for each traitor that runs as twins, the state of the one that sleeps
+    twins      for each traitor that runs as two honest copies, the state of the one that sleeps
     """
 
     def __init__(self, run: Run, limits: Limits, random: Random) -> None:
@@ -129,6 +134,7 @@ class Adversary:
         return not (self.strayed or self.twins)
 
     def fork(self) -> Adversary:
+        """Return a copy that can go on without changing this run."""
         other = object.__new__(Adversary)
         other.__dict__.update(self.__dict__)
         other.run = self.run.fork()
@@ -197,7 +203,7 @@ class Adversary:
         wants_duplicate = self.random.random() < self.rates.duplicate
         is_duplicated = wants_duplicate and self.attempt(Duplicate(envelope))
         if is_duplicated and self.random.random() < DELAYED_DUPLICATE_RATE:
-            self.fresh.pop()
+            self.fresh.pop()  # the duplicate, which was added last
         return self.handle_event(Deliver(envelope))
 
     def deliver_stale(self, side: Sequence[Pid], kind: type | None = None) -> bool:
@@ -208,7 +214,7 @@ class Adversary:
         old = dict.fromkeys(run.network + repeatable)
         for envelope in self.fresh:
             old.pop(envelope, None)
-        fitting = [e for e in old if e.dst in side and kind in (None, type(e.message))]
+        fitting = [e for e in old if e.dst in side and (kind is None or type(e.message) is kind)]
         for envelope in self.random.sample(fitting, min(len(fitting), MAX_PROBES)):
             if run.model.fifo or run.would_change_receiver(envelope):
                 if envelope not in run.network:
@@ -226,6 +232,7 @@ class Adversary:
         self.fresh = [e for e in self.run.network if e.dst in side]
 
     def _deliver_or_lose(self, envelope: Envelope) -> bool:
+        """Get a message out of the network, and return whether that was possible."""
         lost = self.random.random() < self.rates.loss and self.attempt(Drop(envelope))
         return lost or self.handle_event(Deliver(envelope))
 
@@ -241,6 +248,7 @@ class Adversary:
                 return
 
     def send_forgery(self, side: Sequence[Pid]) -> None:
+        """Let a traitor send a prepared forgery, or one that is derived from the run's messages."""
         run = self.run
         random = self.random
         if not run.corrupt:
@@ -261,14 +269,17 @@ class Adversary:
         """Forge and deliver a message, unless its receiver would ignore it."""
         run = self.run
         forge = Forge(forgery)
-        if forgery.dst in run.down | run.corrupt or run.agenda(forgery.dst).options:
+        if forgery.dst in run.down | run.corrupt:
+            return
+        if run.agenda(forgery.dst).options:  # the receiver has to make a choice first
             return
         if self._forgery_depth > MAX_FORGERY_DEPTH or not self.limits.allows(run, forge):
             return
-        forged = run.runner.forgery(forgery, run.corrupt).made
+        forged = run.runner.forgery(forgery, run.corrupt).made  # as it will be in flight
         if run.has_effect(Deliver(forged), forge):
             self._forgery_depth += 1
-            self.deliver(*run.apply(forge))
+            (sent,) = run.apply(forge)
+            self.deliver(sent)
             self._forgery_depth -= 1
 
     # ---- time
@@ -305,6 +316,7 @@ class Adversary:
             self.handle_event(fire)
 
     def _end_round(self) -> None:
+        """Deliver or lose the round's messages, and start the next, in which a node may crash."""
         self._flush()
         if not self.run.is_enabled(Tick()):
             return
@@ -374,6 +386,7 @@ class Adversary:
             self.recover(pid)
 
     def recover(self, pid: Pid) -> None:
+        """Recover a node, and remember the recovery if the node sends messages in it."""
         waiting = len(self.fresh)
         if self.attempt(Recover(pid)):
             if len(self.fresh) > waiting:
@@ -399,8 +412,8 @@ class Adversary:
     def _list_subjects(
         self, kind: type[Input], side: Sequence[Pid], informed: list[Pid]
     ) -> list[Pid]:
-        """Return the nodes that a report may name. A detector also watches nodes that have none,
-        as a master does."""
+        """Return the nodes that a report may name. A suspicion may also concern a node that gets no
+        reports itself, as when a master watches its workers."""
         processes = self.limits.processes
         if kind is Accuse:
             unreachable = [pid for pid in processes if pid in self.run.down or pid not in side]
@@ -430,7 +443,9 @@ class Adversary:
         leader sends more on a request than a node that only queues it."""
         run = self.run
         options = self._list_inputs(side, self.requests if requests is None else requests)
-        origins: dict[Ask, Ask | AskTemplate] = {}
+        origins: dict[
+            Ask, Ask | AskTemplate
+        ] = {}  # each candidate, with the option that it is from
         for option in self.random.sample(options, min(len(options), candidates)):
             drawn = self._invent(option) if isinstance(option, AskTemplate) else option
             if drawn:
@@ -475,6 +490,7 @@ class Adversary:
                 self.unasked = [other for other in self.unasked if other.pid != ask.pid]
 
     def request(self, request: AskTemplate) -> None:
+        """Draw an input from this template and submit it, unless its node would not accept it."""
         if ask := self._invent(request):
             self._submit(ask)
 

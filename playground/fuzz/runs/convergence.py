@@ -204,10 +204,12 @@ def _submit_requests(adversary: Adversary, stuck: bool, last: bool) -> tuple[Ask
 
 
 def _excuses(run: Run) -> set[Excuse]:
+    """Return the kinds of fault that the run has had, which some goals accept as an excuse."""
     return list_excuses(run.log, run.runner.start.down, run.down, run.corrupt)
 
 
 def _find_suspected(run: Run) -> set[Pid]:
+    """Return the nodes that a failure detector has accused at any time."""
     asked = (action.input for action in run.log if isinstance(action, Ask))
     return {each.who for each in asked if isinstance(each, Accuse)}
 
@@ -220,7 +222,7 @@ def _expects_progress(adversary: Adversary) -> bool:
     run = adversary.run
     inputs = adversary.limits.plan.inputs
     crashed = {action.pid for action in run.log if isinstance(action, Crash)}
-    suspected = _find_suspected(run)  # they may be excluded
+    suspected = _find_suspected(run)  # the others may have excluded them, as if they had crashed
     if not limits.tolerates(crashed | limits.plan.start.down | suspected | run.corrupt):
         return False
     clients = {ask.pid for ask in inputs.workload} | {request.pid for request in inputs.repeats}
@@ -228,25 +230,32 @@ def _expects_progress(adversary: Adversary) -> bool:
 
 
 def _new_requests(adversary: Adversary, stuck: bool, last: bool) -> list[AskTemplate]:
-    """Return one request for a healthy system, and the whole workload for one that is stuck.
+    """Return the requests of one round: one for a healthy system, and all for one that is stuck.
 
-    A client that waits for an answer keeps waiting, as a new request would abandon the old one.
-    The last attempt adds inputs without arguments, which often stand for a user's timeout.
-    After a fault it also asks the clients' peers, which may have to catch up by asking.
+    A stuck system gets no request that would make its client abandon the one that it waits for.
+    In the last round it also gets inputs without arguments, which often stand for a user's timeout.
     """
-    run = adversary.run
-    inputs = adversary.limits.plan.inputs
-    requests = [r for r in inputs.repeats if r.pid not in run.down]
-    clients = {ask.pid for ask in inputs.workload}
-    are_clients_up = bool(clients) and clients.isdisjoint(run.down)
-    asks_peers_too = last and bool(_excuses(run))
-    if are_clients_up and not asks_peers_too:
-        requests = [r for r in requests if r.pid in clients]
+    requests = _list_repeatable_requests(adversary, last)
     if not stuck:
         return requests[:1]
     if last:
-        requests += [r for r in inputs.others if not r.templates[0].fields]
-    return [r for r in requests if not is_one_at_a_time(r.kind)]
+        others = adversary.limits.plan.inputs.others
+        requests += [request for request in others if not request.templates[0].fields]
+    return [request for request in requests if not is_one_at_a_time(request.kind)]
+
+
+def _list_repeatable_requests(adversary: Adversary, last: bool) -> list[AskTemplate]:
+    """Return the workload's requests at its own clients. Their peers are asked too if a client is
+    down, or in the last round after a fault, from which a node may only catch up by asking.
+    """
+    run = adversary.run
+    inputs = adversary.limits.plan.inputs
+    requests = [request for request in inputs.repeats if request.pid not in run.down]
+    clients = {ask.pid for ask in inputs.workload}
+    are_clients_up = bool(clients) and clients.isdisjoint(run.down)
+    if not are_clients_up or (last and _excuses(run)):
+        return requests
+    return [request for request in requests if request.pid in clients]
 
 
 def _reports(run: Run, limits: Limits) -> Iterator[Ask]:
@@ -267,7 +276,7 @@ def settle(adversary: Adversary, goals: list[Check]) -> list[Property]:
     run = adversary.run
     missed = goals
     end = len(run.log) + STEPS + len(run.network)
-    quiet = 0
+    quiet = 0  # the passes in a row in which no node has changed
     while missed and len(run.log) < end and quiet < IDLE_TIMEOUTS:
         before = run.bodies[:]
         _drain(adversary, min(end, len(run.log) + DRAIN_STEPS))

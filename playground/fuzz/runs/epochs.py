@@ -10,13 +10,17 @@ outline of one leader's term, and leaves only the details to chance:
 4. Submit a few requests, until one is interrupted.
 5. Perhaps let old messages or a deposed leader interfere.
 
-Messages to nodes outside the quorum are delayed, not lost, so a later epoch can still deliver them.
+A *bare* quorum has no node to spare. An *exchange* delivers messages and their replies within it,
+and is *interrupted* if it stops before they have run out. Messages to nodes outside the quorum are
+delayed, not lost, so a later epoch can still deliver them.
+
 A tuple below is a menu from which one value is drawn; the run's policy keeps some of these draws.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from operator import attrgetter
 
 from playground.core import Ask, Deliver, Fire
 from playground.fuzz.runs.adversary import Adversary
@@ -36,7 +40,8 @@ ISOLATE_LATEST_RATE = 0.5
 acted last, which may hold state that no other node has."""
 
 LEFTOVER_INTERRUPT_RATE = 0.7
-"""What an earlier phase has left unfinished mostly stays so, for the new leader to find."""
+"""How often the exchange that an earlier phase has left is interrupted again, so that the new
+leader finds unfinished work."""
 
 TWIN_SWAP_RATE = 0.5
 """How often the other twins take over, so that two quorums see different traitors."""
@@ -94,7 +99,7 @@ def run_epoch(strategy: Strategy, note: Callable[[Adversary], None] | None = Non
     run_exchange(strategy, LEFTOVER_INTERRUPT_RATE)
     if adversary.twins and random.random() < TWIN_SWAP_RATE:
         swap_twins(adversary)
-    restart_rate = strategy.crash_weight / 2  # the weight may exceed 1
+    restart_rate = strategy.crash_weight / 2  # makes a probability of a weight that may exceed 1
     if adversary.recovery:
         restart_rate = max(restart_rate, FURTHER_RESTART_RATE)
     if random.random() < restart_rate:
@@ -135,8 +140,8 @@ def _pick_quorum(strategy: Strategy, kept: Pid | None = None) -> list[Pid]:
 
 
 def _list_recent_nodes(run: Run) -> list[Pid]:
-    """Return the nodes that took the last few steps, the latest first. A broadcast and one more
-    step are enough to name those of the last quorum."""
+    """Return the nodes that took the last few steps, the latest first. It looks back as far as a
+    broadcast and its cause, so these are roughly the nodes of the last quorum."""
     recent = reversed(run.log[-len(run.pids) - 1 :])
     return [node_of(action) for action in recent if isinstance(action, Deliver | Fire | Ask)]
 
@@ -170,7 +175,7 @@ def _serve_request(strategy: Strategy) -> bool:
     interrupted. Return False if it was."""
     adversary = strategy.adversary
     run = strategy.run
-    requests = adversary.policy.select_kind(adversary.requests, lambda request: request.kind)
+    requests = adversary.policy.select_kind(adversary.requests, attrgetter("kind"))
     # With two candidates for each node, one is likely to go to the leader.
     adversary.ask(strategy.side, 2 * len(strategy.side), requests or None)
     if adversary.operation and strategy.random.random() < SMALLER_QUORUM_RATE:

@@ -2,11 +2,11 @@
 
 A *hop* delivers all fresh messages at once, and their replies make up the next hop. In Paxos, for
 example, the hops are Prepare, Promise, Accept and Accepted. Stopping after a whole number of hops
-leaves the states that matter, such as "promised but not accepted", far more often than stopping
-after a random number of messages does. The last hop reaches one node at most, so that a node may
-know what no other does.
+aims at the states between two phases of a protocol, such as "promised but not accepted". The last
+hop reaches one node at most, so that a node may know what no other does.
 
-An exchange leaves no message fresh. What it has not delivered stays in flight, for later phases.
+A message is *fresh* until it is delivered or passed over, and an exchange leaves none fresh. What
+it has not delivered stays in flight, for later phases.
 """
 
 from __future__ import annotations
@@ -26,7 +26,8 @@ BYZANTINE_INTERRUPTED_HOPS = (0, 1, 2, 2, 3, 3, 5)
 """The whole hops of an exchange that is interrupted. Byzantine protocols have more phases."""
 
 FORGERY_BURSTS = 3
-"""The times that traitors may forge before each hop, which holds several deliveries."""
+"""The turns that traitors get to forge before each hop. Other strategies give them one before each
+delivery, and a hop has several deliveries."""
 
 HAS_RACES = (False, False, True)
 """Whether a run delivers only the fastest kind of message on each link, which slows progress."""
@@ -62,7 +63,7 @@ def run_exchange(strategy: Strategy, interrupt_rate: float, hops: Sequence[int] 
 
 
 def _pick_last_receivers(strategy: Strategy, hop: int) -> list[Pid]:
-    """Return one node or none. None has even odds at hop 0, and lower ones at each later hop."""
+    """Return one node, or with probability 1 / (hop + 2) none."""
     if strategy.random.randrange(hop + 2) == 0:
         return []
     return strategy.random.sample(strategy.side, 1)

@@ -5,6 +5,8 @@ one from the guide, and adds some phases to it (`phases`). Safety is checked alo
 guide saves runs that reach rare states. Some runs end with a liveness check, in which the faults
 stop and the goals must be reached (`convergence`).
 
+A goal that such a check misses is a *hang*, and a *stall* if further requests do not help either.
+
 A batch depends only on the plan, the seed and its number, so any process can run it.
 """
 
@@ -77,10 +79,12 @@ class Fuzzer:
         self._hangs = HangFilter(plan)
         self._has_reliable_links = "lossy" not in self.limits.model.links
         pids = plan.start.rules.pids
-        needs_workload = self.limits.model.timing == "rounds"  # and an operator's run has none
+        # An operator's run leaves out the workload, which a protocol with rounds cannot do without.
+        needs_workload = self.limits.model.timing == "rounds"
         self._operations = [] if needs_workload else plan.inputs.list_operations(pids)
         self._empty_caches(0, lambda: None)
         goals = {goal.property.name for goal in self._checker.goals}
+        # A protocol without properties counts too, since its runs may still raise exceptions.
         self._has_safety = not goals or any(p.name not in goals for p in plan.properties)
 
     def _empty_caches(self, steps: int, poll: Callable[[], None]) -> None:
@@ -112,6 +116,7 @@ class Fuzzer:
             has_operations=bool(self._operations),
         )
         self._step_limit = count_batch_steps(number)
+        # The size is at least the number of runs, so runs without a step also use up the batch.
         while effort.size < self._step_limit and not tally.has_found("safety"):
             count_and_poll()
             if effort.steps >= emptied_at + CACHE_STEPS:
@@ -179,6 +184,9 @@ class Fuzzer:
         return not self.limits.byzantine or self._can_check_goals(adversary)
 
     def _note_failure(self, error: Violated | Raised, adversary: Adversary, tally: Tally) -> None:
+        """Add a failure to the tally. One that twins have caused counts only if it recurs without
+        them, since the model has no twins.
+        """
         failure = _describe_failure(error, adversary.run)
         tally.note(self._replay_twins(adversary, failure) if adversary.twins else failure)
         if isinstance(error, Raised) and error.is_endless and tally.failure:

@@ -1,8 +1,11 @@
-"""Decides whether a run that misses a goal until clients make further requests shows a bug.
+"""Decides whether a *hang* shows a bug: a run that misses a goal until clients ask again.
 
-It does if a search would say so: the run has had exactly the workload, the goal is owed at its end,
-and no order of messages and timers leads to it. The last two tests are the search's own
-(`playground.model_checker.liveness.dead_ends`).
+It does if a search would say so: the run has had exactly the workload, the goal is *owed* at its
+end (no fault excuses it), and no order of messages and timers leads to it. The last two tests are
+the search's own (`playground.model_checker.liveness.dead_ends`). If a test fails, the result is an
+*acquittal*, which names the reason why the hang is no bug.
+
+A *trial* judges one hang. It is slow and hangs are common, so `HangFilter` rations the trials.
 """
 
 from __future__ import annotations
@@ -27,8 +30,8 @@ from playground.protocol.detector import Oracle
 
 FREE_TRIALS = 4
 STEPS_PER_TRIAL = 1_000
-"""How many hangs of one sort are judged at once, and the steps of a batch that earn another. Each
-takes a replay and a search, which must not use up the time for runs."""
+"""The trials that each sort of hang has from the start, and the steps of a batch that earn it one
+more. A trial takes a replay and a search, which must not use up the time for runs."""
 
 STEPS_PER_FAILED_PROOF = 50_000
 """The steps after which a sort is judged again once a search has given up on it, which is slow."""
@@ -69,7 +72,9 @@ def judge_hang(plan: Plan, hang: Hang) -> Acquittal | None:
 
 
 def has_other_inputs(plan: Plan, hang: Hang) -> bool:
-    """Check for inputs that may rightly wait for more, like one arrival too many at a barrier."""
+    """Return whether the run's inputs go beyond the workload or reorder it. Such a run may rightly
+    wait for more, as after one arrival too many at a barrier.
+    """
     return plan.inputs.is_exceeded_by(hang.faulty) or plan.inputs.is_reordered_by(hang.faulty)
 
 
@@ -95,8 +100,8 @@ class HangFilter:
     def __init__(self, plan: Plan) -> None:
         self._plan = plan
         self._trials = Counter[_Sort]()
-        self._paused_until = Counter[_Sort]()
-        self._judged: set[tuple[_Sort, tuple[int, ...]]] = set()
+        self._paused_until = Counter[_Sort]()  # the step of the batch at which trials resume
+        self._judged: set[tuple[_Sort, tuple[int, ...]]] = set()  # with the nodes' final states
 
     def forget_states(self) -> None:
         """Call this when the states of nodes get other numbers."""
@@ -119,7 +124,9 @@ class HangFilter:
         return acquittal is None
 
     def rank(self, hang: Hang) -> tuple[int, ...]:
-        """Rank a hang for a note. One without faults is the least expected."""
+        """Return a key that sorts first the hang most worth showing to the user: one without
+        faults, then one that keeps to the workload, then a short one.
+        """
         return _has_fault(hang), has_other_inputs(self._plan, hang), len(hang.settled)
 
 

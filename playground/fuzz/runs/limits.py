@@ -95,14 +95,16 @@ class Limits:
         if not self.crashes and _is_reboot_safe(plan):
             self.crashes = 1
         self._reliable = reliable_nodes(start)
-        # The crashes that runs may have, and those that the model tolerates, differ by that reboot.
+        # A group bounds how many of its members may be down. Runs keep to `_groups`, which allows
+        # the reboot above. Progress is only required within `_tolerated`, which does not.
         declared = [CrashGroup(group.members, group.crashes) for group in start.rules.groups]
         self._groups = declared or [CrashGroup(self.counted, self.crashes)]
         self._tolerated = declared or [CrashGroup(self.counted, self.model.crashes)]
         self.crashable = [pid for pid in self.processes if has_room(self._groups, set(), pid)]
         self.may_stay_down = self._find_dispensable()
+
         self.replays = _allows_replays(start)
-        self._workload: dict[Pid, list[Input]] = {}
+        self._workload: dict[Pid, list[Input]] = {}  # each node's inputs
         for ask in plan.inputs.workload:
             self._workload.setdefault(ask.pid, []).extend((ask.input, *ask.then))
         self.owing_nodes = [pid for pid in self.processes if hasattr(start.nodes[pid], "__owes__")]
@@ -130,6 +132,7 @@ class Limits:
         return sum(excess for excess in beyond if excess > 0) <= self.byzantine
 
     def allows(self, run: Run, action: Action) -> bool:
+        """Return whether an action is inside the model, and possible in the run's state."""
         is_free = type(action) is Deliver or type(action) is Fire  # most actions, so test it first
         return (is_free or self._is_in_model(run, action)) and run.is_enabled(action)
 
@@ -184,6 +187,9 @@ class Limits:
         return allowed and (survivors > 0 or self.model.recovery)
 
     def _may_ask(self, run: Run, pid: Pid, asked: Input) -> bool:
+        """Return whether an input keeps to the model. For an oracle's report, that means that it is
+        as accurate as the oracle promises.
+        """
         if asked in self._workload.get(pid, ()):
             return True
         # A detector may be wrong only if it can retract a suspicion.
@@ -193,6 +199,6 @@ class Limits:
                 return who != pid and (fallible or who in run.down)
             case Clear(who):
                 return who != pid and (fallible or who not in run.down)
-            case NewView(members):
+            case NewView(members):  # only after a crash: the survivors, told to the first of them
                 return bool(run.down) and list(members) == run.running_nodes() and pid == members[0]
-        return asked.leaves_while(run.running_nodes()) is None
+        return asked.leaves_while(run.running_nodes()) is None  # it breaks no assumption

@@ -32,6 +32,7 @@ class Policy:
         self._settings: dict[Hashable, Any] = {}
 
     def get(self, name: Hashable, options: Sequence[T]) -> T:
+        """Return a setting, which is drawn from `options` the first time."""
         if name not in self._settings:
             self._settings[name] = self._random.choice(options)
         setting: T = self._settings[name]

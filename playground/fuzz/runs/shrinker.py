@@ -2,7 +2,8 @@
 
 The search for a simpler run is that of `model_checker.traces.minimise`, which proposes edited runs.
 This module tries each with the fuzzer's caches and limits, and says whether it still fails in the
-same way. For a missed goal, that takes a liveness check at the end of every attempt.
+same way. For a missed goal, that takes a liveness check at the end of every attempt. The goal is a
+*hang* if it is missed once the faults stop, and a *stall* if further requests do not help either.
 """
 
 from __future__ import annotations
@@ -75,6 +76,9 @@ class _Attempt:
         self._run = run
 
     def take(self, action: Action) -> bool:
+        """Take an action if it is allowed, and return whether it was. Raises Ended once the run
+        fails: with its actions if that is the failure being shrunk, and otherwise with None.
+        """
         try:
             if not (self._shrinker.limits.allows(self._run, action) and self._is_in_turn(action)):
                 return False

@@ -6,14 +6,16 @@ or a timeout, and no random crashes or duplicates. A *hop* delivers all fresh me
 their replies make up the next hop. Messages of earlier waves stay delayed, unless the cause of
 this one is to deliver them.
 
-Unlike an epoch, a wave assumes nothing about leaders. Its rates come from the run's policy, so a
-run that has reached a rare state passes them on. A tuple below is a menu from which one value is
-drawn.
+A *fresh* message has been neither delivered nor passed over yet, and the *side* is the nodes that
+the partition leaves connected. Unlike an epoch, a wave assumes nothing about leaders. Its rates
+come from the run's *policy*, the random settings that a run passes on to those that continue it. A
+tuple below is a menu from which one value is drawn.
 """
 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from operator import attrgetter
 
 from playground.core import Deliver, Envelope
 from playground.fuzz.runs.policy import WEIGHTS
@@ -255,7 +257,7 @@ class _Wave:
         if adversary.unasked and self.random.random() < WORKLOAD_RATE:
             adversary.ask_workload()
             return
-        requests = self.policy.select_kind(adversary.requests, lambda r: r.kind)
+        requests = self.policy.select_kind(adversary.requests, attrgetter("kind"))
         adversary.ask(side, self.random.choice(REQUEST_CANDIDATES), requests)
 
     def _report_oracle(self, side: Sequence[Pid]) -> None:

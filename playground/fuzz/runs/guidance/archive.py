@@ -6,7 +6,8 @@ reach of independent runs, but not of runs that restart after each of them.
 A *cell* is one value of a projection of the state, and a *grid* holds the cells of one projection.
 Every cell that a run has entered has exactly one saved run and one place in a priority queue. The
 cheapest is continued next. Its cost rises whenever a run enters the cell and whenever its own run
-is picked, so rare cells come first, and none keeps the turn. A full archive forgets whole grids.
+is picked, so rare cells come first, and none keeps the turn. A run's *handicap* scales that cost:
+it is higher for a run that is long or has little left to break. A full archive forgets whole grids.
 """
 
 from __future__ import annotations
@@ -26,7 +27,8 @@ LENGTH_SCALE = 20
 """The length of a run that makes it four times as costly as an empty one."""
 
 CROWDING = 1.2
-"""The power of a projection's size in the cost of its cells. Above 1, coarse ones come first."""
+"""The exponent of a grid's size in the cost of its cells. At 1, a cell would cost in proportion to
+that size. Above 1, grids with few cells are favoured further."""
 
 BASE_GRID_SIZE = 30
 """Added to a projection's size, so that one with very few cells does not get all the turns."""

@@ -9,6 +9,9 @@ cell for each row of a single node, so it is coarse enough for a new cell to sta
 No single projection suits every protocol, so there are many: each column that changes for the first
 time is used alone, and an important one also with the node's colour and with other important ones.
 
+A field is *important* if it is stable, observed or read by a property. A node's *colour* says which
+of the observed values it holds (see `colours`). A *grid* holds the cells of one projection.
+
 A cell counts as entered only when one of its columns has changed, so the work for a phase depends
 on what the phase did, and a run that stays in a cell does not visit it again.
 """
@@ -65,6 +68,7 @@ class Cells:
 
     def follow(self, run: Run) -> None:
         """Turn to another run, whose present state enters no cell."""
+        # With nothing to compare them with, all columns are read.
         self._table = {}
         self._colouring = None
         self._columns = {}
@@ -94,6 +98,7 @@ class Cells:
         get_before = before.get
         cells: list[Cell] = []
         for grid, (columns, is_local) in grids.items():
+            # This turns the projection's columns into one row for each node.
             rows = zip(*map(get_now, columns, blanks))  # noqa: B905 - a keyword doubles the cost
             if is_local:
                 known_rows = {*zip(*map(get_before, columns, blanks))}  # noqa: B905 - as above
@@ -137,6 +142,7 @@ class Cells:
                         columns[name, level] = values
             if has_colours and (has_changed or is_recoloured) and name in variables:
                 values = tuple(map(colouring.abstract, outlines))
+                # A column of zeros is only news if the field has had colours before.
                 if any(values) or (name, "colours") in self._columns:
                     columns[name, "colours"] = values
         return columns

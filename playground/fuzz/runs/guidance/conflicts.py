@@ -8,8 +8,9 @@ For example, the logs [A, B], [A, C] and [A] have *rivals* at index 1. Their cel
 values are there, with one holder each, which has the higher term, and whether either is committed.
 It is the same cell whatever the index, the payloads and the names of the nodes.
 
-Their counterpart across recoveries is how much was observed since a node last asked for help to
-recover: the replies that it got then are harmful after its next restart.
+One more projection is for recovery protocols, in which a restarted node asks the others for their
+state. Its cell says how much the properties have observed since the last such recovery. The more
+that is, the more out of date are the replies to it, should they arrive after the next restart.
 """
 
 from __future__ import annotations
@@ -87,8 +88,9 @@ def abstract_conflict(field: tuple[Outline, ...], colouring: Colouring) -> Seque
     values_by_key = [[replica[key] for replica in replicas if key in replica] for key in keys]
     contested = (values for values in values_by_key if len({*values}) > 1)
     incomplete = (values for values in values_by_key if len(values) < len(replicas))
-    held = next(chain(contested, incomplete), [])
+    held = next(chain(contested, incomplete), [])  # one value for each node that has the key
     ranks = sorted({value.numbers for value in held})  # by the numbers in them, such as terms
     return sorted(
-        (ranks.index(v.numbers), v.skeleton, colouring.summarize(v), held.count(v)) for v in {*held}
+        (ranks.index(value.numbers), value.skeleton, colouring.summarize(value), held.count(value))
+        for value in {*held}
     )

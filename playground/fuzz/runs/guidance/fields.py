@@ -71,6 +71,7 @@ class Fields:
         self._steps: dict[Change, int] = {}
 
     def read_state(self, run: Run) -> State:
+        """Return the tables of the run's state. Several projections ask for the same in a row."""
         key = (*run.bodies, run.ghosts, run.corrupt)
         if self._last_state is None or key != self._last_key:
             self._last_state = self._read_state(run)
@@ -80,6 +81,7 @@ class Fields:
     def _read_state(self, run: Run) -> State:
         known = self._rows
         rows = [known[i].get(n) or self._read_row(i, n) for i, n in enumerate(run.bodies)]
+        # `ghosts` has what each observation has recorded. Each becomes a field of its own.
         seen = {
             f"(seen {k})": self._read_observation(facts, run.corrupt)
             for k, facts in enumerate(run.ghosts)
@@ -143,6 +145,7 @@ class Fields:
         return row
 
     def _split(self, name: str, value: Any) -> dict[str, Outline]:
+        """Return the outline of a variable's value and of each of its parts, by field name."""
         key = name, type(value), value  # True equals 1, but has another outline
         found = self._parts.get(key)
         if found is None:
@@ -152,7 +155,7 @@ class Fields:
         return found
 
     def _read_observation(self, facts: Any, corrupt: frozenset[Pid]) -> _Observation:
-        """Divide a set or a sequence of (node, fact) pairs among the nodes, without traitors'."""
+        """Group an observation's (node, fact) pairs by node, and leave out those of traitors."""
         found = self._observations.get((facts, corrupt))
         if found is None:
             container = tuple if isinstance(facts, tuple) else frozenset

@@ -28,7 +28,9 @@ Abstraction = tuple[int, ...]
 MAX_SIZE = 3
 """The size from which all containers count as large."""
 
-NUMBER, NODE_NAME, PAYLOAD = 1, 2, 3
+NUMBER = 1
+NODE_NAME = 2
+PAYLOAD = 3
 """The skeletons of the values that an outline sets aside. They only have to differ."""
 
 
