@@ -5,8 +5,9 @@ first gets a short turn, which also gives a shallow bug a shortest run and a com
 it. The fuzzer then gets one long turn, because it would lose its archive of promising runs in a
 pause. The searches share the rest.
 
-If the plain search is still unfinished by then, it gets all of the rest without a limit on its
-states. So `--auto` misses nothing that a plain search finds in a third of the time.
+The *plain search* is the one that runs without `--auto`. If it is still unfinished by then, it gets
+all of the rest without a limit on its states. So `--auto` misses nothing that a plain search finds
+in a third of the time. A *change* is a user's modification of the protocol's rules.
 """
 
 from __future__ import annotations
@@ -114,7 +115,10 @@ class _Portfolio:
             is_favoured = each is self._known and self._session.changes
             length = self._watch.share(CHANGE_TURN_SHARE if is_favoured else FIRST_TURN_SHARE)
             now = self._watch.elapsed
-            self._give_turn(each, Turn(now + length, now + OVERRUN * length, FIRST_TURN_STATES))
+            turn = Turn(
+                last_start=now + length, end=now + OVERRUN * length, states=FIRST_TURN_STATES
+            )
+            self._give_turn(each, turn)
 
     def fuzz(self) -> None:
         if self._session.changes:
@@ -136,7 +140,7 @@ class _Portfolio:
         for number, each in enumerate(unfinished):
             turns_left = len(unfinished) - number  # they share what the earlier ones have not used
             end = self._watch.elapsed + self._watch.remaining / turns_left
-            self._give_turn(each, Turn(end, end))
+            self._give_turn(each, Turn(last_start=end, end=end))
 
     def _give_turn(self, searches: Searches, turn: Turn) -> None:
         if not self.is_decided:
@@ -156,6 +160,7 @@ class _Portfolio:
             searches = series.searches + self._known.searches
             series = series._replace(reported=self._known.summarize(hinted), searches=searches)
             return PortfolioOutcome(replace(hinted, auto=series), self._random)
+        # The violations that are no bug, one for each property.
         excused = self._known.lemmas | {each.property.name: each for each in found.given_up}
         result = replace(found.result, not_promised=tuple(excused.values()))
         found = replace(found, auto=series, result=result)
@@ -176,7 +181,7 @@ def _add_goals(found: SearchOutcome, goals: RisingBounds) -> SearchOutcome:
     """Add what the goals' series has covered to the outcome of the main one."""
     assert found.auto is not None
     untried = found.result.untried
-    if goals.completed:
+    if goals.completed:  # it has looked for dead ends, which leaves only cycles without progress
         untried = (
             *(gap for gap in untried if gap != SkippedCheck.LIVENESS),
             SkippedCheck.LIVELOCKS,

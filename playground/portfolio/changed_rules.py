@@ -1,4 +1,8 @@
-"""Checks a change to a protocol: with every method of `--auto`, and safety before progress."""
+"""Checks a change to a protocol: with every method of `--auto`, and safety before progress.
+
+A *change* is a user's modification of the protocol's rules, and its *promises* are the safety
+properties that it guarantees.
+"""
 
 from __future__ import annotations
 
@@ -37,8 +41,8 @@ def choose_options(options: SearchOptions) -> SearchOptions:
 def check_change(
     session: Session, options: SearchOptions, progress: Callable[[Progress], None], watch: Stopwatch
 ) -> PortfolioOutcome:
-    """Run `auto`. A missed goal does not say whether the change is safe, so after one, spend the
-    remaining time on the promises.
+    """Search from the lessons of related bugs, and then run `auto`. A missed goal does not say
+    whether the change is safe, so after one, spend the remaining time on the promises.
     """
     if not options.properties and (hit := search_lessons(session, options, progress, watch)):
         search, lesson = hit

@@ -8,6 +8,9 @@ bug under test is not asked for its own search.
 Each borrowed search is a *hint*. The hints wait in a queue, and one that reaches its limit on
 states goes to the back with a higher limit. So every hint gets a small search before any gets a
 large one.
+
+A *change* is a user's modification of the protocol's rules. A known bug is *related* to it if both
+override the same method or field.
 """
 
 from __future__ import annotations
@@ -94,6 +97,7 @@ class KnownBounds:
                 self.stopped = "interrupt"
 
     def _attempt(self, hint: Hint, states: int, turn: Turn) -> None:
+        """Run a hint's search with this limit on states. If it is cut short, queue it again."""
         self.searches += 1
         limited = turn.limit_search(hint.options, states)
         try:
@@ -113,13 +117,15 @@ class KnownBounds:
             self._completed.append(self._summarize(hint, found))
         elif stopped == "interrupt":
             self.stopped = stopped
-        elif stopped == "seconds":
+        elif stopped == "seconds":  # the turn is over
             self._queue.append((hint, states))
         elif stopped == "states" and states < (self._options.bounds.states or inf):
             self._queue.append((hint, GROWTH * states))
 
     def _is_inside_model(self, found: SearchOutcome) -> bool:
-        """Check a violation, because some known bugs show only with faults beyond the model."""
+        """Return whether a violation counts: it is a bug or of a property that the user has named,
+        and its run adds no fault beyond the model, as the searches of some known bugs do.
+        """
         is_required = found.bug or bool(self._options.properties)
         return is_required and set(found.outside) <= set(self._session.outside())
 
@@ -160,12 +166,13 @@ def _adapt_to_change(session: Session, hints: list[Hint]) -> list[Hint]:
     """Put the most promising searches first. One with several timeouts is also tried without
     inputs, where it is much smaller and still covers elections.
     """
-    timed = [hint for hint in hints if (hint.bounds.get("timers") or 0) > 1]
-    idle: list[Hint] = []
-    for hint in (each for each in timed if GIVEN_INPUTS not in each.options.given):
-        without_inputs = hint._replace(options=replace(hint.options, asks=()))
-        if without_inputs.options not in (each.options for each in (*idle, *hints)):
-            idle.append(without_inputs)
+    idle: list[Hint] = []  # the variants without inputs
+    for hint in hints:
+        has_several_timeouts = (hint.bounds.get("timers") or 0) > 1
+        if has_several_timeouts and GIVEN_INPUTS not in hint.options.given:
+            without_inputs = hint._replace(options=replace(hint.options, asks=()))
+            if without_inputs.options not in (each.options for each in (*idle, *hints)):
+                idle.append(without_inputs)
     related = {bug.name for _, bug in list_related_bugs(session)}
     is_about_restart = any(
         name == "recover" or name in change.role.names()
@@ -229,6 +236,7 @@ def read_hint(session: Session, options: SearchOptions, bug: str, search: str) -
     inputs: list[str] = []
     try:
         words = shlex.split(search)
+        # The search is written as on the command line, where each flag is followed by its value.
         for flag, text in zip(words[::2], words[1::2], strict=True):
             if flag == "--ask":
                 inputs.append(text)

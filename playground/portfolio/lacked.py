@@ -49,6 +49,7 @@ def list_lacked(start: World, options: SearchOptions, run: Sequence[Action]) -> 
 
 
 def _compare_inputs(options: SearchOptions, asks: Sequence[Ask]) -> Iterator[str]:
+    """Name the kinds of input that the run has more of than the search. Oracles count as one."""
     planned = Counter(name_input(each) for ask in options.asks for each in (ask.input, *ask.then))
     used = Counter(name_input(ask.input) for ask in asks)
     reports = {name_input(ask.input) for ask in asks if isinstance(ask.input, Oracle)}
@@ -87,12 +88,13 @@ def _list_bounds(
         yield _Bound(Recover, options.recoveries or 0, "recovery", "recoveries")
     if start.time is None:  # with clocks, the horizon bounds the timeouts
         yield _Bound(Fire, options.timers, "timeout")
-    if do_losses_matter(start, False):
+    if do_losses_matter(start, liveness=False):
         yield _Bound(Drop, options.drops, "lost message")
     yield _Bound(Duplicate, options.duplicates, "duplicate")
 
 
 def _name_excess(used: int, most: int, one: str, many: str = "") -> str:
+    """Word a count above the bound `most`, as in "a crash", "a second crash" or "3 crashes"."""
     if used == 1:
         return add_article(one)
     if used == 2 and most == 1:

@@ -32,6 +32,7 @@ TIMEOUTS = (*COUNTS, 12, 16, 24, 32)
 """The values of a bound on timeouts, or on inputs. A correct run may need many of either."""
 
 HORIZONS = (Instant(1), Instant(10), TIME_HORIZON, Instant(100))
+"""The values of the limit on time, in a model with clocks. A plain search has TIME_HORIZON."""
 
 
 class Ladder(NamedTuple):

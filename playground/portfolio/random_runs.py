@@ -70,7 +70,8 @@ def fuzz_safety(
         if is_accident(error):
             raise
         return RandomRuns(obstacle=error.sentence)
-    if runs.finding and runs.finding.blame.left:  # a bound on crashes may depend on the state
+    # A bound on crashes may depend on the state, so a run can break an assumption after all.
+    if runs.finding and runs.finding.blame.left:
         return RandomRuns(obstacle="a run has left the model")
     return runs
 

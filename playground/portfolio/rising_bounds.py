@@ -1,6 +1,8 @@
 """A series of searches with rising bounds.
 
-Each combination of bounds is a point in a grid, with one axis for each ladder of `ladders`.
+A *ladder* lists the values of one bound, such as 0, 1 and 2 crashes, and a *point* has a position
+on each ladder. The *plain search* is the one that runs without `--auto`.
+
 Raising one bound after the other would spend all the time on the first one that explodes. So every
 search gets a limit on its states, and is queued again with a higher limit if it reaches that.
 Either way, the points one step above it join the queue: a breadth-first search finds a shallow bug
@@ -86,8 +88,9 @@ class RisingBounds:
         if not kinds and all(p.kind == "eventually" for p in session.properties):
             kinds = {p.kind for p in session.properties}
         ladders = list_ladders(session.world, options, "eventually" in kinds)
-        # A search for dead ends fires timers without limit.
-        self.ladders = [x for x in ladders if x.name != "timers" or kinds != {"eventually"}]
+        if kinds == {"eventually"}:  # a search for dead ends fires timers without limit
+            ladders = [ladder for ladder in ladders if ladder.name != "timers"]
+        self.ladders = ladders
         self.origin = tuple(ladder.start for ladder in self.ladders)
         self.queue = {self.origin: FIRST_STATES}
         self.known: set[Point] = set()
@@ -98,7 +101,7 @@ class RisingBounds:
         self.best_rank = _Rank(is_complete=False, height=-inf, states=0)
         self.searches = 0
         self.explored = 0
-        self.can_forge: bool | None = None
+        self.can_forge: bool | None = None  # computed when it is first needed
         self.violation: SearchOutcome | None = None
         self.stopped: Bound | None = None
         self.excused: dict[str, Violation] = {}
@@ -139,6 +142,7 @@ class RisingBounds:
             self._attempt(self.origin, None, Turn())
 
     def _attempt(self, point: Point, limit: int | None, turn: Turn) -> None:
+        """Search a point with this limit on states, and act on the outcome."""
         try:
             found = self._search(point, limit, turn)
         except KeyboardInterrupt:
@@ -171,10 +175,12 @@ class RisingBounds:
         return self.queue[point] * weight
 
     def _search(self, point: Point, limit: int | None, turn: Turn) -> SearchOutcome:
-        values = {x.name: x.values[n] for n, x in zip(point, self.ladders, strict=True)}
+        positions = zip(self.ladders, point, strict=True)
+        values = {ladder.name: ladder.values[position] for ladder, position in positions}
         options = replace(self.options, **values)
         world = self.session.world
         if world.down and world.rules.model.recovery and "recoveries" not in options.given:
+            # The nodes that are down from the start may recover too.
             options = replace(options, recoveries=total_crashes(options.crashes) + len(world.down))
         self.searches += 1
         limited = turn.limit_search(options, limit)
@@ -200,7 +206,8 @@ class RisingBounds:
         """
         result = found.result
         is_complete = result.stopped in (None, "depth")
-        rank = _Rank(is_complete, sum(point) if is_complete else -sum(point), result.states)
+        height = sum(point) if is_complete else -sum(point)
+        rank = _Rank(is_complete, height, result.states)
         if rank >= self.best_rank and not self._is_reduced(point):
             self.best = found
             self.best_rank = rank
@@ -208,7 +215,7 @@ class RisingBounds:
             self.completed[point] = self._summarize(found)
             limit = max(FIRST_STATES, GROWTH * result.states)  # for its successors
         elif result.stopped == "states" and limit and limit < (self.options.bounds.states or inf):
-            self.queue[point] = GROWTH * limit
+            self.queue[point] = GROWTH * limit  # the series' own limit has stopped it
         else:
             self.unfinished = self._summarize(found)
             return result.stopped
@@ -261,7 +268,8 @@ class RisingBounds:
         return self.can_forge
 
     def _summarize(self, found: SearchOutcome) -> AutoAttempt:
-        names = [x.name for x in self.ladders if x.name != "asks"]
+        """Describe a search by the bounds with which a user can repeat it."""
+        names = [ladder.name for ladder in self.ladders if ladder.name != "asks"]
         if found.options.recoveries != self.options.recoveries:
             names.append("recoveries")
         bounds = {name: getattr(found.options, name) for name in names}
@@ -318,6 +326,7 @@ def _move(point: Point, axis: int, steps: int) -> Point:
 
 
 def _is_within(point: Point, other: Point) -> bool:
+    """Return whether `other` includes `point`."""
     return all(map(le, point, other))
 
 
