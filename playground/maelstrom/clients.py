@@ -108,9 +108,9 @@ class Client(Role):
     """Sends requests to one node.  A new request abandons the previous one, as a timeout would."""
 
     node: Pid
-    life: int = stable(0)
-    count: int = 0
-    pending: Map[int, Request] = Map()
+    life: int = stable(0)  # the number of its recoveries
+    count: int = 0  # the `msg_id` of its latest request
+    pending: Map[int, Request] = Map()  # the unanswered requests by `msg_id`, abandoned ones too
 
     __hidden__ = frozenset({"life", "count", "pending"})
 
@@ -147,6 +147,7 @@ class Client(Role):
                 self._complain(src, message, str(error))
 
     def _complete(self, number: int, request: Request, reply: Body) -> None:
+        """Output the outcome of a request.  Raises ValueError if the reply is malformed."""
         code = None
         result = None
         expected = f"{request.__type__}_ok"

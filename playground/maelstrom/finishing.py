@@ -2,6 +2,13 @@
 
 `settling.settle` says what happens at the end of a test, to any `Cluster`. This module has two
 clusters that turn its calls into steps of a world, one for virtual time and one for real time.
+
+A weak store such as seq-kv may answer from an earlier state, and here that choice is made by rule.
+Answers are current, with two exceptions. The first answer of seq-kv in a final read is as old as it
+may be, which exposes a program that trusts it. And a store that was given the input `Lag(n)` gives
+its oldest answer in the first n choices of the stores, which are counted anew in each final read.
+
+A *storm* is traffic that goes on without any timeout or request. It ends the run as a violation.
 """
 
 from __future__ import annotations
@@ -33,7 +40,7 @@ MAX_PER_LINK = 50
 """Traffic that outgrows either limit without any timeout or request is a storm."""
 
 BACKLOG_GROWTH = 3
-"""The factor by which the messages that were in flight at the start may multiply besides."""
+"""The further messages that may be in flight for each one that was there at the start."""
 
 DRAIN_ATTEMPTS = 3
 """How often traffic is delivered, with timeouts in between, before it counts as a storm."""
@@ -77,9 +84,7 @@ class _SteppedCluster:
         self._max_steps = max_steps
         self._last_step = len(run.actions) + max_steps
         self._wants_stale = False  # whether seq-kv's next answer is as old as it may be
-        # The services' answers since the start, or since that of the last final read. A service
-        # that was told to lag gives stale ones up to some number, and infinity rules that out.
-        self._answers_given = 0.0
+        self._answers_given = 0.0  # the count to compare with a lag; infinity turns lags off
         self.stale_answers = 0
 
     @property
@@ -91,6 +96,7 @@ class _SteppedCluster:
         return bool(self._run.world.timers)
 
     def list_probing_clients(self) -> list[Pid]:
+        """Return the first client of each node, in the order of how few inputs the node has had."""
         nodes = sorted(self._run.nodes, key=lambda node: node.past.length if node.past else 0)
         clients = {client.node: client.pid for client in reversed(self._run.world.up(Client))}
         return [clients[node.pid] for node in nodes if node.pid in clients]
@@ -107,6 +113,7 @@ class _SteppedCluster:
         self._run.apply(Ask(client, request))
 
     def _list_deliverable(self) -> list[Envelope]:
+        """Return the messages that can arrive now. Raises Abandoned if the steps are used up."""
         run = self._run
         self._resolve_choices()
         ready = [e for e in run.in_flight if why_undeliverable(run.world, e) is None]
@@ -210,6 +217,7 @@ class _RealTimeCluster(_SteppedCluster):
         super().ask(client, request, staleness)
 
     def pass_time(self, span: int, until: Callable[[], bool] = lambda: False) -> None:
+        """Deliver messages and collect the nodes' output, until the time is up or `until` holds."""
         run = self._run
         end = monotonic() + span / SECOND
         while True:
@@ -221,10 +229,11 @@ class _RealTimeCluster(_SteppedCluster):
                 return
             for node in run.nodes:
                 if node.past is not None and node.past.has_news():
-                    run.apply(Fire(node.pid, Alarm()))
+                    run.apply(Fire(node.pid, Alarm()))  # the step that reads what it has printed
             if len(run.actions) == steps:
                 run.poll()
                 sleep(IDLE_SECONDS)
+            # In seconds: how long the machine has kept a node from running, and this pass took.
             holdup = max((node.past.measure_holdup() for node in run.nodes if node.past), default=0)
             lag = monotonic() - began
             if holdup * SECOND > MAX_HOLDUP or lag * SECOND > MAX_LAG:

@@ -1,9 +1,10 @@
 """One running program, and its reaction to a line of input or to the passing of time.
 
-A shim and its process talk over a socket.  The shim reports "DEADLINE UNFLUSHED" when every thread
-waits, and continues when it reads "NOW BYTES": the virtual time, and the length of stdin so far.
-Times are in microseconds, and a deadline of -1 means none.  A shim logs UNSEEN when the program
-starts something whose end it cannot report.
+A *shim* is code inside the program's process that gives it a virtual clock.  It talks to this
+module over a socket.  When every thread waits, it reports "DEADLINE UNFLUSHED": the time of its
+next timer, and 1 if output is stuck in a buffer.  It continues when it reads "NOW BYTES": the
+virtual time, and the length of stdin so far.  Times are in microseconds, and a deadline of -1 means
+none.  A shim logs UNSEEN when the program starts something whose end it cannot report.
 
 A shim is configured by variables whose names begin with PLAYGROUND_:
 
@@ -42,7 +43,8 @@ DELIVERY_MICROS = 1_000
 
 POLLING_MICROS = 20_000
 POLLING_SLICE = 100_000
-"""A node whose next deadline is within POLLING_MICROS gets up to a slice of time in one step."""
+"""A node whose next deadline is within POLLING_MICROS is taken to be polling.  One timeout then
+runs its clock for up to POLLING_SLICE, so that a poll does not take a step each."""
 
 WAKE_LIMIT = 10 * SECOND
 """The virtual time for which a node's clock runs in the hope of a message."""
@@ -86,6 +88,7 @@ class Wait(Enum):
 
 
 Stimulus = str | Wait
+"""What a program reacts to: a line of input, or the passing of time."""
 
 
 class Reaction(Record):
@@ -128,13 +131,14 @@ class Process:
         self._pipes = select.poll()
         for fd in (self._stdout, self._stderr):
             self._pipes.register(fd, select.POLLIN)
-        self._has_log = True
-        self._written = 0
+        self._has_log = True  # whether stderr is still open
+        self._written = 0  # the bytes of input so far
         self._clock = 0
         self._deadline: int | None = None
         self._unflushed = False
 
     def react(self, stimulus: Stimulus) -> Reaction:
+        """Give the program a line or let time pass, and return what it did meanwhile."""
         failure = ""
         fatal = False
         try:
@@ -164,6 +168,7 @@ class Process:
         raise NotImplementedError
 
     def _wait(self, how: Wait) -> None:
+        """Let the program's clock run."""
         raise NotImplementedError
 
     def _describe_stuck_output(self) -> str:
@@ -197,7 +202,7 @@ class Process:
                 self._has_log = False
 
     def _read(self, fd: int) -> bool:
-        """Return False at the end of the stream."""
+        """Take in what a pipe holds, and return False at the end of its stream."""
         try:
             data = os.read(fd, 1 << 16)
         except BlockingIOError:
@@ -231,6 +236,7 @@ class Process:
         raise ProcessFailed(f"{failure} and was stopped, after `{excerpt(last, 100)}`")
 
     def _exit_error(self) -> ProcessFailed:
+        """Describe how the program has ended, with the likely cause from its log."""
         try:
             status = self._child.wait(LIMITS.blocked_seconds)
         except subprocess.TimeoutExpired:
@@ -300,12 +306,12 @@ class VirtualProcess(Process):
             self._await_rest(LIMITS.start_cpu_seconds)  # the runtime has yet to start
         self._write()
         self._run_until(self._now or self._clock + DELIVERY_MICROS)
-        while self._unsent and self._write():
+        while self._unsent and self._write():  # the rest of a long line takes no further time
             self._run_until(self._clock)
 
     def _wait(self, how: Wait) -> None:
         """Run the clock from one deadline to the next, until there is output or a limit."""
-        if self._now is not None:
+        if self._now is not None:  # in a timed run, the caller has chosen the time
             if self._unsent:
                 self._write()
             self._run_until(self._now)
@@ -329,6 +335,7 @@ class VirtualProcess(Process):
         return self._deadline if self._deadline is not None and self._deadline <= limit else None
 
     def _run_until(self, time: int) -> None:
+        """Set the program's clock to this time, and let it run until every thread waits again."""
         self._clock = time
         with suppress(OSError):  # the process has exited, which the next read reports
             self._control.send(b"%d %d\n" % (time, self._written))
@@ -336,9 +343,8 @@ class VirtualProcess(Process):
 
     def _await_rest(self, cpu_seconds: float) -> None:
         """Wait for the shim's report that every thread waits. Raises ProcessFailed."""
-        if not self._reports.poll(
-            QUICK_REACTION_MS
-        ):  # most reactions are short, and fit into the pipes
+        # Most reactions are short and fit into the pipes. Longer ones are watched and read.
+        if not self._reports.poll(QUICK_REACTION_MS):
             usage = Usage(self._child.pid)
             while not self._reports.poll(0):
                 self._check_usage(usage.update(), cpu_seconds)

@@ -46,10 +46,12 @@ SETUP_CLIENT = "c99"
 
 IDS_PER_LIFE = 1 << 24
 ID_STRIDE = 32
-"""Each life of a node has its own envelope ids, so they are unique and follow from its past."""
+"""A *life* lasts from one start of a node to its next crash.  Each has its own range of envelope
+ids, in which a node takes every ID_STRIDE-th one.  So ids are unique, and follow from its past."""
 
 OWN_THREADS = {"Python": 1, "JavaScript": inf}
-"""With at most this many threads, nothing could end a busy loop.  Other runtimes hide that."""
+"""With at most this many threads, a busy loop is the program's bug, since no other thread could end
+it.  With more, or in another runtime, it may be waiting for a thread that the shim holds back."""
 
 CONTEXT_LENGTH = 20
 """The characters that an error shows before the first difference between two lines."""
@@ -128,6 +130,7 @@ class Program:
             self.is_patient = True
 
     def start(self, origin: Origin) -> Process:
+        """Return a new process for one life of a node: a prefetched one, if there is one."""
         self.counts["starts"] += 1
         if self._spares is None or origin.real_time or origin.life:
             return self._spawn(origin)
@@ -154,6 +157,7 @@ class Program:
         return process
 
     def _notice(self, wait: str) -> None:
+        """Remember the first way of waiting that virtual time has not covered."""
         if self.language != "WebAssembly":  # it cannot run in real time
             self.uncovered_wait = self.uncovered_wait or wait
 

@@ -1,4 +1,9 @@
-"""A running program whose clock cannot be controlled."""
+"""A running program whose clock cannot be controlled.
+
+Nothing tells when such a program has finished reacting, so that is guessed from its output. After
+an input it gets REPLY_SECONDS to begin printing. The reaction then ends at the first pause of
+QUIET_SECONDS, or after another REPLY_SECONDS. Later output belongs to the next reaction.
+"""
 
 from __future__ import annotations
 
@@ -53,7 +58,7 @@ class RealTimeProcess(Process):
         return reaction
 
     def _get_earlier_log(self) -> str:
-        """A reaction may end between an error's message and the exit."""
+        """Return the recent log, since a reaction may end between an error's text and the exit."""
         return self._earlier_log if monotonic() - self._logged < LOG_MEMORY_SECONDS else ""
 
     @property
@@ -107,10 +112,12 @@ class RealTimeProcess(Process):
             pass
 
     def _listen(self, seconds: float) -> None:
-        """Wait this long for output, and then for a pause in it. A fast timer leaves no pause."""
+        """Wait this long for output to begin, and then for a pause in it. A program with a fast
+        timer never pauses, so the second wait has a limit too.
+        """
         end = monotonic() + seconds
-        latest = inf  # set by the first output
-        while (left := min(end, latest) - monotonic()) > 0:
+        hard_end = inf  # set by the first output, and not put off by more
+        while (left := min(end, hard_end) - monotonic()) > 0:
             while self._unsent and self._write():
                 end = max(end, monotonic() + REPLY_SECONDS)
             length = len(self._output)
@@ -118,12 +125,14 @@ class RealTimeProcess(Process):
             self._collect(milliseconds)
             if len(self._output) > length:
                 end = monotonic() + QUIET_SECONDS
-                latest = min(latest, monotonic() + REPLY_SECONDS)
+                hard_end = min(hard_end, monotonic() + REPLY_SECONDS)
             if self._output.count(b"\n") > LIMITS.messages:
                 return
 
     def _check_output(self) -> None:
-        """Many messages are no fault, because they pile up while the user thinks."""
+        """Refuse only an endless line. Many messages are no fault here, because they pile up while
+        the user thinks.
+        """
         if len(self._output) > LIMITS.output_bytes and b"\n" not in self._output:
             super()._check_output()
 

@@ -18,7 +18,11 @@ class Violated(Exception):
 
 
 class SteppedRun:
-    """`in_flight` is in the order of sending.  `poll` is called before each step, and may raise."""
+    """A world and the actions that led to it, with the properties checked after each.
+
+    in_flight  the messages in the network, in the order of their sending
+    poll       is called before each step, and may raise to end the run
+    """
 
     def __init__(
         self,
@@ -33,7 +37,7 @@ class SteppedRun:
         self._properties = properties
 
     def apply(self, action: Action) -> None:
-        """Raises Violated, and CannotStep."""
+        """Take one step. Raises Violated if it breaks a property, and CannotStep."""
         self.poll()
         before = self.world
         step = perform(before, action)
@@ -42,7 +46,7 @@ class SteppedRun:
         if isinstance(action, Deliver | Drop):
             self.in_flight.remove(action.envelope)
         self.in_flight += [envelope for envelope in step.sent if envelope not in step.lost]
-        if self.world.ghosts is not before.ghosts:  # the properties read nothing else
+        if self.world.ghosts is not before.ghosts:  # the observations, all that the properties read
             for each in self._properties:
                 if not each(self.world):
                     raise Violated(each)

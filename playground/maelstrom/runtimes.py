@@ -1,4 +1,8 @@
-"""The command that runs a program, by its language."""
+"""The command that runs a program, by its language.
+
+A *shim* is code that is loaded into the program's process to give it virtual time. A command is
+`shimmed` if it loads one, and otherwise runs the program in real time.
+"""
 
 from __future__ import annotations
 
@@ -80,16 +84,19 @@ def _find_python(path: Path, shebang: Shebang) -> str | None:
         return sys.executable
     packages = sources.list_python_packages(path)
     probe = builds.run_tool([named, "-c", _PYTHON_PROBE, *packages], Path.cwd())
-    match probe.output.splitlines()[-3:]:  # its path; if it runs the shim; if it has the packages
-        case [real, "True", "True"]:
-            return real or named
-        case _ if all(map(find_spec, packages)):
+    match probe.output.splitlines()[-3:]:
+        case [real_path, shim_answer, packages_answer]:
+            runs_shim = shim_answer == "True"
+            has_packages = packages_answer == "True"
+        case _:  # the probe has failed
             return sys.executable
-        case [real, "True", _]:  # it reports what is missing
-            return real or named
-        case [_, _, "True"]:
-            return None
-    return sys.executable
+    if runs_shim and has_packages:
+        return real_path or named
+    if all(map(find_spec, packages)):
+        return sys.executable
+    if runs_shim:  # neither has the packages, so let the named one report what is missing
+        return real_path or named
+    return None if has_packages else sys.executable
 
 
 def _find_named(path: Path, shebang: Shebang) -> str | None:

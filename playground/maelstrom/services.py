@@ -86,7 +86,7 @@ def _path_to(key: str) -> tuple[int, int]:
 
 
 class Service(Role):
-    peers: frozenset[Pid]  # the nodes and clients
+    peers: frozenset[Pid]  # the nodes and clients; requests of any other sender are ignored
 
     def __receive__(self, src: Pid, message: Message) -> None:
         if isinstance(message, JsonMessage) and sender_of(message, src) in self.peers:
@@ -118,8 +118,8 @@ class LinTso(Service):
 class LinKv(Service):
     """A linearizable key-value store."""
 
-    data: Data = Map()
-    overflow: Map[int, Map[int, Data]] = Map()
+    data: Data = Map()  # the first MAX_SHOWN_KEYS keys
+    overflow: Map[int, Map[int, Data]] = Map()  # the others, by branch and leaf
 
     __hidden__ = frozenset({"overflow"})
 
@@ -155,9 +155,9 @@ class StaleKv(LinKv):
     """A store that may answer from an earlier version.  It offers a choice where that matters."""
 
     earlier: tuple[tuple[str, Cell], ...] = ()  # what each update replaced, newest first
-    version: int = 0
-    pending: tuple[Pid, JsonMessage] | None = None
-    _lag: int = 0
+    version: int = 0  # the number of updates so far
+    pending: tuple[Pid, JsonMessage] | None = None  # the request that it is answering
+    _lag: int = 0  # see `Lag`
 
     __hidden__ = frozenset({"overflow", "earlier", "version", "pending", "seen", "_lag"})
 
@@ -171,6 +171,7 @@ class StaleKv(LinKv):
         return answers < self._lag
 
     def serve(self, client: Pid, request: JsonMessage) -> None:
+        # The choice has one option for each distinct answer. Options count the updates to go back.
         self.pending = client, request
         versions = self.versions()[: self.max_staleness(client) + 1]
         # Of the versions that give the same answer, the oldest leaves most choices for later.
@@ -217,10 +218,11 @@ class StaleKv(LinKv):
         raise NotImplementedError
 
     def max_staleness(self, client: Pid) -> int:
+        """Return by how many updates an answer to this client may be out of date."""
         return MAX_OLD_VERSIONS
 
     def observed(self, client: Pid, version: int) -> None:
-        pass
+        """Take note that a client has been answered from this version."""
 
     @property
     def request_body(self) -> Body:
@@ -231,7 +233,7 @@ class StaleKv(LinKv):
 class SeqKv(StaleKv):
     """A sequentially consistent store: a client never goes back behind what it has seen."""
 
-    seen: Map[Pid, int] = Map()
+    seen: Map[Pid, int] = Map()  # the version from which each client was last answered
 
     def outcome(self, version: Cell) -> tuple[Cell | None, Body]:
         request = self.request_body

@@ -80,7 +80,12 @@ class Cluster(Protocol):
 
 
 def settle(cluster: Cluster, workload: Workload, pauses: Sequence[int] = PAUSES) -> None:
-    """Ask every node until its answer is right or its time is up. Raises Abandoned."""
+    """Ask every node until its answer is right or its time is up. Raises Abandoned.
+
+    Each attempt waits for its pause, and then reads at the nodes that have not been right yet, up
+    to the first that is wrong. If no attempt is left, or time can change nothing, that node's
+    client gives up. This marks its read as final, which `converged` and `available` then check.
+    """
     if workload.fragile:
         cluster.provoke_retransmissions()
     unconfirmed = cluster.list_probing_clients()

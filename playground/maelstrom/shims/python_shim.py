@@ -4,10 +4,10 @@ Usage: python python_shim.py PROGRAM.  It imports only the standard library, and
 described in playground/maelstrom/process.py.
 
 Whatever would block (a sleep, a lock, a read of stdin) is replaced by a wait in the `Scheduler`.
-Exactly one thread runs at any time, and when it waits, the oldest thread that can go on gets the
-turn.  When none can, the shim reports the earliest deadline to the playground and blocks until that
-sends a new time or more input.  So the same inputs always give the same run.  Times are in
-microseconds.  Each `patch_` function replaces one part of the standard library.
+Exactly one thread runs at any time.  When it waits, the turn goes to the thread that has waited
+longest among those that can go on.  When none can, the shim reports the earliest deadline to the
+playground and blocks until that sends a new time or more input.  So the same inputs always give the
+same run.  Times are in microseconds.  Each `patch_` function replaces a part of Python's library.
 """
 
 import _thread
@@ -28,7 +28,8 @@ STAGGER = int(os.environ.pop("PLAYGROUND_STAGGER"))
 
 POLLS_AFTER_INPUT = 20
 POLLS_AFTER_TIME = 4
-"""A busy loop that has polled this often is put to sleep."""
+"""A program that has polled this often in vain, since its last input or since time last passed, is
+in a busy loop.  It is put to sleep, or virtual time would never advance."""
 
 LEAST_IDLE_MICROS = 40_000
 """A busy loop sleeps for a quarter of its idle time, or of this.  A long wait takes few polls."""
@@ -115,7 +116,7 @@ class Scheduler:
         return is_ready()
 
     def pass_turn(self):
-        """Open the gate of the oldest thread that can go on, and rest until there is one."""
+        """Open the gate of the first waiting thread that can go on, and rest until there is one."""
         while True:
             for index, (is_ready, deadline, gate) in enumerate(self.waiting):
                 if (deadline is not None and deadline <= self.now) or is_ready():
@@ -296,7 +297,7 @@ def patch_calendar():
         return now(cls, datetime.UTC).replace(tzinfo=None)
 
     # The type is changed in place: a subclass would fail `isinstance`, pickle, and libraries in C.
-    [members] = gc.get_referents(vars(datetime.datetime))
+    [members] = gc.get_referents(vars(datetime.datetime))  # the dict behind the read-only view
     members.update(now=classmethod(now), utcnow=classmethod(utcnow))
     clear_caches = getattr(sys, "_clear_internal_caches", None) or sys._clear_type_cache
     clear_caches()  # they may still hold the old methods

@@ -50,6 +50,18 @@ SUBSCRIPTION_SIZE = 48
 EVENT = "<QHB21x"
 """What has happened: the subscription's tag, an error number, and the kind of event."""
 
+FILE_STATUS = "<BxH4xQQ"
+"""The state of a file descriptor: its file's type, its flags, and two sets of rights."""
+
+FILE_ATTRIBUTES_SIZE = 64
+"""The bytes that describe a file.  All zeros stand for an empty one of unknown type."""
+
+VECTOR = "<II"
+VECTOR_SIZE = 8
+"""One buffer of a read or a write: its offset and its length."""
+
+MAX_LOG_BYTES = 4096
+
 NO_TIMER_NANOS = 1e15
 """Go's longest sleep, about 11 days, means that it has no timer."""
 
@@ -83,6 +95,7 @@ class Wasi:
         self.random = random.Random(SEED)
 
     def address(self, offset, length):
+        """Return where a range of the module's memory is in this process."""
         if offset < 0 or length < 0 or offset + length > self.memory.data_len(self.store):
             raise IndexError("memory access out of bounds")
         return ctypes.addressof(self.memory.data_ptr(self.store).contents) + offset
@@ -113,10 +126,12 @@ class Wasi:
         self.write(buffer, self.random.randbytes(length))
 
     def measure_strings(self, strings, count, size):
+        """Store the number of strings at `count`, and the bytes that they need at `size`."""
         self.pack("<I", count, len(strings))
         self.pack("<I", size, sum(len(string) + 1 for string in strings))
 
     def write_strings(self, strings, pointers, buffer):
+        """Store the strings at `buffer`, each ended by a zero, and their offsets at `pointers`."""
         for index, string in enumerate(strings):
             self.pack("<I", pointers + 4 * index, buffer)
             self.write(buffer, string + b"\0")
@@ -129,12 +144,15 @@ class Wasi:
 
     def fd_fdstat_get(self, fd, result):
         # With a non-blocking stdin, Go waits in poll_oneoff, which reveals its next deadline.
-        self.pack("<BxH4xQQ", result, CHARACTER_DEVICE, NONBLOCK if fd == 0 else 0, 0, 0)
+        self.pack(FILE_STATUS, result, CHARACTER_DEVICE, NONBLOCK if fd == 0 else 0, 0, 0)
 
     def fd_filestat_get(self, fd, result):
-        return self.write(result, bytes(64)) if fd < ROOT else ENOSYS  # WASI has no type for pipes
+        if fd >= ROOT:
+            return ENOSYS
+        return self.write(result, bytes(FILE_ATTRIBUTES_SIZE))  # WASI has no type for pipes
 
     def fd_prestat_get(self, fd, result):
+        """Describe the directories that are open from the start.  The only one is "/"."""
         if fd != ROOT:
             return EBADF
         return self.pack("<II", result, 0, len(b"/"))
@@ -146,6 +164,7 @@ class Wasi:
         return ENOENT
 
     def path_open(self, _fd, _lookup, _path, _length, flags, _rights, _inherited, _modes, result):
+        """Open a new file as the log.  No other file exists."""
         return self.pack("<I", result, LOG_FILE) if flags & CREATE else ENOENT
 
     def succeed(self, *_):
@@ -165,16 +184,17 @@ class Wasi:
         os._exit(status)
 
     def fd_write(self, fd, vectors, count, result):
-        spans = (self.unpack("<II", vectors + 8 * index) for index in range(count))
+        spans = (self.unpack(VECTOR, vectors + VECTOR_SIZE * index) for index in range(count))
         data = b"".join(self.read(*span) for span in spans)
         if fd != 1:
-            self.log = (self.log + data)[-4096:]
+            self.log = (self.log + data)[-MAX_LOG_BYTES:]
         self.pack("<I", result, os.write(1 if fd == 1 else 2, data))
 
     def fd_read(self, fd, vectors, _count, result):
+        """Read stdin into the first buffer, without blocking.  Any other file is empty."""
         if fd == 0 and self.taken == self.input_length:
             return EAGAIN
-        buffer, length = self.unpack("<II", vectors)
+        buffer, length = self.unpack(VECTOR, vectors)
         data = os.read(0, length) if fd == 0 else b""
         self.taken += len(data)
         self.write(buffer, data)
@@ -202,6 +222,7 @@ class Wasi:
             self.rest(deadline)
 
     def rest(self, deadline):
+        """Report the deadline, and block until the playground sends a new time or more input."""
         self.log = b""
         os.write(CONTROL, b"%d 0\n" % deadline)
         reply = os.read(CONTROL, 64)

@@ -175,16 +175,16 @@ def _draw_faults(
 
 def _draw_partition(random: Random, nodes: Sequence[Pid]) -> Partition:
     """Return one of Jepsen's shapes: one node, under a third, or a minority apart; or a ring in
-    which every node reaches another majority.
+    which every node reaches a different half or more of the cluster.
     """
     order = random.sample(nodes, len(nodes))
     count = len(nodes)
     sizes: list[int | None] = [1, max((count - 1) // 3, 1), count // 2]
     if count > 3:  # in a smaller ring, all nodes would reach each other
-        sizes.append(None)
+        sizes.append(None)  # stands for the ring
     apart = random.choice(sizes)
     if apart is None:
-        reach = (count + 1) // 4  # this many neighbours on each side make a majority
+        reach = (count + 1) // 4  # with this many on each side, a node has at least half
         ring = order * 2
         groups = [ring[i : i + reach + 1] for i in range(count)]
     else:

@@ -3,6 +3,8 @@
 The run follows its schedule, and then settles: the faults stop, and every node is asked. The
 properties are checked once, on the whole history, since checking along the way could not keep up
 with real time. Missing answers do not count if the machine has delayed the run.
+
+A *full* run imitates Maelstrom's test, and a *short* one is the fuzzer's own.
 """
 
 from __future__ import annotations
@@ -105,7 +107,10 @@ def _excuse_delay(outcome: TrialResult) -> TrialResult:
 
 
 class Trial:
-    """`poll` is called often, and may raise to end the run."""
+    """One timed run. `poll` is called often, and may raise to end it.
+
+    The cluster's `told` is the history: the clients' requests and outcomes, in order.
+    """
 
     def __init__(
         self,
@@ -189,6 +194,7 @@ class Trial:
         return _Position(len(self._cluster.actions), len(self._cluster.told))
 
     def _play(self) -> None:
+        """Carry out the schedule's requests and faults, each at its time."""
         cluster = self._cluster
         schedule = self._schedule
         for at, planned in schedule.events:
@@ -240,6 +246,7 @@ class Trial:
         self._cluster.ask(ask.pid, ask.input)
 
     def _is_busy(self, client: Pid) -> bool:
+        """Return whether a client waits for an answer, and has not timed out yet."""
         cluster = self._cluster
         waits = client in self._asked and cluster.is_waiting(client)
         return waits and cluster.now - cluster.times[self._asked[client]] < TIMEOUT
@@ -308,10 +315,11 @@ class Trial:
             return None
         at = cluster.now
         if history in broken.sees and broken.name not in FINAL_PROPERTIES:
-            # The shortest start of the history that violates it.
+            # Find the shortest prefix of the history that violates it: the first whose key is True.
             length = bisect_left(range(length), True, key=lambda n: not broken(self._observe(n)))
             world = self._observe(length)
             at = cluster.times[length - 1]
+        # It came after the faults had stopped if it needs later entries, or shows only at the end.
         is_late = self._ended is not None and (length > self._ended.entries or at == cluster.now)
         why = broken.why(broken(world))
         return TimedViolation(broken, why, None if is_late else max(at - self._began, 0))

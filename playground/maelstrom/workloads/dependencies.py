@@ -92,7 +92,8 @@ class Dependencies:
 
         If two transactions overwrite the version that both read (a lost update), each precedes the
         other, so further overwriters need no edges.  A reader of null precedes every writer of that
-        key, through one vertex ("null", key).
+        key, through one vertex ("null", key).  If it writes the key too, that path would lead back
+        to itself, so the first such reader gets direct edges instead.
         """
         first_overwriter: dict[Any, list[int]] = {}  # of null, by key
         for (key, value), readers in self._readers.items():

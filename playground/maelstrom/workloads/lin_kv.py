@@ -39,7 +39,8 @@ VALUES = 5
 SECOND_KEY_SHARE = 0.1
 READ_SHARE = 0.55
 CAS_SHARE = 0.3
-"""The mix of a short run; a cas takes its share of what is no read. Reads show most anomalies."""
+"""In a short run: the share of requests for the second key; that of reads, which show anomalies;
+and that of cas among the other requests."""
 
 
 class Read(Request):
