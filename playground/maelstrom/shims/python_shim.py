@@ -217,7 +217,9 @@ def virtual_read(fd, count, /):
 
 def virtual_select(readers, writers, errors, timeout=None, busy=True):
     """Select in virtual time.  With `busy`, a call that finds nothing at once counts as a poll."""
-    readers, writers, errors = list(readers), list(writers), list(errors)
+    readers = list(readers)
+    writers = list(writers)
+    errors = list(errors)
     if timeout is not None:
         check_seconds(timeout)
     if writers:  # the playground is about to empty a full pipe
