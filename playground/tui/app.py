@@ -91,8 +91,9 @@ TERM_COLUMNS = 64
 class Playground(BaseApp):
     """Replaces screens as their messages ask.
 
-    `opened` is the session of the topmost play screen, which the app must close. A lane or an
-    example covers the screen that opened it; everything else replaces it.
+    `opened` is the session of the topmost play screen, which the app must close. A new screen
+    usually replaces the old one. But a term's example, or a comparison's lane that is played alone,
+    covers the screen that opened it, and the menu covers a comparison outside a course.
     """
 
     TITLE = "Protocol Playground"
@@ -364,14 +365,14 @@ class Playground(BaseApp):
     def _wait_for(self, resuming: LongTask[ResumedSession]) -> None:
         """Resume a session behind a progress dialog."""
 
-        def over(wrong: str | None) -> None:
+        def finish(wrong: str | None) -> None:
             if wrong and resuming.result is None:
                 self.notify(make_visible(wrong), severity="error", markup=False)
                 return
             self.call_later(lambda: self._begin(open_session.OpenSession.from_journal(resuming)))
 
         esc = long_run_screen.stop_hint(key_of("menu"), "returns to the menu")
-        self.push_screen(long_run_screen.LongRunScreen(resuming, esc), over)
+        self.push_screen(long_run_screen.LongRunScreen(resuming, esc), finish)
 
     def on_compare_opened(self, event: compare.Compare.Opened) -> None:
         """Open a lane as its own session; `menu` returns to the comparison."""
@@ -399,6 +400,7 @@ class Playground(BaseApp):
         self._cover_with(open_session.OpenSession.open_example(name), "where you were")
 
     def _cover_with(self, opened: OpenSession, below: str) -> None:
+        """Show a session above the current screen, which the notice calls `below`."""
         self._covered.append(self.opened)
         self.opened = opened
         self.push_screen(play.Play(opened))
@@ -457,6 +459,7 @@ def _choose_start(entry: Entry) -> Until | None:
 
 
 def _begins_with_rules(entry: Entry) -> bool:
+    """Check whether a lesson shows its protocol's rules before its first step."""
     if entry.kind == "comparison":
         return introductions.begins_with_rules(comparisons.find(entry.name))
     return entry.kind == "scenario" and introductions.begins_with_rules(scenarios.find(entry.name))

@@ -97,12 +97,14 @@ class BaseApp(TypedAhead, RecoveringApp):
 
     def _warm_up(self, rest: Iterator[None]) -> None:
         """Load lazy modules between key presses, then freeze the heap to reduce GC work."""
-        for _ in rest:  # imports one module, and leaves the others to the timer
+        try:
+            next(rest)  # imports one module
+        except StopIteration:
+            gc.enable()
+            gc.collect()
+            gc.freeze()
+        else:
             self.set_timer(PAUSE_SECONDS, partial(self._warm_up, rest))
-            return
-        gc.enable()
-        gc.collect()
-        gc.freeze()
 
     def copy_to_clipboard(self, text: str) -> None:
         """Copy through the terminal (OSC 52) and, as not all terminals support that, through

@@ -17,8 +17,9 @@ from playground.tui.textual_internals import unhandled_exception
 NOTICE_SECONDS = 10.0
 
 REPAINT_DELAY = 0.05
-"""The seconds in which the first key after an error acts. The whole screen is repainted then, since
-widgets redraw only what has changed, and not what was left blank.
+"""The delay in seconds between the first key after an error and a repaint of the whole screen.
+
+Widgets redraw only what has changed, so what the error left blank would otherwise stay blank.
 """
 
 NOTICE_SEVERITY = "internal"

@@ -69,9 +69,13 @@ class GuardedApp(HookedApp):
 
     Textual has no such mode. It ends the app, and before that the message loop of the widget that
     raised. One widget that cannot be drawn also costs the whole frame, with its notifications.
+
+    So exceptions are caught in three places: where a message is dispatched to the app or a widget,
+    in the methods that a frame calls (`FALLBACKS`), and in Textual's own `_handle_exception`.
     """
 
     _is_looping = False
+    """Whether the app's message loop runs. Before and after it, an exception ends the app."""
 
     def handle_error(self, error: Exception, source: DOMNode) -> None:
         """Called with an exception from a handler, timer, worker or frame of `source`."""
@@ -117,12 +121,16 @@ class GuardedApp(HookedApp):
     def _register_child(
         self, parent: DOMNode, child: Widget, before: int | None, after: int | None
     ) -> None:
-        """Guard each screen and widget. A base class would leave out those of Textual."""
-        own = vars(child)
-        own["_dispatch_message"] = partial(self._dispatch_to, child)
-        own["compose"] = partial(self._compose_children, child)
+        """Guard a new screen or widget, by shadowing its methods with instance attributes.
+
+        A base class would not reach the widgets that Textual itself defines. The guards call the
+        original methods through the widget's class.
+        """
+        attributes = vars(child)
+        attributes["_dispatch_message"] = partial(self._dispatch_to, child)
+        attributes["compose"] = partial(self._compose_children, child)
         for name in FALLBACKS:
-            own[name] = partial(self._call_or_fall_back, child, name)
+            attributes[name] = partial(self._call_or_fall_back, child, name)
         super()._register_child(parent, child, before, after)
 
     async def _dispatch_to(self, widget: Widget, message: Message) -> None:
@@ -130,7 +138,10 @@ class GuardedApp(HookedApp):
             await type(widget)._dispatch_message(widget, message)
 
     def _compose_children(self, widget: Widget) -> ComposeResult:
-        """Keep the children so far, since only then a screen gets its place for notifications."""
+        """Compose a widget, and after an error keep the children that it has yielded so far.
+
+        A screen gets its container for notifications only if composing ends normally.
+        """
         with self.guard(widget):
             yield from type(widget).compose(widget)
 

@@ -1,4 +1,9 @@
-"""The forging sheet: ready-made attacks beside the fields of a message, below the nodes."""
+"""The forging sheet: ready-made attacks beside the fields of a message, below the nodes.
+
+A *draft* is a message that is being forged, with its sender and its receivers. An *attack* is a
+named draft with the result of trying it. The left list has the attacks; its last one, "By hand",
+holds the user's own draft. The right list has the fields of one draft, and edits them.
+"""
 
 from __future__ import annotations
 
@@ -32,6 +37,7 @@ from playground.tui.widgets.lines import Lines
 BY_HAND_LABEL = "By hand"
 
 OUTCOME_ROWS = 2
+"""The rows that say what the receivers would do."""
 
 
 class ForgeSheet(Modal[None]):
@@ -55,7 +61,9 @@ class ForgeSheet(Modal[None]):
         ready_made: bool,
         find_objection: FindObjection = lambda _: "",
     ) -> None:
-        """`submit` executes a command and returns any error. Raises BadInput."""
+        """`submit` executes a command and returns any error. Without `ready_made`, there is only
+        the user's own attack. Raises BadInput.
+        """
         super().__init__()
         self._forger = forger = Forger(session, flight)
         self._submit = submit
@@ -65,11 +73,13 @@ class ForgeSheet(Modal[None]):
         self.parts = DraftRows(forger, self._like)
         offered = ready_made and not is_program(session.protocol.name)
         self.attacks.display = offered
+        # A generator that makes one trial at a time, and returns the attacks. None once it ends.
         self._search = search_attacks(forger, like) if offered else None
         self._has_chosen = not offered  # whether the user has chosen an attack or the fields
         self._remark = "" if ready_made else "no ready-made attacks in a challenge"
         if not any(issubclass(kind, Message) for kind in session.protocol.events.values()):
-            forger.start()  # raises BadInput, unless a layer has sent some
+            # With no message to forge, this raises BadInput. A layer may still have sent one.
+            forger.start()
 
     def compose(self) -> ComposeResult:
         with Vertical(id="sheet"):
@@ -95,7 +105,7 @@ class ForgeSheet(Modal[None]):
             self._show_outcome()
 
     async def _search_in_background(self) -> None:
-        """Let keys be handled between two trials. A browser has no threads."""
+        """Search on the event loop, since a browser has no threads. Keys act between trials."""
         while self._search and self.is_current:
             self._try_next()
             await asyncio.sleep(0)
@@ -116,6 +126,7 @@ class ForgeSheet(Modal[None]):
             self._offer([], error.sentence)
 
     def _offer(self, found: list[Attack], otherwise: str) -> None:
+        """List the attacks. If none were found, hide the list and say `otherwise`."""
         self._search = None
         self.attacks.is_complete = True
         self.attacks.insert(found, len(found) if self._has_chosen else 0)
@@ -132,6 +143,7 @@ class ForgeSheet(Modal[None]):
 
     @on(events.DescendantFocus)
     def _start_by_hand(self) -> None:
+        """When the fields get the focus before any choice, highlight the user's own attack."""
         if self.parts.has_focus and not self._has_chosen:
             self._has_chosen = True
             self._begin()
@@ -141,6 +153,7 @@ class ForgeSheet(Modal[None]):
 
     @on(DraftRows.Edited)
     def _keep_edit(self) -> None:
+        """Store the edited draft as the user's own attack, and highlight that."""
         self.attacks.attacks[-1] = try_attack(self._forger, BY_HAND_LABEL, self.parts.draft)
         self.attacks.place(self.attacks.count() - 1)
         self.attacks.fit_to_size()
@@ -153,6 +166,7 @@ class ForgeSheet(Modal[None]):
         self._show_outcome()
 
     def _choose(self) -> None:
+        """Load the highlighted attack into the fields."""
         self._has_chosen = True
         self.parts.load(self.attacks.chosen.draft)
 
@@ -214,6 +228,7 @@ class ForgeSheet(Modal[None]):
             self.action_submit()
 
     def action_submit(self) -> None:
+        """Send the draft and close the sheet, or show why that fails."""
         if not self._has_chosen:
             self._finish()
         if self.parts.has_focus and self.parts.row.tree is None:  # the row that adds an item
@@ -221,7 +236,8 @@ class ForgeSheet(Modal[None]):
         elif not self.parts.problem:
             try:
                 lines = self._forger.spell(self._draft).splitlines()
-                self._forger.send(self._draft)  # so that no round starts in vain
+                # Try it first, or a forgery that fails would still start the next round.
+                self._forger.send(self._draft)
                 errors = (self._submit(each) for each in lines)
                 wrong = next(filter(None, errors), "")  # stops at the first
             except BadInput as error:

@@ -113,8 +113,10 @@ def pane_help(pane: Widget | None) -> list[Item]:
 
 def _describe_own_keys(pane: Widget) -> dict[str, str]:
     """Return what a pane's keys do, without the keys that it inherits from all lists."""
-    kinds = [k for k in type(pane).__mro__ if issubclass(k, Widget) and k not in Lines.__mro__]
-    bindings = [binding for kind in kinds for binding in vars(kind).get("BINDINGS", ())]
+    bindings = []
+    for cls in type(pane).__mro__:
+        if issubclass(cls, Widget) and cls not in Lines.__mro__:
+            bindings += vars(cls).get("BINDINGS", ())
     return {_format_keys(b.key): b.description for b in bindings if isinstance(b, Binding)}
 
 

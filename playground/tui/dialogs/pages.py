@@ -33,7 +33,7 @@ MARK_COLUMNS = 2
 """The columns before a field's name, which say whether it is on disk and whether it has changed."""
 
 TREE_INDENT = 7
-"""How much wider than the fields' names the indent of a tree's wrapped line is."""
+"""A wrapped line of a tree continues this many columns beyond the width of the fields' names."""
 
 
 def verdict_page(session: Session, rows: Sequence[PropertyRow]) -> list[Item]:
@@ -91,6 +91,7 @@ def _list_terms(rows: Sequence[PropertyRow], outside: Sequence[str]) -> list[str
 
 
 def _given_items(session: Session) -> list[Item]:
+    """Describe the given state in which the run began, if it began in one."""
     if session.given is None:
         return []
     sentences = [*session.given.describe(), session.given.describe_reachability()]
@@ -143,7 +144,10 @@ def _log_items(view: NodeView) -> list[Item]:
 
 
 def mark_objections(items: list[Item], find_objection: FindObjection) -> list[Item]:
-    """Mark the items whose commands the rules of a challenge forbid."""
+    """Mark the items whose commands the rules of a challenge forbid.
+
+    An item's value is a command if it begins with a colon, and otherwise an action.
+    """
     marked = []
     for item in items:
         if item.value.startswith(":") and find_objection(item.value[1:]):

@@ -59,8 +59,13 @@ class PickScreen(Modal[str]):
         at: str = "",
         hints: Sequence[Hint] = (),
     ) -> None:
-        """`keys` maps shortcut keys to the values that they choose, and `hints` announces them.
-        `enter` says what choosing does, and the cursor starts `at` the last item with that value.
+        """Build a dialog that returns the chosen item's value, or "" if it is closed.
+
+        widest  the most columns of a line
+        keys    shortcut keys, each with the value that it chooses
+        enter   the label of the enter key
+        at      the cursor starts at the last item with this value
+        hints   further key hints, such as those of `keys`
         """
         super().__init__()
         self._enter = enter
@@ -171,6 +176,7 @@ class HelpScreen(PickScreen):
         self._fit()
 
     def _find_matches(self) -> list[Item]:
+        """Return the items with all typed words, and the definition of a typed term."""
         words = self._typed.lower().split()
         found = [item for item in self._items if _has_words(item, words)]
         if term := term_of(self._typed):  # its own rows come before those that only mention it
@@ -189,6 +195,8 @@ def _has_words(item: Item, words: Sequence[str]) -> bool:
 
 
 class PickList(CursorLines):
+    """The wrapped items. The cursor is on a line, and selects the item that it belongs to."""
+
     def __init__(self, items: Sequence[Item]) -> None:
         super().__init__(id="picks")
         self.items = items

@@ -69,7 +69,11 @@ class Console(Form):
 
 
 def build_console(session: Session, values: Values, like: Envelope | None = None) -> Console:
-    """Build the console. `like` selects a message if the traitor has sent several."""
+    """Build the console. If a traitor has sent several messages, it is about that most `like` this.
+
+    Each field depends on those before it: the traitors, their strategy, the kind of message, and
+    then a row of options for each receiver. The rows are shown first.
+    """
     src = _make_traitors_field(session, values)
     traitors = tuple(split_values(src.value))
     strategy = _make_strategy_field(session, traitors, values)
@@ -124,9 +128,9 @@ def _spell_choices(sending: SendingState, chosen: Iterable[SendOption]) -> str:
     """Return the commands for these options. A round starts only if one of them needs it."""
     commands = [command for option in chosen for command in option.lines]
     if commands:
-        return "\n".join([*sending.turned, *sending.begun, *commands])
-    if sending.turned:
-        return "\n".join(sending.turned)
+        return "\n".join([*sending.corruptions, *sending.round_start, *commands])
+    if sending.corruptions:
+        return "\n".join(sending.corruptions)
     raise IncompleteForm("choose a different message for at least one receiver")
 
 
@@ -145,14 +149,20 @@ def _collect_options(
     delivered = _delivered_messages(past, traitors, kind)
     for dst in _list_receivers(forger, traitors, kind):
         own = receiver_options(forger, traitors, dst, kind, like)
-        if NOTHING_LABEL in own and own[NOTHING_LABEL] == SendOption() and dst in delivered:
-            own = {f"sent {delivered.pop(dst)[-1]}": own.pop(NOTHING_LABEL), **own}
+        sends_nothing = own.get(NOTHING_LABEL) == SendOption()  # "nothing" needs no command
+        if sends_nothing and dst in delivered:
+            last = delivered.pop(dst)[-1]
+            del own[NOTHING_LABEL]
+            own = {f"sent {last}": SendOption(), **own}
         found[dst] = own | replay_options(forger, dst, kind, sent)
     return found, delivered
 
 
 def _list_receivers(forger: Forger, traitors: Sequence[Pid], kind: type[Message]) -> list[Pid]:
-    """Return the correct nodes that handle this kind, if only in a layer that its arrival makes."""
+    """Return the other nodes that handle this kind, or that a traitor has one in flight to.
+
+    The latter may handle it in a layer that is created only when the message arrives.
+    """
     flights = (flight.envelope for flight in forger.state.in_flight())
     addressed = {e.dst for e in flights if e.src in traitors and type(e.message) is kind}
     able = addressed.union(forger.receivers_of(kind)).difference(traitors)

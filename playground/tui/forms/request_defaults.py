@@ -65,6 +65,7 @@ def _names_node(request: Input, pid: Pid) -> bool:
 
 
 def _leads_replication(session: Session, pid: Pid) -> bool:
+    """Check whether a node is the leader, and its default request carries a value."""
     if not node_view(pid, None, session.state).leads:
         return False
     request = default_request(session, pid)
@@ -120,14 +121,17 @@ def with_default_value(
 
 def _continue_series(session: Session, first: str) -> Iterator[str]:
     """Yield an endless series of values like `first`: A, B, C or v1, v2, v3."""
-    asks = session.state.asks
-    is_forgotten = asks > len(session.state.requests)  # any early value may have been used
     letter = first[0]
-    if not is_forgotten:
+    submitted = session.state.asks
+    if submitted > len(session.state.requests):
+        # The state has forgotten its oldest requests, which may have used any early value.
+        first_number = submitted + 1
+    else:
+        first_number = 1
         yield first
         if first == letter:
             yield from ascii_lowercase if letter.islower() else ascii_uppercase
-    yield from (f"{letter}{n}" for n in count(asks + 1 if is_forgotten else 1))
+    yield from (f"{letter}{n}" for n in count(first_number))
 
 
 def _is_single_decision(session: Session, kind: type[Event]) -> bool:

@@ -1,4 +1,11 @@
-"""A traitor's options for one receiver: alter, omit or delay a message, or replay another."""
+"""A traitor's options for one receiver: alter, omit or delay a message, or replay another.
+
+Each option is one choice in that receiver's row of the traitor console. It holds the commands that
+would perform it, and a sentence on the receiver's reaction, which is found by trying the delivery.
+If the traitor has Order A in flight to p2, the options are to leave that message, each *lie* into
+which it can be edited, "nothing" (drop it), "nothing more" (also stay silent to p2) and "later"
+(hold it).
+"""
 
 from __future__ import annotations
 
@@ -63,33 +70,33 @@ class SendingState(NamedTuple):
     """The state in which the traitors send: now or, if nothing is in flight, the next round's
     start.
 
-    turned  the commands that corrupt them or give them a strategy
-    begun   the command that starts the round
+    corruptions  the commands that corrupt them or give them a strategy
+    round_start  the command that starts the round, if one must start
     """
 
     state: State
-    turned: tuple[str, ...] = ()
-    begun: tuple[str, ...] = ()
+    corruptions: tuple[str, ...] = ()
+    round_start: tuple[str, ...] = ()
 
 
 def find_sending_state(session: Session, traitors: Sequence[Pid], strategy: str) -> SendingState:
     """Return the state in which these nodes send, corrupting them first if necessary."""
     state = session.state
-    turned = list[str]()
+    corruptions = list[str]()
     for pid in traitors:
         is_new = strategy in strategies(session, pid) and strategy != current_strategy(session, pid)
         follows = strategy if is_new else ""
         if follows or pid not in state.world.corrupt:
             command = CorruptCommand(pid, follows)
-            turned.append(str(command))
+            corruptions.append(str(command))
             for action in session.resolver.corrupt(state, command):
                 state = advance(state, action, session.monitor).state
     if state.world.rules.model.timing == "rounds" and not state.flights:
         with suppress(CannotStep):
             after = advance(state, Tick(), session.monitor).state
             if any(flight.envelope.src in traitors for flight in after.in_flight()):
-                return SendingState(after, tuple(turned), ("tick",))
-    return SendingState(state, tuple(turned))
+                return SendingState(after, tuple(corruptions), ("tick",))
+    return SendingState(state, tuple(corruptions))
 
 
 def receiver_options(
@@ -169,6 +176,7 @@ def _find_replays(
         src = flight.envelope.src
         message = flight.envelope.message
         is_new = src in loyal - {dst} and (src, message) not in known
+        # `seal` is empty unless the message is signed, which lets any node forward it.
         if type(message) is kind and is_new and seal(message, src, auth):
             known.add((src, message))
             attack = try_attack(forger, "", Draft.of(Envelope(src, dst, message)))
@@ -183,7 +191,8 @@ def _describe_effect(forger: Forger, attack: Attack) -> str:
     if check := find_failed_check(forger, attack):
         return f"✗ would ignore it: {check}"
     sentence = plain_text(describe_attack(forger, attack, EFFECT_COLUMNS))
-    sentence = sentence.removeprefix(f"{attack.trial.pid} " if attack.trial else "")
+    if attack.trial:  # the console writes the receivers' names in front of the sentence
+        sentence = sentence.removeprefix(f"{attack.trial.pid} ")
     return sentence if attack.outcome else f"✗ {sentence}"
 
 
@@ -220,8 +229,10 @@ def _merge_options(options: Sequence[Options]) -> Options:
 
 
 def _name_unchanged(options: Sequence[Options], merged: Options) -> str:
-    """Name the merged option that changes nothing after what the traitors now send, if that is
-    one thing and its name is free.
+    """Return the name of the merged option that changes nothing.
+
+    That is the name of what the traitors send now, which is each one's first option. It is
+    "unchanged" if they send different things, or if another merged option has that name.
     """
     sent = {next(iter(own)) for own in options} - {NOTHING_LABEL}
     if len(sent) > 1:
@@ -235,5 +246,6 @@ def strategies(session: Session, pid: Pid) -> dict[str, type[Role]]:
 
 
 def current_strategy(session: Session, pid: Pid) -> str:
+    """Return the name of the strategy that a node follows. A strategy is the class of the node."""
     name = to_snake_case(type(session.world.nodes[pid]).__name__)
     return name if name in strategies(session, pid) else BY_HAND_LABEL

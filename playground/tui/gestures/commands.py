@@ -1,4 +1,8 @@
-"""Executes the commands that keys, clicks and forms produce."""
+"""Executes the commands that keys, clicks and forms produce.
+
+One command may take many steps. The history *joins* them, so that they are undone and saved as one.
+Methods return an error as its message, which is called `wrong`; None means success.
+"""
 
 from __future__ import annotations
 
@@ -110,6 +114,7 @@ class Commands(GesturePart):
         self.screen.app.push_screen(long_run_screen.LongRunScreen(run), finish)
 
     def _why_ended(self, command: c.RunCommand) -> str:
+        """Say why a run has taken fewer steps than the command asked for."""
         if command.policy == "bivalent":
             return "found no event that keeps two decisions possible"
         return self.opened.why_idle()

@@ -35,6 +35,7 @@ WATCH_SECONDS = 1.0
 
 
 def _read_stamp(file: Path) -> tuple[int, int] | None:
+    """Return a file's time of modification and its size, or None if it cannot be read."""
     try:
         status = file.stat()
     except OSError:
@@ -129,6 +130,7 @@ class RestartGestures(GesturePart):
         return None
 
     def action_reload(self) -> None:
+        """Load the edited files, and replay the user's moves on them."""
         old = self.opened
         self._pause()
         moves = old.unreplayed or reload.moves_of(old.session, old.playback)
@@ -147,6 +149,7 @@ class RestartGestures(GesturePart):
             self.play.notice("stopped; nothing was reloaded", wrong=False)
             return
         old = self.opened
+        # The journal stays only if it is the first to hold moves that could not be replayed.
         if old.unreplayed or not replay.problems:
             old.journal.discard()
         details = self._describe_problems(replay) if replay.problems else []

@@ -1,4 +1,9 @@
-"""Actions that advance the script, reveal an answer or return to the script."""
+"""Actions that advance the script, reveal an answer or return to the script.
+
+A step of the script runs commands, which take any number of the session's steps. Its events are
+then shown in *waves* (see `WavePlayer`). The action `next` finishes them, and the action `wave`
+shows one at a time.
+"""
 
 from __future__ import annotations
 
@@ -54,7 +59,10 @@ class ScriptGestures(GesturePart):
             self._continue(by_hand=True)
 
     def _continue(self, by_hand: bool) -> None:
-        """Move on in the script. During a live run, pause instead, as media players do."""
+        """Do the first thing that applies, from a live run down to the end of the script.
+
+        During a live run this pauses, as media players do. Without a script it takes one step.
+        """
         opened = self.opened
         narrator = self.play.narrator
         if self._auto.running:
@@ -66,15 +74,15 @@ class ScriptGestures(GesturePart):
         elif narrator.exercise:
             self.play.show_selection()
             self.play.notice("your turn: ▸ in the tutorial names the key to press", wrong=False)
-        elif narrator.tell_more():
+        elif narrator.tell_more():  # an answer, a page of rules or the conclusion
             self.play.sync(self.play.since)
         elif narrator.hints.have_begun and not narrator.has_hint:
             self.play.notice(narrator.hints.explain_lack(narrator.solved), wrong=False)
-        elif opened.scripted:
+        elif opened.scripted:  # the script has steps left
             self._begin_step(by_hand)
         elif opened.place is not None and not narrator.passed:  # on to the course's next part
             self.screen.app.call_later(self.screen.app.run_action, "following")
-        elif narrator.passed and narrator.withheld:  # free play has begun
+        elif narrator.passed and narrator.withheld:  # the user plays on beyond the script
             self._auto.step()
         else:
             self.play.show_story()  # it announces the end of the script
@@ -107,8 +115,8 @@ class ScriptGestures(GesturePart):
             self.play.sync(script.began)
 
     def _report_failed_step(self, first: int, wrong: str) -> None:
-        left = self.opened.left is not None
-        self.play.notice(f"{plain_text(divergence_line())}\n{wrong}" if left else wrong)
+        has_diverged = self.opened.left is not None
+        self.play.notice(f"{plain_text(divergence_line())}\n{wrong}" if has_diverged else wrong)
         if self.session.state.step > first:  # the commands before the failed one
             self._commands.join_steps(first)
             self.play.sync(first)

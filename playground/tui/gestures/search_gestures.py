@@ -208,8 +208,9 @@ class SearchGestures(GesturePart):
             return
         self.play.narrator.trail = trail
         self._commands.join_steps(trail.first)
-        if back := trail.last - trail.first - int(where):
-            session.do(c.UndoCommand(back))
+        # The session is now at the end of the trace.
+        if surplus := trail.last - trail.first - int(where):
+            session.do(c.UndoCommand(surplus))
         self.play.sync()
 
 

@@ -1,4 +1,9 @@
-"""Explains the run's failure in a list whose lines lead to their steps."""
+"""Explains the run's failure in a list whose lines lead to their steps.
+
+The *answer* is the last explanation. The user can go to the steps that it cites and open it again
+there. If the failure is due to a *race* between two events, the list also offers to play them in
+the *other order*, as a new branch.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +43,7 @@ OTHER_ORDER = "other order"
 class _Answer(NamedTuple):
     """An explanation, with the branch that holds its last step and the marks for the diagram.
 
-    other  the branch in the other order of its race, once that has been played
+    other  the branch with the other order of its race, once that has been played
     """
 
     found: why.Explanation
@@ -47,6 +52,7 @@ class _Answer(NamedTuple):
     other: Branch | None = None
 
     def applies_to(self, history: History) -> bool:
+        """Check whether the current branch contains the step at which the failure occurred."""
         step = self.found.step
         branch = history.branch
         return step <= branch.tip and branch.owner(step) is self.owner
@@ -84,11 +90,14 @@ class Why(GesturePart):
         return failed and self.opened.solvers_allowed
 
     def find_mark(self, step: int) -> Cell | None:
-        """Return a step's part in the last answer."""
+        """Return the word for a step's part in the last answer, such as "fault", or None."""
         return answer.marks.get(step) if (answer := self._current) else None
 
     def action_why(self) -> None:
-        """Explain the violation that the banner names, if there is one."""
+        """Explain the violation that the banner names, or else any other failure.
+
+        From the other order of a race, if that has no violation, return to the failure.
+        """
         violation = find_violation(self.session.state)
         answer = self._current
         if violation is None and (flipped := self._flipped):
@@ -126,6 +135,7 @@ class Why(GesturePart):
         self._open(found)
 
     def _show_no_failure(self, name: str) -> None:
+        """Say that nothing has failed, or explain why some requests have no answer."""
         if name or not list_unanswered(self.session.state):
             self.play.notice(why.describe_no_failure(name), wrong=False)
             return
@@ -151,7 +161,9 @@ class Why(GesturePart):
         """Open the list, with its cursor on the item whose value is `first`."""
         keys = {OTHER_ORDER_KEY: OTHER_ORDER} if has_race else {}
         hints = [(key, value, f"dismiss({value!r})") for key, value in keys.items()]
-        page = pick_screen.PickScreen("why", items, WIDEST_COLUMNS, keys, "go there", first, hints)
+        page = pick_screen.PickScreen(
+            "why", items, WIDEST_COLUMNS, keys, enter="go there", at=first, hints=hints
+        )
         self.screen.call_later(self.screen.app.push_screen, page, self._follow)
 
     def _follow(self, choice: str | None) -> None:

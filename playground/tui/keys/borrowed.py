@@ -28,6 +28,9 @@ MESSAGE_ACTIONS: frozenset[ActionId] = frozenset(
 """Actions on the highlighted or marked messages."""
 
 SCRIPT_ACTIONS: set[ActionId] = {"return", "wave", "again"}
+"""Actions that move through the script."""
+
+# The first group works in a comparison too; the other two need a single run.
 _STEP_IDS: set[ActionId] = {"command", "undo", "undo_all", "step", "tick", "finish"}
 _HISTORY_IDS: set[ActionId] = {"redo", "goto", "history", "save", "code"}
 _SINGLE_RUN_IDS: set[ActionId] = {"until", "random", "clock", "search", "show", "why"}

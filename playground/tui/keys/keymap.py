@@ -3,6 +3,9 @@
 A file that was once accepted must stay valid when actions are added. So if a file takes the default
 key of a newer action, that action gives way: it gets its fallback key, or none. A conflict that
 remains after that is an error.
+
+A *newer* action is one that `yields` on all its screens, or is in `FALLBACKS`. If a file gives "r"
+to `view.notes`, for example, `run.auto` moves from "r" to "a".
 """
 
 from __future__ import annotations
@@ -114,7 +117,8 @@ def _reject_conflicts(config: Config, remapped: dict[str, str], name: str) -> No
 def _list_checked_screens(name: str) -> Sequence[Sequence[UserAction]]:
     """Return the groups of actions within which the keys of the action `name` must be unique.
 
-    An older file may remap an established action, so that is compared only with its like.
+    A file that remaps an established action may be older than the actions that yield, so these are
+    left out. So are the groups outside `STRICT_SCREENS`, unless the action is in no other.
     """
     if name not in ESTABLISHED_NAMES:
         return SCREENS

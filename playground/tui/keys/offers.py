@@ -3,6 +3,7 @@
 A key is offered only if it would do something. Its priority says which keys a narrow footer keeps:
 first the way forward, then the way back from a fault, then the selected message's faults. The
 numbers are ranks on the same scale as the `footer` values in `actions.py`, which they override.
+Only their order matters, and a higher one is kept longer.
 """
 
 from __future__ import annotations
@@ -25,6 +26,7 @@ from playground.views.selection import Selection
 
 Priorities = dict[ActionId, int]
 Possibilities = dict[ActionId, bool]
+"""Whether each action would do something now."""
 
 Upcoming = Literal["", "hint", "conclusion"]
 """What a script shows next, which is also the label of its key; "" for a step or an answer."""
@@ -32,7 +34,7 @@ Upcoming = Literal["", "hint", "conclusion"]
 FREE_PLAY_PRIORITIES: Priorities = {
     "run": 92, "ask": 89, "crash": 88, "cut": 87, "undo": 84, "forge": 83, "details": 81,
 }  # fmt: skip
-"""The priorities that differ without a script, which otherwise brings the requests and faults."""
+"""The priorities in free play, where no script submits the requests and injects the faults."""
 
 SITUATION_PRIORITIES: Priorities = {
     "return": 108, "why": 107, "heal": 106, "recover": 105, "reload": 99, "again": 85,
@@ -46,7 +48,7 @@ ENTER_PRIORITY = 110
 SCRIPT_PRIORITY = 109
 
 SIDE_PATH_PRIORITY = 97
-"""For a way on that is not the main one. It follows the message's keys and the help."""
+"""For a key that continues, but is not the main way to. It ranks just below the help."""
 
 TAUGHT_PRIORITY = 100
 """For a tutorial's most relevant key. Each further key has one less."""
@@ -59,6 +61,7 @@ class Situation(NamedTuple):
 
     focus     the id of the focused pane
     script    whether a script, a question, a course or a search result can be continued
+    running   whether a live run is under way
     challenge whether the user is solving a challenge
     demo      whether the protocol's demo would add a step
     failed    whether there is a failure to explain
@@ -68,7 +71,8 @@ class Situation(NamedTuple):
     forbidden the verbs that a challenge's rules exclude; each is also the id of its action
     is_foul   whether those rules exclude what `enter` would do
     midway    whether the script has opened after its first steps
-    skippable whether this is an exercise, from which only a key of its own leads on
+    upcoming  what the script shows next
+    skippable whether this is a challenge with a lesson after it, which only `app.following` opens
     diverged  whether the run has left the script, so that its narration no longer applies
     has_rules whether there are rules to show
     """
@@ -175,8 +179,11 @@ def _prioritize(situation: Situation) -> Priorities:
 
 
 def _prioritize_moves(situation: Situation, is_free_play: bool) -> Priorities:
-    """Rank the moves that a challenge or the model calls for among the common faults."""
-    # In free play, `enter` ends the round or advances time once nothing else can happen.
+    """Rank the moves that a challenge or the model calls for.
+
+    From 86 to 90 they compete with the keys for common faults, such as `drop` and `crash`.
+    """
+    # Free play hardly needs the keys for time: `enter` does that once nothing else can happen.
     time_priority = 60 if is_free_play else 87
     priorities: Priorities = {"tick": time_priority, "advance": time_priority}
     if situation.challenge:

@@ -34,6 +34,7 @@ class ActionScreen(Screen[None]):
         await self.perform(event.action)
 
     def handle_pick(self, action: str | None) -> None:
+        """Run the action that a dialog has returned, if any."""
         if action:
             self.call_later(self.perform, action)
 

@@ -1,6 +1,10 @@
 """The audience's view of a lecture, on other terminals or in browsers.
 
 It mirrors the lecturer's screen, even outside the script. It shows no notes and takes no commands.
+
+The lecturer's screen writes its position, a `LecturePlace`, to a file. `Audience` polls that file
+and keeps a *follower* screen on top of itself. The follower moves to a new position if it can, and
+is otherwise replaced by one that is built for that position.
 """
 
 from __future__ import annotations
@@ -73,6 +77,8 @@ def _adopt(screen: Presenter, here: LecturePlace, before: DisplaySettings) -> No
 
 
 class WatchedLecture(AudienceMixin, LectureView):
+    """Follows a single run, by replaying the lecturer's journal as it grows."""
+
     def __init__(self, here: LecturePlace) -> None:
         """Replay the lecturer's journal or, if there is none, play the script."""
         self._follower = JournalFollower(Path(here.journal)) if here.journal else None
@@ -117,6 +123,8 @@ class WatchedLecture(AudienceMixin, LectureView):
 
 
 class WatchedComparison(AudienceMixin, ComparisonView):
+    """Follows a comparison. That has no journal, so each step is played anew from the start."""
+
     def __init__(self, here: LecturePlace) -> None:
         lanes = SideBySide(Path(here.script))
         while lanes.done < min(here.step, lanes.total):
@@ -187,7 +195,7 @@ class Audience(Screen[None]):
             await self._show_waiting(
                 "This part of the lecture runs a program, and can't be followed."
             )
-        except BadInput as error:  # its place would give away the lecturer's folders
+        except BadInput as error:  # only the sentence: its path would reveal the lecturer's folders
             await self._show_waiting(
                 f"This part of the lecture can't be followed: {error.sentence}"
             )

@@ -108,7 +108,7 @@ class Compare(QuizScreen, CommandScreen):
         self._story.can_focus = self._prompt.can_focus = False  # so that keys act on all lanes
         self._reading = False  # whether the narration is maximised
         self.waves = WavePlayer(self, self.narrator, self._show_wave)
-        self._preloaded = True  # whether steps were skipped on opening, and may need a recap
+        self._preloaded = True  # steps skipped on opening get a recap, until the user restarts
 
     def compose(self) -> ComposeResult:
         yield from (Title(), self._story, self.board, self._prompt)
@@ -227,6 +227,7 @@ class Compare(QuizScreen, CommandScreen):
         return min(max(longest, MIN_STORY_ROWS), self.app.size.height // 4)
 
     def _make_page(self) -> StoryPage:
+        """Return the recap, the text above the board, and the prompt below it."""
         lanes = self.side_by_side
         narrator = self.narrator
         key = key_of("next", COMPARE_ACTIONS)
@@ -289,7 +290,9 @@ class Compare(QuizScreen, CommandScreen):
         self.call_later(self._wait_for, turning)
 
     def _finish_turn(self, turning: LongTask[Turn], by_hand: bool = False) -> LongTask[Turn] | None:
-        """Return the step that is joined to a turn, or else show the result."""
+        """Complete a turn. If the same key press also plays the script's next step, begin and
+        return that; otherwise show the result.
+        """
         self.side_by_side.finish(turning)
         if self.turns.continues:
             return self.side_by_side.begin()
@@ -299,7 +302,7 @@ class Compare(QuizScreen, CommandScreen):
     def _wait_for(self, turning: LongTask[Turn]) -> None:
         """Show a progress dialog while a slow command runs in all lanes. Esc stops it there."""
 
-        def over(wrong: str | None) -> None:
+        def finish(wrong: str | None) -> None:
             if wrong and turning.result is None:
                 self.warn(wrong)
                 return
@@ -313,7 +316,7 @@ class Compare(QuizScreen, CommandScreen):
                 self.warn("stopped; all running lanes ran the same number of events")
 
         esc = long_run_screen.stop_hint(key_of("back", COMPARE_ACTIONS), "undoes the whole command")
-        self.app.push_screen(long_run_screen.LongRunScreen(turning, esc), over)
+        self.app.push_screen(long_run_screen.LongRunScreen(turning, esc), finish)
 
     def _show(self, by_hand: bool) -> None:
         """Show the result of the turns since the last key press."""

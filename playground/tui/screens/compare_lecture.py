@@ -58,13 +58,19 @@ class ComparisonView(Presenter):
         self.call_after_refresh(self.redraw)
 
     def redraw(self) -> None:
+        """Divide the rows below the heading between the board and the narration.
+
+        The board arranges its lanes for `limit` rows, which do not depend on the current text, so
+        that its cards stay in place. It then fills whatever rows the narration leaves.
+        """
         lanes = self.side_by_side
         noted = self.narrator.turns.joining.collect_notes(lanes.done)
         rest = self.show_heading(lanes.comparison.title, self.narrator.add_wave(lanes.place), noted)
         columns, rows = self.app.size
         limit = rows - HEADING_ROWS - NARRATION_ROWS
         # Large letters get only rows that the lanes do not need, and at most 2/5 of the screen.
-        limit -= min(self.board.count_spare_rows(columns, limit), rows * 2 // 5 - NARRATION_ROWS)
+        spare_rows = self.board.count_spare_rows(columns, limit)
+        limit -= min(spare_rows, rows * 2 // 5 - NARRATION_ROWS)
         table_rows = 0 if self.narrator.sheet else self.board.table_rows  # only rules may cover it
         height = min(self._narrate(rest - limit), max(rest - table_rows, 0))
         set_height(self.query_one(Narration), height)
@@ -114,6 +120,7 @@ class CompareLecture(ComparisonView):
         return wrong
 
     async def borrow(self, action: ActionId) -> None:
+        """Run an action of the play screen in all lanes, or begin its command for the user."""
         if action in LANE_COMMAND_PREFIXES:
             await self.action_command()
             self.query_one(CommandLine).fill(LANE_COMMAND_PREFIXES[action])

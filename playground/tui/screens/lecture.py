@@ -1,4 +1,9 @@
-"""Lecture mode for one run. The play screen below it executes its actions."""
+"""Lecture mode for one run. The play screen below it executes its actions.
+
+Besides its own keys, a lecture *borrows* some of the play screen's, such as those for faults. Since
+the audience should see what a key acts on, the selected message is hidden until the lecturer asks
+for it or leaves the script, and a key for a message first only reveals it.
+"""
 
 from __future__ import annotations
 
@@ -186,6 +191,7 @@ class Lecture(LectureView):
         return None
 
     async def borrow(self, action: ActionId) -> None:
+        """Run an action of the play screen, unless it first has to reveal the selection."""
         if action in MESSAGE_ACTIONS and not (self.shows_selection and "stage" in self.plan):
             self.move_selection(0)  # no key acts on a message that the audience cannot see
             if self.play.selection.flight is not None:

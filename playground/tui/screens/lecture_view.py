@@ -106,7 +106,7 @@ class LectureView(Presenter):
         rows = self.verdicts.list_rows()
         notes = self.verdicts.list_notes()
         outside = self.opened.session.spell_outside(self.stage_panes.selection.state)
-        self.query_one(PropertyBar).set_content(rows, outside, True, notes=notes)
+        self.query_one(PropertyBar).set_content(rows, outside, complete=True, notes=notes)
         self.redraw()  # a violation takes more rows
 
     def redraw(self) -> None:
@@ -124,9 +124,13 @@ class LectureView(Presenter):
         stage = self.stage_panes.stage
         columns, rows = self.app.size
         stage.show_selection(stage.look._replace(selecting=self.shows_selection))
-        # The cards stay in place while the narration varies and the caption comes and goes.
-        limit = rows * 3 // 4 - (0 if self.shows_selection else CAPTION_ROWS)
-        height = self._narrate(rest, self.stage_panes.count_needed_rows(columns, limit, rows))
+        # The stage chooses its cards for `limit` rows, less those of the caption that describes the
+        # selection. Without a caption the limit is lower by as much, so the cards stay the same.
+        limit = rows * 3 // 4
+        if not self.shows_selection:
+            limit -= CAPTION_ROWS
+        pane_rows = self.stage_panes.count_needed_rows(columns, limit, rows)
+        height = self._narrate(rest, pane_rows)
         set_height(self.query_one(Narration), height)
         self._place_panes(Region(0, 0, columns, rest - height), limit)
         self.stage_panes.redraw()

@@ -107,6 +107,7 @@ def _missed_entry() -> Iterator[Entry]:
 
 
 def _next_entry(packaged: dict[str, Entry]) -> Iterator[Entry]:
+    """Yield the entry for the semester's next unfinished lesson, if there is one."""
     if place := find_unfinished():
         week = place.part.week
         entry = packaged[place.part.play]
@@ -126,6 +127,7 @@ def _earlier_entry(journal: LastSession) -> Entry:
 
 
 def _title(journal: LastSession) -> str:
+    """Return a run's title. With a set-up, that replaces the part after the colon."""
     name = str(journal.title)
     return f"{name.partition(':')[0]} ({journal.setup})" if journal.setup else name
 

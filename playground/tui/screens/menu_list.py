@@ -182,7 +182,7 @@ class EntryList(CursorLines, can_focus=False):
     def _describe_head(self, row: Entry, title: str) -> Line:
         group = _name_group(row)
         lessons = len(self._lessons.get(group, ()))
-        sign = "-" if group in self._unfolded else "+"  # what folding would do
+        sign = "-" if group in self._unfolded else "+"  # the next toggle hides or shows so many
         count = f" {sign}{lessons}" if lessons else ""
         columns = WEEK_COLUMNS if row.is_week else NAME_COLUMNS
         name = line((title, "strong"), (count.ljust(columns - len(title)), "key"))

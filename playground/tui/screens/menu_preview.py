@@ -21,7 +21,10 @@ MAX_MESSAGES = 6
 """The most nodes and messages to list; the rest are counted."""
 
 EMPTY_VALUES = ("-", "{}", "()", "0", '""', "false", "idle")
-"""The values that mostly mean that nothing has happened yet. Such fields are left out."""
+"""What a card shows for a field in which nothing has happened yet. The preview omits such fields.
+
+These are texts and not values, since a protocol's own pane may write any of them.
+"""
 
 
 def setup_of(entry: Entry) -> tuple[catalog.ProtocolFile, dict[str, Any]]:

@@ -1,4 +1,15 @@
-"""The play screen, which shows one session on the stage or in detail."""
+"""The play screen, which shows one session on the stage or in detail.
+
+The screen only coordinates. Its parts are:
+
+opened       the session, with its script and its journal
+narrator     what the script says now
+gestures     the actions that change the session; they call `sync` afterwards
+stage_panes  the stage, the picture and the diagram, which a lecture has too
+panes        all other panes, and where each one is
+
+`sync` takes the session's state, and `redraw` lays out and draws the state that was last taken.
+"""
 
 from __future__ import annotations
 
@@ -79,10 +90,11 @@ class Play(QuizScreen, CommandScreen):
         self.verdicts = IdleVerdicts(self, opened, self.show_verdicts)
         self._log = CommandLog(opened, self.panes.log, self.stage_panes.diagram.step_log)
         self._trace = TracePane(opened, self.panes, self.stage_panes)
-        self._verdicts_shown: object = None
+        self._verdicts_shown: object = None  # the rows and notes, to tell when they change
         self._story_position = self.narrator.place, self.narrator.open
         self._detectors = DetectorChecker(opened.session.history)
         self._inputs_mounted: AwaitMount | None = None
+        # The story's rows depend only on the screen's size, so they are kept until that changes.
         self._reserve_rows = lru_cache(1)(lambda *size: reserve_story_rows(self.narrator, *size))
         self.stage_panes.allow_travel(self.gestures.why.find_mark)
         self.stage_panes.stage.describe_idle = opened.why_idle
@@ -273,6 +285,7 @@ class Play(QuizScreen, CommandScreen):
         (self.lecture or self).redraw()
 
     def show_verdicts(self) -> None:
+        """Show the verdicts that were computed in idle time, if they differ from those shown."""
         if (self.verdicts.list_rows(), self.verdicts.list_notes()) != self._verdicts_shown:
             rows = self.panes.verdicts.count()
             self.show_status()
@@ -325,9 +338,9 @@ class Play(QuizScreen, CommandScreen):
             return line(make_visible(self.opened.session.protocol.title))
         log = self.stage_panes.diagram.step_log
         steps = state.step - self.since
-        reached, command = self.gestures.commands.done
-        head: Line = ()
-        if steps > 1 and reached is state and not self.gestures.auto.running:
+        state_after_command, command = self.gestures.commands.done
+        head: Line = ()  # names a command that took several steps
+        if steps > 1 and state_after_command is state and not self.gestures.auto.running:
             head = line((make_visible(command), "now"), f" ({steps} events) · ")
         if not self.panes.details:
             columns = self.panes.size.width - FRAME_COLUMNS - line_width(head)

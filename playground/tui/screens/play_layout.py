@@ -4,6 +4,9 @@ Unless a pane is alone, the story is at the top and the prompt at the bottom. Th
 hold either the stage with its picture, or the details: cards, the queue beside the code trace, and
 the diagram or the log. The result is a *plan*, in which no two regions overlap; a pane without a
 region is hidden. A negative cut in `split_horizontal` counts from the bottom.
+
+The *story* is the script's narration, and the *prompt* its question or task. The *stage* draws the
+nodes as cards with their messages. The code trace has the id "effect".
 """
 
 from __future__ import annotations
@@ -118,8 +121,10 @@ class PlayLayout:
         return prompt_rows <= _limit_prompt(rows)
 
     def place_panes(self, story_rows: int, prompt_rows: int, requests: bool, bare: bool) -> None:
-        """Position the panes around narration of these heights. A `bare` stage stands alone, and so
-        does a story as high as the screen.
+        """Position the panes around a story and a prompt of these heights.
+
+        A story as high as the screen hides all other panes. With `requests`, the clients' requests
+        are listed below the stage. A `bare` stage has no panes below it.
         """
         if self._screen.has_class("-small") or not self.size:
             return
@@ -137,6 +142,7 @@ class PlayLayout:
         self._apply(drop_empty(plan))
 
     def _plan_middle(self, area: Region, story_rows: int, requests: bool, bare: bool) -> Plan:
+        """Fill the rows between the story and the prompt."""
         if self.details:
             return self._plan_details(area)
         # The cards are chosen as if there were no prompt and no verdicts, so that they stay put.

@@ -20,13 +20,13 @@ class TracePane:
         self._queue = layout.queue
         self._diagram = panes.diagram
         self._stage = panes.stage
-        self._shown: object = None
+        self._shown: object = None  # all that the pane's text depends on, to skip equal updates
 
     def show(self, plan: Plan) -> None:
         """Preview the current message or, while the diagram has focus, describe its step."""
         selection = self._queue.selection
         diagram = self._diagram
-        step = diagram.step if diagram.has_focus else 0
+        step = diagram.step if diagram.has_focus else 0  # the past step to describe, or 0
         flight = selection.flight
         columns = plan["effect"].width - FRAME_COLUMNS
         row_columns = plan["queue"].width - FRAME_COLUMNS if "queue" in plan else 0
@@ -39,11 +39,12 @@ class TracePane:
             self._put(*diagram.describe(columns), f"{key_of('code')} shows all")
         elif flight is None and selection.state.flights:
             self._put("preview", [line(("No message matches the filter; esc clears it.", "dim"))])
-        elif flight is None or action:
+        elif flight is None or action:  # a timer or another action is selected, or nothing
             self._put("preview", self._stage.describe(columns))
         else:
             found = preview(self._opened.session, flight)
-            lines = preview_lines(found, columns, self._queue.truncated_text(row_columns))
+            full_message = self._queue.truncated_text(row_columns)  # if the queue cuts it short
+            lines = preview_lines(found, columns, full_message)
             self._put(
                 f"what {flight.name} would do · {found.title}", lines, describe_origin(flight)
             )

@@ -22,6 +22,7 @@ class QuizScreen(Screen[None]):
         """Redraw after the question has been answered."""
 
     def on_key(self, event: events.Key) -> None:
+        """Take a digit as an answer, unless the user's config gives it to an action."""
         if not event.key.isdecimal() or all(pane.hidden for pane in self.query(NarrationPane)):
             return
         remapped = any(event.key in keys.split(",") for keys in REMAPPED_KEYS.values())

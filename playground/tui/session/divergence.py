@@ -1,6 +1,8 @@
 """Whether a script's narration still describes the run.
 
-Prose cannot be checked, so it counts as true only in the state that the script itself reaches.
+Prose cannot be checked, so it counts as true only in the state that the script itself reaches, and
+only if the step's expectations hold there. A user who has *left* the script, by taking steps of
+their own, may still arrive in that state. The narration is then shown again.
 """
 
 from __future__ import annotations
@@ -32,8 +34,8 @@ class Divergence:
 
     def __init__(self, playback: Playback) -> None:
         self._playback = playback
-        self._failed: dict[tuple[Branch, int, int], list[Expectation]] = {}
-        self._replay: Playback | None = None
+        self._failed: dict[tuple[Branch, int, int], list[Expectation]] = {}  # by `_position`
+        self._replay: Playback | None = None  # a second playback, without the user's steps
         self._replayed: list[World] = []  # after each step of the script
 
     @property
@@ -63,10 +65,12 @@ class Divergence:
 
     @property
     def _position(self) -> tuple[Branch, int, int]:
+        """The branch that stores the current step, that step, and the position in the script."""
         history = self._playback.session.history
         return history.branch.owner(history.step), history.step, self._playback.done
 
     def _check(self) -> list[Expectation]:
+        """Evaluate the current step's expectations, and return those that are not met."""
         session = self._playback.session
         done = self._playback.done
         table = self._playback.scenario.step[done - 1].expect if done else {}
@@ -81,7 +85,7 @@ class Divergence:
     def _matches(self, left: int) -> bool:
         """Check whether the current world equals the one that the script alone would produce.
 
-        Duplicates of messages in flight are ignored.
+        The run left the script after step `left`. Duplicates of messages in flight are ignored.
         """
         playback = self._playback
         session = playback.session
@@ -95,8 +99,9 @@ class Divergence:
         except BadInput:
             return False
         world = session.world
-        same = replace(scripted, rules=world.rules, network=world.network) == world
-        return same and set(scripted.network) == set(world.network)
+        # Compare all but the rules and the network, and then the network as a set.
+        is_rest_equal = replace(scripted, rules=world.rules, network=world.network) == world
+        return is_rest_equal and set(scripted.network) == set(world.network)
 
     def _replay_script(self) -> World:
         """Replay the script alone up to the current step."""

@@ -56,7 +56,8 @@ def record_completed(script: Path) -> None:
 def find_unfinished(week: int = 0) -> course.CoursePlace | None:
     """Return the semester's next unfinished part, in one week or after the latest finished one.
 
-    The first lessons lie in late weeks, so finishing them does not skip the weeks before.
+    The search wraps around the semester's end. Finishing one of `FIRST_LESSONS` does not move its
+    start, because some of them lie in late weeks.
     """
     done = read_completed()
     places = read_semester().places

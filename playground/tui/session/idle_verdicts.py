@@ -42,12 +42,13 @@ class IdleVerdicts:
         self._state = opened.session.state
         self._outlook = Outlook({})
         self._work: Computation[Outlook] | None = None
-        self._situation: object = None
+        self._situation: object = None  # the faults, requests and goals of `_state`
 
     def list_notes(self) -> list[Cell]:
         return list_notes(self._state, self._outlook)
 
     def list_rows(self) -> list[PropertyRow]:
+        """Return the quick verdicts, with each open goal that the outlook finds stuck marked so."""
         words = quick_verdicts(self._state, self._session.properties)
         for name, word in self._outlook.words.items():
             if word in STUCK and words[name] == "open":
@@ -80,7 +81,7 @@ class IdleVerdicts:
             self._start(IDLE_SECONDS, self._judge(), state)
         elif is_faulty:
             work = foresee(state, self._session.properties, list_cut_off(state))
-            self._start(IDLE_SECONDS, work, None)  # it outlasts the state
+            self._start(IDLE_SECONDS, work, state=None)  # it goes on while the run takes steps
 
     def _needs_outlook(self, state: State) -> bool:
         """Check whether this is the session's state, and a goal or a request may be stuck."""
@@ -101,6 +102,7 @@ class IdleVerdicts:
         self._timer.stop()
 
     def _judge(self) -> Computation[Outlook]:
+        """Compute the full verdicts on the session's state, and from them its outlook."""
         words = yield from self._session.judging()
         state = self._session.state
         properties = self._session.properties

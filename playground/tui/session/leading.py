@@ -1,4 +1,8 @@
-"""Publishes what a lecturer shows, for the notes and the audience on other screens."""
+"""Publishes what a lecturer shows, for the notes and the audience on other screens.
+
+Each function writes a `LecturePlace` to the file that those screens poll. There is one for each
+thing that can be presented: a course's text page, a single run, and a comparison.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +36,8 @@ def publish_run(
         done = script.done
         left = script.left
         if left is not None:  # count only the steps that had ended when the run left the script
-            done = sum(1 for taken, _ in script.executed if taken.stop <= left + 1)
+            last_events = (events.stop - 1 for events, _ in script.executed)
+            done = sum(1 for last in last_events if last <= left)
         place = place._replace(step=done, diverged=left is not None)
     if opened.journal.writing:
         with suppress(OSError):
@@ -44,6 +49,9 @@ def publish_run(
 def publish_lanes(
     part: CoursePlace | None, lanes: SideBySide, narrator: ComparisonNarrator, look: DisplaySettings
 ) -> None:
+    """Publish a comparison. It has no journal, so followers play its script and then its *detour*:
+    the commands since it left the script, with "" for a further step of the script.
+    """
     done = lanes.done if narrator.left is None else narrator.left
     detour = tuple("" if turn.complete else turn.heading for turn in lanes.turns[done:])
     place = _add_question(_make_place(part, lanes.path), narrator)
@@ -56,6 +64,7 @@ def _make_place(part: CoursePlace | None, script: Path | None) -> LecturePlace:
 
 
 def _add_question(place: LecturePlace, narrator: RulesNarrator) -> LecturePlace:
+    """Add what the narrator shows of the current step: its answer, votes, wave or rules."""
     votes = tuple(sorted(narrator.votes.items()))
     return place._replace(
         told=narrator.answered,

@@ -32,8 +32,10 @@ RECAP_LENGTH = 140
 """The maximum width of the commands that stand in for a missing recap."""
 
 BRIGHT_TAGS = {"": "strong", "strong": "kind", "code": "kind"}
+"""The brighter style that replaces each style of prose."""
 
 MAX_CHOICE_KEY = 9
+"""The last choice that a single digit can pick."""
 
 MAX_SHORT_LENGTH = 45
 """The total width up to which choices share a line; every narration pane is wider."""

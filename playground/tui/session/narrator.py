@@ -2,6 +2,10 @@
 
 `page` has the order of precedence: a trace that the user is following, a challenge's result, the
 reason why the script no longer applies, a page of rules, and only then the script's current step.
+
+A *position* in the script is the number of its steps that have been executed (`done`). The
+narration is *withheld* while the run differs from what the script describes. The user has *passed*
+a step of the script by taking further events after it.
 """
 
 from __future__ import annotations
@@ -304,6 +308,7 @@ class ScriptNarrator(RulesNarrator):
         return self.walked is None and self._playback is not None and self._playback.passed
 
     def _build_opening_page(self, playback: Playback) -> StoryPage:
+        """Return the page before the script's first step."""
         given = self._given_lines()
         if not playback.total:
             about = self._challenge.describe_task() or parse_paragraphs(playback.conclusion)
@@ -348,6 +353,7 @@ class ScriptNarrator(RulesNarrator):
         return StoryPage([], parse_paragraphs(task.say), hint)
 
     def _build_step_page(self, playback: Playback) -> StoryPage:
+        """Return a step's narration, with its question and a challenge's task as the prompt."""
         needs_recap = self._preloaded and not self.concluded
         earlier = recap(playback.scenario, playback.done) if needs_recap else []
         text = self.current_text()

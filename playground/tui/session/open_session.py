@@ -2,6 +2,9 @@
 
 Two kinds of step occur here. A step of the *session* is one event. A step of the *script* runs
 commands, and so takes any number of session steps; `done` counts those that have been executed.
+
+The run has *left* the script once it has events that the script did not cause. Script steps that
+one key press plays together are *joined*.
 """
 
 from __future__ import annotations
@@ -64,11 +67,13 @@ class OpenSession:
         self._unscripted: list[Branch] = []  # the branches on which no script is offered
         self._is_example = False
         self._preloaded = 0  # commands that were executed for the user on opening
-        self._unreplayed: tuple[Sequence[PastMove], list[int]] = (), []  # with the branches' tips
+        self._unreplayed: Sequence[PastMove] = ()  # all moves, if a reload could not replay them
+        self._tips_after_reload: list[int] = []  # the last step of each branch at that time
         self.place: course.CoursePlace | None = None
         """The session's position in a course, if it was opened from one."""
         self.review: Review | None = None
         """The review that has opened the session at a missed question, if any."""
+        # Values get their colours in the order in which the script and the run mention them.
         script = playback.scenario.step if playback else ()
         past = session.past(range(1, min(session.state.step, MAX_EARLY_STEPS) + 1))
         self.hues = Hues((*(do for step in script for do in step.do), *(e.command for e in past)))
@@ -122,14 +127,15 @@ class OpenSession:
         opened._is_example = self._is_example
         opened.review = self.review
         if replay.problems:
-            opened._unreplayed = moves, session.history.mark().tips
+            opened._unreplayed = moves
+            opened._tips_after_reload = session.history.mark().tips
         return opened
 
     @property
     def unreplayed(self) -> Sequence[PastMove]:
         """The commands that the last reload failed to replay, until the user takes a step."""
-        moves, tips = self._unreplayed
-        return moves if tips == self.session.history.mark().tips else ()
+        is_unchanged = self._tips_after_reload == self.session.history.mark().tips
+        return self._unreplayed if is_unchanged else ()
 
     @property
     def played(self) -> bool:
@@ -230,11 +236,17 @@ class OpenSession:
         if self.playback is None or self.playback.over:
             return False
         history = self.session.history
-        ancestors = history.branch.chain(history.step)
-        return not any(each in self._unscripted and last > each.fork for each, last in ancestors)
+        for branch, last in history.branch.chain(history.step):
+            is_on_path = last > branch.fork  # the run has steps of this very branch
+            if is_on_path and branch in self._unscripted:
+                return False
+        return True
 
     def mark_unscripted(self) -> None:
-        """Offer no script on this branch, since it has already had the next steps' events."""
+        """Stop offering the script on the current branch, if that has left it.
+
+        This is for a branch that already has the events of the script's next steps.
+        """
         if self.has_left_script:
             self._unscripted.append(self.session.history.branch)
 
@@ -379,9 +391,11 @@ class OpenSession:
         """The step after which the last command or scripted step began, even after a resume."""
         here = self.session.state.step
         executed = self.playback.executed if self.playback else []
+        # Each executed step of the script has the range of the session's steps that it took.
         script_starts = [taken[0] - 1 for taken, _ in executed if taken and taken[-1] == here]
         command_start = max((end for end in self.session.ends() if end < here), default=0)
-        # Joined steps are one command; a step that was played on opening is one for each line.
+        # Take the earlier start. A command spans several script steps if they are joined, and a
+        # script step spans several commands if it was played on opening.
         return min(max(script_starts), command_start) if script_starts else command_start
 
     def step_start(self, first: int, done: int) -> int:
@@ -414,6 +428,7 @@ class OpenSession:
         return True
 
     def _return_to(self, script: Playback, done: int) -> None:
+        """Undo the run and the script back to position `done`."""
         events = self.session.state.step - script.find_end(done)
         if events > 0:
             self.session.do(c.UndoCommand(events))

@@ -14,9 +14,11 @@ from playground.tui.session.answers import record_answer
 
 
 class Questions(ABC):
-    """Tracks a script's questions. A step shows its question, and the next `next` reveals the
-    answer. After the last step, one more shows the conclusion, so that it takes no rows from the
-    picture of the climax.
+    """Tracks a script's questions, each under the number of its step.
+
+    A step shows its question, which is *open* until the user picks a choice or continues. That
+    reveals the answer. The conclusion comes one key press after the last step, so that it takes no
+    rows from that step's picture.
     """
 
     def __init__(self) -> None:

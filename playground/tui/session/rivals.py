@@ -1,4 +1,8 @@
-"""Advice in the request form where a conflict needs more nodes than the set-up has."""
+"""Advice in the request form where a conflict needs more nodes than the set-up has.
+
+With a single proposer, for example, no two values can compete. The form then names the set-up that
+has a second one, its *rival*.
+"""
 
 from __future__ import annotations
 
@@ -33,8 +37,11 @@ def advise_on_rival(session: Session) -> list[Line]:
 
 def _find_value_request(session: Session) -> type[Input] | None:
     """Return the kind of the workload's first request that carries a value."""
-    inputs = (each for _, *inputs in session.protocol.workload(session.nodes) for each in inputs)
-    return next((type(each) for each in inputs if {*each.names()} & {*PAYLOAD_FIELDS}), None)
+    for _, *inputs in session.protocol.workload(session.nodes):
+        for request in inputs:
+            if any(name in PAYLOAD_FIELDS for name in request.names()):
+                return type(request)
+    return None
 
 
 def _list_takers(nodes: Nodes, kind: type[Input]) -> list[Pid]:

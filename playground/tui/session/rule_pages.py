@@ -26,8 +26,14 @@ from playground.views.rules import RuleSheet, collect_sheets
 class RulesNarrator(Questions):
     """Adds a page to a script for each protocol that it introduces.
 
-    The pages precede the step at which the lesson opens. Before step 1 there is nothing else to
-    tell, so the last page stays. Postponed pages follow their step's answer.
+    A page shows a *sheet*, the numbered rules of one protocol. All pages belong to one position in
+    the script, at which they are *due*, and each key press there turns one. With two sheets:
+
+    opens at position 0    sheet 1, sheet 2; the next key takes step 1
+    opens at a later step  sheet 1, sheet 2, the step's narration
+    postponed              the step's narration, its answer, sheet 1, sheet 2
+
+    A script *postpones* its rules if they would give away an answer.
     """
 
     def __init__(self, rules: LessonRules | None, opening: int) -> None:
@@ -78,6 +84,7 @@ class RulesNarrator(Questions):
         """Whether `tell_more` would show rules, or the step that they precede."""
         if not self._is_at_rules or self.open:
             return False
+        # At position 0 there is no narration, and so one page less.
         turns = len(self._sheets) if self._due else len(self._sheets) - 1
         return self._turned < turns
 
@@ -158,7 +165,7 @@ class RulesNarrator(Questions):
 
     def adopt(self, here: LecturePlace) -> None:
         """Also copy the page of rules, which depends on the lecturer's course."""
-        self._sheets = []
+        self._sheets = []  # or a page of rules would hide the question that is being copied
         super().adopt(here)
         shown = [sheet for sheet in self._list_sheets() if sheet.protocol == here.rules]
         self._sheets = shown

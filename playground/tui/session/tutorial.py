@@ -70,7 +70,7 @@ class TutorialNarrator(ScriptNarrator):
     def __init__(self, opened: OpenSession) -> None:
         super().__init__(opened)
         self._exercises = self._playback.scenario.exercise
-        # The entries of the transcript that have been read. The script's own count for nothing.
+        # How many of the session's commands have been examined. Those of the script are skipped.
         self._read = sum(len(step.do) for step in self._playback.scenario.step)
         self._completed = 0
         self._home = 0  # the step at which the current exercise began

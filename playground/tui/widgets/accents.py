@@ -1,4 +1,9 @@
-"""Composes the bitmaps of accented letters, such as ä and É, from a letter and a mark."""
+"""Composes the bitmaps of accented letters, such as ä and É, from a letter and a mark.
+
+A bitmap is a tuple of rows, in which "#" is a dot and "." is blank. The two top rows of a short
+letter are blank, and so is the last row of a letter without a descender. A mark is one row, which
+replaces the first or the last of these.
+"""
 
 from __future__ import annotations
 
@@ -34,14 +39,14 @@ LOOKALIKES = str.maketrans(
 
 def compose_bitmap(char: str, pictures: Mapping[str, Picture]) -> Picture:
     """Compose the bitmap of a character that has none; return () if that is impossible."""
-    parts = normalize("NFD", char.translate(LOOKALIKES))
+    parts = normalize("NFD", char.translate(LOOKALIKES))  # the letter, then its marks
     letter = parts[0]
     found = pictures.get(letter, ())
     for mark in parts[1:]:
         if mark in MARKS_ABOVE and found:
-            found = _add_mark_above(
-                _remove_dot(found) if letter in DOTTED_LETTERS else found, MARKS_ABOVE[mark]
-            )
+            if letter in DOTTED_LETTERS:
+                found = _remove_dot(found)
+            found = _add_mark_above(found, MARKS_ABOVE[mark])
         elif mark in MARKS_BELOW and found:
             width = max(len(found[0]), len(MARKS_BELOW[mark]))
             found = _centre_rows([*found[:-1], MARKS_BELOW[mark]], width)

@@ -115,12 +115,12 @@ class Buttons(Bar):
 
     def __init__(self, *, id: str) -> None:
         super().__init__(id=id)
-        self._spots: list[tuple[int, int, str]] = []
+        self._spots: list[tuple[int, int, str]] = []  # each button's start, end and action
 
     def row(
         self, buttons: Sequence[tuple[Sequence[Cell], str]], between: str, indent: int = 1
     ) -> Line:
-        """Lay out the buttons in a row and record their positions."""
+        """Lay out buttons, each given as its cells and its action, and record their positions."""
         cells: list[Cell] = [(" " * indent, "")]
         at = indent
         self._spots = []
@@ -138,7 +138,12 @@ class Buttons(Bar):
     def places(self) -> list[tuple[Region, str]]:
         """Return the screen region and the action of each button; none if the bar is hidden."""
         x, y, _, height = self.region
-        return [(Region(x + a, y, b - a, height), act) for a, b, act in self._spots if height]
+        if not height:
+            return []
+        return [
+            (Region(x + start, y, end - start, height), action)
+            for start, end, action in self._spots
+        ]
 
     def on_click(self, event: events.Click) -> None:
         event.stop()

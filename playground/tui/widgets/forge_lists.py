@@ -1,4 +1,9 @@
-"""The two lists of the forging sheet: ready-made attacks, and the rows of a message."""
+"""The two lists of the forging sheet: ready-made attacks, and the rows of a message.
+
+A *draft* is the message that is being forged. Each part of it has a *row*: its kind, sender and
+receivers, each field, and each item within a field. A row's `place` is its path in the draft,
+and its `tree` is its value. The row that adds an item to a list has no tree.
+"""
 
 from __future__ import annotations
 
@@ -49,6 +54,7 @@ class AttackList(CursorLines):
         self.is_complete = False
 
     def insert(self, found: list[Attack], highlighted: int) -> None:
+        """Add attacks at the top, and highlight the attack with the index `highlighted`."""
         self.attacks[:0] = found
         self.sync()
         self.place(ATTACK_ROWS * highlighted)
@@ -228,6 +234,7 @@ class DraftRows(CursorLines):
         self.post_message(self.Edited())
 
     def action_turn(self, by: int) -> None:
+        """Change the highlighted value to the next (1) or the previous (-1) one, or add an item."""
         self.handle_move()
         if self.row.tree is None:
             self._edit(self._forger.grow(self.draft, self.row))
@@ -235,13 +242,18 @@ class DraftRows(CursorLines):
             self._edit(self._forger.turn(self.draft, self.row, by))
 
     def action_remove(self) -> None:
+        """Remove the list item to which the highlighted row belongs."""
         self.handle_move()
         if item := self.row.item:
             self.place(next((at for at, r in enumerate(self.parts) if r.item == item), 0))
             self._edit(self._forger.change(self.draft, item))
 
     def _type(self, typed: str) -> None:
-        """Apply each version of the text to the draft as it was, and keep the rows in place."""
+        """Replace the highlighted value with the text that has been typed so far.
+
+        The text is applied to the draft from before the typing began, so that a half-typed value
+        leaves no trace.
+        """
         if self.typed is None:
             self._before = self.draft
         self.typed = typed
@@ -252,7 +264,9 @@ class DraftRows(CursorLines):
             self.draft = self._before
             self.problem = error.sentence if typed else "type a value"
         rows = self._forger.list_rows(self.draft)
-        if self.row.place == KIND or [r.place for r in rows] == [r.place for r in self.parts]:
+        # Rows must not come and go during typing, unless it selects another kind of message.
+        has_same_rows = [row.place for row in rows] == [row.place for row in self.parts]
+        if self.row.place == KIND or has_same_rows:
             self.parts = [self.row if at == self.cursor else r for at, r in enumerate(rows)]
         self.sync()
         self.post_message(self.Edited())

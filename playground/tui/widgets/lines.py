@@ -9,6 +9,9 @@ A *line* is content, counted from the first one. A *row* is a place on the scree
 visible line, the header or an edge of the frame. A change only marks the rows as stale. When the
 widget is idle they are built again, and a row that equals the old one keeps that object. So
 comparing identities finds the rows to refresh.
+
+A line is a tuple of *cells*, each a text and a *tag*. A tag names a style, such as "dim". It may
+add a background after a slash, and a prefix that makes it a link or a tint.
 """
 
 from __future__ import annotations
@@ -101,13 +104,13 @@ class Lines(InstantScrollView):
         self._title = title or ""
         self._remark = ""
         self._lines: Sequence[Line] = ()
-        self._strips: dict[object, Strip] = {}
-        self._looks: dict[tuple[str, bool], Style] = {}
+        self._strips: dict[object, Strip] = {}  # rendered rows, by their content and the viewport
+        self._looks: dict[tuple[str, bool], Style] = {}  # by tag, and whether under the cursor
         self._plain: tuple[Style, Color] | None = None  # text without a tag, and its background
         self._known: dict[int, Line] = {}  # lines computed since the last change
         self._current: list[_Row] = []  # the rows to show, unless stale
-        self._viewport: object = ()  # a change invalidates all rows
-        self._room = Size()
+        self._viewport: object = ()  # scroll_x, size and focus; a change invalidates all rows
+        self._room = Size()  # the size for which the rows were built
         self._drawn: tuple[object, list[_Row]] = ((), [])  # the viewport and rows on screen
         self._stale = True
         self.hidden = True
@@ -189,7 +192,8 @@ class Lines(InstantScrollView):
         if self.hidden:
             return
         count = self.count()
-        size = Size(self.measure(), count + self.below + self.outer_size.height - self.rows)
+        fixed_rows = self.outer_size.height - self.rows  # the frame's edges and the header
+        size = Size(self.measure(), count + self.below + fixed_rows)
         if size != self.virtual_size:
             self.set_reactive(Widget.virtual_size, size)  # without asking for layout
         if self.cursor >= count:
@@ -208,12 +212,12 @@ class Lines(InstantScrollView):
         if self.hidden:
             return
         rows = self._current_rows()
-        drawn, old = self._drawn
+        old_viewport, old_rows = self._drawn
         self._drawn = self._viewport, rows
-        if self._viewport != drawn:
+        if self._viewport != old_viewport:
             self.refresh()
-        elif rows is not old:
-            pairs = enumerate(zip(old, rows, strict=True))
+        elif rows is not old_rows:
+            pairs = enumerate(zip(old_rows, rows, strict=True))
             if differ := [y for y, (was, now) in pairs if was is not now]:
                 self.refresh(*(Region(0, y, self.outer_size.width, 1) for y in differ))
 
@@ -293,8 +297,8 @@ class Lines(InstantScrollView):
         self.fit_to_size()
 
     def on_hide(self) -> None:
-        over = [node for node in self.ancestors_with_self if isinstance(node, Widget)]
-        self.hidden = not all(node.display and node.visible for node in over)
+        widgets = [node for node in self.ancestors_with_self if isinstance(node, Widget)]
+        self.hidden = not all(widget.display and widget.visible for widget in widgets)
 
     def fit_to_size(self) -> None:
         """Adapt to a new size, or to becoming visible again."""
@@ -324,7 +328,8 @@ class Lines(InstantScrollView):
     def render_lines(self, crop: Region) -> list[Strip]:
         """Render the rows directly, since Textual's cache creates new Strips for equal lines."""
         rows = self._current_rows()
-        rows = [*rows, *[_Row(())] * (crop.bottom - len(rows))]  # it may be about to shrink
+        # A widget that is about to shrink may be asked for more rows than it has.
+        rows = rows + [_Row(())] * (crop.bottom - len(rows))
         strips = [rows[y].strip or self._cached_strip(rows[y]) for y in crop.line_range]
         if crop.column_span != (0, self.outer_size.width):
             strips = [strip.crop(*crop.column_span) for strip in strips]
@@ -384,6 +389,7 @@ class Lines(InstantScrollView):
         if look is None:
             self._plain = self._plain or (self.rich_style, self.background_colors[1])
             look, background = self._plain
+            # The background's style is applied first, since the text's colour blends with it.
             ink, _, fill = tag.partition(FILL_SEPARATOR)
             for part in filter(None, (fill, ink)):
                 look, background = self._apply_tag(part, look, background)

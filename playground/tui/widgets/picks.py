@@ -160,12 +160,14 @@ class Dial(Picks):
         return pointer + name.ljust(longest + 1)
 
     def _option_style(self, index: int) -> Style:
+        """Give the selected choice the colour that its first value has on the screen, if any."""
         if index != self.here:
             return self.get_component_rich_style("picks--aside")
         hues: Hues | None = getattr(self.screen, "hues", None)
         cells = hues.paint(((self.choices[index], "strong"),)) if hues else ()
-        own = [f"lines--{tag}" for _, tag in cells if tag in HUES]
-        return super()._option_style(index) + self.get_component_rich_style(*own[:1], partial=True)
+        hue_classes = [f"lines--{tag}" for _, tag in cells if tag in HUES]
+        colour = self.get_component_rich_style(*hue_classes[:1], partial=True)
+        return super()._option_style(index) + colour
 
     def _option_positions(self, columns: int) -> Iterator[tuple[int, int, int]]:
         """Yield the positions of the selected choice, and of as many others as fit beside it."""

@@ -104,7 +104,8 @@ def _fit_row(
     """Fit the message on the left and its flags on the right into exactly `columns`.
 
     If they are too wide, first the flags become brief, then the message's name in the paper is
-    left out, and then its fields are shortened.
+    left out, and then its fields are shortened. `mark` holds the cursor and the asterisk of a
+    marked row, and `alike` is the number of messages that a folded row stands for.
     """
     id_columns, link_columns = widths
     is_stuck = bool(row.why) or any(flag.kind == "held" for flag in row.flags)
@@ -119,7 +120,7 @@ def _fit_row(
     room = columns - line_width(head + right)
     if width(alias + row.what) > room:
         alias = ""
-    kind, _, fields = row.what.partition(" ")
+    kind, _, fields = row.what.partition(" ")  # a label begins with the name of its class
     shown = elide(fields, room - width(alias + kind) - 1)
     kind_tag = "refusal" if row.refusal else "kind"
     left = line(*head, (alias, "dim"), (kind, dimmed or kind_tag), (f" {shown}".rstrip(), dimmed))

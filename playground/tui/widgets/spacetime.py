@@ -1,4 +1,9 @@
-"""The space-time diagram: a lane per node, a row per step."""
+"""The space-time diagram: a lane per node, a row per step.
+
+A *lane* is a node's column. Zoomed out, a row sums up `size_of_row` steps. The cursor is on a row,
+so `_exact` remembers which of that row's steps is selected. The *present* is the step that the
+screen shows; the rows after it have been undone. Only the visible rows are ever drawn.
+"""
 
 from __future__ import annotations
 
@@ -85,13 +90,13 @@ class SpaceTime(CursorLines):
         self.find_mark: Callable[[int], Cell | None] = lambda _: None
         """Returns a step's part in the explanation of a failure."""
         self._exact = 0  # the selected step within a zoomed-out row
-        self._orders: dict[int, Order] = {}
+        self._orders: dict[int, Order] = {}  # each visible step's causal order to the selected one
         self._labels: Labels | None = None
         self._until: int | None = None  # the last step to show, if not all
         self._pointing = False  # whether a step is marked without the focus
         self._sliding = False  # whether the mouse is dragging along the bar
-        self._fitted = (0, 0, False, 0)
-        self._lanes = Lanes.fit(session.history.pids, 80)
+        self._fitted = (0, 0, False, 0)  # the key for which `lanes` has fitted `_lanes`
+        self._lanes = Lanes.fit(session.history.pids, 80)  # replaced on first use
         self._cache: dict[int, _DrawnRow] = {}
 
     @property
@@ -186,6 +191,7 @@ class SpaceTime(CursorLines):
         return self.overview.span(first, min(first + self.size_of_row - 1, len(self.step_log)))
 
     def head(self) -> Line:
+        """Return the nodes' names. Zoomed out, the scale stands above the step numbers."""
         head = clip_line(self.lanes.head(), self.columns + self.scroll_offset.x)
         if self.size_of_row == 1:
             return head
@@ -197,6 +203,7 @@ class SpaceTime(CursorLines):
         return ceil(last / self.size_of_row)
 
     def line(self, index: int) -> Line:
+        """Draw a row. That of a single step is cached, along with all that it depends on."""
         now = self._present
         if self.size_of_row > 1:
             chosen = self.is_highlighted(index)

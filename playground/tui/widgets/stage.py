@@ -1,4 +1,9 @@
-"""The stage as a widget: cards, history and messages, above a sentence about the selection."""
+"""The stage as a widget: cards, history and messages, above a sentence about the selection.
+
+`views/stage` does the drawing: a *card* for each node, and a *chip* for each message in flight.
+This widget keeps the layout until the state, the selection or the size changes, plays the motion
+between two drawings, and turns keys and clicks into a selection. The sentence is its *caption*.
+"""
 
 from __future__ import annotations
 
@@ -83,12 +88,12 @@ class Stage(Lines):
         self._cache = NodeViews()
         self.views = self._cache.of(session.state, session.state)
         self._card_rows = 0  # at one width it never shrinks, so that nothing jumps
-        self._limit = 0
+        self._limit = 0  # the rows for which the layout is chosen; 0 before `measure_rows`
         self._layout: StageLayout | None = None
         self._layout_columns = 0
         self.drawing: StageDrawing | None = None
         self._still: list[Line] = []  # the drawing and its caption, without motion
-        self._moved_at = 0.0
+        self._moved_at = 0.0  # the time of the last step that could have moved messages
         self._frames = TimerSlot()
 
     @property
@@ -123,6 +128,7 @@ class Stage(Lines):
         return in_ascii or self.app.no_color or self.app.native_ansi_color
 
     def choose_layout(self, columns: int) -> StageLayout:
+        """Return the layout for this width, building it unless the cached one still applies."""
         if self._layout is None or self._layout_columns != columns:
             look = self.look._replace(plain=self._plain_look)
             scene = Scene(self.selection, self.views, self._hues, look, self.past)
@@ -246,6 +252,7 @@ class Stage(Lines):
         return action != "use" or self.selection.node is not None
 
     def on_click(self, event: events.Click) -> None:
+        """Select the clicked node, timer or message, or go to the clicked row of the history."""
         event.prevent_default()
         if self.drawing is None:
             return

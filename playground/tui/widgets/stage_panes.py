@@ -3,6 +3,10 @@
 A screen calls `show_state`, places the panes as `make_plan` says, and then calls `redraw`. The plan
 is one of the three in `stage_plan.py`. The stage's own layout is chosen for a `limit`, the rows
 that the area has without a question or a violation, so that those do not move its cards.
+
+On a tall screen the stage has a *history*, the latest events below its cards. The rows below such a
+stage are the *band*, which holds the picture and the requests. A stage is *selecting* if it shows a
+selected message, which the lanes of a comparison do not.
 """
 
 from __future__ import annotations
@@ -159,7 +163,9 @@ class StagePanes:
         return needs.wired + picture_rows
 
     def make_plan(self, area: Region, limit: int, screen_rows: int, requests: bool) -> Plan:
-        """Share an area that has `limit` rows unless a violation or a question takes some."""
+        """Divide an area among the panes. It has `limit` rows unless a violation or a question
+        takes some. With `requests`, these get a pane too.
+        """
         state = self.selection.state
         listed = len(state.requests) if requests else 0
         band = self._count_band_rows(area.width, limit, screen_rows)

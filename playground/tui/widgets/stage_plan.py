@@ -8,7 +8,9 @@ picture first    The picture has its full height, and the stage takes what is le
 without history  The stage keeps the rows for its wires. The picture comes next, and the diagram is
                  added if there is still room.
 
-The regions of a plan never overlap. A `picture` is given as its width and its height.
+The regions of a plan never overlap. A `picture` is given as its width and its height, and
+`requests` as their number. The stage's `needs` are three heights: the `least` that shows every
+message, the `wired` one that also shows the wires between the nodes, and its `usual` one.
 """
 
 from __future__ import annotations
@@ -131,7 +133,9 @@ def plan_without_history(
 
 
 def _limit_requests(rows: int, needs: Needs) -> int:
-    """Return the most rows for requests: what the stage can spare, up to a sixth of the area."""
+    """Return the most rows for requests: what the stage can spare, up to a sixth of the area, but
+    within the bounds for that pane.
+    """
     spare = min(rows - needs.least, rows // 6)
     return max(min(spare, MAX_REQUEST_ROWS), MIN_REQUEST_ROWS)
 

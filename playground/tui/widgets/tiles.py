@@ -30,6 +30,8 @@ class _FixedLayout(Layout):
 
 
 class Tiles(Backdrop):
+    """Places its children by a plan that the screen computes, instead of by Textual's layouts."""
+
     def __init__(self) -> None:
         super().__init__()
         self._fixed = _FixedLayout()
