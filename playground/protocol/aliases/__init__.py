@@ -2,8 +2,8 @@
 
 Released roles have gained members, and some methods were renamed. A user's subclass may have such
 a name by coincidence: `history` lists the names, `inspection` examines the class's members,
-`reading` decides what the class means, and `linking` makes it behave so. Nothing outside this
-folder needs to know more.
+`reading` decides what one class means, and `ownership` what all classes of a role do. `separation`
+and `linking` make the role behave so. Nothing outside this folder needs to know more.
 """
 
 from __future__ import annotations
@@ -57,7 +57,7 @@ def former_names(*added: str, **renamed: str) -> Callable[[R], R]:
         pending: list[type] = [role]
         while pending:
             cls = pending.pop()
-            with link_members(cls):
+            with link_members(cls):  # it is a dataclass already, so the block need not make it one
                 pending += cls.__subclasses__()
         return role
 
