@@ -143,6 +143,7 @@ class ComparisonFile:
     def place(self, *keys: str | int) -> Place:
         """Return the location of a key path, as in place("step", 2, "do", 0)."""
         if self.beside is not None:
+            # The keys begin with "lane" or "step" and an index. This file's lanes come last.
             index_in_file = int(keys[1]) - len(self.beside.comparison.lane)
             if keys[0] == "step" or index_in_file < 0:  # these come from the other file
                 return self.beside.place(*keys)

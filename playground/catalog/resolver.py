@@ -15,6 +15,10 @@ If a name fits only an entry of a kind that the caller does not accept, a relate
 a protocol's normal case, a scenario's protocol, or the course that covers it. A typo never matches.
 The name of a protocol that is known to be lacking matches only as a whole, by the rules 1 to 4.
 Files refer to each other by exact names, and never come here.
+
+In the functions, `listed` are the entries to choose from, and `accepted` those of them whose kind
+the caller accepts. A *lesson* is a scenario, and a protocol's *normal case* is the lesson that
+introduces it. An entry's `parts` are the names of what it plays.
 """
 
 from __future__ import annotations
@@ -233,6 +237,7 @@ def _add_caveat(sentence: str, name: str, entry: Entry) -> str:
     """Follow a sentence on what a name opened with a warning, if that may be something else."""
     lacking = not_included.find(name)
     if lacking and lacking.nearest == entry.protocol:
+        # The sentence has just named the nearest protocol, so the warning need not suggest it.
         return f"{sentence}. {lacking._replace(nearest='').describe()}"
     if not is_phrase(name, [entry]) and not is_phrase(name, entries.list_installed()):
         return f"{sentence}, although nothing has that name"
@@ -331,7 +336,7 @@ def find_slides(name: str) -> list[IndexedSlide]:
 def match_slide(name: str, listed: Sequence[Entry]) -> list[Entry]:
     """Match the main lesson of each slide, which its index names first."""
     by_name = {entry.name: entry for entry in listed}
-    main: dict[str, Entry] = {}
+    main: dict[str, Entry] = {}  # by the slide's title
     for slide in find_slides(name):
         if slide.lesson in by_name:
             main.setdefault(slide.title, by_name[slide.lesson])
@@ -367,8 +372,10 @@ def _find_by_words(name: str, listed: Sequence[Entry]) -> list[Entry]:
 
 @cache
 def _collect_words(entry: Entry, titled: bool = True) -> frozenset[str]:
-    """Return the words of an entry's aliases and of its name and title. Without `titled`, the only
-    name or title that counts is that of a protocol, up to the colon.
+    """Return the words of an entry's aliases and of its name and title.
+
+    Without `titled`, only the words that really name it count: its aliases and, for a protocol, its
+    name and the part of its title before the colon.
     """
     texts = [*entry.aliases]
     if titled:

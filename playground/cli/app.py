@@ -59,6 +59,8 @@ class PlaygroundCommand(TyperCommand):
             args = join_name(args, kinds, several=self._first_argument.nargs != 1)
         for warning in describe_repeats(self, ctx, args):
             print_warning(warning)
+        # The parser does not say which words followed `--`, so they are counted. If a program would
+        # get more arguments than that, the first stood before it and is probably a mistake.
         after_dashes = len(args) - args.index("--") - 1 if "--" in args else 0
         rest = super().parse_args(ctx, args)
         program_arguments = _list_program_arguments(ctx.params)
@@ -68,6 +70,7 @@ class PlaygroundCommand(TyperCommand):
         return rest
 
     def invoke(self, ctx: Any) -> Any:
+        """Run the command. With --json, an interrupt or a protocol's exception is JSON too."""
         if not ctx.params.get("as_json"):
             return self._resolve_and_invoke(ctx)
         try:
@@ -144,6 +147,7 @@ class OpenCommand(PlaygroundCommand):
     """The hidden default command, which runs for `playground NAME` and opens that name."""
 
     def make_context(self, info_name: Any, args: Any, parent: Any = None, **extra: Any) -> Any:
+        # Without a name of its own, the usage line shows `playground`, and not `playground open`.
         return super().make_context("", args, parent, **extra)
 
     def format_usage(self, ctx: Any, formatter: Any) -> None:

@@ -22,10 +22,12 @@ def as_forged(world: World, envelope: Envelope) -> Envelope:
     were sent and create those of corrupted nodes; any other signature raises NotEnabled.
     """
     auth = world.rules.model.auth
+    # `world.spoken` holds all signatures and MACs that were ever sent, and so can be copied.
     if missing := needed(envelope.message, auth, world.corrupt) - world.spoken:
         raise _explain_missing_key(min(missing, key=repr))
     signature = seal(envelope.message, envelope.src, auth)  # empty unless the message is signed
     is_forwarded = signature and signature <= world.spoken
+    # An exposed forgery is still sent, but its receiver will reject it.
     is_exposed = auth in ("mac", "sig") and envelope.src not in world.corrupt and not is_forwarded
     receiver = world.nodes[envelope.dst]
     path = envelope.path or find_handling_layer(receiver, type(envelope.message)) or ()

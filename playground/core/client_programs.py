@@ -57,7 +57,7 @@ def _must_await(program: ClientProgram, asked: Input, ignored: bool) -> bool:
     if is_decided or not is_answered(asked):
         return False
     if ignored and declared_reply(asked) != "final":
-        return False
+        return False  # nothing would ever answer it
     if program.awaited is None:
         return True
     # It keeps waiting for the earlier input, unless the new one makes the client abandon that.
@@ -97,8 +97,8 @@ def sequence_inputs(asks: Sequence[Ask]) -> list[Ask]:
     for ask in asks:
         at = _find_program(arranged, ask.pid)
         if at is None or not (ask.then or is_answered(ask.input)):
-            arranged.append(ask)
-        elif ask.then:
+            arranged.append(ask)  # the node has no program, or this input cannot hold it up
+        elif ask.then:  # a second program
             program = arranged[at]
             arranged[at] = replace(program, then=(*program.then, ask.input, *ask.then))
         else:

@@ -4,6 +4,9 @@ Two kinds of bound meet here. A search's *budget* (`Crashes`) says how many cras
 run. The model's *groups* say how many of their members may be down at the same time. Those are
 either fixed at the start (`Rules.groups`), or a function of the current world, for a protocol whose
 membership changes (`Rules.grouped`). A model without groups has one, of all the nodes that count.
+
+The nodes that *count* are those of the role that the model names as `among`, or else all of them.
+`Rules.memory` are the nodes that stand for shared memory, which never fail.
 """
 
 from __future__ import annotations
@@ -68,6 +71,8 @@ def budget_of(world: World, crashes: Crashes) -> dict[Pid, str]:
     """Return the budget that each node's crash is charged to. Other nodes do not crash.
 
     Nodes that the model's groups keep up are left out, unless a role with no other nodes is named.
+    So if the model keeps the only coordinator up, `crashes=1` spares it, but `{coordinator: 1}`
+    does not.
     """
     reliable_groups = (group for group in _outage_limits(world) if not group.crashes)
     spared = {pid for group in reliable_groups for pid in group.members}

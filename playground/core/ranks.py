@@ -91,7 +91,10 @@ def _list_gaps(world: World) -> list[int]:
 
 
 def _list_reachable(world: World) -> list[Envelope]:
-    """Return the messages that may arrive next, unsorted: those for a crashed node pile up."""
+    """Return the distinct messages that may arrive next.
+
+    A `Bag` is read without `heads`, which would first sort all that piles up for a crashed node.
+    """
     network = world.network
     heads = network.counts if isinstance(network, Bag) else network.heads()
     return [envelope for envelope in heads if why_unreachable(world, envelope) is None]
@@ -145,7 +148,7 @@ def _find_numbers(value: Any, kind: Any) -> Iterator[int]:
 
 def _rename_value(value: Any, kind: Any, rename: Rename) -> Any:
     """Return a hashable stand-in for a value, with its ranked numbers and times renamed."""
-    kind = select_member(value, kind)
+    kind = select_member(value, kind)  # of a union, the type that the value has
     is_marked = _has_mark(ranked, kind) if isinstance(value, int) else _is_time(kind)
     if is_marked:
         return rename(value, kind)

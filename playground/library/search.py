@@ -201,7 +201,7 @@ def _search_world(world: World, request: _Request) -> Result:
 def _search_protocol(protocol: ProtocolFile, request: _Request) -> Result:
     if request.selected is None:
         checked = protocol.properties
-        liveness = False
+        liveness = False  # whether to search the goals for dead ends and livelocks
     else:
         checked = request.selected
         # Goals are searched for dead ends and livelocks if only goals are selected, or if the
@@ -214,7 +214,7 @@ def _search_protocol(protocol: ProtocolFile, request: _Request) -> Result:
     world = begin(nodes, protocol.model(nodes), observers)
     world = add_past(world, nodes, read_given(protocol, nodes, request.setup))
     faults = _add_inputs(request.faults, _choose_inputs(request.asks, protocol, nodes, world))
-    forging = None
+    forging = None  # a session from which forgeries are derived, if they have to be
     if faults.forgeries != 0 and not faults.forgeable:  # the caller has not said what to forge
         forging = Session(protocol, request.setup)
         faults = replace(faults, forgeable=select_forgeries(forging))
@@ -301,7 +301,7 @@ def _read_fixed_bounds(faults: Faults) -> dict[str, Any]:
     if unsupported := {"crash_points", "extra", "forgeable", "past"}.intersection(changed):
         raise BadInput(f"auto can't be combined with Faults.{min(unsupported)}; leave it out")
     if "until" in changed:
-        changed["horizon"] = changed.pop("until")
+        changed["horizon"] = changed.pop("until")  # the one bound that has another name there
     return changed
 
 

@@ -60,12 +60,13 @@ def run(
     start = narrow_observations(start, properties)
     validate_bounds(start, faults, bounds, copies)
     behaviour = Behaviour(start)
+    # These properties compare a pair of worlds, before and after a step.
     pairs = tuple(p for p in properties if p.kind == "between")
     # An overflow restarts the search, and spare bits cost little.
     widths = Widths().widen("body").widen("ghost")
     clock = time.monotonic()
     prover = Prover(properties, proof_work)
-    unlike_pairs = set[tuple[Pid, Pid]]()
+    unlike_pairs = set[tuple[Pid, Pid]]()  # nodes that have proved not to be interchangeable
     symmetry_report = ""
     while True:
         try:

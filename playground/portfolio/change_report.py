@@ -30,7 +30,7 @@ def frame_verdict(
 ) -> list[Sentence]:
     """Add what a verdict means for a change. A broken promise needs no addition."""
     session = found.search.session
-    if found.safety:
+    if found.safety:  # a goal has failed, so the safety properties were checked on their own
         head = f"With {name_changes(session)}, progress suffers, but no safety violation was found."
         clean = _describe_safety(found.safety, syntax)
         return [Sentence(f"{head} That is no proof of safety.", "warn"), *verdict, *clean]
@@ -78,7 +78,7 @@ def _qualify(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
         setup = {name: value for name, value in session.setup.items() if name != "bug"}
         mask = protocol.find_mask({**setup, "bug": bug.name})
         same = f"The known bug {bug.name} changes the same rule"
-        if mask.why:
+        if mask.why:  # the user's set-up would hide that bug
             settings = mask.spell("shell" if syntax.is_shell else "form")
             yield Sentence(f"{same}, and shows only with {settings}. Try that too.", "warn")
         elif bug.needs_scenario:

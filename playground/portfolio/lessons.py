@@ -82,6 +82,7 @@ def _search(
     for _ in playback.play(until):
         pass
     with_inputs = dataclasses.replace(options, asks=remaining_inputs(playback))
+    # The remaining flags are the bounds and inputs with which a search finds the known bug.
     hint = read_hint(playback.session, with_inputs, bug.name, shlex.join(filter(None, flags)))
     if hint is None:
         return None

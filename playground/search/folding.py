@@ -7,6 +7,9 @@ printed trace and in the saved scenario. No new fold hides a step that `why` cit
 A run has a *body*, which may be rewritten so that more of it folds (`straighten`), and an *ending*
 of commands that stay as they are. The invariant is that every rewritten or folded script has been
 replayed, and fails as the original does. If one does not, the longer form is kept.
+
+To *pad* a run is to add steps that it does not need, so that it follows the fair schedule for
+longer: it gets more steps, but fewer commands. A crash is *plain* if it interrupts no step.
 """
 
 from __future__ import annotations
@@ -145,10 +148,10 @@ class Counterexample:
         """Yield what a reader is shown: stretches of single steps, and folds. A command of the
         ending always stays folded, and is followed by those of its steps that `why` cites.
         """
-        opened = self.script[: len(self.script) - self.ending] if unfold else ()
+        unfolded = self.script[: len(self.script) - self.ending] if unfold else ()
 
         def stays_folded(line: ScriptLine) -> bool:
-            return bool(line.summary) and line not in opened
+            return bool(line.summary) and line not in unfolded
 
         for is_fold, group in groupby(self.script, stays_folded):
             lines = list(group)
@@ -259,12 +262,14 @@ class _Run:
         actions = list[Action]()
         for number, result in history.skim(body[0], body[-1]) if body else ():
             if isinstance(done := history.action(number), CrashInStep):
+                # A session records the crash after that step, but the core sets it up beforehand.
                 actions.insert(len(actions) - 1, Crash(done.pid, done.after))
             elif result.action is not None:
                 actions.append(result.action)
         return tuple(actions)
 
     def _rewind(self) -> Session:
+        """Return a session of its own at step `first`."""
         session = copy_session(self.session)
         session.history.go(self.first)
         return copy_session(session)
@@ -294,13 +299,13 @@ class _Run:
             explanation = explain(self.session, self.failed.name) if self.failed else None
         script = self.list_lines(explanation.steps if explanation else ())
         ends_with_fold = bool(script and script[-1].summary) and not self.ending
-        if ends_with_fold and self.failed:
+        if ends_with_fold and self.failed:  # `finish` replaces that fold if it takes the same steps
             finishing = (*script[:-1], script[-1]._replace(command="finish"))
             if self._replays(finishing):
                 script = finishing
         has_folds = len(script) < len(self._body) + len(self.ending)
         if has_folds and not self._replays(script):
-            script = self.list_lines(kept=self._body)
+            script = self.list_lines(kept=self._body)  # every step, without folds
         return Counterexample(
             self.session, self.first, self.failed, script, explanation, len(self.ending)
         )

@@ -8,6 +8,9 @@ Vote(2, "A") and Vote(1, "Z"), for example.
 The candidates are capped, so their order matters: observed values come first, and the parts of a
 message take turns. The list is finite and the same in every run, but it may miss an attack, so a
 verdict says that the forgeries came from a fixed list.
+
+A message goes to an *instance* if its layer exists many times in the receiver, such as once per log
+slot. Other messages are sent *plainly*. Dicts with the values None serve as ordered sets.
 """
 
 from __future__ import annotations
@@ -182,8 +185,8 @@ class Candidates:
         self._pids = tuple(pids)
         self._corrupt = corrupt
         self._words = tuple(words)
-        self._seen: dict[Any, dict[Any, None]] = {}
-        self._values: dict[tuple[Any, int], list[Any]] = {}
+        self._seen: dict[Any, dict[Any, None]] = {}  # the observed values, by type
+        self._values: dict[tuple[Any, int], list[Any]] = {}  # the candidates, by type and depth
         for message in observed:
             self._record_value(type(message), message)
 
@@ -227,6 +230,7 @@ class Candidates:
         if depth == 0:
             return
         parts = [part for whole in seen for part in value_parts(kind, whole)]
+        # For each part, the whole values that result from putting each candidate in its place.
         changed = [list(map(part.put, self.values(part.kind, depth - 1))) for part in parts]
         for i in range(max(map(len, changed), default=0)):
             yield from (values[i] for values in changed if i < len(values))

@@ -90,14 +90,16 @@ class SearchOutcome:
         return self.fold(may_pad=True)
 
     def fold(self, may_pad: bool) -> Counterexample:
-        """Fold and explain the run. A shortest one gets no further steps, and a cycle no other
-        order.
+        """Fold and explain the run (see `folding`).
+
+        Padding adds steps, so it is not applied to a run that is reported as the shortest. A run
+        that ends in a cycle is neither padded nor reordered.
         """
         broken = self.result.violation
         if broken is None:
             raise BadInput("the search found no run to save")
         session = copy_session(self.session)
-        first = replay_actions(session, self.actions).start - 1
+        first = replay_actions(session, self.actions).start - 1  # the step before the run
         may_pad &= broken.minimal in ("1-minimal", "long")
         is_cycle = broken.minimal == "circle"
         return fold_run(session, first, broken.property, may_pad=may_pad, may_reorder=not is_cycle)

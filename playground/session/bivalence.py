@@ -50,7 +50,7 @@ class BivalentSchedule:
 
     def __init__(self) -> None:
         self._fair = FairSchedule()
-        self._turns: deque[Pid] = deque()
+        self._turns: deque[Pid] = deque()  # the nodes, with the one whose turn is next in front
         self._path: deque[Move] = deque()  # the planned steps; a choice cancels them
         self._settled = False  # the run has become univalent
         self._bivalent: dict[World, bool] = {}
@@ -134,7 +134,7 @@ def _detours(world: World, due: Move) -> Iterator[tuple[tuple[Move, ...], World]
     known = {world}
     while paths and len(known) < MAX_DETOURS:
         path, world = paths.popleft()
-        if world.choosing:
+        if world.choosing:  # the adversary cannot plan beyond a node's own choice
             continue
         yield (*path, due), step(world, due)
         for move in enabled_actions(world):

@@ -90,6 +90,7 @@ def blame(state: State, p: Property, broken: BrokenProperty) -> Blame:
     safety too, even if the property does not name them.
     """
     model = state.world.rules.model
+    # The values of CARRIED are the assumptions about links: no loss, no duplication, and FIFO.
     needed = p.needs | {a for a in CARRIED.values() if model.makes(a)}
     if state.world.rules.groups or not model.declares_crashes:
         needed |= {"crash bound"}

@@ -73,6 +73,8 @@ class Branch:
     def join(self, first: int, last: int) -> bool:
         """Make the steps after `first` up to `last` one command, by removing the ends between them.
 
+        With the ends 2, 3 and 5, `join(1, 5)` leaves the ends 1 and 5.
+
         Return whether that has changed anything.
         """
         has_changed = False

@@ -52,7 +52,7 @@ class Resolver:
     def __init__(self, protocol: ProtocolFile, start: World) -> None:
         self._protocol = protocol
         self.pids = start.rules.pids
-        self._first = start.nodes
+        self._initial_nodes = start.nodes
 
     def node(self, name: str) -> Pid:
         if name not in self.pids:
@@ -180,7 +180,7 @@ class Resolver:
         classes = self._protocol.classes
         path = tuple(notation.parse_value(step, Any, classes) for step in command.layer)
         for dst in command.dsts:
-            _require_layer(self._first[self.node(dst)], path)
+            _require_layer(self._initial_nodes[self.node(dst)], path)
         return [Forge(Envelope(src, dst, message, path=path)) for src, dst in links]
 
     def ask(self, command: c.AskCommand) -> AskNode:
@@ -276,14 +276,14 @@ class Resolver:
         known = self._protocol.strategies(role)
         if strategy not in known:
             raise BadInput(describe_unknown(f"strategy for {pid}", strategy, known))
-        follows: Any = known[strategy]
-        return Corrupt(pid, make_silent_to(follows, role._ignores) if role._ignores else follows)
+        chosen: Any = known[strategy]
+        return Corrupt(pid, make_silent_to(chosen, role._ignores) if role._ignores else chosen)
 
     def build(self, base: type[E], name: str, fields: c.Fields) -> E:
         """Build an event from its name and fields. Raises BadInput if a field is missing."""
         kind: Any
         kind, values = next(iter(self.event_patterns(base, name, fields).items()))
-        optional = len(kind.__struct_defaults__)
+        optional = len(kind.__struct_defaults__)  # the fields with defaults come last
         required = kind.names()[: len(kind.names()) - optional]
         if missing := [f for f in required if f not in values]:
             wanted = describe_type(fields_of(kind)[missing[0]])
@@ -319,6 +319,7 @@ def _identify(envelope: Envelope, wanted: EventPatterns | None) -> object:
     if wanted is None or original not in wanted:
         return envelope
     values = tuple(getattr(message, name) for name in original.names())
+    # The envelope with a blank message stands for the link, the layer and the tag.
     return replace(envelope, message=Message()), original, values
 
 

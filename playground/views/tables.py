@@ -48,7 +48,7 @@ def split_table(table: Table, columns: int) -> list[Table]:
     grid = [table.head, *table.rows]
     # Besides its text, a column has a gap and, except for the first, the marker of a change.
     names, *others = (max(width(text_of(c)) for c in each) + 2 for each in zip(*grid, strict=True))
-    starts = [1]
+    starts = [1]  # the first column of each part, after the names
     used = names - 1
     for x, needed in enumerate(others, 1):
         if used + needed > columns and x > 1:

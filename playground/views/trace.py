@@ -36,7 +36,8 @@ NESTING_PREFIX = "│ "
 class Source(NamedTuple):
     """A function's body without its docstring. All keys are line numbers in its file.
 
-    spans: the lines of the statement, or of the head of the block, that a line belongs to.
+    spans   the lines of the statement, or of the head of the block, that a line belongs to
+    guards  the conditions, each of which can explain its value in a frame
     """
 
     docstring: str
@@ -55,7 +56,13 @@ class TraceLine(NamedTuple):
 
 @dataclass
 class Call:
-    """One call of a function: the lines that ran, and the last call of each helper by line."""
+    """One call of a function.
+
+    lines      the numbers of the lines that ran, each with the explanation of its condition or ""
+    helpers    by the calling line and the helper's code, the last such call
+    times      how often its call site had called it by then
+    truncated  a limit has kept some of its helpers from being traced
+    """
 
     code: CodeType
     pid: str = ""

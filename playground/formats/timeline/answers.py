@@ -2,6 +2,9 @@
 
 A drawing leaves two things open, the order of ends that touch and the initial values. The answer
 follows a stated rule for each, and is computed again under the other reading.
+
+A *bar* is the interval of one operation, and `?` stands for a result that the user asks for. An
+*outcome* has a result for each `?`, and some order of the operations explains them together.
 """
 
 from __future__ import annotations
@@ -71,7 +74,7 @@ class Answer:
 
 
 def answer_timeline(timeline: Timeline, guarantee: str, seconds: float) -> Answer:
-    """Raises BadInput if the guarantee does not apply."""
+    """Return the verdict with its reasons. Raises BadInput if the guarantee does not apply."""
     deadline = monotonic() + seconds
     verdict = _check(timeline, guarantee, deadline)
     if verdict.holds is None:
@@ -119,13 +122,14 @@ def _list_other_initials(timeline: Timeline, holds: bool) -> Iterator[Initial]:
     if timeline.initial.source != "default":
         return
     if timeline.initial.default:
-        yield Initial("file")
+        yield Initial("file")  # as if the file had said that every key starts with nothing
     if holds or timeline.model == "queue":
         return
     written = {(bar.call.key, bar.call.value) for bar in timeline.bars}
     first_seen: dict[str | None, str] = {}
     for bar in sorted(timeline.bars, key=lambda bar: bar.start):
         value = find_seen_value(bar.call)
+        # A value that nobody writes can only be the initial one, and 0 is a likely one anyway.
         if value is not None and (value == "0" or (bar.call.key, value) not in written):
             first_seen.setdefault(bar.call.key, value)
     yield replace(timeline.initial, by_key=first_seen)

@@ -79,6 +79,7 @@ class ProgramStrategy:
         self._asks = None if asks is None else list(asks)
         self._model = run.world.rules.model
         self._nodes = [node.pid for node in run.world.all(Node)]
+        # The first client of each node. In reverse order, it is the one that is entered last.
         self._clients = {client.node: client.pid for client in reversed(run.world.all(Client))}
         partitions = random.choice([0, 0.9, 0.9, 0.9])
         loss = random.choice([0, 0, 0, 0.1, 0.3])
@@ -206,6 +207,7 @@ class ProgramStrategy:
             run.apply(ask)
 
     def _wake(self, node: Pid) -> None:
+        """Time a node out, unless it has no timer set or waits for a service."""
         if (node, Wake()) in self._run.world.timers and not self._run.is_calling_service(node):
             self._run.apply(Fire(node, Wake()))
 

@@ -7,6 +7,10 @@ stop and the goals must be reached (`convergence`).
 
 A goal that such a check misses is a *hang*, and a *stall* if further requests do not help either.
 
+An `Adversary` is a run together with the state of its random choices. `run_kinds` defines *deep*
+and *operated* runs, and `twins` the traitors that are played by two honest copies. A run *owes* its
+goals if missing them would count against the protocol.
+
 A batch depends only on the plan, the seed and its number, so any process can run it.
 """
 
@@ -75,7 +79,7 @@ class Fuzzer:
         self.meter = Meter(plan.start)
         self._confirm = confirm
         self._has_missed_goal = False
-        self._step_limit = 0
+        self._step_limit = 0  # where the batch ends; a failure may move it
         self._hangs = HangFilter(plan)
         self._has_reliable_links = "lossy" not in self.limits.model.links
         pids = plan.start.rules.pids
@@ -142,7 +146,7 @@ class Fuzzer:
         """Make one run, and note in `tally` how it fails, if it does."""
         is_deep = kind in ("deep", "operated")
         checks_liveness = kind == "liveness"
-        guide.release()
+        guide.release()  # this run's discoveries are not to the credit of the last saved run
         saved = _pick_saved_run(guide, kind) if resumes else None
         adversary = saved or Adversary(Run(self.runner, self._checker), self.limits, random)
         try:
@@ -169,7 +173,7 @@ class Fuzzer:
     def _begin(self, adversary: Adversary, kind: RunKind) -> None:
         if kind == "operated":
             adversary.operation = adversary.random.choice(self._operations)
-            adversary.unasked = []
+            adversary.unasked = []  # it gets none of the workload
         phases.begin_run(adversary, checks_liveness=kind == "liveness")
 
     def _can_check_goals(self, adversary: Adversary) -> bool:
@@ -225,7 +229,7 @@ class Fuzzer:
             silenced = run.corrupt
         running_honest_code = traitors.keys() - dict(run.strategies).keys()
         for pid in sorted(silenced & running_honest_code):
-            silence = traitors[pid][0]
+            silence = traitors[pid][0]  # the first strategy of every traitor
             adversary.attempt(Corrupt(pid, silence))
         for envelope in run.network[:]:
             if envelope.src in silenced or random.random() < adversary.rates.loss:

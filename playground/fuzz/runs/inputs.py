@@ -37,6 +37,7 @@ class Template(NamedTuple):
         return [value for placeholder in placeholders for value in placeholder.values]
 
     def draw(self, random: Random, serial: int) -> Input:
+        """Draw an input. `serial`, its number in the run, selects the value of a placeholder."""
         values = {name: random.choice(options) for name, options in self.fields.items()}
         for name, value in values.items():
             if isinstance(value, FreshValue):

@@ -2,6 +2,7 @@
 
 A world is one integer (`packed.layout`). `i` is the index of a node, and `bits` are the bits of a
 world on which its moves depend. A table is a list of (mask, cache of steps), as in `Space`.
+A *body* is the state of a node, and a budget's `at` is the position of its lowest bit.
 """
 
 from __future__ import annotations
@@ -62,6 +63,7 @@ class GoalSpace(DetectorSpace):
     def fault_free_table(self) -> Table:
         """Return the transition table without crashes, losses, duplicates, forgeries and drift."""
         own = [(self.mask(i), cache) for i, cache in enumerate(self._fault_free_caches)]
+        # The end of a round and the passing of time belong to no node, and depend on all bits.
         common = [(ALL_BITS, self._fault_free_common)] if self.rounds or self.timed else []
         return own + common + self._report_table
 
@@ -73,7 +75,8 @@ class GoalSpace(DetectorSpace):
         if body.down or body.options or body.program or pid in self.start.corrupt:
             return
         if (owed := owed_input(body.role)) is not None:
-            yield from self._event_moves(i, bits, self.body_fields[i].of(bits), Ask(pid, owed), 0)
+            body_number = self.body_fields[i].of(bits)
+            yield from self._event_moves(i, bits, body_number, Ask(pid, owed), cost=0)
 
     def _report_moves(self, i: int, asks: tuple[Ask, ...], bits: int) -> Iterator[Move]:
         return _filter_fault_free(super()._report_moves(i, asks, bits))

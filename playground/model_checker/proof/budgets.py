@@ -63,7 +63,11 @@ class Budgets:
         return [1 << f.at for f, n in zip(self._fields, self.spent(left), strict=True) if n]
 
     def _shares(self, least: tuple[SpentBudgets, ...]) -> list[SpentBudgets]:
-        """Return what each node may spend: the total minus the others' minimum."""
+        """Return what each node may spend: the total minus the others' minimum.
+
+        `least` has the minimum of each node. With a total of 2 crashes and the minima 1, 0 and 0,
+        the shares are 2, 1 and 1.
+        """
         spent_by_all = map(sum, zip(*least, strict=True))
         unspent = tuple(map(sub, self.total, spent_by_all))
         return [tuple(map(add, unspent, own)) for own in least]

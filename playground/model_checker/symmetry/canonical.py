@@ -14,7 +14,9 @@ apart. The first is sampled here and verified in `detection.py`. For the second,
 checked on renamed worlds. Every counterexample is replayed with the real names.
 
 A world is one integer with bit fields for each node. It is renamed in parts: each node's bits are
-looked up in a cache of what they become, and the results are added.
+looked up in a cache of what they become, and the results are added. A node's bits hold its *body*,
+which is its state, its *facts*, which observations have recorded at it, and its inbox (see
+`packed.layout`). `seen` maps each stored world to its predecessor.
 """
 
 from __future__ import annotations
@@ -162,7 +164,10 @@ class Symmetry:
             self._unrenamed_mask &= ~mask
 
     def advance(self, worlds: Iterable[int], table: Table, seen: ParentMap, new: list[int]) -> int:
-        """Expand these worlds like `PackedBag.advance`, and canonicalise their successors."""
+        """Expand these worlds like `PackedBag.advance`, and canonicalise their successors.
+
+        The unseen ones are added to `seen` and `new`. Return the number of transitions.
+        """
         network = self.space.network
         canonical = self.canonical
         known: set[int] = set()  # successors before canonicalisation
@@ -183,7 +188,9 @@ class Symmetry:
                     if after in seen or after in known:
                         continue
                     known.add(after)
-                    if not network.guard & after:  # else the caller sees the overflow
+                    # A guard bit is set if a message's counter has overflowed. Such a world stays
+                    # as it is, so that the caller sees that.
+                    if not network.guard & after:
                         after = canonical(after)
                     if after not in seen:
                         seen[after] = world
@@ -235,6 +242,7 @@ class Symmetry:
         while (before := seen[worlds[-1]]) is not None:
             worlds.append(before)
         worlds.reverse()
+        # For each name in the current stored world, the name of that node in the real run.
         real_names: Names = self._invert(self._canonical_order(self.space.first))
         actions: list[Action] = []
         for before, after in pairwise(worlds):
@@ -306,6 +314,7 @@ class Symmetry:
         """Return the renamed bits of one node's state, facts and inbox."""
         space = self.space
         j = space.pids.index(names.get(space.pids[i], space.pids[i]))
+        # Node `i` becomes node `j`, so its values are numbered anew and put into the fields of `j`.
         body = rename_body(space.body(i, bits), space.behaviour.bodies[j][0].role, names)
         seen = space.facts(i, bits)
         facts = tuple(frozenset(rename_value(f, names) for f in kind) for kind in seen)

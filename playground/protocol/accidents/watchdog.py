@@ -203,6 +203,7 @@ class _Watch:
             members = {"caller": running.caller, "error": error, "target": running.frame}
             interrupt = type("Interrupt", (kind,), members)
         else:  # the engines report an ordinary exception from any function of a protocol
+            # Python instantiates the class in the other thread, and gets the prepared error.
             interrupt = type("Interrupt", (EndlessLoop,), {"__new__": lambda *_: error})
         now = _list_running(sys._current_frames().get(self._thread))
         if not any(each.frame is running.frame for each in now):

@@ -70,6 +70,9 @@ def load_record() -> dict[str, dict[int, list[str]]]:
 def read_history(role: type) -> tuple[int, dict[str, Name]]:
     """Return the first release that had all included bases of a user's class, and the names that
     they gained after it or declare.
+
+    For a subclass of a role that came in release 1 and gained `votes` in release 2, that is
+    `(1, {"votes": Name(role, twin="", since=2)})`. An included class has only the declared names.
     """
     names = list_declared(role)
     if is_included(role):
@@ -84,7 +87,7 @@ def read_history(role: type) -> tuple[int, dict[str, Name]]:
             for name, release in releases.items()
             if release > first_of_owner
         }
-        names = gained | _date_names(names, releases)
+        names = gained | _date_names(names, releases)  # a declared name prevails: it has the twin
     return first, names
 
 

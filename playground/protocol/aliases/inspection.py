@@ -36,7 +36,11 @@ def list_defined(cls: type) -> dict[str, Any]:
 
 
 def can_replace(member: Any, inherited: Any) -> bool:
-    """Return whether a member has the kind, parameters or type of value that an override needs."""
+    """Return whether a member has the kind, parameters or type of value that an override needs.
+
+    `limit = 5` can replace the field `limit: int = 3`, but `limit = "all"` cannot. A field without
+    a default has no type to compare, so any value fits it.
+    """
     is_descriptor = hasattr(member, "__get__")
     if isinstance(inherited, Field) and not is_descriptor:
         default_types = {_find_default_type(member), _find_default_type(inherited)}

@@ -112,7 +112,7 @@ class Reading:
             return False
         if Use(self._names[name].twin) in uses:  # as an override, it would call itself
             return True
-        events = set(getattr(member, "__upon__", ()))
+        events = set(getattr(member, "__upon__", ()))  # those that `@upon` declares it to handle
         if events and events.isdisjoint(self._list_inherited_events(name)):
             return True
         return None if can_replace(member, self._get_inherited(name)) else True
@@ -155,7 +155,9 @@ class Reading:
         return self._latest_release >= self._names[name].since
 
     def _seems_older(self, name: str) -> bool:
-        """Return whether the author knows another name that was outdated by that release."""
+        """Return whether the author knows another former name, which was already outdated in the
+        release that introduced or replaced this name.
+        """
         release = self._names[name].since
         return any(self._names[other].since <= release for other in self._known_former - {name})
 
@@ -168,6 +170,7 @@ class Reading:
         inherited = self._get_inherited(name)
         if isinstance(inherited, Field):
             # To declare an inherited field again with the same storage would be pointless.
+            # The keys of a field's metadata say how it is stored, such as "stable".
             metadata = getattr(self._members[name], "metadata", {})
             has_same_storage = metadata.keys() == inherited.metadata.keys()
             return has_same_storage and name in assigned_in(self._members)
@@ -176,7 +179,7 @@ class Reading:
         return was_refused and name in self._used
 
     def _needs_warning(self, name: str) -> bool:
-        if name in self._used:
+        if name in self._used:  # it may be a helper of the user's own
             return True
         # A known bug exists to override, and only a handler takes a message's fields.
         is_known_bug = self._cls.__module__.endswith(("_wrong", "_traitor"))

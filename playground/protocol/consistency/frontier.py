@@ -240,8 +240,10 @@ class Frontier:
         hidden = [each for each in self.stages[stage].hidden if not done & each.bit]
         # All hidden operations lead to the same, unobserved state.
         state_after_hidden = take(state, hidden[0].kind).after if hidden else NO_STATE
-        tried_kinds = set()
+        tried_kinds = set()  # a kind is a call with its result
         taken_calls = set()
+        # `changers` are the pending operations that are not read-only. `rules_out` is the position
+        # of the last invocation whose result a step makes impossible.
         for update in self.stages[stage].changers:
             if done & update.bit or update.kind in tried_kinds:
                 continue  # it is linearized, or an identical operation responds sooner

@@ -158,6 +158,7 @@ def _trim_paragraph(cells: Line, follows_instruction: bool) -> tuple[Line, bool]
     previous = _SentenceKind.DETOUR if follows_instruction else _SentenceKind.STATEMENT
     kept: list[Line] = []
     for sentence in sentences:
+        # A dangling sentence goes and leaves `previous` as it is, so the next one may dangle too.
         if not _is_dangling(sentence, previous):
             remains, previous = _trim_sentence(sentence)
             kept += remains
@@ -196,7 +197,7 @@ def _trim_sentence(sentence: Line) -> tuple[list[Line], _SentenceKind]:
 
 def _has_link(cells: Line) -> bool:
     """Check for a link. With one, even "Click on the form" works on a slide."""
-    targets = (split_tag(tag)[1] for _, tag in cells)
+    targets = (split_tag(tag)[1] for _, tag in cells)  # a tag is a style and a link's address
     return any(targets)
 
 

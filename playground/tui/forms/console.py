@@ -69,7 +69,7 @@ class Console(Form):
 
 
 def build_console(session: Session, values: Values, like: Envelope | None = None) -> Console:
-    """Build the console. If a traitor has sent several messages, it is about that most `like` this.
+    """Build the console. Of a traitor's several messages, it shows the one closest to `like`.
 
     Each field depends on those before it: the traitors, their strategy, the kind of message, and
     then a row of options for each receiver. The rows are shown first.

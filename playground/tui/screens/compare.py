@@ -4,6 +4,16 @@ Each protocol has a *lane*, and a *turn* runs one command or one step of the scr
 From the top, the screen has the story, the board with the lanes, and the prompt. The story's height
 is fixed for the whole script, so that the lanes stay in place, and the prompt takes its rows from
 the bottom of the board.
+
+The narrator's state decides what the story shows:
+
+    sheet     a page of rules that replaces the narration, if any
+    wave      the batch of messages that is being shown, while a step is played in waves
+    open      a question awaits its answer
+    left      the number of turns before the run diverged from the script, or None
+    withheld  a line that replaces the narration, if the run has diverged or fails an expectation
+
+`by_hand` means that each wave waits for a key press.
 """
 
 from __future__ import annotations
@@ -100,7 +110,7 @@ class Compare(QuizScreen, CommandScreen):
         self.side_by_side = side_by_side
         self.narrator = ComparisonNarrator(side_by_side, place)
         self.turns = self.narrator.turns
-        self._turns_before_key = 0
+        self._turns_before_key = 0  # one key press may take several turns; see `_finish_turn`
         self.hues = self.narrator.hues
         self.board = Board(side_by_side, self.hues)
         self._story = NarrationPane("story")
@@ -233,8 +243,8 @@ class Compare(QuizScreen, CommandScreen):
         key = key_of("next", COMPARE_ACTIONS)
         text = narrator.current_text()
         if narrator.sheet:
-            return StoryPage([], [narrator.sheet_hint()], text)
-        if not lanes.rows:
+            return StoryPage(recap=[], text=[narrator.sheet_hint()], prompt=text)
+        if not lanes.rows:  # there is a row of results for each turn
             return StoryPage([], text, [line((f"{key} ", "key"), "starts the script.")])
         if narrator.withheld:
             return StoryPage([], text, self._list_unmet() if narrator.left is None else [])
@@ -281,7 +291,9 @@ class Compare(QuizScreen, CommandScreen):
         return None
 
     def _take_turns(self, turning: LongTask[Turn], by_hand: bool = False) -> None:
-        """Finish a turn and the steps that are joined to it, and show the result."""
+        """Finish a turn and the steps that are joined to it, and show the result. A turn that is
+        not over within a moment continues behind a progress dialog.
+        """
         while long_run_screen.run_briefly(turning):
             joined = self._finish_turn(turning, by_hand)
             if joined is None:

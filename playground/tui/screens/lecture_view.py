@@ -4,6 +4,13 @@ The narration is laid out first, and the panes get the rows above it. It uses la
 rows that the panes do not need. The stage chooses its cards from the size of the screen and not
 from those rows, so that the cards stay in place while the narration varies. The fractions in this
 file trade the size of the letters against room for the stage.
+
+The narrator's state decides what is shown:
+
+    sheet     a page of rules that replaces the narration, if any
+    walked    the number of steps taken along a search's trace, or None if the run is not on one
+    passed    the user has taken steps that follow neither the script nor such a trace
+    withheld  a line that replaces the narration, if the run has diverged from the script
 """
 
 from __future__ import annotations
@@ -117,9 +124,10 @@ class LectureView(Presenter):
         place = self.narrator.add_wave(self.narrator.place) or f"event {state.step}"
         if self.narrator.hints.have_begun:
             place = self.narrator.heading
+        # The rows that remain for the panes and the narration.
         rest = self.show_heading(self.opened.title, place, noted)
         rest -= self.query_one(PropertyBar).count()
-        if self.has_class("-small"):
+        if self.has_class("-small"):  # the screen shows only that the terminal is too small
             return
         stage = self.stage_panes.stage
         columns, rows = self.app.size

@@ -87,7 +87,8 @@ class AttackList(CursorLines):
         if index % ATTACK_ROWS:
             return line("  ", *describe_attack(self._forger, attack, self.columns - 4))
         src, dsts = self._forger.endpoints(attack.draft)
-        grey = attack.obstacle and attack is not self.attacks[-1]  # the user's own can be changed
+        # An impossible attack is grey, except the last: that is the user's own, and can be changed.
+        grey = attack.obstacle and attack is not self.attacks[-1]
         sign = "⊘ " if grey else "  "
         if self.is_highlighted(index):
             sign = "▸ "
@@ -121,7 +122,7 @@ class DraftRows(CursorLines):
         """The user has changed the draft, or has typed text that is not valid."""
 
     draft: Draft
-    _before: Draft
+    _before: Draft  # the draft from before the typing began
 
     def __init__(self, forger: Forger, original: Draft | None) -> None:
         """The list is empty until `load`. It marks the differences from `original`."""
@@ -141,6 +142,7 @@ class DraftRows(CursorLines):
         """Show a draft, and highlight the first value in which it differs from the original."""
         self._show_draft(draft)
         leaves = [at for at, row in enumerate(self.parts) if row.tree and not items_of(row.tree)]
+        # A place begins with the index of a top-level row: the kind, sender, receivers or a field.
         fields = [at for at in leaves if self.parts[at].place[0] >= FIRST_FIELD]
         changed = [at for at in leaves if self._note(self.parts[at])]
         self.place(min(changed or fields, default=0))
@@ -246,7 +248,7 @@ class DraftRows(CursorLines):
         self.handle_move()
         if item := self.row.item:
             self.place(next((at for at, r in enumerate(self.parts) if r.item == item), 0))
-            self._edit(self._forger.change(self.draft, item))
+            self._edit(self._forger.change(self.draft, item))  # without a new value, it goes
 
     def _type(self, typed: str) -> None:
         """Replace the highlighted value with the text that has been typed so far.

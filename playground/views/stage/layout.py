@@ -14,6 +14,8 @@ flight. The now line starts below the cards and descends as the past grows, unti
 rows for messages remain. More sends push it up again. Where the nodes have no lifelines of their
 own, because each is one line or several share a card, the past is drawn below them instead.
 
+A *deck* is the nodes that share a card, and a *wall* the line between two sides of a partition.
+
 The screen first asks for the stage's `needs`, divides its rows among its panes, and then calls
 `draw` with the stage's share.
 """
@@ -93,7 +95,12 @@ INBOX_SHARE = Fraction(3, 4)
 
 
 class Needs(NamedTuple):
-    """The rows in which the stage shows every message, every wire, and its usual height."""
+    """The heights that the stage asks for.
+
+    least  shows every message, if need be in stacks without wires
+    wired  shows every message on its wire
+    usual  does not depend on the messages, and so keeps the panes below in place
+    """
 
     least: int
     wired: int
@@ -126,6 +133,7 @@ class StageLayout:
         self._columns = columns
         self._has_history = scene.look.history and not scene.look.detailed
         self._present_limit = limit - NAMES_ROW - MIN_PAST_ROWS if self._has_history else limit
+        """The most rows for the present, which is the nodes and the messages in flight."""
         walls = len(scene.partition.sides) - 1
         self._fixed_rows = TOP_ROW + walls
         """The rows that one-line cards need besides their own."""
@@ -134,6 +142,7 @@ class StageLayout:
         self._cards: CardPlaces | None = arrange_cards(len(self._decks), columns, rows)
         """The places of the cards, or None if each is a line."""
         self._has_lifelines = self._cards is not None
+        """Whether each node has a card of its own, and so a lifeline below it."""
         if self._cards is None and self._fixed_rows + len(self._decks) > self._present_limit:
             self._decks = scene.make_decks(shared=True)
             self._cards = arrange_cards(len(self._decks), columns, rows)

@@ -87,7 +87,7 @@ class Scene:
         past: Past | None = None,
     ) -> None:
         self._past = past
-        self._rows: Sequence[Row] = ()
+        self._rows: Sequence[Row] = ()  # the rows of the past that are in view
         self.state = selection.state
         self.selection = selection
         self.hues = hues
@@ -194,9 +194,10 @@ class Scene:
         """The messages to draw. If many are blocked, sends of only blocked ones are counted."""
         flights = self.state.flights
         selection = self.selection
-        passable = selection.passable
+        # The keys of the messages that a crash or a cut link blocks, and those of the others.
         blocked = selection.blocked
-        at = selection.index if selection.index < len(passable) else 0
+        passable = selection.passable
+        at = selection.index if selection.index < len(passable) else 0  # 0 if it is a blocked one
         start = max(min(at - MAX_MESSAGES // 2, len(passable) - MAX_MESSAGES), 0)
         window = passable[start : start + MAX_MESSAGES]
         chosen = (flights[key] for key in window + blocked[-MAX_BLOCKED_MESSAGES:])

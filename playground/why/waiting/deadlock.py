@@ -12,6 +12,9 @@ The *standstill* is the state in which the blocked run ends. A replay without so
 `Repair`, and a `Trial` delivers its messages to a client at the standstill. For example, c1 holds
 lock A and wants B, and c2 holds B and wants A. Without c2's requests, c1 is granted B, so c1 waits
 for c2; and the other way round.
+
+A function that returns `Slices[T]` is a generator that yields its progress, so that it can be run a
+little at a time. `yield from` calls it, and gives its result of type T.
 """
 
 from __future__ import annotations
@@ -87,6 +90,7 @@ def _find_cycle_of_clients(replayer: Replayer, standstill: Standstill) -> Slices
                 freed[blocker] = waiting
         if blockers := _find_cycle(freed):
             # `freed` leads from a client to the one that waits for it, so reverse the cycle.
+            # If it is (a, b, c), then a waits for c, c for b, and b for a.
             cycle = (blockers[0], *reversed(blockers[1:]))
             if not all(_is_on_record(pid, replayer.run, standstill) for pid in cycle):
                 return None

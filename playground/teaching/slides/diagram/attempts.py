@@ -21,6 +21,8 @@ LEAD = 10
 MIN_WIDTH = 60
 """Attempts that begin closer together are concurrent, and no sequence."""
 
+CORNER_RADIUS = 12
+
 
 class Attempt(NamedTuple):
     """The part of a figure from the message `first` to the beginning of the next attempt."""
@@ -43,7 +45,7 @@ def list_attempts(firsts: Sequence[Message], window: Window) -> list[Attempt]:
 
 def shade_attempts(attempts: Sequence[Attempt], area: Box) -> Iterator[Shape]:
     for _, left, right in attempts[1::2]:
-        band = trace_box(left, area.top, right - left, area.bottom - area.top, 12)
+        band = trace_box(left, area.top, right - left, area.bottom - area.top, CORNER_RADIUS)
         yield Shape("attempt", band, fill="card")
 
 
@@ -51,5 +53,8 @@ def label_attempts(attempts: Sequence[Attempt], area: Box) -> Iterator[Label]:
     for first, left, right in attempts:
         heading = shorten(line((first.parts[0], first.hue or "strong")), SIZE, PART_WIDTH)
         middle = (left + right) / 2
+        # The heading prefers the middle of the top edge, then a quarter of its width to either
+        # side, and last the bottom edge. An anchor has a cost, a point, and the offset of the
+        # label's centre from it, in half widths to the right and half heights down.
         spots = [Anchor(abs(across), middle, area.top, across, 1) for across in (0, 0.5, -0.5)]
         yield Label([heading], [*spots, Anchor(BOTTOM_COST, middle, area.bottom, 0, -1)])
