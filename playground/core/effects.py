@@ -84,7 +84,11 @@ def apply_effects(world: World, pid: Pid, after: Role, node_steps: list[NodeStep
 def _apply_to_timers(
     effect: SetTimer | CancelTimer | Choose, node_step: NodeStep, timers: _Timers, time: Time | None
 ) -> tuple[_Timers, Time | None]:
-    """Return the timers after an effect and, in a timed model, the time with their due times."""
+    """Return the timers after an effect and, in a timed model, the time with their due times.
+
+    `time` is None in an untimed model, and `time and ...` keeps it so. The options of a choice are
+    stored as timers, and a layer may have only one choice pending.
+    """
     pid = node_step.pid
     if isinstance(effect, SetTimer):
         return timers | {(pid, effect.timer)}, time and time.set(pid, effect)
@@ -133,6 +137,7 @@ def sent_signatures(node_steps: list[NodeStep], auth: Auth) -> frozenset[Signed]
     ]
     # A broadcast sends one object to all receivers, which is searched only once.
     distinct = {id(message): message for _, message in sends}.values()
+    # Without any key, a forger would need every signature and MAC in a message.
     proofs = {proof for message in distinct for proof in needed(message, auth, keys=frozenset())}
     if auth == "sig":
         for pid, message in sends:

@@ -78,10 +78,10 @@ class World(SystemView, Record, cache_hash=True):
     network: Network
     timers: frozenset[tuple[Pid, Timer]] = frozenset()
     down: frozenset[Pid] = frozenset()
-    cuts: frozenset[Link] = frozenset()
+    cuts: frozenset[Link] = frozenset()  # the directed links that a partition blocks
     crash_points: Map[Pid, int] = Map()  # effects of a node's next step before it crashes
     ghosts: tuple[Any, ...] = ()  # the value of each observation in rules.observed
-    corrupt: frozenset[Pid] = frozenset()
+    corrupt: frozenset[Pid] = frozenset()  # the Byzantine nodes
     time: Time | None = None  # in timed worlds only
     spoken: frozenset[Signed] = frozenset()  # the signatures and MACs that were ever sent
     choosing: frozenset[Pid] = frozenset()  # nodes with a pending choice

@@ -59,11 +59,13 @@ DEAD_END = "the faults have stopped, and no order of messages and timeouts leads
 class Finding:
     """A counterexample.
 
+    kind       a violated safety property, or a stall with or without a proof that it is a dead end
     first      the step of the session after which the run begins
     minimal    shrinking ran to its end
     session    a copy of the fuzzed session, at the end of the run
     ending     the commands after the faults have stopped
     varied     the failure follows inputs beyond the workload
+    replayable false for a program that runs in real time, whose replay may differ
     doubt      why a replay has not confirmed it, which can only happen with a program
     timeline   the faults and operations of the timed run that it comes from
     sequel     the commands that confirmed a dead end, if the run is in it without them
@@ -172,6 +174,7 @@ def confirm_stall(session: Session, stall: Stall) -> StallKind | None:
     live = run_live(session, stall)
     # A crash bound may depend on the state, so even these steps without faults can exceed it.
     breached = {each.breach.assumption for each in session.state.outside if each.step > first}
+    # `live` is None if the goal was reached. A goal that needs an exceeded bound is not owed.
     if live is None or "crash bound" in breached & stall.goal.needs:
         return None
     return "dead_end" if is_dead_end(session.world, stall.goal) else "no_progress"
@@ -247,6 +250,7 @@ class ProtocolReduction:
             return is_dead_end(reduce(step, shorter.faulty, runner.start), shorter.goal)
 
         shrinker = Shrinker(self._fuzzer, self._failure._replace(actions=whole), is_dead)
+        # Start from a search's shortest dead end if there is one, and otherwise from `whole`.
         searched = self._search_dead_end(stall)
         failing = shrinker.find_failing_prefix(searched) if searched else None
         if not failing:

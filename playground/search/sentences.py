@@ -250,6 +250,7 @@ def describe_caveats(found: SearchOutcome) -> Iterator[Sentence]:
     result = found.result
     for assumption in result.assumed:
         yield Sentence(f"This assumes that {assumption}.", "warn")
+    # A `ScopeBound` is already in the verdict. Of the others, skipped checks are listed last.
     limits = [entry for entry in result.untried if not isinstance(entry, ScopeBound)]
     limits.sort(key=lambda entry: isinstance(entry, SkippedCheck))
     if result.untried:
@@ -288,6 +289,7 @@ def _describe_violation(
     phrase = verdict_phrase(p, broken.describe_failure(), name_first=syntax.is_shell)
     yield Sentence(f"{phrase}: {broken.why()}.", "bad" if found.bug else "warn")
     # A dead end inside the model may be by design, as in two-phase commit, so it gets no verdict.
+    # `blame.left` are the actions by which the run has left the model.
     if found.bug or found.blame.left or p.kind != "eventually":
         yield Sentence(found.blame.sentence(), "bad" if found.bug else "")
     if found.is_only_lemma:
@@ -312,6 +314,11 @@ def _describe_ignored_inputs(found: SearchOutcome, end: World) -> Iterator[Sente
 
 
 def _describe_given_up(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentence]:
+    """Describe the violations that the search went past, because they are not guaranteed.
+
+    `session.changes` are the user's own edits of a protocol. A lemma of the original need not hold
+    for those, so its violation is mentioned only if there is no other.
+    """
     for broken in found.given_up:
         if found.session.changes and found.auto and broken.property.kind == "eventually":
             continue  # an excused goal would seem to be a result of the change

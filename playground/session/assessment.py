@@ -90,6 +90,7 @@ def _find_wrong_results(
         for pid, record in _list_candidates(state, violated, broken.nodes)
         if _is_evidence(state.world, violated, broken.why, (pid, record.output))
     ]
+    # Two outputs of one kind that are both evidence contradict each other, as two decisions do.
     kinds = Counter(type(record.output) for _, record in evidence)
     return tuple(
         (pid, record)

@@ -5,6 +5,11 @@ can deliver, hold or drop a particular one. `advance` translates such an action 
 lets the core perform it, and then updates what the session records beside the world: the messages'
 ids, costs, requests, nominal timers, verdicts and violated assumptions.
 
+A *flight* is one copy of a message in flight. Its *key* is unique, whereas its *number* is the 12
+in the id m12, and is shared with its duplicates. `State.keys` and `State.numbers` count those given
+out. The *costs* are the messages, and the delays and disk writes on the longest causal chain
+(`Depth`). The *nominal* clock is the one by which the live schedule orders timers (`nominal`).
+
 Afterwards `State.flights` again has exactly one entry for each message in the world's network.
 Every step of a session passes through here, so the usual cases avoid calls and copies.
 """
@@ -74,6 +79,8 @@ ZERO_DEPTH = Depth()
 
 
 class MessageAction(Record):
+    """Delivers, drops, duplicates, holds or releases the message with this key."""
+
     verb: Verb
     key: int
 
@@ -230,9 +237,14 @@ def _find_flight(state: State, key: int) -> InFlightMessage:
 def _record_step(
     state: State, requested: object, action: Action, flight: InFlightMessage | None, step: Step
 ) -> State:
-    """Update message ids, origins, requests and costs after a step."""
+    """Update message ids, origins, requests and costs after a step.
+
+    `requested` is the session action, `action` the core action that it became, and `flight` the
+    message that it acts on, if any.
+    """
     flights = state.flights
     base = ZERO_DEPTH  # the causal chain that leads to this step
+    # A delivery, a drop or an edit uses the message up. An edit's result gets a new id below.
     if flight is not None and not isinstance(action, Duplicate):
         flights = flights.delete(flight.key)
         base = Depth(flight.depth, flight.writes)
@@ -259,7 +271,7 @@ def _record_step(
             pass
         case _:
             assert_never(action)
-    if step.discarded:
+    if step.discarded:  # a handler failed after tampering
         after = replace(after, discards=state.discards + 1)
     swallowed: list[Envelope] = []
     if step.lost:
@@ -289,6 +301,7 @@ def _record_injection(
 
 
 def _record_faults(after: State, action: Action) -> State:
+    """Add the kind of fault that an action is, if any, to those that may excuse a goal."""
     faults = list_excuses((action,), after.world.down, down=(), corrupt=())
     return after if faults <= after.faults else replace(after, faults=after.faults | faults)
 
@@ -313,12 +326,13 @@ def _record_effects(state: State, base: Depth, step: Step, swallowed: list[Envel
     rules = state.world.rules
     for node_step in step.node_steps:
         pid = node_step.pid
+        # The step continues the longer chain: the node's own, or that of the event.
         own = depths.get(pid, ZERO_DEPTH)
         delays = max(own.delays, base.delays)
         written = max(own.writes, base.writes)
         for effect in node_step.effects:
             if isinstance(effect, Send):
-                if effect.to == pid:
+                if effect.to == pid:  # handled within this step, so it never travels
                     continue
                 envelope = next(envelopes)
                 access = rules.accesses(envelope)  # to shared memory, which costs nothing
@@ -337,13 +351,14 @@ def _record_effects(state: State, base: Depth, step: Step, swallowed: list[Envel
                 written += 1
                 writes = writes.set(pid, writes.get(pid, 0) + 1)
             elif isinstance(effect, Emit):
+                # Whether this step repeats the previous one, to interrupt it with a crash.
                 redone = state.redone == state.step
                 record = OutputRecord(effect.output, state.step, delays, written, redone)
                 told = told.set(pid, record)
                 requests = record_output(requests, pid, record)
                 if isinstance(record.output, Decision):
                     latest = latest.set(pid, record)
-                    if pid not in decisions:
+                    if pid not in decisions:  # this keeps each node's first decision
                         decisions = decisions.set(pid, record)
         if delays != own.delays or written != own.writes:
             depths = depths.set(pid, Depth(delays, written))
@@ -370,7 +385,11 @@ def _put_in_flight(
     source: str = "",
     place: int | None = None,
 ) -> State:
-    """Put a message in flight under a new id."""
+    """Put a message in flight under a new id.
+
+    `made` says how it came about, `source` is the id that it was made from, and `place` is the
+    position on a FIFO link that an edited message takes over.
+    """
     key = state.keys
     number = state.numbers + 1
     flight = InFlightMessage(key, number, 0, envelope, state.step, depth.delays, depth.writes)

@@ -333,6 +333,9 @@ def _find_assignments(
 
     If the variable has `just_changed`, in the step that is itself the violation, then the preceding
     value is a fact too.
+
+    If x went from 0 to 1, 2 and 3, and the violation needs x >= 2, then undoing the last assignment
+    changes nothing, but undoing the last two does. The fact is then the assignment of 2.
     """
 
     def undo_from(index: int) -> Undo:

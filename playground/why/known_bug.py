@@ -131,6 +131,7 @@ def find_decisive(session: Session, replayer: Replayer) -> Slices[Decisive | Non
     def suffices(kept: list[int]) -> Slices[bool]:
         return replayer.is_remedy(combine(corrections[i].change for i in kept))
 
+    # `remedies` index `corrections`. Each avoids the failure alone, or only all `together` do.
     remedies, together = yield from find_remedies(len(corrections), suffices)
     found = Decisive(bug.name, (), "all" if together else "any", is_change=bool(bug.changes))
     # `indices` are the moves to report, and `shown` is the step whose two results are compared.

@@ -68,7 +68,10 @@ def _is_answered_in(move: Move, asking: Move) -> bool:
 
 
 def _list_received(moves: list[Move], causes: list[int], first: int, client: Pid) -> list[Envelope]:
-    """Return the messages that follow from the request of move `first`, and have an effect."""
+    """Return the messages that follow from the request of move `first`, and have an effect.
+
+    A timeout at the client, or at a node that the client has reached, counts as a retry.
+    """
     received: list[Envelope] = []
     involved = {client}  # and the nodes that its messages have reached
     for index in range(first, len(moves)):

@@ -144,6 +144,7 @@ def converge(run: Run, limits: Limits, *, retry: bool = True) -> Convergence:
     missed, requests = _retry(adversary, retested, missed)
     if not missed:
         return Convergence(hangs, None, requests)
+    # Further requests would undo a workload goal, so its stall is replayed without them.
     stalled = Stall(missed[0], faulty, () if missed[0].name in of_workload else requests)
     return Convergence(hangs, stalled, requests)
 
@@ -187,6 +188,7 @@ def _retry(
         if asks := _submit_requests(adversary, stuck=bool(missed), last=attempt == RETRIES):
             rounds.append(asks)
             missed_now = settle(adversary, goals)
+            # After the first round, only a goal that every round has missed stays in the list.
             missed = [goal for goal in missed_now if attempt == 0 or goal in missed]
         if not missed:
             break
@@ -259,7 +261,12 @@ def _list_repeatable_requests(adversary: Adversary, last: bool) -> list[AskTempl
 
 
 def _reports(run: Run, limits: Limits) -> Iterator[Ask]:
-    """Yield the reports of accurate oracles, for every user that is up."""
+    """Yield the reports of accurate oracles, for every user that is up.
+
+    Each kind of oracle gets only its own kind of report: `Appoint` names the first of its users
+    that is up, `Accuse` and `Clear` say who is down and who is not, and `NewView` lists those that
+    are up.
+    """
     faulty = run.down | _find_suspected(run)
     for kind, users in limits.oracle_users.items():
         subjects = [pid for pid in limits.processes if pid in users or pid in faulty]

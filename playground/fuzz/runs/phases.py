@@ -4,6 +4,12 @@ A *phase* is one call of a strategy, such as one partition or one change of lead
 guide sees the state, and saves the run if that state is rare. A later run may resume it from there,
 so long runs come about a few phases at a time, and only where the earlier phases led somewhere.
 
+A run is *fresh* (`explore_afresh`), *resumed* (`resume_run`) or *deep* (`deepen_run`). A deep run
+adds mostly *epochs*, each of which follows one leader's term (`epochs`). A *wave* starts one thing
+and delivers its consequences hop by hop (`waves`). *Twins* are two honest copies of a node that
+together act as one traitor (`twins`). The tuples of lengths, strides and quotas are drawn from at
+random, so a repeated value is more likely.
+
 A run whose goals are checked gets only the workload and repetitions of it. Other inputs, such as
 removing a server, may rightly put a goal out of reach.
 """
@@ -155,6 +161,7 @@ def deepen_run(adversary: Adversary, guide: Guide) -> None:
     adversary.requests = _select_deep_requests(adversary)
     epoch = partial(run_epoch, note=guide.note_stage)
     for _ in range(random.randint(*DEEP_PHASES)):
+        # Rivals are different values that the nodes hold at one key.
         had_rivals = guide.conflicts.has_rivals
         phase = run_wave if random.random() < DEEP_WAVE_SHARE else epoch
         run_phases(adversary, guide, phase, 1)
@@ -173,7 +180,7 @@ def _select_deep_requests(adversary: Adversary) -> Sequence[AskTemplate]:
         kinds.add(random.choice(inputs.others).kind)
     others = [request for request in inputs.others if request.kind in kinds]
     has_only_others = bool(others) and random.random() < ONLY_OTHERS_RATE
-    if adversary.operation:
+    if adversary.operation:  # the run gets only this kind of input, such as removing a server
         return [request for request in inputs.others if request.kind is adversary.operation]
     return others if has_only_others else (*inputs.repeats, *others)
 

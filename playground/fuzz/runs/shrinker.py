@@ -42,6 +42,7 @@ class Shrinker:
         self.limits = fuzzer.limits
         self.failure = failure
         planned = fuzzer.plan.properties
+        # A failure of the kind "liveness" is a stall.
         if failure.kind in ("liveness", "hang"):  # all goals affect how a run settles
             properties = [p for p in planned if p.kind == "eventually"]
         else:
@@ -59,7 +60,7 @@ class Shrinker:
         """Return those of the actions that can be taken, up to the failure; None without one."""
         try:
             Run(self._runner, self._checker).check()
-        except Violated:
+        except Violated:  # already in the initial state
             return ()
         return replay(self._begin(), actions).failing
 
@@ -136,7 +137,11 @@ class _Attempt:
 
     def _is_in_turn(self, action: Action) -> bool:
         """Keep the order of inputs that the strategies keep: a client waits for its answer, and in
-        rounds the workload comes first."""
+        rounds the workload comes first.
+
+        Shrinking could otherwise move a workload input past the first tick, or give a busy client
+        the next input of its program.
+        """
         run = self._run
         workload = self._shrinker.limits.plan.inputs.workload
         if isinstance(action, Tick) and action not in run.log:  # the end of the first round

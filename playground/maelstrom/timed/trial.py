@@ -4,7 +4,9 @@ The run follows its schedule, and then settles: the faults stop, and every node 
 properties are checked once, on the whole history, since checking along the way could not keep up
 with real time. Missing answers do not count if the machine has delayed the run.
 
-A *full* run imitates Maelstrom's test, and a *short* one is the fuzzer's own.
+A *full* run imitates Maelstrom's test, and a *short* one is the fuzzer's own. Times are in
+microseconds. The cluster's clock includes booting the nodes; the times of the schedule and of the
+result count from the end of that (`_began`).
 """
 
 from __future__ import annotations
@@ -199,6 +201,7 @@ class Trial:
         schedule = self._schedule
         for at, planned in schedule.events:
             self._run_until(at)
+            # A schedule may fix only the time of a request, and leave its content to be drawn now.
             what = self._draw_request() if planned is None else planned
             match what:
                 case Ask():
@@ -262,6 +265,7 @@ class Trial:
             ops = self._cluster.operations
             request = self._workload.generate(random, len(ops) + 1, ops)
             return Ask(random.choice(free or clients), request)
+        # A concurrency of 0 means all clients.
         active = clients[: self._schedule.load.concurrency or None]
         free = [pid for pid in active if not self._is_busy(pid)]
         if not free:
@@ -293,6 +297,8 @@ class Trial:
         if not self._schedule.is_full:
             settle(cluster, workload)
             return None
+        # Maelstrom's test ends with reads only for a workload that converges. For any other, the
+        # final requests are the playground's own, so they come after the measurement.
         has_final_reads = any(each.name == "converged" for each in workload.properties)
         if has_final_reads:
             settle(cluster, workload, [RECOVERY_TIME])
@@ -309,6 +315,7 @@ class Trial:
         length = len(self._cluster.told)
         world = self._observe(length, misbehaved)
         # What a node did wrong also explains the answers that are missing.
+        # So its property is checked first: False sorts before True.
         ordered = sorted(self._properties, key=lambda each: misbehaviour not in each.sees)
         broken = next((each for each in ordered if not each(world)), None)
         if broken is None:
@@ -325,7 +332,10 @@ class Trial:
         return TimedViolation(broken, why, None if is_late else max(at - self._began, 0))
 
     def _observe(self, entries: int, misbehaved: tuple[Pid, Any] | None = None) -> World:
-        """Return a world that has seen the start of this run's history."""
+        """Return the initial world as if it had observed the first `entries` of the history.
+
+        Properties read observations from a world's `ghosts`, and a timed run keeps no worlds.
+        """
         seen = {
             history: tuple(self._cluster.told[:entries]),
             misbehaviour: frozenset([misbehaved] if misbehaved else []),

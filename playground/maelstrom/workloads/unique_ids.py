@@ -45,7 +45,7 @@ UNIQUE_IDS = Workload(
     (Generate,),
     example=Generate(),
     generate=lambda *_: Generate(),
-    generator=lambda _: lambda *_: Generate(),
+    generator=lambda _: lambda *_: Generate(),  # creates the generator of a long run
     probe=Generate(),
     properties=(unique,),
 )

@@ -71,7 +71,11 @@ def greet(_: Tell) -> bytes:
 
 
 def execute(sent: bytes, share: Share, bounds: Bounds, tell: Tell) -> bytes:
-    """Run a search down to the depth that `tell` returns, and return its findings or its error."""
+    """Run a search down to the depth that `tell` returns, and return its findings or its error.
+
+    `sent` is the pickled job. `tell` sends a report of progress to the client, and returns the
+    depth at which the client now wants the search to stop; 0 stops it at once.
+    """
     job = unpickle_job(sent)
     try:
         return pickle.dumps(_collect_findings(job, _search(job, share, bounds, tell)))

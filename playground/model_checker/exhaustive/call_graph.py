@@ -41,13 +41,14 @@ def find_callees(
 ) -> list[FunctionType] | None:
     """Return every method of a role that may run when this one is called, or None if that is not
     certain. It is certain as long as `self` is used only to name its attributes, and none of them
-    is among the `holders` of other roles.
+    is among the `holders`: the fields that hold other roles, such as layers.
     """
     unvisited = list(list_attributes(role))
     visible = dict(reversed(unvisited))  # what each name means on an instance
     names = {method, *_IMPLICIT_METHODS}
     super_names = set[str]()  # the names in methods that use `super`
 
+    # An overridden definition in a base class can be reached only through `super`.
     def is_named(name: str, value: object) -> bool:
         is_overridden = value is not visible[name]
         return name in (super_names if is_overridden else names)
@@ -71,6 +72,7 @@ def _may_hide_calls(attribute: object) -> bool:
     """Return whether an attribute of a class may call methods that its own code does not name."""
     if isinstance(attribute, FunctionType):
         code = attribute.__code__
+        # The first parameter is `self`. A wrapper with only `*args` has no name for it.
         return not code.co_argcount or _is_passed_on(code.co_varnames[0], code)
     is_descriptor = hasattr(attribute, "__get__")
     return is_descriptor and not isinstance(attribute, staticmethod | classmethod)

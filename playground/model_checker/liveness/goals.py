@@ -78,6 +78,7 @@ def find_liveness_violation(
     the same errors as `run`, and HandlerFailed.
 
     only_owed  report only a dead end within the goal's own assumptions, and no livelock
+    copies     the network lets each message arrive never, or repeatedly
     """
     began = time.monotonic()
 
@@ -107,6 +108,8 @@ def find_liveness_violation(
         single = search(max_states, SINGLE_COPY_SHARE, single=True)
         if is_final(single):
             return single
+        # That search skips some worlds, so its clean result is used only if the full one is too
+        # large.
         if single.complete and only_owed:
             exact = search(EXACT_STATES)
             return single if exact.stopped == "states" else exact
@@ -169,6 +172,7 @@ def find_dead_end(
     )
     tolerated = count_tolerated_down(start)
     down = len(start.down.intersection(counted_nodes(start)))
+    # The search starts within the crash bound, but its budget of crashes can take it beyond.
     may_leave_crash_bound = down <= tolerated < down + total_crashes(faults.crashes)
     if may_leave_crash_bound:
         inside = search_dead_end(query, most_down=tolerated)

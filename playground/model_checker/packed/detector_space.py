@@ -105,6 +105,7 @@ class DetectorSpace(Space):
         cost = self._budget_delta("reports")
         for ask in asks:
             move = self._local_move(i, bits, number, ask, cost)
+            # If the delta is only the budget's cost, the report has left the node as it was.
             has_effect = move.delta != cost or move.sent
             if has_effect:
                 yield move

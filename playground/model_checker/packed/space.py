@@ -10,6 +10,14 @@ There are three levels, of which each is filled from the one below:
 1. a *group* of nodes has one entry in the table, so that a world takes fewer lookups (`regroup`);
 2. a node has a cache by its state and its whole inbox;
 3. a node's state has its steps per message, from which those for a new inbox are assembled.
+
+Levels 1 and 2 are `_groups` and `_node_caches`, and level 3 is `_state_steps`. If a node has the
+messages m1 and m2 in its inbox, and later m2 and m3 in the same state, level 2 misses both times,
+but level 3 computes the delivery of m2 only once.
+
+`i` is the index of a node, and `bits` are the bits of a world under `mask(i)`: the node's *own*
+bits, such as its state, the budgets and the time, and those of its messages. The *common* moves
+involve all nodes: the end of a round and the passing of time. They have their own entry.
 """
 
 from __future__ import annotations
@@ -46,6 +54,9 @@ BITS_PER_BYTE = 7
 class _NodeSteps(NamedTuple):
     """The cached steps of a node in one state. The deliveries are stored per message, so that the
     steps for any inbox can be assembled from them.
+
+    first  the steps before the deliveries: a crash or recovery, choices, and a client's next input
+    last   the steps after all others: forgeries, extra inputs and clock drift
     """
 
     first: Steps
@@ -75,13 +86,14 @@ class Space(MoveGenerator):
         pairs: tuple[Property, ...] = (),
     ) -> None:
         super().__init__(behaviour, faults, exact, copies, widths, goal, pairs)
-        self._uncached: set[int] = set()
+        self._uncached: set[int] = set()  # the nodes given to `stop_caching`
         self._compiled = 0  # an upper bound on the steps in the caches
-        self._parts: dict[tuple[int, int], _NodeSteps] = {}
+        self._state_steps: dict[tuple[int, int], _NodeSteps] = {}
         self._node_caches = [StepCache(self._make_step_function(i)) for i in range(len(self.pids))]
         self._groups = self._single_node_groups()
-        # The moves of all nodes together depend on the whole world, which is expanded only once.
-        # Only without bounded delays do the nodes' states and the time fix the next deadline.
+        # Common moves usually depend on the whole world, and a search expands each world only once,
+        # so a cache would never hit. The exception is a timed model without bounded delays: there
+        # the nodes' states and the time alone fix the next deadline.
         is_cacheable = self.timed and not self.start.rules.model.delay
         self._common_cache = StepCache(self._common_steps, remember=is_cacheable)
         all_bodies = sum(field.mask for field in self.body_fields)
@@ -91,6 +103,7 @@ class Space(MoveGenerator):
         """Return the inner loop's transition table. It is valid until a new message appears."""
         found: Table = []
         for members, cache in self._groups:
+            # A node's mask gains bits with each new message to it, so it is computed afresh.
             cache.mask = 0
             for i in members:
                 cache.mask |= self.mask(i)
@@ -118,7 +131,7 @@ class Space(MoveGenerator):
         """Empty the caches to save memory. They fill again on demand."""
         for cache in (*self._node_caches, self._common_cache):
             cache.clear()
-        self._parts.clear()
+        self._state_steps.clear()
         self._compiled = 0
         self._groups = self._single_node_groups()
 
@@ -133,7 +146,7 @@ class Space(MoveGenerator):
     def remembered(self) -> int:
         """The number of cache entries."""
         grouped = sum(len(cache) for _, cache in self._groups)
-        return len(self._common_cache) + len(self._parts) + grouped
+        return len(self._common_cache) + len(self._state_steps) + grouped
 
     @property
     def bytes(self) -> int:
@@ -151,7 +164,11 @@ class Space(MoveGenerator):
         return self.network.after(world, self.network.compile(move))
 
     def _make_step_function(self, i: int) -> Callable[[int], Steps]:
-        """Return the function that fills node `i`'s cache, given the bits under its mask."""
+        """Return the function that fills node `i`'s cache, given the bits under its mask.
+
+        On FIFO links and those with a capacity, a delivery depends on the other messages, so level
+        3 is skipped. An uncached node skips it too.
+        """
         if self.fifo or self.capacity or i in self._uncached:
             return lambda bits: self._compile_moves(self.local_moves(i, bits))
         return partial(self._assemble_steps, i)
@@ -164,12 +181,12 @@ class Space(MoveGenerator):
         messages in flight.
         """
         own = bits & self._own_masks[i]
-        parts = self._parts.get((i, own))
+        parts = self._state_steps.get((i, own))
         if parts is None:
             first = self._compile_moves(self._first_moves(i, own))
             timeouts = self._compile_moves(self._timeout_moves(i, own))
             last = self._compile_moves(self._last_moves(i, own))
-            parts = self._parts[i, own] = _NodeSteps(first, timeouts, last, {})
+            parts = self._state_steps[i, own] = _NodeSteps(first, timeouts, last, {})
         steps, timeouts, last, deliveries = parts
         arriving = list(self.network.heads(i, bits))
         for e in arriving:
@@ -179,6 +196,8 @@ class Space(MoveGenerator):
                 more = deliveries[e] = self._compile_moves(self.arrival_moves(i, own, e, cost))
             steps += more
         steps += timeouts
+        # Losses are separate steps only in a `patient` search. They and duplicates are not cached
+        # per message.
         if self.patient or self.faults.duplicates != 0:
             steps += self._compile_moves(self._link_fault_moves(i, bits, arriving))
         return steps + last

@@ -38,6 +38,7 @@ class Edge(NamedTuple):
     """A transition of a node.
 
     needs  the bit of the message delivered; 0 for a timer, an input or a fault
+    after  the state that it leads to
     sent   the bits of the messages sent
     """
 
@@ -60,6 +61,7 @@ class Closure:
     """The states that a node can reach, while `messages` may arrive, without sending a new message
     or extending the history.
 
+    exits           the steps from these states that do send or record something new
     signatures      the signatures that it may have sent
     optional_sends  the messages that it can send without narrowing this set of states
     """
@@ -88,7 +90,7 @@ class Automaton:
         self._tried = dict[int, int]()  # for each state, the messages whose edges are known
         self._cause = dict[int, int]()  # the message that first led to a state
         self._sets = dict[States, States]()
-        # The set that has only the node's initial state.
+        # The set that has only the node's initial state. `traffic` masks messages and history.
         self.first = self.intern({space.first & space.mask(i) & ~space.traffic})
 
     def intern(self, states: Iterable[int]) -> States:
@@ -117,7 +119,7 @@ class Automaton:
         """Yield (before, after) for each step that starts in the closure."""
         for state in closure.states:
             for edge in self._edges[state]:
-                if not edge.needs & ~closure.messages:
+                if not edge.needs & ~closure.messages:  # it needs no message, or one of these
                     yield state, edge.after
 
     def signatures(self, states: Iterable[int]) -> frozenset[Signed]:
@@ -175,6 +177,10 @@ class Automaton:
     def _as_edges(self, state: int, needs: int, moves: Iterable[Move]) -> Iterator[Edge]:
         """Convert moves to edges. A step interrupted by a crash counts as having sent everything if
         it leaves the same state as a crash after the step, since the rest may be lost anyway.
+
+        For example, a node that broadcasts and crashes after its first send gets an edge with all
+        the messages, if it ends in the same state either way. A move's last action is its event,
+        and a `Crash` before that is a crash point.
         """
         wholes = dict[Action, Move]()  # the uninterrupted moves, which precede their crash points
         for move in moves:

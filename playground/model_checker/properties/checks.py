@@ -8,6 +8,12 @@ property's `VerdictCache`, which compares only the nodes' *fields* that were rea
 The invariant is that the set of checked worlds was built with the current mask: it is emptied
 whenever a property reads a further bit. A `between` property is checked on steps in the same way,
 and only on those that change a bit that it reads.
+
+For example, if Agreement has read only the nodes' decisions, all worlds with the same decisions
+form one *class*, and only the first of them is checked. Once it also reads a ballot, the classes
+split. The *images* of a world are those with interchangeable nodes permuted; without symmetry
+reduction there are none. The kinds of property are "always" (an invariant), "eventually" (a goal)
+and "between" (a condition on the worlds before and after a step).
 """
 
 from __future__ import annotations
@@ -108,12 +114,14 @@ class Checks:
         """Return the first violation of the group's properties in `worlds`, or None.
 
         This is a faster `_check_each` for the usual case, in which nothing is found: it filters all
-        worlds at once. At the first surprise, it hands the rest to `_check_each`.
+        worlds at once. At the first violation, reached goal or wider read set, it hands that world
+        and the rest to `_check_each`.
         """
         if len(worlds) < MIN_BATCH_SIZE or self._images(worlds[0]):
             return self._check_each(group, worlds)
         read = group.read
         done = group.done
+        # First filter: keep one world of each class that is not yet checked.
         new = dict[int, int]()  # for each unchecked value of those bits, its first world's index
         for at, world in enumerate(worlds):
             if (key := world & read) not in done:
@@ -121,7 +129,8 @@ class Checks:
         if not new:
             return None
         first_indices = list(new.values())
-        distinct = list(new)
+        distinct = list(new)  # the masked worlds, in the same order
+        # Second filter: keep those for which a property has no cached verdict.
         columns = dict[int, list[int]]()  # a cache that the calls of `find_unknown` share
         members = [(p, self._verdicts[id(p)]) for p in group.members]
         todo: list[tuple[int, int]] = []  # (index in `distinct`, index in `members`)
@@ -155,7 +164,7 @@ class Checks:
                     if p.kind == "eventually" and (verdict or any(others)):
                         self.reached.add(p.name)
                         group.members.remove(p)
-                read = group.read
+                read = group.read  # an evaluation may have widened it, and emptied `done`
                 done.add(world & read)
         return None
 
@@ -169,7 +178,12 @@ class Checks:
         return verdict
 
     def watched_steps(self) -> tuple[int, Table]:
-        """Return the bits that step properties read, and a table of the steps that change them."""
+        """Return the bits that step properties read, and a table of the steps that change them.
+
+        The table has (mask, cache) entries, as in `Space.table`, but a cache gives the pairs of
+        `_relevant_steps`. A node whose bits no property reads has no entry. The last entry, if
+        needed, is for the end of a round and the passing of time.
+        """
         space = self.space
         read = self._between.read
         table = []

@@ -70,6 +70,7 @@ class _Flow:
                 yield from self._follow_parameters(self.parents[parent], parent.args)
             case ast.For() | ast.comprehension():
                 yield from self.follow_store(parent.target)
+                # The iterable also decides how often a loop's body runs.
                 yield from parent.body if isinstance(parent, ast.For) else [parent]
             case ast.If() | ast.While() | ast.Match() | ast.match_case():
                 yield from self._list_branches(parent)
@@ -77,13 +78,14 @@ class _Flow:
             case ast.BoolOp() | ast.IfExp():  # as in `lucky and self.send(...)`
                 yield parent
                 yield from self._follow_conditional_calls(parent, node)
-            case ast.Assert():
+            case ast.Assert():  # it may raise, and so skip the rest of its function
                 yield parent
             case ast.expr() | ast.keyword():
                 yield parent
 
     def _list_branches(self, choice: ast.AST) -> list[ast.AST]:
         """Return the statements in all branches of an `if`, `while`, `match` or `case`."""
+        # Only a `match` has cases. The others are treated as their own single case.
         cases = getattr(choice, "cases", [choice])
         return [part for case in cases for part in (*case.body, *getattr(case, "orelse", ()))]
 

@@ -43,6 +43,7 @@ def suggest_lies(
             message = forger.build(draft)
             if message != original and message not in tried:
                 tried[message] = try_attack(forger, "", draft)
+    # An attack has a `trial` if the traitor can create it, and an `outcome` if the receiver reacts.
     accepted = [message for message, attack in tried.items() if attack.outcome]
     accepted.sort(key=lambda message: _count_changed_numbers(original, message))
     possible = [message for message, attack in tried.items() if attack.trial]
@@ -87,6 +88,8 @@ def name_messages(messages: Sequence[Message], taken: Collection[str] = ()) -> d
 
     A name is one value, if that sets the message apart. Otherwise it lists the fields that differ
     from the first message: abridged or, if that is still ambiguous, in full.
+
+    Order(round=1, value=A), Order(1, B) and Order(2, A) get the names "A", "B" and "round=2".
     """
     if not messages:
         return {}

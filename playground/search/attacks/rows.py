@@ -7,6 +7,19 @@ The rows come from walking the tree together with the field's type. A part is ei
 a record or a pair, and has a row for each of its named parts; or it is a *list*, and has a numbered
 row for each item and a last, empty row that adds one. `owner` is the innermost record around a
 part, whose module has the type aliases that name it.
+
+Vote(n=1, voters=(a1, a2)) from p1 to p2 has the tree (Vote, p1, (p2,), 1, (a1, a2)), and its
+fields have these rows:
+
+    place   name     tree
+    (3,)    n        1
+    (4,)    voters   (a1, a2)
+    (4, 0)  voter 1  a1
+    (4, 1)  voter 2  a2
+    (4, 2)  voter    None
+
+`kind` has three meanings here. A draft's is its message class, a row's is its type annotation, and
+a tree's is the name before its bracket: "Ballot" in Ballot(1, p1), and "" in a plain tuple.
 """
 
 from __future__ import annotations
@@ -32,6 +45,7 @@ KIND = (0,)
 SENDER = (1,)
 RECEIVERS = (2,)
 FIRST_FIELD = 3
+"""Where a draft's tree has the parts of the envelope, and the index at which the fields begin."""
 
 KEY_NAME = "key"
 SIGNER_NAME = "signed by"
@@ -81,6 +95,7 @@ def items_of(tree: Tree | None) -> tuple[Tree, ...]:
 
 
 def _splice(tree: Tree, place: Place, new: Sequence[Tree]) -> Tree:
+    """Return the tree with the part at `place` replaced by `new`, which may be empty."""
     items = items_of(tree)
     at = place[0]
     inner = new if len(place) == 1 else [_splice(items[at], place[1:], new)]
@@ -98,7 +113,8 @@ class Row(NamedTuple):
     """One part of a draft.
 
     tree    its value; None for the row that adds an item to a list
-    item    the place of the innermost list item that it belongs to, or ()
+    item    the place of the innermost list item that it belongs to, or () if there is none that
+            can be removed
     within  the name of the enclosing part
     """
 
@@ -164,7 +180,7 @@ class Rows:
         """Yield the rows of all parts nested in a row, depth first."""
         if not isinstance(row.tree, BracketedItems):
             return
-        owner = self._classes.get(row.tree.kind, owner)
+        owner = self._classes.get(row.tree.kind, owner)  # a record owns its parts; a tuple does not
         for at, part in enumerate(self._list_parts(row, row.tree, owner)):
             is_signed_body = issubclass(owner, Signed) and at == 0
             if is_signed_body and _is_record(part.tree) and part.kind is not Any:
@@ -185,7 +201,7 @@ class Rows:
 
         kind = self._narrow(row.kind, tree)
         fixed = self._fixed_parts(kind, tree, owner)
-        if fixed is None:
+        if fixed is None:  # a list
             noun, member = self._list_member(kind, row, owner)
             for at, value in enumerate(tree.items):
                 yield make_row(at, f"{noun} {at + 1}", member, value, item=(*row.place, at))
@@ -195,7 +211,11 @@ class Rows:
                 yield make_row(at, name, part_kind, tree.items[at], row.item)
 
     def _narrow(self, kind: Any, tree: Tree) -> Any:
-        """Return the plain type that a part has, of those that its annotation allows."""
+        """Return the plain type that a part has, of those that its annotation allows.
+
+        `Annotated` and `NewType` are unwrapped. Of a union, the first arm other than None to which
+        the tree converts is taken, so `Ballot | None` gives `Ballot`.
+        """
         if get_origin(kind) is Annotated:
             return self._narrow(get_args(kind)[0], tree)
         if isinstance(kind, NewType):
@@ -212,21 +232,23 @@ class Rows:
         self, kind: Any, tree: BracketedItems, owner: type[Any]
     ) -> list[PartType] | None:
         """Return the names and types of the parts of a record or a pair; None for a list."""
-        if tree.kind:
+        if tree.kind:  # a record, such as Ballot(1, p1)
             return self._record_parts(kind, tree, owner)
-        if tree.bracket == ":":
+        if tree.bracket == ":":  # an entry of a map
             key, value = kind if isinstance(kind, Pair) else (Any, Any)
             return [("node" if key == Pid else KEY_NAME, key), ("value", value)]
         if names := getattr(kind, "_fields", None):  # a named tuple
             return [(name, kind.__annotations__.get(name, Any)) for name in names]
         args = get_args(kind)
-        if get_origin(kind) is not tuple or Ellipsis in args:
+        if get_origin(kind) is not tuple or Ellipsis in args:  # a set, a map or tuple[X, ...]
             return None
+        # A tuple of fixed length. Parts with the same name are numbered by their position.
         names = self._names.of_parts(kind, owner)
         unique = [f"{n} {at + 1}" if names.count(n) > 1 else n for at, n in enumerate(names)]
         return list(zip(unique, args, strict=True))
 
     def _record_parts(self, kind: Any, tree: BracketedItems, record: type[Any]) -> list[PartType]:
+        """Return the names and types of the parts of a record or a signature; [] if unknown."""
         if issubclass(record, Signed):
             args = get_args(kind)
             body = args[0] if args else Any
@@ -257,4 +279,5 @@ def _is_union(kind: Any) -> bool:
 
 
 def _is_record(tree: Tree | None) -> bool:
+    """Check whether a tree is a record other than a signature or a MAC."""
     return isinstance(tree, BracketedItems) and tree.kind not in ("", "Signed", "Tagged")

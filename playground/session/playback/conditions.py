@@ -1,6 +1,9 @@
 """Conditions: `p1.phase == done`, `agreement violated`, `a1 down and Promise in flight` ...
 
-`until` runs until one holds, and `way` searches for a path to one.
+`until` runs until one holds, and `way` searches for a path to one. So each condition has two forms:
+`holds` reads a session's `State`, and `true` reads the `System` of a search, which has only the
+nodes and the observations. `wanted` and `words` are the text of a condition; "and" binds more
+tightly than "or".
 """
 
 from __future__ import annotations
@@ -290,6 +293,8 @@ def _in_flight_condition(session: Session, words: str, kind: str, none: bool) ->
 
     if none or not issubclass(event, Message):
         return Condition(words, holds, None, why_not=UNSEARCHABLE_REASON)
+    # A search sees only what is sent from now on, so `already` covers what is in flight at its
+    # start.
     sends = FutureObservation(event, sent(event))
     already = holds(session.state)
 
