@@ -295,6 +295,7 @@ def _read_value(top: str, key: str) -> str:
 def _read_list(top: str, key: str) -> tuple[str, ...]:
     """Return the strings of the array under a key, skipping the comments between them."""
     array = re.search(rf"\n{key}\s*=\s*\[((?:{STRING}|#.*\n|[\s,])*)", top)
+    # A comment is matched outside the group, so it gives "" even if it contains quotes.
     items = re.findall(rf"({STRING})|#.*", array[1]) if array else ()
     return tuple(_unquote(item) for item in items if item)
 

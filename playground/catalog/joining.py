@@ -2,7 +2,9 @@
 
 A step without narration is joined to the next narrated one, so a lecturer who narrates three steps
 of a saved run gets three presses. Steps that no narrated one follows are shown one by one. Joining
-changes no numbers: as in `parts`, `done` counts the played tables.
+changes no numbers: as in `parts`, a position (`done`) counts the played `[[step]]` tables.
+
+If only steps 1 and 4 of six have words, the screen passes 2 and 3, and stops at 1, 4, 5 and 6.
 """
 
 from __future__ import annotations
@@ -46,6 +48,7 @@ class Joining:
             with_commands = [done for done, step in enumerate(script.step[:end], 1) if step.do]
             end = max(with_commands, default=0)
         narrated = list_narrated(self._steps[:end])
+        # The screen also stops where the protocol's rules are due.
         stops = {*narrated, numbering.count(script.rules_after)}
         self._joined = set(range(1, max(narrated, default=0))) - stops
 

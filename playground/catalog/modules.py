@@ -43,7 +43,7 @@ RESERVED_MODULES = frozenset(
 """Packages that a user's file must not shadow, because parts of them are imported later."""
 
 _START_TIME = time()
-_refusal_advice: ContextVar[str] = ContextVar("refusal", default="")
+_refusal_advice: ContextVar[str] = ContextVar("refusal", default="")  # "" while files are allowed
 _allowed_folders: list[Path] = []
 
 
@@ -69,6 +69,7 @@ def is_confined() -> bool:
 def import_bundled(name: str) -> ModuleType:
     """Import a bundled protocol, even if the user has a module or package called `protocols`."""
     family = name.rpartition(".")[0]
+    # Add the bundled folders to each parent's search path, since that parent may be the user's.
     for parent in ("protocols", family):
         package = importlib.import_module(parent)
         bundled_folder = str(ROOT.joinpath(*parent.split(".")))
@@ -151,6 +152,7 @@ def import_file(path: Path, again: bool = True) -> ModuleType:
     own_name = _choose_name(path, again)
     if own_name in sys.modules and _is_in_python_package(own_name, sys.modules[own_name]):
         return sys.modules[own_name]  # its package refers to that copy
+    # All imported protocol files, by module name. Packaged modules are not among them.
     files = {name: file for name, module in sys.modules.items() if (file := _source_file(module))}
     in_folder = [name for name, file in files.items() if file.parent == folder]
     if any(_has_changed(sys.modules[name]) for name in in_folder):
@@ -372,7 +374,7 @@ def _locate_error(module: ModuleType, file: str, what: str, error: BaseException
     for frame in extract_tb(error.__traceback__):
         if frame.filename == module.__file__:
             place = Place(file, frame.lineno)
-        elif Path(frame.filename).parent == folder and place.line:
+        elif Path(frame.filename).parent == folder and place.line:  # called from the module
             place = Place(frame.filename, frame.lineno)
     blamed_file, line = find_line(error)
     if blamed_file == module.__file__:  # such as a handler that the definition of its class refuses

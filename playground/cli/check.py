@@ -61,6 +61,7 @@ class _Checked(NamedTuple):
     """The result for one file.
 
     names_checked  False if looking up the names of its nodes and messages would start a program
+    mask           the setting, if any, that keeps the scenario's known bug from showing
     """
 
     file: str
@@ -116,6 +117,7 @@ class _Checker:
         """Check a course and its lessons. Raises BadInput if its file can't be read."""
         from playground.teaching.undrawn import check_course
 
+        # `course.load` stops at the first error, so the lessons are checked one by one before it.
         file = course.parse(courses.find(name))
         lessons: dict[Path | str, _Checked] = {}  # by file; a missing one by its name
         for place in file.places:

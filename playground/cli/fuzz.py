@@ -1,4 +1,9 @@
-"""playground fuzz"""
+"""playground fuzz
+
+The target is a protocol, a scenario, or a *program*: an executable that speaks Maelstrom's
+protocol. A program gets short random runs and then, if its options ask for one, a *timed run*,
+which sends requests at a given rate as Maelstrom's own test does.
+"""
 
 from __future__ import annotations
 
@@ -131,6 +136,7 @@ def command(
     sets = set_ or []
     timed_run = None
     is_save_given = save is not None
+    # Any option that only a program takes marks the target as one.
     is_program = bool(workload) or nodes is not None or given != maelstrom.MaelstromOptions()
     if is_program:
         save = save or Path(f"{Path(words[0]).resolve().stem}_failure.toml")
@@ -247,6 +253,7 @@ def _print_result(result: FuzzResult, save: Path | None, verbose: bool) -> None:
         return
     for hint in found.hints():
         print_text(hint, hang=2)
+    # A program's replay may not show the failure, and then the original run's timeline is printed.
     if found.is_shown:
         heading = "Counterexample"
         if not found.doubt:

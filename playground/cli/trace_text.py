@@ -30,6 +30,7 @@ class TracePrinter:
             self._print_sentences(steps)
             return
         for step, rows in self._trace.format_steps(steps):
+            # Each value that a command introduces, such as a proposal, gets its own colour.
             if self._out.hues.learn(step.command):
                 self._out.hues.complete(self._session.protocol)
             for margin, facts in rows:

@@ -160,6 +160,9 @@ def _describe_differences(
     """Yield a text such as "seq 4" for each value, for each field in which the values differ.
 
     A field that has the name of one of the `outer_fields` follows its record's name: "config term".
+
+    Records of one type are compared field by field, recursively. Each yielded list has one text for
+    each of `values`, in their order.
     """
     if len(set(values)) == 1:
         return

@@ -29,6 +29,8 @@ NO_VALUE = "-"
 class VariableRow(Record):
     """A named value of a node.
 
+    now      its text
+    stable   whether it is on disk
     was      the previous value, if it has just changed
     news     what was added to and removed from a long collection
     listing  the entries of a collection, for fitting it into a pane
@@ -105,7 +107,12 @@ def _mark_change(row: VariableRow, previous: VariableRow) -> VariableRow:
 
 
 def _find_change(was: Listing | None, now: Listing | None) -> tuple[int, str] | None:
-    """Return the index of an entry that is new, and the text of the entry that it replaces."""
+    """Return the index of an entry that is new, and the text of the entry that it replaces.
+
+    From "A B C" to "A B D" it returns (2, "C"). The text is "" if no entry has gone. Of several new
+    entries, it takes the one at the end that shortening keeps; of several that have gone, the one
+    that shares the longest prefix with it.
+    """
     if now is None:
         return None
     old = Counter(was.items if was else ())

@@ -78,6 +78,7 @@ def _make_sheet(
     def runs(variant: type) -> bool:
         return any(issubclass(role, variant) for role in roles)
 
+    # A protocol's own roles are what its rules describe, so only borrowed rules can differ here.
     differences = [] if is_own else [*_describe_subclasses(roles, module, session.bug)]
     announcement = ""
     if session.bug and runs(session.bug.role):
@@ -145,6 +146,7 @@ def _group_roles(session: Session) -> dict[ModuleType, list[type[Role]]]:
     groups: dict[ModuleType, list[type[Role]]] = {own: []} if has_rules else {}
     for role in dict.fromkeys(type(part) for node in session.nodes for part in kinds(node)):
         home = _find_home(role, own)
+        # The run's own rules cover its nodes' classes, and any layer without rules of its own.
         if has_rules and (home is None or role in outermost):
             home = own
         if home is not None:
@@ -193,6 +195,7 @@ def _announce_bug(bug: Bug, discreet: bool, subject: str) -> str:
 
 
 def _name_role(bug: Bug) -> str:
+    """Return the name of the correct role, of which the bug is a direct subclass."""
     return bug.role.__mro__[1].__name__.lstrip("_")
 
 

@@ -55,6 +55,7 @@ class Selection:
 
     def follow(self, state: State) -> None:
         """Move to another state, and to the nearest message that can be delivered in it."""
+        # If all messages were blocked, none is worth staying at, so start again from the first.
         here = self.key if self.passable else None
         if not self.passable:
             self.index = 0
@@ -71,6 +72,7 @@ class Selection:
 
     def _skip_to_deliverable(self) -> None:
         """Move on to a message that can be delivered, wrapping around at the end. Stay if none."""
+        # Blocked messages come last in `keys`, so no deliverable one is beyond this count.
         count = min(len(self.keys), len(self.passable))
         for index in chain(range(self.index, count), range(min(self.index, count))):
             if why_not_deliverable(self.state, self.state.flights[self.keys[index]]) is None:

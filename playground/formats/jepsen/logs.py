@@ -86,10 +86,12 @@ def read_log(source: SourceText, skipped: list[int]) -> Iterator[Entry]:
 
 
 def _parse_entry(source: SourceText, found: re.Match[str], at: int) -> Entry:
+    """Parse the line that starts at offset `at`, given the match of `_OPERATION` in it."""
     process = found[1]
     kind = found[2].lower()
     f = found[3]
-    value, end = _parse_value(source, kind, at + found.end(), at + len(found.string))
+    line_end = at + len(found.string)
+    value, value_end = _parse_value(source, kind, at + found.end(), line_end)
     stamp = _TIMESTAMP.search(found.string, 0, found.start())
     return Entry(
         int(process) if process.isdecimal() and len(process) <= MAX_PROCESS_DIGITS else process,
@@ -99,7 +101,7 @@ def _parse_entry(source: SourceText, found: re.Match[str], at: int) -> Entry:
         None,
         at,
         time=stamp[0] if stamp else None,
-        error=bool(source.text[end : at + len(found.string)].strip()),
+        error=bool(source.text[value_end:line_end].strip()),  # such as "timed out"
     )
 
 
@@ -129,5 +131,6 @@ def _reject_malformed(source: SourceText, line: str, at: int) -> None:
             f"not {format_briefly(line.strip())}",
             at + found.start(1),
         )
+    # Within a line, a number and a keyword may be any log text, unless the keyword is a near miss.
     if found.start() == 0 or nearest_name(kind, TYPES):
         raise source.error_at(describe_unknown("type", kind, TYPES), at + found.start(2))

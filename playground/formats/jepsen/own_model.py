@@ -83,8 +83,10 @@ class _OwnModel(HistoryModel):
         return to_python(entry.value) if entry.type == "invoke" else None
 
     def result(self, entry: Entry, op: Operation) -> Any:
+        # A function that returns None answers with the call's value, but a history may have nil
+        # there instead, as in `:invoke :push 1` and `:ok :push nil`.
         has_no_echo = entry.value is None and op.value is not None
-        if has_no_echo:  # a function that returns None answers with the call's value
+        if has_no_echo:
             return op.value if self.strict else UNKNOWN
         return to_python(entry.value)
 

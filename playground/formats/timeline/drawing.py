@@ -1,4 +1,8 @@
-"""Draws a timeline with its operations spelt out. Reading the drawing gives the same history."""
+"""Draws a timeline with its operations spelt out. Reading the drawing gives the same history.
+
+Each operation is a *bar* from its call to its return, `|--label--|`. One that never returns ends
+in `>`.
+"""
 
 from __future__ import annotations
 

@@ -50,6 +50,7 @@ SERVICE_WORDS: dict[Service, Cell] = {
     (False, False): ("✗ neither", "bad"),
     (None, None): ("–", "dim"),
 }
+"""The cell for each pair (available, consistent). None means that there is no verdict on it."""
 
 
 def draw_lane_table(lanes: SideBySide, chosen: int, columns: int) -> list[Line]:

@@ -97,6 +97,7 @@ class Task:
                 raise BadInput("fuzz is not a goal; use search, reach, way or show")
         except BadInput as error:
             raise error.at(file.place("challenge", "goal")) from None
+        # The budgets by option name, such as "crashes". None means unlimited.
         self.limits = default_limits(begun, self.request) | self.request.given
         if begun.world.time is not None and "timers" not in self.limits:
             self.limits |= {"timers": None}  # as in the search; an early one is outside the model
@@ -212,7 +213,7 @@ class Task:
 
         A `run` stops one step after `last`, so that the caller sees that it took too many.
         """
-        checked = session.state.step
+        checked = session.state.step  # the goal has been looked for up to this step
         for _ in _execute_in_slices(session, parse(line), most_steps=last + 1 - checked):
             since = max(checked, self.start.step)
             if session.state.step > since:
@@ -221,6 +222,7 @@ class Task:
                     session.history.go(max(reached, self.start.step))
                     return True
             checked = session.state.step
+        # Being stuck can't be seen in a single state, so it is checked only at the end of the line.
         return self.start.step < checked <= last and self._is_stuck(session)
 
     def grade_session(self, session: Session) -> Grade:
@@ -233,6 +235,8 @@ class Task:
         if reached is not None and reached <= first:
             return Grade(0, par, "the goal already holds before the first move", reached=True)
         last = session.state.step if reached is None else reached
+        # In rounds, a crashed node's lost messages are part of its crash. If the challenge has a
+        # budget of drops, they count as ordinary drops instead.
         unsent = {} if self.limits["drops"] else find_unsent(session, first, last)
         moves = count_moves(session, first, last, unsent_by=unsent.values())
         wrong = next(self._list_objections(session, last, unsent), "")
@@ -349,6 +353,7 @@ class Task:
         round before its messages arrive, and if there are Byzantine nodes, only they may forge.
         """
         traitors = self.limits["traitors"] or self.start.world.corrupt
+        # Without traitors, only an external attacker can forge, so a breach of "auth" is allowed.
         allowed = BUDGETED_ASSUMPTIONS if traitors else BUDGETED_ASSUMPTIONS | {"auth"}
         if self.challenge.asks_if_possible and last > self.start.step:
             first_move = session.history.action(self.start.step + 1)

@@ -43,6 +43,7 @@ FIXED_LABELS = (NOTHING_LABEL, NO_MORE_LABEL, LATER_LABEL, NOW_LABEL, UNCHANGED_
 """No message may take one of these names, even if it carries that word."""
 
 BY_HAND_LABEL = "by hand"
+"""Stands in for the name of a strategy if a traitor follows none."""
 
 EFFECT_COLUMNS = 130
 """The most columns of a reaction, which may take two lines."""
@@ -85,9 +86,9 @@ def find_sending_state(session: Session, traitors: Sequence[Pid], strategy: str)
     corruptions = list[str]()
     for pid in traitors:
         is_new = strategy in strategies(session, pid) and strategy != current_strategy(session, pid)
-        follows = strategy if is_new else ""
-        if follows or pid not in state.world.corrupt:
-            command = CorruptCommand(pid, follows)
+        new_strategy = strategy if is_new else ""
+        if new_strategy or pid not in state.world.corrupt:
+            command = CorruptCommand(pid, new_strategy)
             corruptions.append(str(command))
             for action in session.resolver.corrupt(state, command):
                 state = advance(state, action, session.monitor).state

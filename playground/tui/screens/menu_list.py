@@ -25,6 +25,8 @@ def _name_group(entry: Entry) -> str:
 
 def _collect_groups(entries: list[Entry]) -> dict[str, list[Entry]]:
     """Return the lessons of each protocol and each week, by the name of the group."""
+    # An entry is grouped under its protocol only where it is listed in the family that its name
+    # has.
     installed = (entry for entry in entries if entry.name.startswith(f"{entry.family}/"))
     groups = group_lessons(installed)
     for entry in entries:
@@ -51,6 +53,8 @@ class EntryList(CursorLines, can_focus=False):
         """Show these entries, which are ranked matches if there are `words`.
 
         The highlight stays on its entry unless `words` have changed.
+
+        If the entries or the words are new, all groups start `folded`, or else all unfolded.
         """
         here = self.entry if words == self._words else None
         refold = words != self._words or found != self._entries

@@ -9,6 +9,20 @@ stage_panes  the stage, the picture and the diagram, which a lecture has too
 panes        all other panes, and where each one is
 
 `sync` takes the session's state, and `redraw` lays out and draws the state that was last taken.
+
+Terms
+-----
+story, prompt  the pane of the narration at the top, and that of its question or task at the bottom
+details        the view with the queue of messages and the code trace (the pane "effect")
+alone          the name of the pane that fills the screen, or ""
+home           the pane in which messages are selected: the stage, or in the details the queue
+wave           some events of a script's step, shown together before the step's result. The session
+               is then ahead of the screen, so drawing uses `selection.state`.
+open           `narrator.open`: a question awaits its answer, which nothing may give away
+sheet          a page of the protocol's rules, which replaces the narration
+valence        the decisions that are still possible
+par            the length of a challenge's shortest solution
+place          `opened.place` is a position in a course, and `narrator.place` one in the script
 """
 
 from __future__ import annotations
@@ -63,11 +77,13 @@ else:
     leading = lazy_import("playground.tui.session.leading")
     command_line = lazy_import("playground.tui.gestures.command_line")
 
+RIGHT_BUTTON = 3
+
 
 class Play(QuizScreen, CommandScreen):
     """Shows the session's current state, and leaves the actions to its gestures."""
 
-    BLANK = True
+    BLANK = True  # Textual draws only the background colour of the screen itself
     CSS_PATH = "play.tcss"
     AUTO_FOCUS = ""
     ACTIONS = PLAY_ACTIONS
@@ -80,6 +96,7 @@ class Play(QuizScreen, CommandScreen):
         self.hues = opened.hues
         self.narrator = narrator_for(opened)
         self.since = 0
+        """The step after which changes are marked."""
         self.lecture: Lecture | None = None
         """The lecture screen that covers this one, if any. Redraws then go to it."""
         self.stage_panes = StagePanes(opened.session, opened.hues)
@@ -100,7 +117,11 @@ class Play(QuizScreen, CommandScreen):
         self.stage_panes.stage.describe_idle = opened.why_idle
 
     def __getattr__(self, name: str) -> Any:
-        """Look up an `action_` method in the screen's parts."""
+        """Look up an `action_` method in the screen's parts.
+
+        Textual runs the action "x" by calling `action_x` on the screen, but most actions are
+        implemented by the gestures.
+        """
         if name.startswith("action_"):
             for part in (*self.gestures.actors, self.view_actions):
                 if hasattr(part, name):
@@ -165,6 +186,7 @@ class Play(QuizScreen, CommandScreen):
 
     @property
     def gone(self) -> bool:
+        """Whether the screen is hidden or removed, so that it must not be drawn."""
         return not (self.display and self.is_attached)
 
     @property
@@ -174,6 +196,7 @@ class Play(QuizScreen, CommandScreen):
 
     @property
     def is_attended(self) -> bool:
+        """Whether the keys go to this screen or its lecture, and not to a dialog or an input."""
         front = self.lecture or self
         return self.app.screen is front and not front.classes & {"-typing", "-filtering"}
 
@@ -208,12 +231,14 @@ class Play(QuizScreen, CommandScreen):
         self.redraw()
         if (proof := self.narrator.proof) is not None:
             self.stage_panes.mark_proof(proof)
+        # Audience screens on other terminals follow a course, or a run that was shown as a lecture.
         if self.opened.place is not None or self.narrator.lectured:
             leading.publish_run(self.opened, self.narrator, self.since)
 
     def _uncover_story(self) -> None:
         """Restore all panes when a question, its answer or the end comes, which must be seen."""
         position = self.narrator.place, self.narrator.open
+        # `asking` is true for an answered question too, and `scripted` while steps are left.
         if position != self._story_position and (self.narrator.asking or not self.opened.scripted):
             self.panes.alone = ""
         self._story_position = position
@@ -232,12 +257,13 @@ class Play(QuizScreen, CommandScreen):
             selection.find_due(session.properties, session.seed)
 
     def show_selection(self, pane: str = "") -> None:
+        """Show a changed selection, and go to `pane` if one is named. A lecture only redraws."""
         if self.lecture is not None:
             self.lecture.redraw()
         elif pane:
             self.go_to(pane)
         else:
-            if self.panes.alone not in ("", "stage", "queue"):
+            if self.panes.alone not in ("", "stage", "queue"):  # it would hide the selection
                 self.panes.alone = ""
             self.redraw()
 
@@ -246,6 +272,7 @@ class Play(QuizScreen, CommandScreen):
         self.show_selection()
 
     def show_status(self) -> None:
+        """Update the verdicts and the title."""
         if not self.panes.size or self.gone:
             return
         session = self.opened.session
@@ -304,6 +331,7 @@ class Play(QuizScreen, CommandScreen):
             self.view_actions.clear_filter()
         stage.show_selection(stage.look._replace(asking=self.narrator.open))
         is_free_play = not self.narrator.has_script or bool(self.gestures.auto.running)
+        # `opened.left` is the step at which the run diverged from the script, if it has.
         lists_requests = is_free_play or self.opened.left is not None
         story_rows, prompt_rows = self._show_story()
         panes.place_panes(
@@ -368,6 +396,8 @@ class Play(QuizScreen, CommandScreen):
         narrator = self.narrator
         if narrator.wave:
             return offer_during_waves(PLAY_ACTIONS)
+        # `continues` says whether the key for the next step leads anywhere. In a challenge it gives
+        # hints. `passed` means that the user has gone on with steps of their own.
         if narrator.hints.have_begun:
             continues = narrator.has_hint
         else:  # with the script, or with the next part of the course
@@ -399,6 +429,7 @@ class Play(QuizScreen, CommandScreen):
         """Show a pane and give it the focus. If the layout has no room for it, maximise it."""
         self.panes.request(name)
         self.redraw()
+        # A page of rules may hide the home pane, which must not be maximised over it.
         is_behind_rules = name == self.panes.home and self.narrator.sheet is not None
         if (name not in self.panes.plan and not is_behind_rules) or name == "story":
             self.panes.alone = name
@@ -415,7 +446,7 @@ class Play(QuizScreen, CommandScreen):
         if event.ctrl and not on_node:
             self.selection.mark()
         self.redraw()
-        if event.button == 3:
+        if event.button == RIGHT_BUTTON:
             self.gestures.dialogs.open_menu("node" if on_node else "message")
         elif event.chain == 2 and not event.ctrl:
             self.gestures.messages.use_selection()

@@ -220,7 +220,10 @@ class _Typesetter(NamedTuple):
                 yield setter.set_small(block.marked_cells, hang)._replace(clings=block.depth > 0)
 
     def _narrow(self, indent: int) -> _Typesetter:
-        """Return a typesetter whose left margin is wider, and whose right edge stays."""
+        """Return a typesetter whose left margin is wider, and whose right edge stays.
+
+        The text ends at `columns - margin`, so `columns` grows with the margin.
+        """
         return _Typesetter(self.columns + indent, self.margin + indent, self.measure - indent)
 
     def _indent(self, lines: Sequence[Line]) -> Block:
@@ -228,6 +231,7 @@ class _Typesetter(NamedTuple):
 
 
 def _brighten(cells: Line) -> Line:
+    """Raise each style by one level: plain text becomes bold, and bold text gets the accent."""
     brighter = {"": "strong", "strong": "now", "code": "kind"}
     return tuple((text, brighter.get(tag, tag)) for text, tag in cells)
 

@@ -98,7 +98,7 @@ class Stage(Lines):
 
     @property
     def hues(self) -> None:
-        """The drawing is already coloured."""
+        """No colours of values for `Lines` to apply, since the drawing is already coloured."""
 
     def show_state(self, before: State, state: State) -> None:
         """Take a new state, marking changes since `before`. Call `redraw` after the layout."""
@@ -132,6 +132,7 @@ class Stage(Lines):
         if self._layout is None or self._layout_columns != columns:
             look = self.look._replace(plain=self._plain_look)
             scene = Scene(self.selection, self.views, self._hues, look, self.past)
+            # Only the cards' width is needed here, to count the rows that their contents take.
             cards = arrange_cards(len(self.views), columns, 1)
             needed = (count_rows(view, cards.columns if cards else columns) for view in self.views)
             so_far = self._card_rows if self._layout_columns == columns else 0
@@ -281,6 +282,7 @@ class Stage(Lines):
             return
         oldest = self.drawing.past[0].steps
         newest = self.drawing.past[-1].steps
+        # `past.until` is the newest step in view: the one after the newest row, or the one before.
         if by > 0:
             self.past.until = newest.stop
             self.redraw()

@@ -4,6 +4,14 @@ A screen calls `show_state`, places the panes as `make_plan` says, and then call
 is one of the three in `stage_plan.py`. The stage's own layout is chosen for a `limit`, the rows
 that the area has without a question or a violation, so that those do not move its cards.
 
+So there are three heights: `screen_rows` of the whole terminal, which decides whether the stage has
+a history; the `limit`; and `area.height`, which is what the panes have now. The stage answers with
+its `Needs`: the `least` rows that show every message, the `wired` ones that also show the wires
+between the nodes, and its `usual` ones.
+
+The *picture* is the protocol's own table, such as the replicas' logs, and the *diagram* is the
+space-time diagram. A *wave* is a group of steps that are shown together.
+
 On a tall screen the stage has a *history*, the latest events below its cards. The rows below such a
 stage are the *band*, which holds the picture and the requests. A stage is *selecting* if it shows a
 selected message, which the lanes of a comparison do not.
@@ -98,6 +106,9 @@ class StagePanes:
         """Take the current state with its changes after step `since`, or else those of a wave.
 
         Call `redraw` once the panes are placed.
+
+        A wave has a range of steps for each session of a comparison, and `lane` is this one's
+        index.
         """
         history = self._session.history
         until = None
@@ -165,14 +176,18 @@ class StagePanes:
     def make_plan(self, area: Region, limit: int, screen_rows: int, requests: bool) -> Plan:
         """Divide an area among the panes. It has `limit` rows unless a violation or a question
         takes some. With `requests`, these get a pane too.
+
+        The picture comes first in a run from a given state. Otherwise the plan depends on whether
+        the stage has a history, which `measure_stage` decides.
         """
         state = self.selection.state
-        listed = len(state.requests) if requests else 0
+        listed = len(state.requests) if requests else 0  # the number of requests to make room for
         band = self._count_band_rows(area.width, limit, screen_rows)
         needs = self.measure_stage(area.width, limit, screen_rows, band)
         picture = self.picture.measure_size(area.width)
         _, picture_rows = picture
         self.requests.titled = self.stage.look.history
+        # The diagram is `annotated` if its notes hold vector clocks, or sum up steps.
         if self._session.given and self._has_picture and not self.diagram.annotated:
             # A question about a given state is about its picture, so none of that may be missing.
             self.requests.titled = False
@@ -182,9 +197,10 @@ class StagePanes:
         if not self.stage.look.history:
             if self.diagram.annotated:  # the user has asked for its notes, which need the room
                 picture = (0, 0)
-            # On a low screen, the diagram stands in for the history.
-            lanes = len(state.world.rules.pids) if screen_rows < HISTORY_SCREEN_ROWS else 0
-            return plan_without_history(area, needs, listed, picture, lanes)
+            # On a low screen, the diagram stands in for the history. Without lifelines it is left
+            # out of the plan.
+            lifelines = len(state.world.rules.pids) if screen_rows < HISTORY_SCREEN_ROWS else 0
+            return plan_without_history(area, needs, listed, picture, lifelines)
         if self.stage.look.selecting:
             stage_rows = fix_stage_rows(area.height, limit, band, self._has_picture)
         else:  # there is no preview to keep in place, so the picture takes what it needs

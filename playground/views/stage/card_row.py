@@ -3,6 +3,9 @@
 All cards have the same size and spacing, and the row is centred. The scene orders the nodes by
 their side of a partition, so one wall between two neighbours separates two sides. Row 0 names the
 sides, the cards begin in row 1, and a lifeline hangs from the middle of each.
+
+A *deck* is the nodes that share a card: one, unless there are too many to draw. The card shows the
+first of them.
 """
 
 from __future__ import annotations
@@ -58,6 +61,7 @@ class CardRow:
     x      the column of each node's lifeline
     pitch  the distance between two lifelines
     top    the first row below the cards
+    walls  the column of each wall, midway between two cards on different sides
     """
 
     def __init__(
@@ -93,10 +97,13 @@ class CardRow:
             self._draw_card(deck, left)
             tag = "refusal" if first.corrupt else "faint"
             self._surface.column(x, range(self.top, rows), "│" if first.up else "┊", tag)
+            # A node's door is where its messages leave and arrive.
             drawing.doors |= {view.pid: (x, self.top - 1) for view in deck}
+            # Add rows until there is one for each timer of this card.
             timers += [[] for _ in first.timers[len(timers) :]]
             for row, timer in zip(timers, first.timers, strict=False):
                 row.append((x, timer.fire))
+        # The arrow keys move through these rows: the nodes, and then their timers.
         drawing.grid += [[(x, pid) for pid, x in self.x.items()], *timers]
         for x in self.walls:
             self._surface.column(x, range(rows), "║", "bad")

@@ -254,6 +254,7 @@ def _open_comparison(name: str, part: CoursePlace | None, link: Link) -> FirstSc
         finally:
             lanes.finish(task)
         if line == NEXT_COMMAND and lanes.numbering.is_within_step(lanes.done):
+            # A step may have several parts, and "next" plays all of them.
             take_turn(line, deadline)
 
     def count_events() -> int:
@@ -297,7 +298,11 @@ def _parse_assumptions(pairs: Sequence[str]) -> Assumptions:
 def _replay(
     lines: Sequence[str], run: Callable[[str, float], None], count_events: Callable[[], int]
 ) -> str:
-    """Run the lines until one fails or a bound is reached, and say why it stopped."""
+    """Run the lines until one fails or a bound is reached, and say why it stopped.
+
+    `run` executes one line before a deadline, and `count_events` returns the steps taken so far.
+    The result is "" if all lines ran.
+    """
     deadline = monotonic() + MAX_SECONDS
     for number, line in enumerate(lines, 1):
         try:

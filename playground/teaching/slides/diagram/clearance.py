@@ -130,6 +130,7 @@ class Clearer:
                 yield self._xs[other] + copysign(TIE_BREAK, other.n - event.n)
         yield from (self._window.locate(message.source) for message in event.received)
         yield from (self._xs[m.target] for m in event.sent if m.target and m.target in self._xs)
+        # A tip is the end of an arrow whose message is lost or still in flight.
         yield from (tip for message, tip in layout.tips.items() if message.source is event)
 
 
@@ -137,6 +138,7 @@ def _are_ordered(event: Event, other: Event) -> bool:
     """Check whether the order of two events has a meaning, although no message links them."""
     if event is other:
         return False
+    # An event has a `verb` unless a message or a step of all nodes has set it off.
     are_external = all(each.verb or each.outputs for each in (event, other))
     has_fault = any(each.is_fault for each in (event, other))
     return event.pid == other.pid or are_external or has_fault

@@ -51,6 +51,7 @@ def recall_past(run: Sequence[Step], page: Page, focus: Focus, wording: Wording,
     own = list_messages(own_steps)
     # Arrows that begin before the figure. An edit or a duplicate begins where its original did.
     arriving = [message for message in own if message.source.n < own_steps[0].n]
+    # An overview, or a row of a larger figure, shows no earlier steps.
     if focus.view != "step":
         has_earlier_steps = run[max(page.steps.start - 1, 0)].n > 0
         return Past(messages=arriving, is_cut=focus.view == "overview" and has_earlier_steps)
@@ -69,6 +70,7 @@ def recall_past(run: Sequence[Step], page: Page, focus: Focus, wording: Wording,
         *_caption_rings(steps, focus),
     ]
     messages = [*dict.fromkeys([*arriving, *mentioned, *_list_bystanders(flying)])]
+    # These are drawn across the whole figure, so that the page's own messages overtake them.
     overtaken = mentioned if len(mentioned) <= MAX_OVERTAKEN else []
     return Past(steps, messages, captions, overtaken)
 
