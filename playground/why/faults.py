@@ -11,6 +11,14 @@ result alone. This holds for the given schedule: another schedule may fail with 
 A *move* is a step of the recorded run (see `run`), given by its index. A message is given by its
 `Origin`: the move that sent it, and its route. A *breach* is a violation of one of the model's
 assumptions, and a state lists its breaches under `outside`.
+
+For example, a run drops a Nack, crashes a3, and violates agreement. A replay without the crash
+still violates it, but one in which the Nack arrives does not. So only the drop is *needed*. The
+faults that a replay still has are *kept*, and the others are *undone*.
+
+A *hidden* fault is an ordinary step that comes at a wrong time (see `_find_hidden_fault`). After
+its last move, a replay may have a fair *continuation*, whose steps belong to no move. A function
+that returns `Slices` is a generator that pauses for the screen; `yield from` gives its result.
 """
 
 from __future__ import annotations
@@ -112,6 +120,7 @@ def find_needed(replayer: Replayer, faults: list[Fault]) -> Slices[list[Fault]]:
     errors: dict[frozenset[int], str] = {}  # by the faults kept, what their replay has raised
 
     def suffices(indices: list[int]) -> Slices[bool]:
+        """Return whether the run still fails with only the faults at these indices."""
         kept = [faults[index] for index in indices]
         change = combine([undo_others(faults, kept), _keep_order(replayer, faults, kept)])
         outcome = yield from replayer.replay(change)
@@ -132,6 +141,9 @@ def _keep_order(replayer: Replayer, faults: list[Fault], kept: list[Fault]) -> C
 
     From the first undone fault on, each delivery or advance of time first takes the steps that the
     model requires before it (see `good_order`). Only the `kept` faults may be late or out of order.
+
+    For example, undoing a fault may put messages in flight that the run never had. If the round
+    ended before they arrived, the replay would have late messages in place of that fault.
     """
     moves = replayer.run.moves
     kept_positions = {fault.position for fault in kept}
@@ -160,12 +172,16 @@ def _has_other_fault(run: RecordedRun, outcome: Rerun, kept: list[Fault]) -> boo
     steps = [taken for taken in outcome.steps if taken.move < len(run.moves)]
     if any(_find_hidden_fault(taken) and taken.move not in positions for taken in steps):
         return True
-    shared = run.moves[: steps[0].before.step] if steps else []  # the moves before the first change
+    # A replay's steps begin at its first change. Up to there, it shares the run's moves.
+    shared = run.moves[: steps[0].before.step] if steps else []
     return _replays_unsent(run.first, [*shared, *steps])
 
 
 def _replays_unsent(first: State, steps: Sequence[Move | ReplayedStep]) -> bool:
-    """Check whether a step sends a message again that has never been sent, which is a forgery."""
+    """Check whether a step sends a message again that has never been sent, which is a forgery.
+
+    That happens if a replay of a message is kept, but the fault that led to the original is undone.
+    """
     sent = set[tuple[Pid, Pid | None, Message]]()  # the receiver None stands for any
 
     def note(envelopes: Iterable[Envelope]) -> None:
@@ -175,6 +191,7 @@ def _replays_unsent(first: State, steps: Sequence[Move | ReplayedStep]) -> bool:
     for step in steps:
         if isinstance(step.action, ReplayMessage):
             envelope = step.action.envelope
+            # If it is redirected, the original may have gone to any node.
             original_dst = None if step.action.to else envelope.dst
             if (envelope.src, original_dst, envelope.message) not in sent:
                 return True
@@ -184,8 +201,8 @@ def _replays_unsent(first: State, steps: Sequence[Move | ReplayedStep]) -> bool:
 
 def undo_others(faults: list[Fault], kept: list[Fault]) -> Change:
     """Return the change that undoes all faults except the `kept` ones."""
-    indices = {fault.position for fault in kept}
-    return combine(fault.undo for fault in faults if fault.position not in indices)
+    kept_positions = {fault.position for fault in kept}
+    return combine(fault.undo for fault in faults if fault.position not in kept_positions)
 
 
 def _classify(run: RecordedRun, index: int, move: Move) -> Iterator[tuple[Kind, Change]]:
@@ -211,6 +228,7 @@ def _classify(run: RecordedRun, index: int, move: Move) -> Iterator[tuple[Kind, 
             else:
                 yield "crash", _undo_crash(run, index, down, pid)
         case Recover(pid, amnesia=True):
+            # The node still recovers, but with its disk.
             keep_disk = {index: lambda state, _, monitor: advance(state, Recover(pid), monitor)}
             yield "amnesia", Change(steppers=keep_disk)
         case Corrupt(pid):
@@ -224,6 +242,7 @@ def _classify(run: RecordedRun, index: int, move: Move) -> Iterator[tuple[Kind, 
         case Ask() | Fire() if hidden_fault:
             yield hidden_fault, omit
         case Tick() | Elapse() if hidden_fault:
+            # The round still ends, or time passes, but the messages in flight arrive first.
             late = frozenset(run.origins[key] for key in move.before.flights)
             yield hidden_fault, Change(overdue={index: late})
         case MessageAction("deliver") if hidden_fault:
@@ -291,10 +310,11 @@ def _undo_crash(run: RecordedRun, index: int, down: int, pid: Pid) -> Change:
     def is_missed(origin: Origin) -> bool:
         return is_unsent(origin) or (origin.route.dst == pid and origin.move < up)
 
+    # With rounds or clocks, a missed message arrives at once, even if a later move delivers it.
     early = run.first.world.rules.model.timing != "async"  # else any delay is allowed
     omitted = {index}
     omitted.update(i for i in range(down, up) if _is_report_about(pid, run.moves[i]))
-    if up < len(run.moves):
+    if up < len(run.moves):  # the node recovers, in move `up`
         omitted.add(up)
     return Change(frozenset(omitted), owed=(Owed(down, is_missed, early),))
 

@@ -10,7 +10,14 @@ valid for the whole search.
 
 What properties observe of the past is in `World.ghosts`, with one entry per observation. Here it is
 split into *facts*, which are unordered and kept per node, and *traces*, which are ordered and
-global. `spoken` are the signatures that have been sent; they are kept as a last set of facts.
+global. `spoken` are the signatures that have been sent; they are kept as a last set of facts. For
+example, the ghosts (proposals, history, decisions), in which only `history` is a trace, become the
+facts (proposals, decisions, spoken) and the traces (history,).
+
+`react` is the entry point. If its cache misses, it takes the action in a world in which only that
+node is up and nothing has been observed (`isolate_node`), so whatever that world holds afterwards
+is what the step has added. A *tampered* run has had an attack, such as a forgery. In it, an
+exception in a handler only discards the event.
 """
 
 from __future__ import annotations
@@ -132,6 +139,7 @@ class Behaviour:
 
         # An observation is a set of facts, which is kept per node, or a trace, which is global.
         observed = start.rules.observed
+        # These two lists have their positions in `World.ghosts`.
         self._sets = [k for k, o in enumerate(observed) if not isinstance(o, Trace)]
         self._traces = [k for k, o in enumerate(observed) if isinstance(o, Trace)]
         self.traces = [o for o in observed if isinstance(o, Trace)]
@@ -144,16 +152,17 @@ class Behaviour:
         self.forged: set[type[Message]] = set()
         self.collisions = Collisions()
         self.collisions.check(e.message for e in start.network)
-        self._calls = [0] * len(self.pids)
-        self._cached_calls: list[Call] = []
+        self._calls = [0] * len(self.pids)  # the computed handler calls of each node
+        self._cached_calls: list[Call] = []  # the keys of all caches, in order of discovery
         self._remote_calls: dict[Call, None] = {}  # made in other processes
 
         # The states and their caches. Each node's initial state has the number 0.
         self._ids = [Numbering() for _ in self.pids]
         self.bodies: list[list[Body]] = [ids.values for ids in self._ids]
         self._reactions: list[Reactions] = [{} for _ in self.pids]
-        self._uncached: set[int] = set()
+        self._uncached: set[int] = set()  # the nodes whose transitions are no longer cached
         self._ignored = set[Action]()  # deliveries that had no effect last time
+        # The results of `parts`, by its arguments.
         self._parts: dict[tuple[int, int, type[Role]], list[tuple[Any, bool]]] = {}
         for i, body in enumerate(self.split(start)):
             self.body_id(i, body)
@@ -167,8 +176,10 @@ class Behaviour:
         return sum(self._calls)
 
     def uncacheable_nodes(self, states: int) -> frozenset[int]:
-        """Return the nodes that are no longer worth caching, because they have had nearly as many
-        distinct handler calls as the search has visited `states`.
+        """Return the nodes that are still cached, but are no longer worth it.
+
+        `states` is the number of worlds that the search has visited. A node with more than half as
+        many distinct handler calls rarely repeats one.
         """
         most = max(CACHE_TRIAL_CALLS, states / 2)
         return frozenset(i for i, calls in enumerate(self._calls) if calls > most) - self._uncached
@@ -270,8 +281,10 @@ class Behaviour:
                 self._calls[i] += 1
 
     def rerun(self, run: RunCall, trace: Callable[..., object]) -> None:
-        """Repeat every recorded transition to measure line coverage: only its handlers, through
-        `run`, or else all of it, through `trace`.
+        """Repeat every recorded transition to measure line coverage.
+
+        An ordinary one only has its handlers called, through `run`, which is cheap. Any other is
+        performed in a world of its own, as `trace(function, *arguments)`.
         """
         for i, number, action, now in [*self._cached_calls, *self._remote_calls]:
             body = self.bodies[i][number]
@@ -288,6 +301,7 @@ class Behaviour:
         Return None wherever the core does more than call a handler: it may refuse the action,
         reject the message, crash the node midway, or tolerate an exception.
         """
+        # A node that is down can only recover, and one that is up can do anything else.
         is_possible = body.down == (type(action) is Recover)
         if not (is_possible and body.crash_point is None and self._is_plain):
             return None
@@ -297,6 +311,7 @@ class Behaviour:
         if type(action) is Deliver:
             e = action.envelope
             event = e.message
+            # The receiver rejects a message whose own tag, or a proof inside it, does not verify.
             if e.genuine and (not self._auth or unproved(event, self._auth, e.dst) is None):
                 call = call_for(node, event, e.src, path=e.path)
         elif type(action) is Fire:
@@ -339,6 +354,7 @@ class Behaviour:
         )
 
     def _make_time(self, pid: Pid, body: Body, now: Instant) -> Time:
+        """Return the time of an isolated node's world, with that node's clock and deadlines."""
         assert self._clocks is not None and body.clock is not None
         due = Map(((pid, timer), when) for timer, when in body.due)
         return Time(self._clocks | {pid: body.clock}, now, due)
@@ -369,7 +385,8 @@ class Behaviour:
         self, i: int, body: Body, action: Action, now: Instant | None, steps: tuple[NodeStep, ...]
     ) -> None:
         """Count a new transition, check that it is deterministic, and note it for coverage."""
-        # An uncached node repeats its calls, so a sample of them is enough.
+        # Every transition is examined, except that an uncached node computes the same ones again
+        # and again, so a sample of them is enough. If `trusting`, determinism is always sampled.
         is_sampled = self._calls[i] % SAMPLE_INTERVAL == 0
         is_examined = is_sampled or i not in self._uncached
         if isinstance(action, HANDLER_ACTIONS):
@@ -385,10 +402,11 @@ class Behaviour:
         self, i: int, body: Body, action: Action, now: Instant | None, steps: tuple[NodeStep, ...]
     ) -> bool:
         """Return whether running the handlers again gives the same steps."""
+        # A plain delivery can be repeated without building a world.
         if isinstance(action, Deliver) and steps and now is None and body.crash_point is None:
             with suppress(HandlerFailed):
                 return tuple(delivery_steps(body.role, action.envelope)) == steps
-            return False
+            return False  # it raised only the second time
         return self._perform(i, body, action, now).node_steps == steps
 
     def _is_ignored_again(self, body: Body, arrival: Deliver) -> bool:
@@ -412,6 +430,7 @@ class Behaviour:
             events: list[Event | None] = [step.event] if has_effect else []
             events += [e.input for e in effects if isinstance(e, Request)]
             events += [e.output for e in effects if isinstance(e, Indicate)]
+            # A message that a transport layer has carried counts as an event of its own.
             events += [opened(e.body) for e in events if isinstance(e, Arrived)]
             kinds = [type(event) for event in events if event is not None]
             roles = [type(part) for _, part in stack(step.after)]

@@ -5,6 +5,10 @@ It *covers* every world that combines one state per node. A step that sends a ne
 the history is an *exit*, and leads to another region. Any other step is *local*, and only adds a
 state to its node's set.
 
+In Paxos, an acceptor's first promise for a ballot is an exit, since its Promise is new. A proposer
+that counts a promise without reaching a quorum takes a local step. So its set holds every count at
+once, and the orders in which the promises arrive cause no further regions.
+
 The package's docstring has the rules and the argument. This is their worklist algorithm: take the
 region with the earliest time and the fewest events and messages, close each node's set under its
 local steps, check the properties, and add each exit to the region that it leads to.
@@ -14,6 +18,11 @@ empty, every step from a covered world leads to a covered world.
 
 A set of messages is an integer with a bit for each (`Messages`). `shared` are the bits of a packed
 world that belong to no node: the time and the history.
+
+A node's state is a packed world too, with only that node's fields, the time, and what it has left
+of the fault budgets. Its *share* is how much of those budgets it may spend (see `budgets`). A
+`Closure` is a node's set after it has been closed, together with its exits. `traced` are the events
+that a step adds to the history.
 """
 
 from __future__ import annotations
@@ -58,11 +67,18 @@ class AsyncRegions(Regions):
         self._union = cache(lambda node, one, other: node.intern(one | other))
         self._age = cache(self._age_of)
         self._due = cache(self._next_deadline)
+        # The first region. Its past has the index 0, since no time has passed.
         shared = space.first & (space.history | space.now.mask)
         sent = self.messages.bits(space.start.network)
         self._add((sent, shared, 0), [node.first for node in self.nodes])
 
     def explore(self) -> None:
+        """Expand regions until none is queued.
+
+        A message is *free* if adding it to a region removes no state from any set. If a region has
+        such messages, it is only passed on to the region that includes them. This avoids a region
+        for each subset of them.
+        """
         while self._queue:
             _time, _size, key = self._queue[0]
             sent, shared, past = key
@@ -104,7 +120,7 @@ class AsyncRegions(Regions):
         for i, closure in enumerate(region):
             for new_messages, traced, states in closure.exits:
                 after = sets.copy()
-                after[i] = states
+                after[i] = states  # only those that follow the exit; the other nodes keep theirs
                 extended = self.space.with_events(shared, traced)
                 self._add((sent | new_messages, extended, past), after)
         if self.space.timed:
@@ -116,7 +132,7 @@ class AsyncRegions(Regions):
         old = self._known.get(key)
         if old is None:
             self.count += 1
-        elif old == sets:  # a shortcut
+        elif old == sets:  # this saves computing the unions
             return
         else:
             sets = [*map(self._union, self.nodes, old, sets)]
@@ -142,9 +158,10 @@ class AsyncRegions(Regions):
         inbox = messages & self.messages.to[node.pid]
         absent = ~messages
         within = self.budgets.within
-        budgets = self.budgets.mask
-        todo = sorted(state for state in first if within(state & budgets, share))
+        budget_bits = self.budgets.mask
+        todo = sorted(state for state in first if within(state & budget_bits, share))
         seen = set(todo)
+        # The states after each exit, by its new messages and its events.
         targets = defaultdict[tuple[int, Traces], set[int]](set)
         for state in todo:  # it grows in the loop
             if self._is_redundant(state, seen):
@@ -152,8 +169,8 @@ class AsyncRegions(Regions):
             for needs, after, sent, traced in node.edges(state, inbox):
                 if needs & absent:  # it delivers a message that has not been sent
                     continue
-                spends_budget = (state ^ after) & budgets
-                if spends_budget and not within(after & budgets, share):
+                spends_budget = (state ^ after) & budget_bits
+                if spends_budget and not within(after & budget_bits, share):
                     continue
                 if traced or sent & absent:  # an exit
                     targets[sent & absent, traced].add(after)
@@ -170,12 +187,17 @@ class AsyncRegions(Regions):
         """Return whether a state is redundant, because `others` contains the same state reached
         with one fault fewer.
         """
+        # Adding a refund to a state gives it back one unit of a budget that it has used.
         refunds = self.budgets.refunds(state & self.budgets.mask)
         return bool(refunds) and any(state + refund in others for refund in refunds)
 
     def _optional_sends(self, node: Automaton, states: States, exits: Sequence[Exit]) -> int:
         """Return the messages that a node can send without narrowing its set of `states`: after
         sending, it may still be in any of them, possibly by crashing.
+
+        For example, a timer that only retransmits leaves the node's state as it was. If it can fire
+        in every state, the states after that exit are the whole set. A state in which the node is
+        down sends nothing, but may be reached by a crash just after the sending.
         """
         optional_sends = 0
         for sent, traced, after in exits:
@@ -183,11 +205,14 @@ class AsyncRegions(Regions):
                 optional_sends |= sent
         return optional_sends
 
-    def _crashes_to(self, node: Automaton, before: States, after: States) -> bool:
-        """Return whether each state of `after` is one that is down, one step from `before`."""
-        if not all(self.space.body(node.i, state).down for state in after):
+    def _crashes_to(self, node: Automaton, senders: States, missing: States) -> bool:
+        """Return whether each `missing` state is down, and one step from a state in `senders`."""
+        if not all(self.space.body(node.i, state).down for state in missing):
             return False
-        return not after or after <= {e.after for state in before for e in node.edges(state, 0)}
+        # With the empty inbox 0, the edges include those of timers, inputs and faults.
+        return not missing or missing <= {
+            edge.after for state in senders for edge in node.edges(state, 0)
+        }
 
     def _advance_time(self, key: Key, sets: Sequence[States]) -> None:
         """Advance time to the earliest timer in any state of any node."""
@@ -196,6 +221,8 @@ class AsyncRegions(Regions):
         deadlines = [when for when in map(self._due, self.nodes, sets) if when is not None]
         if deadlines and (until is None or min(deadlines) <= until):
             sent, shared, _ = key
+            # The time is stored as the number of a moment, in a bit field that begins at bit `at`.
+            # Adding `time_delta` sets that field, in `shared` and in each node's states alike.
             moment = space.moments.number(min(deadlines))
             time_delta = (moment - space.now.of(shared)) << space.now.at
             past = self._pasts.setdefault(key, len(self._pasts) + 1)

@@ -2,7 +2,16 @@
 
 A step of the script runs commands, which take any number of the session's steps. Its events are
 then shown in *waves* (see `WavePlayer`). The action `next` finishes them, and the action `wave`
-shows one at a time.
+shows one at a time. A wave is a group of consecutive events, such as the deliveries of a broadcast.
+
+Two things are counted. A *session step* is one event of the run, and `first` is always the session
+step after which a step of the script began. `done` is the position in the script: the number of its
+`[[step]]` tables that have been played. `play.sync(n)` redraws the screen, and marks what has
+changed since session step n; `play.sync(play.since)` keeps the present marks.
+
+The user may take steps of their own. The run has *passed* the script if any step follows the end of
+the current script step. `playback.left` is the session step after which the run first diverged, or
+None. `opened.left` is what that was when the script was last continued.
 """
 
 from __future__ import annotations
@@ -71,23 +80,29 @@ class ScriptGestures(GesturePart):
             self._commands.act("redo")
         elif opened.playback is None or not opened.playback.total:
             self._auto.step()
-        elif narrator.exercise:
+        elif narrator.exercise:  # a tutorial waits for the user to do something
             self.play.show_selection()
             self.play.notice("your turn: ▸ in the tutorial names the key to press", wrong=False)
         elif narrator.tell_more():  # an answer, a page of rules or the conclusion
             self.play.sync(self.play.since)
         elif narrator.hints.have_begun and not narrator.has_hint:
+            # A challenge's script has only hints left, and they are used up or not needed.
             self.play.notice(narrator.hints.explain_lack(narrator.solved), wrong=False)
         elif opened.scripted:  # the script has steps left
             self._begin_step(by_hand)
         elif opened.place is not None and not narrator.passed:  # on to the course's next part
             self.screen.app.call_later(self.screen.app.run_action, "following")
-        elif narrator.passed and narrator.withheld:  # the user plays on beyond the script
+        elif narrator.passed and narrator.withheld:
+            # The user plays on beyond the script, whose narration no longer applies.
             self._auto.step()
         else:
             self.play.show_story()  # it announces the end of the script
 
     def _begin_step(self, by_hand: bool) -> None:
+        """Run the script's next step: at once if it is quick, or else under a progress dialog.
+
+        Either way, `_finish_step` follows, with the error message if there is one.
+        """
         assert self.opened.playback is not None
         start = _Start(self.session.state.step, self.opened.playback.done, by_hand)
         try:
@@ -109,12 +124,14 @@ class ScriptGestures(GesturePart):
         elif script.left is None and not script.passed:
             self.play.notice("this run already follows the script", wrong=False)
         else:
+            # Go to where the run diverged or, if it only passed the script, to that step's end.
             step = script.before if script.left is None else script.left
             self.screen.app.clear_notifications()
             self._commands.act(GoToCommand(str(step)))
             self.play.sync(script.began)
 
     def _report_failed_step(self, first: int, wrong: str) -> None:
+        """Show the error `wrong`, and keep the events since `first` as one command."""
         has_diverged = self.opened.left is not None
         self.play.notice(f"{plain_text(divergence_line())}\n{wrong}" if has_diverged else wrong)
         if self.session.state.step > first:  # the commands before the failed one
@@ -137,6 +154,7 @@ class ScriptGestures(GesturePart):
             self._report_failed_step(start.step, wrong or stopped)
             return
         unmet = self.play.narrator.record(played)
+        # The scenario's final expectations; there are none before the script's end.
         unmet += [e for e in self.opened.end() if not e.ok]
         self._show_step(start, played.number)
         if self.opened.left is None:  # else the expectations are about another run
@@ -145,11 +163,12 @@ class ScriptGestures(GesturePart):
 
     def _show_step(self, start: _Start, done: int) -> None:
         """Show the events of the script's steps up to position `done`, wave by wave."""
+        # This is earlier than `start.step` if a part of the step had been executed before.
         first = self.opened.step_start(start.step, start.done)
         if self.session.state.step <= first:  # there was only narration
             self.play.sync(self.play.since)
             return
-        self._commands.join_steps(first)
+        self._commands.join_steps(first)  # they count as one command
         self._first = first
         assert self.opened.playback is not None
         is_summary = any(s.summary for s in self.opened.playback.scenario.step[start.done : done])

@@ -1,5 +1,12 @@
 """Maps a run's state to its cells: its values under many small projections.
 
+The fuzzer continues from states that are new in some respect. Whole states are nearly always new,
+so it compares coarse views of them. A *projection* is such a view, and a *cell* is one of its
+values. The state is read after each *phase*, a few steps that a strategy takes in one go.
+
+A field is read at up to four *levels* of detail (see `shapes`): its "size"; its "shape", which has
+ranks in place of numbers; "names", the shape with the nodes that it names; and its "colours".
+
 A *column* is one field at one level of detail, with a hash for each node. A projection combines up
 to three columns, and a node's *row* is its hashes in those. Take the shapes of `term` and of `log`
 in Raft. The *global* projection has a cell for each combination of all nodes' rows, in any order,
@@ -10,7 +17,8 @@ No single projection suits every protocol, so there are many: each column that c
 time is used alone, and an important one also with the node's colour and with other important ones.
 
 A field is *important* if it is stable, observed or read by a property. A node's *colour* says which
-of the observed values it holds (see `colours`). A *grid* holds the cells of one projection.
+of the observed values it holds (see `colours`), such as whether its log has all committed entries.
+A *grid* holds the cells of one projection, and a higher weight gives it more turns.
 
 A cell counts as entered only when one of its columns has changed, so the work for a phase depends
 on what the phase did, and a run that stays in a cell does not visit it again.
@@ -58,11 +66,11 @@ class Cells:
     def __init__(self, fields: Fields, random: Random) -> None:
         self.fields = fields
         self._random = random
-        self._steps = Grid(STEP_WEIGHT)
+        self._steps = Grid(STEP_WEIGHT)  # its cells are kinds of step, not states
         self._grids: dict[Column, dict[Grid, _Recipe]] = {COLOUR: {}}  # those that use each column
-        self._important = [COLOUR]
+        self._important = [COLOUR]  # the columns that a new important one may be combined with
         # The state of the run at the last call:
-        self._table: Table = {}
+        self._table: Table = {}  # each field's value at each node, before it is abstracted
         self._colouring: Colouring | None = None
         self._columns: dict[Column, Abstraction] = {}
 
@@ -98,7 +106,8 @@ class Cells:
         get_before = before.get
         cells: list[Cell] = []
         for grid, (columns, is_local) in grids.items():
-            # This turns the projection's columns into one row for each node.
+            # This turns the projection's columns into one row for each node: (t1, t2, t3) and
+            # (l1, l2, l3) give (t1, l1), (t2, l2) and (t3, l3).
             rows = zip(*map(get_now, columns, blanks))  # noqa: B905 - a keyword doubles the cost
             if is_local:
                 known_rows = {*zip(*map(get_before, columns, blanks))}  # noqa: B905 - as above
@@ -107,6 +116,7 @@ class Cells:
                         known_rows.add(row)
                         cells.append((grid, hash((context, row))))
             else:
+                # Sorting makes states equal that differ only in which node has which row.
                 cells.append((grid, hash((context, *sorted(rows)))))
         return cells
 
@@ -128,6 +138,7 @@ class Cells:
         """Return the columns that may have changed since the last call."""
         fields = self.fields
         old_table = self._table
+        # `seen` has a further field for each observation, with what it has recorded of each node.
         variables, seen, colouring = fields.read_state(run)
         is_recoloured = colouring is not self._colouring
         self._table = variables | seen
@@ -140,6 +151,7 @@ class Cells:
                 for level, values in fields.shapes.abstract(outlines).items():
                     if level != "names" or name in fields.important:  # names make many cells
                         columns[name, level] = values
+            # A variable's colours also change with the observations, while its value stays.
             if has_colours and (has_changed or is_recoloured) and name in variables:
                 values = tuple(map(colouring.abstract, outlines))
                 # A column of zeros is only news if the field has had colours before.
@@ -148,7 +160,12 @@ class Cells:
         return columns
 
     def _add_grids(self, new: Column) -> None:
-        """Create the projections of a column that has changed for the first time."""
+        """Create the projections of a column that has changed for the first time.
+
+        An unimportant column gets one global projection, of itself alone. An important one, or one
+        of colours, gets up to four: global ones alone and with one or two random partners, and
+        local ones with a random partner and with the node's colour.
+        """
         name, level = new
         self._grids[new] = {}
         if name not in self.fields.important and level != "colours":
@@ -174,5 +191,8 @@ class Cells:
 
 
 def _list_distinct(groups: Iterable[Iterable[Column]]) -> Iterator[tuple[Column, ...]]:
-    """Yield the distinct groups of columns, each with a field at its last level only."""
+    """Yield the distinct groups of columns, each with a field at its last level only.
+
+    For example, the "size" and then the "shape" of `log` become only its "shape".
+    """
     yield from dict.fromkeys(tuple(sorted(dict(group).items())) for group in groups)
