@@ -51,7 +51,7 @@ class Config(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
 
 
 class ThemeFile(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
-    """A theme, named after its file. Omitted colours keep their default values.
+    """A theme, named after its file. Only `primary` is required; the other colours have defaults.
 
     primary = "#7aa2d8"  # the focused pane
     accent = "#ffb454"   # the latest change

@@ -36,12 +36,14 @@ def name_subject(session: Session) -> str:
 
 def select_unrun(session: Session, lines: Iterable[Line]) -> list[Line]:
     """Return those of the lines that belong to the changes, and did not run at the start either."""
+    # `own` are the classes that hold a change's code, as opposed to the roles that it edits.
     classes = [own for change in session.changes for own in change.own]
     files = {Path(inspect.getfile(own)).name for own in classes}
     names = {name for own in classes for name in vars(own)}
     # A search traces only its steps, so start a session again to see which lines that runs.
     tracer = LineTracer(session.nodes)
-    tracer.trace(Session, session.protocol, session.setup, session.world.rules.model)
+    model = session.world.rules.model
+    tracer.trace(lambda: Session(session.protocol, session.setup, model))
     unrun_at_start = {(each.file, each.number) for each in tracer.list_all_lines(tracer.unrun)}
     changed = (each for each in lines if each.file in files and each.function in names)
     return [each for each in changed if (each.file, each.number) in unrun_at_start]
@@ -67,6 +69,8 @@ def qualify_violation(session: Session, broken: Property, syntax: Syntax) -> Ite
     if broken.kind == "eventually" and (promises := list_promises(session)):
         advice = f"For that, search with {syntax.spell_auto_search(promises)}."
         yield Sentence(f"This is about progress, and leaves safety open. {advice}")
+    # Suppose that a change elects with 4 of 5 acceptors and decides with 2. That is safe, but a
+    # property that takes 3 votes for a quorum no longer describes the protocol.
     if counts_majority(broken.check) and (rules := list_quorum_rules(session)):
         shared = f"{broken.name} counts a majority, like the original {join_words(rules)}"
         doubt = "With other quorums, only nodes that decide differently show a bug"

@@ -4,6 +4,9 @@ It is a discrete-event simulation. Messages wait in a heap by their time of arri
 up to the earliest of them, unless a node reacts by itself before. As in Maelstrom, only messages
 between nodes and services have a latency, and only those between nodes meet faults. Clients and
 services are the same roles as in a session, but their handlers are called without a world.
+
+Times are in microseconds. `hosts` runs the nodes' processes and keeps the clock, in virtual or in
+real time.
 """
 
 from __future__ import annotations
@@ -48,7 +51,9 @@ from playground.protocol import Event, Pid, Role, Timer
 from playground.protocol.events import Choose, Emit, Send
 
 MIN_VIRTUAL_LATENCY = 200
-"""Microseconds that any message takes, or nodes that answer each other would stop the clock."""
+"""The least latency in virtual time, in microseconds. Without one, nodes that answer each other
+would stop the clock. Messages from and to clients take no time.
+"""
 
 MAX_IN_FLIGHT = 200_000
 MAX_MESSAGES = 5_000_000
@@ -68,16 +73,21 @@ class SlowMachine(Abandoned):
 
 
 class TimedCluster:
-    """Any method that lets time pass raises NodeMisbehaved, Abandoned, and what `poll` raises.
+    """A `settling.Cluster`, which documents methods such as `ask` and `pass_time`.
+
+    Any method that lets time pass raises NodeMisbehaved, Abandoned, and what `poll` raises.
 
     told, times  the clients' history, and the time of each of its entries
     actions      the start of the run as steps of a session, without the timers
     messages     how many the nodes and services have sent to each other
+    steps        the number of all actions, including those beyond MAX_RECORDED_ACTIONS
+    clients      the node to which each client sends its requests
     """
 
     def __init__(self, start: World, schedule: Schedule, poll: Callable[[], None]) -> None:
         self._nodes = {node.pid: node for node in start.all(Node)}
         first = start.all(Node)[0]
+        # The clients and services, including those that start only when a node sends to them.
         self._roles: dict[Pid, Role] = {
             **first.standby,
             **{role.pid: role for role in (*start.all(Client), *start.all(Service))},
@@ -88,13 +98,13 @@ class TimedCluster:
         self._poll = poll
         self._random = Random(schedule.seed)
         least = 0 if first.real_time else MIN_VIRTUAL_LATENCY
-        self._latency = max(int(schedule.load.latency * 1_000), least)
+        self._latency = max(int(schedule.load.latency * 1_000), least)  # from milliseconds
         # A heap of (time of arrival, serial number, message).
         self._in_flight: list[tuple[int, int, Envelope]] = []
         self._awaited: dict[Pid, str] = {}  # the set-up message that a node has yet to answer
         self._backlog: list[Envelope] = []  # requests for such nodes
         self._logs: dict[Pid, str] = {}
-        self._lives = Counter[Pid]()
+        self._lives = Counter[Pid]()  # the restarts of each node
         self._received = Counter[Pid]()
         self._sent = 0
         self._staleness: Staleness = "any"
@@ -147,6 +157,7 @@ class TimedCluster:
         self._set_up(pid, "init")
 
     def list_probing_clients(self) -> list[Pid]:
+        # Reversed, so that each node's first client overwrites its others.
         clients = {node: client for client, node in reversed(self.clients.items())}
         return [clients[pid] for pid in sorted(self._nodes, key=self._received.__getitem__)]
 
@@ -161,6 +172,7 @@ class TimedCluster:
         self._run_role(client, request)
 
     def provoke_retransmissions(self) -> None:
+        # Maelstrom's full test has its own time for recovery, and gets no further second.
         self.pass_time(0 if self._schedule.is_full else SECOND)
 
     def pass_time(self, span: int, until: Callable[[], bool] = lambda: False) -> None:
@@ -266,7 +278,7 @@ class TimedCluster:
         oldest = self._staleness == "most" and isinstance(service, SeqKv)
         answer = options[-1] if oldest else self._random.choice(options)
         self._staleness = "any"
-        if answer != Answer(0):
+        if answer != Answer(0):  # 0 is the current state
             self.stale_answers += 1
         return answer
 

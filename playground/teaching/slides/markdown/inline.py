@@ -13,7 +13,7 @@ from urllib.parse import quote
 from playground.teaching.slides.markdown.symbols import EMPTY_SPAN, replace_symbols
 from playground.teaching.slides.prose import BOLD_TAGS
 from playground.text.blocks import split_tag
-from playground.text.styled_text import Line, make_visible, merge_cells
+from playground.text.styled_text import Cell, Line, make_visible, merge_cells
 
 _MARKUP = re.compile(
     r"""
@@ -27,6 +27,9 @@ _MARKUP = re.compile(
     """,
     re.VERBOSE,
 )
+"""A character that needs a backslash anywhere in a line: each `*` and the first `_` of "*a* _b_c",
+but not the `_` inside the word.
+"""
 
 _BLOCK_MARK = re.compile(
     r"""
@@ -36,7 +39,9 @@ _BLOCK_MARK = re.compile(
     """,
     re.VERBOSE | re.IGNORECASE,
 )
-"""What stands before the character that would make a line begin a block."""
+"""What stands before the character that would make a line begin a block: "" in "- a", and "12" in
+"12. a". A backslash goes after it.
+"""
 
 _INSIDE_SHORTCODE = re.compile(r"(?<=\{)(?=\{)")
 """Quarto expands `{{< x >}}` even in code, unless it is cut here."""
@@ -63,7 +68,7 @@ def render_plain(text: str) -> str:
 def render_line(cells: Line) -> str:
     """Render a line so that it may stand anywhere, also as a paragraph."""
     parts = []
-    for target, group in groupby(cells, lambda cell: split_tag(cell[1])[1]):
+    for target, group in groupby(cells, _find_link_target):
         styled = merge_cells((text, _choose_style(tag)) for text, tag in group if text)
         words = "".join(_render_cell(text, style) for text, style in styled)
         parts.append(f"[{words}]({quote(target, safe='%/:?#=&+,;@!~')})" if target else words)
@@ -71,6 +76,13 @@ def render_line(cells: Line) -> str:
     if mark := _BLOCK_MARK.match(rendered):
         return f"{mark[0]}\\{rendered[mark.end() :]}"
     return rendered
+
+
+def _find_link_target(cell: Cell) -> str:
+    """Return the address to which a cell links, or ""."""
+    _, tag = cell
+    _, target = split_tag(tag)
+    return target
 
 
 def _choose_style(tag: str) -> str:
@@ -105,5 +117,9 @@ def _quote_code(code: str) -> str:
 
 
 def render_image(description: str, path: str, percent: int) -> str:
-    """Render an image, to which something must be added: alone, it gets a caption."""
+    """Render an image that takes `percent` of the text's width.
+
+    The caller must add something to its paragraph. Pandoc turns an image that stands alone into a
+    figure, with the description as its caption.
+    """
     return f"![{escape(description)}]({path}){{width={percent}%}}"
