@@ -115,6 +115,7 @@ def assumptions_of(model: Model) -> Assumptions:
     """Return the parts of a model that a scenario can express."""
     given = {name: getattr(model, name) for name in Assumptions.__struct_fields__}
     given["provides"] = model.provides or None
+    # Fractions become text such as "1/3", which a file can hold exactly.
     spans = {k: text(v) for k, v in given.items() if isinstance(v, Instant)}
     return msgspec.convert({**given, **spans}, Assumptions)
 
@@ -131,6 +132,8 @@ def _to_model_value(name: str, given: Any) -> Any:
         raise BadInput(f"model.{name}: {error}", keys=("model", name)) from None
 
 
+# `impossible` has four values. None: the challenge does not ask whether its goal is possible. True
+# or False: it asks, and this is the answer. "?": it asks, and the file omits the answer.
 class Challenge(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     """A goal for the user to reach, starting from the end of the script."""
 
@@ -235,7 +238,7 @@ class ScenarioFile(Record):
         if self.scenario.challenge is not None:
             named = str(self.path.resolve())
         # A Windows path reads both kinds of separator, so a run from any system is understood.
-        if not PureWindowsPath(named).anchor:
+        if not PureWindowsPath(named).anchor:  # it is not an absolute path
             return named
         installed = {
             str(path.resolve()): name for name, path in scenarios.installed_files().items()

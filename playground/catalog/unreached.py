@@ -59,5 +59,8 @@ def _find_defined_name(statement: ast.stmt) -> str | None:
 
 
 def _may_be_registered(definition: ast.ClassDef) -> bool:
-    """Check for a decorator that might store the class where `setup` finds it."""
+    """Check for a decorator that might store the class where `setup` finds it.
+
+    `@breaks` is the only one that is known not to.
+    """
     return any(name_callee(each) != "breaks" for each in definition.decorator_list)

@@ -74,6 +74,7 @@ class PlaybackPrinter:
         """
         playback = self._playback
         numbering = self._playback.numbering
+        # This counts `[[step]]` tables, as `playback.done` does. Step numbers differ; see `parts`.
         printed = numbering.last if until is None else numbering.count(until)
         try:
             self._print_opening()
@@ -85,6 +86,7 @@ class PlaybackPrinter:
             if playback.over and not playback.scenario.challenge:
                 print_conclusion(self._out, playback.conclusion)
             self._print_state()
+            # Playing resumes where it stopped, so these are the expectations of the tail, if any.
             unprinted = [e for played in playback.play(until) for e in played.expectations]
             if playback.done > printed:
                 self._out.print_sentence(describe_tail(numbering), "dim")
@@ -113,6 +115,7 @@ class PlaybackPrinter:
 
     def _print_step(self, played: PlayedStep) -> None:
         self._print_narration(played)
+        # `taken` is the range of this step's events, and `origin` the event that they follow.
         origin = played.taken.start - 1
         if origin < self._last:  # the script has undone events
             text = f"Back to event {origin}." if origin else "Back to the start."

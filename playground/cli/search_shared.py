@@ -126,6 +126,7 @@ def _limit_setup(sets: list[str], bounds: Bounds) -> Iterator[None]:
         with alarm.watch(bool(sets)):
             yield
     except KeyboardInterrupt:
+        # The alarm ends the work with a KeyboardInterrupt too. Without a cause, it was Ctrl-C.
         if alarm.cause is None:
             raise
         flag = "--time" if alarm.cause == "seconds" else "--memory"

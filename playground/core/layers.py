@@ -7,6 +7,10 @@ A layer does not know that it is one, so the code is recursive. A role runs a ca
 sublayer, whose *place* is its field name and, for one of many instances, its key. It then *lifts*
 the sublayer's effects into its own terms: a message or timer gains the place in its path, and an
 output becomes an indication, which the role handles or else outputs itself.
+
+A role may declare that one layer sends through another, its *transport*, as in `app =
+layer(over="tcp")`; `Role._over` maps "app" to "tcp". A `Send` of `app` then becomes a `Transmit`
+request to `tcp`, and an `Arrived` output of `tcp` becomes a delivery to `app`.
 """
 
 from __future__ import annotations
@@ -136,6 +140,7 @@ def _run_in_sublayer(
     """
     layer = part_of(node, place)
     start_effects: list[Effect] = []
+    # A place such as ("slots", 3) names an instance, which is created on first use.
     is_new_instance = len(place) > 1 and place[1] not in getattr(node, place[0])
     if is_new_instance:
         layer, start_effects = run_call(layer, START, clock)
@@ -208,7 +213,7 @@ def _unwrap_arrival(node: Role, indication: Indicate) -> tuple[Pid, Message, Pat
         case Arrived(src, Parcel(path, message)) if above:
             return src, message, path
         case Arrived(src, Message() as message) if above:
-            return src, message, (above[0],)
+            return src, message, (above[0],)  # no `Parcel` is needed for a transport's only user
     return None
 
 

@@ -1,4 +1,8 @@
-"""The fuzzer's verdict as sentences, and the answer to a `fuzz` request from the screen."""
+"""The fuzzer's verdict as sentences, and the answer to a `fuzz` request from the screen.
+
+A `SearchReport` begins with a name for its run, such as "breaks-agreement", or "" if it has none.
+Its `grounds` are the sentences below the headline.
+"""
 
 from __future__ import annotations
 

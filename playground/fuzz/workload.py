@@ -5,6 +5,10 @@ lists the values that each field may take. `p1 Put key=x value=A` gives a Put of
 node of p1's role, with a value that no other request has. Such *repeats* stay close to what the
 author meant, so runs with them must still reach their goals. The *others* go further: more keys,
 operations that the workload lacks, and kinds of input that it never uses.
+
+An input's *payload* is the field that carries its data, such as `value`. A `FreshValue` among a
+field's values stands for one that no earlier request has. `ask.then` are the inputs that a client
+submits after `ask.input`, as in a transaction.
 """
 
 from __future__ import annotations
@@ -46,6 +50,7 @@ def vary_workload(session: Session, workload: Sequence[Ask], examples: Sequence[
         own = (request for request in repeats if request.pid == node.pid)
         used = {template.kind for request in own for template in request.templates}
         others += _invent_unused_inputs(node, used, domains)
+        # A client of a replicated object may also query it, whatever the workload does.
         if Call in used:
             repeats += [AskTemplate(node.pid, (query,)) for query in _query_operations(node)]
     return Inputs(tuple(workload), tuple(repeats), tuple(others))
@@ -180,6 +185,7 @@ class _Domains:
         fields: dict[str, Sequence[Any]] = {}
         for name, kind in fields_of(type(example)).items():
             value = getattr(example, name)
+            # A field that names a node may name any other node of that role.
             if isinstance(value, str) and value in self._roles:
                 fields[name] = [p for p in self.peers(value) if p != pid] or [value]
             elif options := _enumerate_values(kind):

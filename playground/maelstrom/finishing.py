@@ -9,6 +9,9 @@ may be, which exposes a program that trusts it. And a store that was given the i
 its oldest answer in the first n choices of the stores, which are counted anew in each final read.
 
 A *storm* is traffic that goes on without any timeout or request. It ends the run as a violation.
+
+`settling.Cluster` documents the clusters' methods, such as `ask` and `pass_time`. A `span` is in
+microseconds. `Alarm` runs a node's clock to its next deadline, and `Wake` until the node sends.
 """
 
 from __future__ import annotations
@@ -98,6 +101,7 @@ class _SteppedCluster:
     def list_probing_clients(self) -> list[Pid]:
         """Return the first client of each node, in the order of how few inputs the node has had."""
         nodes = sorted(self._run.nodes, key=lambda node: node.past.length if node.past else 0)
+        # Reversed, so that each node's first client overwrites its others.
         clients = {client.node: client.pid for client in reversed(self._run.world.up(Client))}
         return [clients[node.pid] for node in nodes if node.pid in clients]
 
@@ -161,6 +165,7 @@ class _VirtualCluster(_SteppedCluster):
         run = self._run
         began = {node.pid: node.clock for node in run.nodes}
         while span and not until():
+            # For each node with an alarm: how long after the start of the span that is due.
             due = [
                 (node.deadline - began[node.pid], node.pid)
                 for node in run.nodes

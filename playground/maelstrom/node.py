@@ -3,6 +3,10 @@
 Its state is `past`, the inputs that the program has had. A handler adds one input, and sends the
 messages that the program prints in response. A node begins with its *set-up*: Maelstrom's `init`,
 and for some workloads `topology`. Requests of clients wait until both have been answered.
+
+`past.after(stimulus)` gives the program a line or lets its clock run, and `past.reaction` is what
+it did last. Times are in microseconds. Methods such as `__receive__` and `__pane__` are hooks that
+the core and the screen look for in any role.
 """
 
 from __future__ import annotations
@@ -79,13 +83,13 @@ class Node(Role):
     others: frozenset[Pid]  # clients and services
     topology: Map[Pid, tuple[Pid, ...]] | None
     seed: int
-    shims: int
+    shims: int  # the version of the simulated values that the program sees; see `Origin`
     real_time: bool
     model: Model
     standby: Map[Pid, Role]  # the services that start when a node first sends to them
 
-    life: int = stable(0)
-    past: Past | None = None
+    life: int = stable(0)  # the number of its recoveries
+    past: Past | None = None  # None before it starts, and while it is down
     awaited: str = ""  # the set-up message that it has yet to acknowledge
     backlog: tuple[str, ...] = ()  # requests of clients that wait for the end of the set-up
     answer: JsonMessage | None = None  # its last message to a client
@@ -200,6 +204,7 @@ class Node(Role):
             self._fail(failure)
         if had_timers or self.deadline is not None:
             self._set_timers()
+        # Replies to the set-up come last, because they make the program run again.
         sent = [self._route(dst, message) for dst, message in messages if dst != SETUP_CLIENT]
         for dst, message in messages:
             if dst == SETUP_CLIENT and self.awaited and not self.stopped:
@@ -257,6 +262,7 @@ class Node(Role):
         return list(islice(log_entries(self.past), MAX_LOG_ENTRIES))
 
     def __note__(self, before: Node) -> str:
+        """Return a remark on the step from `before` to this state, or ""."""
         if before.stopped:
             return "" if before.past is None else "the program has stopped, and ignores it"
         if self.past is before.past:

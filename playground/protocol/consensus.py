@@ -114,6 +114,8 @@ def ballot_table(
     If a bug or a forgery gives a ballot several values, each vote shows its own value. `leading`
     has the ballots whose proposers know that they lead; by default, those among the `commands`.
     """
+    # A proposal is a pair of a ballot and a value. `commands` are those that proposers have sent,
+    # and a vote is an acceptor with the proposal that it has accepted.
     cast = sorted(votes, key=repr)
     commanded = {*commands}
     if leading is None:

@@ -1,4 +1,8 @@
-"""Searches from a session's current state for violations, for paths to goals, and for valence."""
+"""Searches from a session's current state for violations, for paths to goals, and for valence.
+
+A `Driver` runs a search within its bounds, from one `Start` for each choice of traitors. Its
+`Finding` is the result, and the actions that precede the counterexample, such as corruptions.
+"""
 
 from __future__ import annotations
 
@@ -66,6 +70,7 @@ def find_violation(
     model = session.world.rules.model
 
     def is_required(p: Property) -> bool:
+        """Return whether a violation of this property ends the search."""
         return (named and not options.only_owed) or is_guaranteed(model, p)
 
     with _open_driver(session, properties, options.deduct_time(spent), progress) as driver:
@@ -89,6 +94,7 @@ def _shrink_traitors(start: World, found: Finding) -> Finding:
     if broken is None or not corruptions or broken.minimal != "1-minimal":
         return found
     whole = simplest = (*corruptions, *broken.trace)
+    # It stays "long" if shrinking is interrupted.
     minimal: Minimality = "long"
     with suppress(KeyboardInterrupt, Stopped):
         for simpler in shrink_trace(start, whole, broken.property):
@@ -106,6 +112,7 @@ def _list_past_asks(session: Session, byzantine: Collection[Pid]) -> tuple[Ask, 
 
 
 def _is_owed_dead_end(found: SearchOutcome, missed: Violation) -> bool:
+    """Return whether a goal is unreachable although its assumptions hold, which is a bug."""
     if not missed.is_dead_end:
         return False
     violated = {each.breach.assumption for each in found.session.state.outside}
@@ -124,6 +131,7 @@ def find_path(
     none, the goal is unreachable within the bounds.
     """
     _refuse_programs(session)
+    # A path to the goal is a counterexample to the claim that it never holds.
     never = Property(
         name=f"never {goal.name}",
         kind="always",

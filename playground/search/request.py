@@ -9,6 +9,10 @@
     fuzz                        a safety or liveness bug, in random runs with every allowed fault
 
 Each may end with bounds: crashes=1 timers=any time=60. Of a repeated bound, the last counts.
+
+A *showpiece* is a notable situation that the protocol declares for `show`. Every search reports the
+run that it finds as a `violation`, also a path to a goal. So `find_path` with `depth=0` finds one
+exactly if the goal holds at its start.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""A counterexample as a short scenario, which expects the failure and the facts behind it."""
+"""A counterexample as a short scenario, which expects the failure and the facts behind it.
+
+A *fold* is one command, such as `run fifo 20`, that stands for many steps. Only its line of the
+script has a `summary`. A *fact* is a value or an output on which the explanation rests.
+"""
 
 from __future__ import annotations
 
@@ -55,6 +59,7 @@ def _narrate_script(found: Counterexample) -> dict[int, ScenarioStep]:
         step = None if line.summary else records[line.steps.start]
         is_routine = step is not None and step.action in ROUTINE_VERBS and last not in alone
         may_extend_previous = previous in script and previous not in alone
+        # A command without steps ends where the previous one did, so it can't have its own key.
         takes_no_step = last in script
         if (is_routine and may_extend_previous) or takes_no_step:
             script[last] = script.pop(previous)
@@ -77,6 +82,7 @@ def _expect_verdicts(found: Counterexample) -> dict[str, Any]:
     verdicts = {broken.property: "violated" for broken in session.state.broken}
     if found.failed and found.failed.name not in verdicts:
         verdicts[found.failed.name] = session.verdicts()[found.failed.name]
+    # In a table of expectations, a key that is also a node's name would be ambiguous.
     named = {name: word for name, word in verdicts.items() if name not in session.world.nodes}
     return {**named, "outside": BreachDescriptions(session)}
 

@@ -10,6 +10,10 @@ An action is stored as one integer, its *code*. Most actions concern a message, 
 
 Undo only moves the current step. Taking another action from there forks a new branch, so no step is
 ever lost, except by `roll_back`.
+
+Step 0 is the start, and step n is the state after n actions. A branch *owns* the steps after its
+`fork` up to its `tip`, and its ancestors own the earlier ones. For each step it stores the code in
+`codes`, and the number of the node that took it in `ran`.
 """
 
 from __future__ import annotations
@@ -87,7 +91,7 @@ class History:
         self.pids = start.world.rules.pids  # also the nodes that have joined on any branch
         self._numbers = {pid: i for i, pid in enumerate(self.pids)}
         self._cache: dict[int, State] = {0: start}  # a cache of consecutive states
-        self._recent = recent
+        self._recent = recent  # the most states in the cache
         self._spacing = spacing
         self._last_checkpoint = 0  # its step, on the current branch
         self._next_checkpoint = spacing  # the step at which to consider one
@@ -115,6 +119,7 @@ class History:
                 self.do(action)
                 done += 1
         except BaseException:  # such as Ctrl-C in the middle of a step; keep the finished steps
+            # `ran` is appended to before `codes`, so it may have an entry too many.
             del self.branch.ran[len(self.branch.codes) :]
             self._cache[self.step] = self.state
             raise
@@ -388,6 +393,7 @@ class History:
             branch = branch.parent
         steps = list(branch.checkpoints)  # in ascending order
         known = steps[bisect_right(steps, limit) - 1]
+        # The current state is nearer than the checkpoint. It is on this branch if it is cached.
         if known <= self.step <= step and self.step in self._cache:
             return self.step, self.state
         return known, branch.checkpoints[known].state()
@@ -399,7 +405,7 @@ class History:
         if known < first_cached:
             state = self._replay_to(known, state, first_cached)
             known = first_cached
-        if known not in self._cache:
+        if known not in self._cache:  # the cached states must stay consecutive
             self._cache = {known: state}
         for i, result in self._replay_steps(known, state, step):
             self._set_current(i, result.state)

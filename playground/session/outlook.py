@@ -3,6 +3,8 @@
 A goal is about the whole system, so one node that is cut off blocks it while all clients are
 served. The verdict also ignores failure detectors, which report in a live run. So the screen looks
 ahead once more, with the live schedule, before it calls a run stuck.
+
+A `Computation` is a generator that pauses for other work; `yield from` gives its result.
 """
 
 from __future__ import annotations
@@ -113,7 +115,7 @@ def _settle(
     # A live run with clocks never counts as steady, but a state that recurs settles it too.
     fair = FairRun(is_settled)
     last = yield from _limit_work(partial(run_schedule, fair, end, monitor, FAIR_STEPS))
-    return None if fair.period is None else last
+    return None if fair.period is None else last  # without a period, it neither ended nor recurred
 
 
 def _list_still_pending(state: State, end: State) -> tuple[ClientRequest, ...]:

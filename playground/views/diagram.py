@@ -11,6 +11,9 @@ A message's arrow is drawn on the row of its delivery. The row of the sending st
     ◌  a failure detector's output, or a clock change
     ║  some link is cut        »  a step that the explanation of a failure cites
     ┄  a round has ended, or time has passed
+
+A `moment` is a step with its context, such as the nodes that were down, and its `event` is the
+step's record. A row has the step's number, the *picture* on the lanes, and a *note* in words.
 """
 
 from __future__ import annotations

@@ -2,6 +2,9 @@
 
 A *move* is a step of the recorded run. A *fact* is something that a move made true and that a
 violation rests on, such as a field's value or an output (see `facts`).
+
+A move has two actions. `move.action` is the session's, and `move.result.action` is the core action
+that it led to. That has the message's envelope, and is None if no core action ran.
 """
 
 from __future__ import annotations

@@ -110,7 +110,7 @@ def find_rule(originals: Mapping[type, type[Role]], run: Callable[[], None]) -> 
     That is the first of its methods that is called, or else a field or constant that it redeclares.
     `originals` maps each class of the bug to the role whose rules it overrides.
     """
-    # A member is identified by its class and its name.
+    # A member is identified by its class and its name, and `part` is its source as a `Version`.
     members = {(cls, name): part for cls in originals for name, part in _list_members(cls)}
     codes = {(cls, name): _code_of(vars(cls).get(name)) for cls, name in members}
     methods = {code: key for key, code in codes.items()}  # a field or constant has no code

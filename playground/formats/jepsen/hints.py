@@ -60,9 +60,10 @@ def _hint_at_failed(
     recording: Recording, result: LinearizabilityResult, seconds: float
 ) -> Iterator[str]:
     """Yield a hint about an operation that is marked as failed but must have taken effect."""
-    clash = result.prefix[-1]
+    clash = result.prefix[-1]  # the operation whose result can't be explained
     same_key = [op for op in recording.operations if op.key == clash.key]
     known = until(same_key, clash.responded or 0)
+    # A process and a time of invocation identify an operation, also once it is changed below.
     failed = {(op.process, op.invoked): op for op in known if op.outcome == "fail"}
     if not failed:
         return
@@ -87,7 +88,7 @@ def _suggest_initial_state(
     """Yield a hint if the violation disappears with another initial state."""
     clash = result.prefix[-1]
     obj = recording.obj.at(clash.key)
-    state = obj.needed(clash)
+    state = obj.needed(clash)  # one that explains its result, such as the value that it read
     if state is None or state == obj.initial:
         return
     if linearizable(result.prefix, replace(obj, initial=state), seconds):

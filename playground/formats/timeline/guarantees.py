@@ -1,4 +1,8 @@
-"""Checks a timeline for the guarantees that only the checkers of recorded histories know."""
+"""Checks a timeline for the guarantees that only the checkers of recorded histories know.
+
+A timeline draws each operation as a *bar* between two `|`, in a row for each client. A recorded
+history is a sequence of invocations and responses instead, so the bars' ends are put in order.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +36,7 @@ _STARTS, _SHARED, _ENDS = range(3)
 
 
 def check_as_recorded(timeline: Timeline, guarantee: str, seconds: float) -> CheckResult:
-    """Raises BadInput if the guarantee does not apply to the timeline."""
+    """Check a timeline as a recorded history. Raises BadInput if the guarantee does not apply."""
     for bar in timeline.bars:
         if bar.call.asked:
             sentence = "? needs the guarantee linearizable or sequential; write a result instead"
@@ -40,6 +44,7 @@ def check_as_recorded(timeline: Timeline, guarantee: str, seconds: float) -> Che
     if guarantee in TIMED_GUARANTEES:
         _reject_partial_order(timeline)
     store = timeline.make_object()
+    # If all keys start with the same value, the object of any one key serves for all.
     is_uniform = len(set(store.initial.values())) == 1
     obj = store.at(timeline.keys[0]) if is_uniform else store
     try:

@@ -41,7 +41,7 @@ def parse_statement(text: str) -> Initial:
     """Read a line such as `initially x = 0, y = 1`. Raises BadInput."""
     rest = _OPENING.sub("", text, count=1)
     values: dict[str | None, Value] = {}
-    while rest or not values:
+    while rest or not values:  # a line without any value is an error too
         found = _ASSIGNMENT.match(rest)
         if not found:
             raise BadInput(f"expected initial values such as {FORMS}")

@@ -3,6 +3,10 @@
 Programs run in virtual time where possible. If one has waited in a way that virtual time does not
 cover, its missing answers may not be its own fault. Such a result is *doubtful*, and the whole
 campaign is repeated in real time.
+
+A *timed* run follows a schedule of requests and faults, and keeps no worlds. A `load` has
+Maelstrom's options, such as the request rate, and asks for its full test as one long timed run. A
+*complaint* is a failure that has no counterexample, such as too few successful requests.
 """
 
 from __future__ import annotations
@@ -51,6 +55,7 @@ def fuzz_program(
     try:
         result = _ProgramCampaign(subject, budget, progress).run(load)
         is_final = result.violation or result.stopped == "interrupt"
+        # The verdict "bounded" is a clean result, which virtual time can't have spoilt.
         if is_final or result.verdict == "bounded" or not _is_doubtful(subject):
             return replace(result, notes=tuple(_list_notes(subject)))
     except _DoubtfulFailure:
@@ -132,6 +137,7 @@ class _ProgramCampaign:
             with subject.program.prefetch_processes():
                 sampler = ProgramSampler(subject, self._budget.clock)
                 self._conclude(Campaign(sampler, self._budget, self._progress))
+        # Maelstrom's full test follows only if the short runs have found nothing.
         if load and not self._result.violation and self._result.stopped != "interrupt":
             complaints = self._run_full_test(load)
         checks = subject.checks
@@ -170,7 +176,7 @@ class _ProgramCampaign:
             load = replace(load, availability=1)
         schedule = draw_full_schedule(load, self._nodes, self._model, str(subject.seed))
         unlimited = replace(self._budget, seconds=inf, steps=inf)
-        outcome = self._sample_timed([schedule], unlimited).last
+        outcome = self._sample_timed([schedule], unlimited).last  # the result of its one run
         if outcome and outcome.abandoned and outcome.is_delayed and not outcome.violation:
             outcome = self._sample_timed([schedule], unlimited).last  # the machine may be free now
         if outcome is None or outcome.violation:

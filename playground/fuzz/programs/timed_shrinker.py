@@ -27,6 +27,7 @@ MAX_LONE_REQUESTS = 8
 """The requests that are tried alone. A long run has too many to give each a run of its own."""
 
 HEALING = Partition()
+"""The event that ends a partition."""
 
 
 def shrink_schedule(
@@ -78,7 +79,8 @@ def _list_candidates(failed: TrialResult) -> Iterator[Schedule]:
     def is_undisturbed(request: int) -> bool:
         return all(events[fault].what == HEALING for fault in find_last_fault(request))
 
-    # A single request often fails by itself, under the fault that came last before it.
+    # A single request often fails by itself, under the fault that came last before it. Requests
+    # that met a fault are tried first.
     for request in sorted(requests, key=is_undisturbed)[:MAX_LONE_REQUESTS]:
         yield _hurry(keep(find_last_fault(request), [request]))
     yield _hurry(schedule)

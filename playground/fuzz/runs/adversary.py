@@ -7,6 +7,10 @@ bound forbids further delay, it is delivered or lost just before time passes.
 
 A *traitor* is a Byzantine node, and a *forgery* a message that it makes up.  An *oracle* is a
 failure detector, a leader elector or a membership service, whose reports reach nodes as inputs.
+
+A *move* is a method such as `crash` or `suspect`, which draws its own details and takes any number
+of actions. A *crash point* makes a node crash after some of the effects of its next step, as
+between two messages of a broadcast. `run.now` is None in a model without clocks.
 """
 
 from __future__ import annotations
@@ -216,6 +220,7 @@ class Adversary:
             old.pop(envelope, None)
         fitting = [e for e in old if e.dst in side and (kind is None or type(e.message) is kind)]
         for envelope in self.random.sample(fitting, min(len(fitting), MAX_PROBES)):
+            # On a FIFO link those ahead of it arrive first, so its effect can't be probed.
             if run.model.fifo or run.would_change_receiver(envelope):
                 if envelope not in run.network:
                     run.duplicate_earlier(envelope)
@@ -443,9 +448,8 @@ class Adversary:
         leader sends more on a request than a node that only queues it."""
         run = self.run
         options = self._list_inputs(side, self.requests if requests is None else requests)
-        origins: dict[
-            Ask, Ask | AskTemplate
-        ] = {}  # each candidate, with the option that it is from
+        # Each candidate, with the input or the template that it is from.
+        origins: dict[Ask, Ask | AskTemplate] = {}
         for option in self.random.sample(options, min(len(options), candidates)):
             drawn = self._invent(option) if isinstance(option, AskTemplate) else option
             if drawn:
@@ -453,6 +457,7 @@ class Adversary:
         possible = [ask for ask in origins if self.limits.allows(run, ask)]
         if possible:
             ask = max(possible, key=lambda ask: len(run.reaction(ask.pid, ask).sent))
+            # `others` go beyond what the workload suggests, so the goals need not follow.
             if origins[ask] in self.limits.plan.inputs.others:
                 self.strayed = True
             self._submit(ask)
@@ -462,6 +467,7 @@ class Adversary:
     ) -> list[Ask | AskTemplate]:
         """Return the next inputs of busy clients, and for idle ones the workload and `requests`."""
         run = self.run
+        # A client is busy while its `program` has inputs left, such as an unlock after a lock.
         idle = [pid for pid in side if run.body(pid).program is None]
         options: list[Ask | AskTemplate] = [ask for pid in side if (ask := run.next_input(pid))]
         options += [ask for ask in self.unasked if ask.pid in idle]

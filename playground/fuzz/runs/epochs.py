@@ -15,6 +15,10 @@ and is *interrupted* if it stops before they have run out. Messages to nodes out
 delayed, not lost, so a later epoch can still deliver them.
 
 A tuple below is a menu from which one value is drawn; the run's policy keeps some of these draws.
+
+`strategy.side` holds the present quorum. A *hop* delivers all fresh messages at once, and their
+replies make up the next hop. `adversary.recovery` is set once a node has sent messages as it
+recovered, that is, has asked its peers for help.
 """
 
 from __future__ import annotations
@@ -121,6 +125,7 @@ def _pick_quorum(strategy: Strategy, kept: Pid | None = None) -> list[Pid]:
     run = strategy.run
     random = strategy.random
     limits = strategy.adversary.limits
+    # `counted` are the nodes to which the model's fault bounds apply, such as the acceptors.
     servers = limits.counted.intersection(limits.crashable) or limits.counted
     honest = [pid for pid in sorted(servers - run.corrupt) if pid != kept]
     spare = (len(limits.counted) - 1) // 2
@@ -128,6 +133,7 @@ def _pick_quorum(strategy: Strategy, kept: Pid | None = None) -> list[Pid]:
         spare = min(limits.crashes + limits.byzantine, spare)
     count = 0
     if honest and random.random() < BARE_QUORUM_RATE:
+        # Leave out at least one if possible, but never all honest servers.
         count = min(max(spare, 1), len(honest) - 1)
     isolated = random.sample(honest, count)
     if isolated:
@@ -180,7 +186,7 @@ def _serve_request(strategy: Strategy) -> bool:
     adversary.ask(strategy.side, 2 * len(strategy.side), requests or None)
     if adversary.operation and strategy.random.random() < SMALLER_QUORUM_RATE:
         _shrink_quorum(strategy)
-    observed_before = run.ghosts
+    observed_before = run.ghosts  # what the properties have observed, such as commits
     if not run_exchange(strategy, strategy.request_interrupt_rate):
         return False
     for _ in range(strategy.random.choice(RETRY_COUNTS)):

@@ -93,6 +93,7 @@ class Limits:
         self.byzantine = tolerated_traitors(start)
         self.crashes = tolerated_crashes(start)
         if not self.crashes and _is_reboot_safe(plan):
+            # Allow one crash although the model tolerates none, to test safety across a reboot.
             self.crashes = 1
         self._reliable = reliable_nodes(start)
         # A group bounds how many of its members may be down. Runs keep to `_groups`, which allows
@@ -138,6 +139,7 @@ class Limits:
 
     def _is_in_model(self, run: Run, action: Action) -> bool:
         match action:
+            # The node is a client with inputs left, and this input is or starts a request.
             case Ask(pid, asked, then) if run.body(pid).program and (then or is_answered(asked)):
                 # Another request would replace or hold up the remaining inputs, such as an unlock.
                 return action == run.next_input(pid)

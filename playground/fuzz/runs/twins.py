@@ -39,6 +39,7 @@ def swap_twins(adversary: Adversary) -> None:
     run = adversary.run
     random = adversary.random
     behaviour = adversary.run.runner.behaviour
+    # The stored state wakes up, and the one that has been running goes to sleep.
     for pid, waking in adversary.twins.items():
         sleeping = run.body(pid)
         i = run.runner.index[pid]
@@ -49,6 +50,7 @@ def swap_twins(adversary: Adversary) -> None:
             waking = random.choice((initial, sleeping))
         adversary.twins |= {pid: sleeping}
         run.bodies[i] = behaviour.body_id(i, waking)
+        # Put what the traitor has received back in flight, so that this twin can get it too.
         delivered = run.delivered_envelopes()
         received = dict.fromkeys(e for e in delivered if e.dst == pid and e.src != pid)
         in_flight = set(run.network)

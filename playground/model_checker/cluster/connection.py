@@ -5,6 +5,9 @@ In that thread, `_watch` lists the workers once a second and keeps one `_drive` 
 A driver takes tasks from a shared queue, and polls its worker until the answer arrives. If the
 worker is lost, the driver puts its task back, so a task is always waiting, running or finished.
 A worker with other code is *refused*, and gets no new driver.
+
+A worker runs its tasks in a *child* process, which `relay` starts and polls. The first task is a
+*greeting*, whose reply shows whether the worker has the same code.
 """
 
 from __future__ import annotations
@@ -102,6 +105,7 @@ class Cluster:
         while not self.failure and monotonic() < ends:
             if self._listed and all(w in self._ready or w in self._problems for w in self._listed):
                 break
+            # The grace period begins when the first worker is ready.
             ends = min(ends, monotonic() + GRACE_SECONDS) if self._ready else inf
             sleep(IDLE_SECONDS)
         self.workers = [w for w in self._listed if w in self._ready or w not in self._problems]
@@ -143,6 +147,7 @@ class Cluster:
     def review(self, result: Result) -> Result:
         """Add what went wrong to a search's result. Raises SearchError if it covered nothing."""
         problems = self.conclude(self.stopped == "seconds")
+        # Some tasks are unfinished, so a clean result may only be a bounded one.
         if self.stopped and not result.violation and result.stopped != "interrupt":
             if self.failure and not result.states:
                 raise SearchError("; ".join(problems))
@@ -216,6 +221,7 @@ class Cluster:
             self._listed = await self._ask(address, self._scheduler.list_workers())
             usable = [worker for worker in self._listed if worker not in self._refused]
             seconds_alone = 0 if self._ready else seconds_alone + 1
+            # Without drivers, there has never been a usable worker.
             if not (usable or drivers):
                 self.failure = f"the cluster at {address} has no worker; {START_HINT}"
             elif (self._listed and not usable) or seconds_alone > NO_WORKER_TIMEOUT:

@@ -137,6 +137,7 @@ class LineTracer:
         A handler that can reach no new line runs untraced. What it asks of the layers below it is
         still traced, since that runs other handlers.
         """
+        # Such a call runs handlers of lower layers, about which this role's code says nothing.
         is_stacked = node.layers and (call.path or call.handler in FOR_ALL_LAYERS)
         if is_stacked or self._monitored or self._may_run_new_lines(node, call.handler):
             return self.trace(run_call, node, call, clock)
@@ -149,6 +150,7 @@ class LineTracer:
         """Return whether a call of this handler needs to be traced, which makes it much slower."""
         missing = self._reachable.get((type(node), handler))
         if missing is None:
+            # `callees` is None if the call graph can't tell, and then any method may run.
             holders = [name for name, value in vars(node).items() if _holds_roles(value)]
             callees = find_callees(type(node), handler, [*node.layers, *holders])
             codes = self._codes if callees is None else [each.__code__ for each in callees]

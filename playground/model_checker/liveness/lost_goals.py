@@ -1,4 +1,7 @@
-"""Finds a step that undoes a lasting goal, which a session reports as a violation."""
+"""Finds a step that undoes a lasting goal, which a session reports as a violation.
+
+A goal is *lasting* if it must keep holding once it is reached. Worlds are packed integers here.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +33,7 @@ def find_lost_goal(
         try:
             space = DetectorSpace(behaviour, faults, copies=copies, widths=widths)
             return _Search(space, tuple(goals), bounds, lambda _: None, clock, None).run()
-        except Overflow as overflow:
+        except Overflow as overflow:  # a bit field is too narrow, so start again
             widths = widths.widen(overflow.field)
 
 
@@ -45,6 +48,7 @@ class _Search(Search):
             for world in expanded:
                 if not holds(goal, world):
                     continue
+                # Each cache has the steps of some nodes, by the bits of the world that they read.
                 steps = (step for mask, cache in table for step in cache[world & mask])
                 for step in steps:
                     after = space.network.after(world, step)

@@ -98,5 +98,7 @@ class TimeSteps:
             for e in list(layout.network.contents(world)):
                 if e.dst in down and e.at is not None and e.at < oldest_allowed:
                     cleared += layout.network.take(e, cleared)
+        # The time is stored as the number of a moment, in a bit field that begins at bit `at`. A
+        # move is the difference that it adds to the world: here, the time and the removals.
         time_delta = (layout.moments.number(now + by) - layout.now.of(world)) << layout.now.at
         return Move((Elapse(by),), time_delta + cleared - world)

@@ -38,6 +38,7 @@ _BOUNDS: dict[Reason | None, Bound] = {
     "interrupt": "interrupt",
     None: "walks",
 }
+"""The bound that a result names, by the reason for which the campaign has stopped."""
 
 
 def walk(
@@ -57,6 +58,9 @@ def walk(
 
     A counterexample is shrunk until it is 1-minimal. The same seed gives the same walks; `first` is
     the number of the first one. Raises the same errors as `run`.
+
+    exact   make every core action a separate step, including those irrelevant to safety
+    copies  links duplicate: any message that was sent may arrive any number of times
     """
     properties = tuple(properties)
     start = narrow_observations(start, properties)
@@ -99,7 +103,10 @@ class _Reduction:
 
 @dataclass
 class _Walker:
-    """Takes the walks with these `numbers` as a single batch, and records what they covered."""
+    """Takes the walks with these `numbers` as a single batch, and records what they covered.
+
+    It is a `campaign.Sampler`, which documents `count_steps`, `run_batch` and `reduce`.
+    """
 
     start: World
     properties: tuple[Property, ...]
@@ -117,7 +124,7 @@ class _Walker:
         self._unreached = self._checker.goals
         self._unobserved = {o for o in self.start.rules.observed if not isinstance(o, InFlight)}
         self._broken: Property | None = None
-        self._is_full = False
+        self._is_full = False  # whether the memory limit was reached
 
     def count_steps(self, number: int) -> float:
         return inf

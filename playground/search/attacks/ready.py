@@ -11,6 +11,11 @@ about the protocol, the search tries many and keeps those that work:
 
 Every attack on offer has been tried, so what the sheet says about it is what would happen. The
 number of trials is bounded, and falls with their cost, so the list is not exhaustive.
+
+A `Draft` is a forged message under construction, and a *variant* is a draft with a name. `like` is
+the selected message, and `forger.flight` is set if that is edited instead of imitated. *Declared*
+variants and *listed* messages come from the protocol's file; *derived* variants are computed. A
+function that returns `Slices` is a generator that pauses for the screen.
 """
 
 from __future__ import annotations
@@ -175,6 +180,7 @@ class _AttackSearch:
             yield from _name_by_content(forger, base, chain([draft], derived))
 
     def choose_offers(self, like: Envelope | None) -> list[Attack]:
+        """Return the best effective attacks, then a few ignored and a few impossible ones."""
         effective = sorted(filter(self._is_effective, self._tried), key=self._rank, reverse=True)
         best = _pick_distinct(effective, self._selected_drafts)
         ignored = [a for a in self._of_selected if not (self._is_effective(a) or a.obstacle)]
@@ -299,6 +305,7 @@ def _pick_distinct(attacks: Iterable[Attack], selected: set[Draft]) -> list[Atta
 
 
 def _adds_variety(attack: Attack, same_kind: list[Attack], selected: set[Draft]) -> bool:
+    """Check whether an attack is worth offering beside the chosen ones of its kind."""
     if any(each.name == attack.name or each.outcome == attack.outcome for each in same_kind):
         return False
     if attack.draft in selected:

@@ -1,4 +1,7 @@
-"""Describes how the lanes of a comparison differ, in one line per lane."""
+"""Describes how the lanes of a comparison differ, in one line per lane.
+
+A *lane* is one protocol's run. A *fact* is a short text with its style, as in ("p1 waits", "warn").
+"""
 
 from __future__ import annotations
 
@@ -47,7 +50,7 @@ def _goal_facts(lane: LaneSummary, lanes: Sequence[LaneSummary]) -> Iterator[Cel
     """Yield a lane's goals that are stuck, or that have another verdict in another lane."""
     for goal, word in lane.goals:
         differs = any(dict(other.goals).get(goal, word) != word for other in lanes)
-        is_stuck = word not in VERDICT_TAGS
+        is_stuck = word not in VERDICT_TAGS  # those are "reached", "holds" and "open"
         if differs or is_stuck:
             yield f"{lane.short_title(goal)}: {word}", VERDICT_TAGS.get(word, "bad")
 

@@ -1,4 +1,8 @@
-"""A player's attempt at a challenge: whether it is solved, and whether solvers may help."""
+"""A player's attempt at a challenge: whether it is solved, and whether solvers may help.
+
+A *solver* is a search or a ready-made attack. A *claim* is the player's answer that no run reaches
+the goal. A grade's `wrong` says why a run is no solution, and is "" if it is one.
+"""
 
 from __future__ import annotations
 
@@ -177,6 +181,7 @@ class Attempt:
 
 
 def _limit_run(command: Command) -> Command:
+    """Return a command with its length capped if it is `run`, so that trying it stays quick."""
     if isinstance(command, RunCommand):
         return replace(command, steps=min(command.steps, MAX_WATCHED_STEPS))
     return command

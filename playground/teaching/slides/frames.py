@@ -238,6 +238,7 @@ def collect_notes(steps: Sequence[ScriptStep], shown: Collection[int], number: i
 def list_figures(step: ScriptStep) -> Sequence[FigureName]:
     """Return the figures of single runs that a step chooses."""
     names = [step.figure] if isinstance(step.figure, str) else step.figure or []
+    # The overview of a comparison shows all its lanes, so it is no figure of a single run.
     return [name for name in dict.fromkeys(names) if name != "overview"]
 
 
@@ -269,7 +270,8 @@ def explain_failure(
 
 def _choose_failure(run: Snapshot, words: Collection[str], preferred: str) -> PropertyRow | None:
     """Return the `preferred` violation, or else the worst, or else a goal with one of `words`."""
-    worst = run._replace(known=()).violation  # whether or not it is new
+    # `violation` leaves out those that are `known` already, so clear them.
+    worst = run._replace(known=()).violation
     if worst is None:
         return next((row for row in run.verdicts if row.word in words), None)
     violated = (row for row in run.verdicts if row.word == "violated")

@@ -32,6 +32,7 @@ def list_marks(
     lane = standing.lanes[index]
     failures = standing.recall_failures(index) if asking else lane.failures
     yield from _name_violations(standing, lane, failures, asking)
+    # `whole` describes the lane's whole run, which has a `store` if it has reads or writes.
     has_clients = lane.whole.store or any(answer.is_request for answer in answers)
     if standing.has_partition and has_clients:  # what they see says more than the goals
         yield from _judge_availability(standing.previous if asking else standing, index, answers)

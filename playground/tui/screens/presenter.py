@@ -1,4 +1,9 @@
-"""The base of all lecture screens: heading, narration, votes, notes, keys and auto-advance."""
+"""The base of all lecture screens: heading, narration, votes, notes, keys and auto-advance.
+
+A lecture *borrows* some actions of the play screen, and runs them on their usual keys. The class
+"-blank" is set while the lecturer has blanked the screen. A *follower* is a screen on another
+terminal that mirrors this one.
+"""
 
 from __future__ import annotations
 
@@ -42,6 +47,8 @@ COMMAND_ROWS = 2
 
 ARROWS = {"up": -1, "down": 1}
 
+LEFT_BUTTON = 1
+RIGHT_BUTTON = 3
 MAX_NOTES_ROWS = 8
 
 PACES = (0.5, 0.7, 1.0, 1.4, 2.0)
@@ -195,7 +202,7 @@ class Presenter(CommandScreen):
         if borrowed == "command":
             self.remove_class("-blank")
             await self.action_command()
-        elif self.has_class("-blank"):
+        elif self.has_class("-blank"):  # the key only brings the screen back
             self.action_blank()
         else:
             await self.borrow(borrowed)
@@ -273,14 +280,14 @@ class Presenter(CommandScreen):
         number = self._find_clicked_choice(event)
         if self.has_class("-blank"):
             self.action_blank()
-        elif event.button == 3:
+        elif event.button == RIGHT_BUTTON:
             self.call_later(self.run_action, "back")
         elif event.widget is self.query_one(Heading):
             action = self.query_one(Heading).find_action(event.screen_x)
             self.call_later(self.run_action, action or "help")
         elif number:
             self.action_vote(number)
-        elif event.button == 1:
+        elif event.button == LEFT_BUTTON:
             self.action_forward()
 
     def _find_clicked_choice(self, event: events.Click) -> int:

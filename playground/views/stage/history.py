@@ -175,6 +175,7 @@ class _RowPainter:
         for left, right in pairwise(ends):
             joins_sender_to_receiver = (left in senders) != (right in senders)
             if joins_sender_to_receiver and pattern.verb is not StepVerb.DROP:
+                # The arrowhead stands next to the receiver's dot.
                 x, head = (right - 1, "▶") if left in senders else (left + 1, "◀")
                 strip.write(x, line((head, self._tag)))
             gap = self._measure_gap(left, right, from_left=left in senders)

@@ -97,6 +97,7 @@ def could_precede(order: CausalOrder, message: Origin, rival: int) -> bool:
     taken earlier too, but not on a later input, crash or recovery.
     """
     past = order.past(message.move)
+    # `arrival` has the move that delivers a message. One that never arrives counts as last.
     if order.arrival.get(message, len(order.moves)) <= rival or rival in past:
         return False
     causes = (order.moves[index].action for index in past if index > rival)
@@ -205,6 +206,7 @@ def _is_overtaken(order: CausalOrder, message: Origin, rival: int) -> bool:
     past = order.past(rival)
     for hops, fork in enumerate(order.trace_back(message), 1):
         if fork in past:
+            # `past` has for each move the longest chain of messages from it to the rival.
             rival_hops = past[fork]
             is_rival_in_chain = fork in order.trace_back(order.moves[rival].message)
             return rival_hops > hops if is_rival_in_chain else rival_hops >= hops

@@ -108,7 +108,7 @@ class _Handout:
         self._add_alarms(page)
         question = [each for each in page.paragraphs if each.role != "narration"]
         is_open = self._answers and not self._answers[-1]  # a long question takes several pages
-        if question and not is_open:
+        if question and not is_open:  # it begins here, and `add` collects its answer's pages
             self._answers.append([])
             question = _label(f"Question {len(self._answers)}.", question)
         self._add_blocks(page, question)
