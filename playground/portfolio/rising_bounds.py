@@ -1,7 +1,9 @@
 """A series of searches with rising bounds.
 
 A *ladder* lists the values of one bound, such as 0, 1 and 2 crashes, and a *point* has a position
-on each ladder. The *plain search* is the one that runs without `--auto`.
+on each ladder. The *plain search* is the one that runs without `--auto`. With only ladders for
+timeouts and crashes, it is the point (1, 0): one timeout and no crash. The points (2, 0) and (1, 1)
+are one step above it, and (0, 0), which is below it on a ladder, is *reduced*.
 
 Raising one bound after the other would spend all the time on the first one that explodes. So every
 search gets a limit on its states, and is queued again with a higher limit if it reaches that.
@@ -56,14 +58,18 @@ class _Rank(NamedTuple):
     incomplete one more the closer it is to the plain search."""
 
     is_complete: bool
-    height: float
+    height: float  # the sum of its point's positions, negated if it is incomplete
     states: int
 
 
 class RisingBounds:
-    """The series, which runs in turns.
+    """The series, which runs in turns, since it shares the time with other methods (`auto.py`).
+
+    Three kinds of limit stop a search: the series' own limit on states, the end of a turn, and the
+    user's limits, such as the total time. Only the user's are reported.
 
     origin      the point of a plain search
+    explored    the states of all searches so far
     queue       the points to search, each with its limit on states
     known       the points that have left the queue, which no other point may queue again
     completed   the searches that have ended without a violation
@@ -84,6 +90,7 @@ class RisingBounds:
         self.options = options
         self.progress = progress
         self.watch = watch
+        # Goals affect the ladders only if the user names one, or the protocol has nothing else.
         kinds = {session.protocol.property(name).kind for name in options.properties}
         if not kinds and all(p.kind == "eventually" for p in session.properties):
             kinds = {p.kind for p in session.properties}
@@ -142,10 +149,14 @@ class RisingBounds:
             self._attempt(self.origin, None, Turn())
 
     def _attempt(self, point: Point, limit: int | None, turn: Turn) -> None:
-        """Search a point with this limit on states, and act on the outcome."""
+        """Search a point, and act on the outcome. `limit` is the series' own limit on states, or
+        None for `run_plain`, whose search is never queued again.
+        """
         try:
             found = self._search(point, limit, turn)
         except KeyboardInterrupt:
+            # Without any outcome there is nothing to report. A series with `only_owed` needs none,
+            # since it checks the goals beside a main series.
             if self.best is None and not self.options.only_owed:
                 raise
             self.stopped = "interrupt"
@@ -154,7 +165,8 @@ class RisingBounds:
         self.excused = {each.property.name: each for each in found.given_up} | self.excused
         if found.result.violation is None:
             stopped = self._record(point, limit, found)
-            if stopped == "seconds" and self.watch.remaining and limit:  # only this turn is over
+            is_only_turn_over = stopped == "seconds" and self.watch.remaining
+            if is_only_turn_over and limit:
                 self.queue.setdefault(point, limit)
             else:
                 self.stopped = stopped or self.stopped
@@ -194,23 +206,23 @@ class RisingBounds:
         The model bounds the nodes that are down at once, and a search only the crashes of a run.
         """
         broken = found.result.violation
-        added = "crashes" not in self.options.given and found.options.crashes
-        if not (added and broken):
+        has_added_crashes = "crashes" not in self.options.given and found.options.crashes
+        if not (has_added_crashes and broken):
             return False
-        new = set(found.outside).difference(self.session.outside())
-        return any(breach.by_crashes and breach.what in new for breach in found.breaches)
+        # `outside` describes the violated assumptions. The session may have violated some before.
+        new_breaches = set(found.outside).difference(self.session.outside())
+        return any(breach.by_crashes and breach.what in new_breaches for breach in found.breaches)
 
     def _record(self, point: Point, limit: int | None, found: SearchOutcome) -> Bound | None:
-        """Note a search without a violation, and queue the next ones. Return the user's limit that
-        stopped it, if any.
+        """Note a search without a violation, and queue the next ones.
+
+        Return None if it is complete, or has only reached the series' own limit. Otherwise return
+        what stopped it, where "seconds" may be just the end of the turn. The result is also
+        "seconds" if searches are queued and no time is left.
         """
         result = found.result
-        is_complete = result.stopped in (None, "depth")
-        height = sum(point) if is_complete else -sum(point)
-        rank = _Rank(is_complete, height, result.states)
-        if rank >= self.best_rank and not self._is_reduced(point):
-            self.best = found
-            self.best_rank = rank
+        is_complete = result.stopped in (None, "depth")  # the series never raises the depth
+        self._update_best(point, found, is_complete)
         if is_complete:
             self.completed[point] = self._summarize(found)
             limit = max(FIRST_STATES, GROWTH * result.states)  # for its successors
@@ -227,6 +239,14 @@ class RisingBounds:
             return "seconds"
         return None
 
+    def _update_best(self, point: Point, found: SearchOutcome, is_complete: bool) -> None:
+        """Keep the search that says most. A reduced one may miss runs of the plain search."""
+        height = sum(point) if is_complete else -sum(point)
+        rank = _Rank(is_complete, height, found.result.states)
+        if rank >= self.best_rank and not self._is_reduced(point):
+            self.best = found
+            self.best_rank = rank
+
     def _is_reduced(self, point: Point) -> bool:
         """Return whether a point is below the plain search on some ladder."""
         return not _is_within(self.origin, point)
@@ -240,6 +260,7 @@ class RisingBounds:
             if ladder.name == "timers" and not sets_timers(found.result):
                 continue
             position = point[axis]
+            # Too large a search steps down, but only into the part below the plain search.
             if not is_complete and 0 < position <= ladder.start:
                 yield _move(point, axis, -1)
             is_top = position + 1 == len(ladder.values)
@@ -260,6 +281,10 @@ class RisingBounds:
         return True
 
     def _has_forger(self, options: SearchOptions) -> bool:
+        """Return whether the search has a Byzantine node, and messages that it could forge.
+
+        The first choice of Byzantine nodes stands for all, so that they are listed only once.
+        """
         if not (options.corrupt or self.session.world.corrupt):
             return False  # forgeries would come from an external attacker
         if self.can_forge is None:

@@ -2,6 +2,11 @@
 
 Red is for a request that cannot be answered, and for a goal that is stuck with every node up and
 connected. A goal that a crash or a partition holds up, with no such request, is a warning.
+
+A goal is *stuck* if its verdict, its `word`, is "blocked" or "livelock". An `Outlook` has the
+verdicts, and what a live run from this state would make of it, such as the requests that it would
+never answer. A side is *served* if its own nodes have answered a request during the partition. A
+running node is *cut off* if its side has fewer servers than another.
 """
 
 from __future__ import annotations
@@ -31,6 +36,7 @@ def qualify_rows(rows: Iterable[PropertyRow], state: State, outlook: Outlook) ->
     for row in rows:
         if row.word in STUCK:
             text, is_alarming = _qualify_goal(state, outlook, row.name, row.word)
+            # A mere warning only restates the note on which side is served, if there is one.
             is_news = is_alarming or not describe_service(state)
             row = replace(row, qualified=(text, "bad" if is_alarming else "warn"), is_news=is_news)
         found.append(row)
@@ -41,9 +47,9 @@ def _qualify_goal(state: State, outlook: Outlook, name: str, word: str) -> tuple
     """Return a stuck goal's verdict with its circumstances, and whether it is shown in red."""
     if waiting := list_unanswerable(state, outlook):
         return f"{word} for {_name_requests(waiting)}", True
-    if name in outlook.detected:
+    if name in outlook.detected:  # a live run would reach it after such reports
         return f"{word} until the failure detector reports", False
-    if name in outlook.partial:
+    if name in outlook.partial:  # it would be reached if the nodes that are cut off did not count
         return f"waits only for {node_list(list_cut_off(state))} (cut off)", False
     if faults := _describe_faults(state):
         return f"{word} while {faults}", False
@@ -59,7 +65,8 @@ def _name_requests(requests: Sequence[ClientRequest]) -> str:
 def list_unanswerable(state: State, outlook: Outlook) -> list[ClientRequest]:
     """Return the requests that wait in vain, without those that an earlier fault has ended.
 
-    Unless a goal is stuck, a fault must be in a request's way: it may only wait for its turn.
+    A request that a live run leaves unanswered may only be waiting for its turn, as for a lock. So
+    it counts only if a goal is stuck, or if a crash or a partition is in its way (`obstructed`).
     """
     unanswered = [(each.pid, each.input) for each in outlook.unanswered]
     is_stuck = not STUCK.isdisjoint(outlook.words.values())
@@ -155,7 +162,11 @@ def _find_service_verbs(request: ClientRequest) -> tuple[str, str]:
 
 
 def _would_reply_too(state: State, pids: Sequence[Pid], request: ClientRequest) -> bool:
-    """Check whether these nodes would give a request's reply as well, if they heard of it."""
+    """Check whether these nodes would give a request's reply as well, if they heard of it.
+
+    They would if any node may output it, as with a broadcast's delivery, and they have the roles of
+    nodes that have done so. The request must have been answered.
+    """
     nodes = state.world.nodes
     replying_roles = {type(nodes[pid]) for pid in request.replies}
     rule = reply_rule(next(iter(request.replies.values())).output)
@@ -180,6 +191,7 @@ def _find_answered(state: State, side: Sequence[Pid]) -> ClientRequest | None:
         return None
     other_sides = {pid for each in partition_of(world).sides for pid in each} - {*side}
     for request in reversed(state.requests):
+        # `apart` are the nodes that have been out of reach ever since the request was made.
         if request.pid in side and request.apart == other_sides and request.reply:
             return None if is_refused(request.reply) else request
     return None

@@ -12,7 +12,12 @@ values are numbered, and the integer holds their numbers. Its fields are, from t
     traffic      the history, and the messages in flight
 
 The messages come last because they take more bits as they are discovered. No field ever moves, so
-a packed world keeps its meaning for as long as the layout exists.
+a packed world keeps its meaning for as long as the layout exists. If a number outgrows its field,
+`Overflow` is raised, and the search starts again with a new layout and larger `Widths`.
+
+`number << field.at` puts a number into an empty `Field`, and `field.of(packed)` reads it. A node is
+known by its index `i` in `pids`. What a `World` keeps in `ghosts` is stored in two places: the
+observations that are sets as facts, and those that are sequences of events as the *history*.
 """
 
 from __future__ import annotations
@@ -46,11 +51,15 @@ from playground.protocol import Instant, Pid, Role
 from playground.values import Map
 
 BUDGETS = ("drops", "duplicates", "recoveries", "timers", "forgeries", "drifts", "reports")
+"""The fields of `Faults` that count faults. Those of crashes come from `crash_budgets`."""
 
 
 class Layout:
     """The bit layout of the worlds of one search.
 
+    The argument `goal` says that the search checks a goal, and not only safety properties.
+
+    first             the packed start
     awaits_messages   an undelivered message matters: a round, a deadline or a `goal` waits for it
     counts_messages   a property or a link's capacity depends on which messages are in flight
 
@@ -94,16 +103,18 @@ class Layout:
         self.first = self.pack(start)
 
     def _allocate_fields(self, widths: Widths) -> None:
+        """Allocate the fields below the traffic. One of width 0 takes no bits, and reads as 0."""
         faults = self.faults
         bits = self.bits = BitAllocator()
         self._max_bodies = 1 << widths.body
         self.body_fields = [Field(bits, widths.body) for _ in self.pids]
         no_facts = self.behaviour.no_facts
         has_facts = len(no_facts) > 1 or self.signed  # one of the sets is for signatures
-        width = widths.ghost if has_facts else 0
-        self.fact_fields = [Field(bits, width) for _ in self.pids]
+        fact_width = widths.ghost if has_facts else 0
+        self.fact_fields = [Field(bits, fact_width) for _ in self.pids]
         self.all_facts = sum(field.mask for field in self.fact_fields)
-        self.fact_tables = [FactTable("ghost", width, no_facts) for _ in self.pids]
+        # "ghost", like "time" below, names the entry of `Widths` to raise after an overflow.
+        self.fact_tables = [FactTable("ghost", fact_width, no_facts) for _ in self.pids]
         self._totals = _finite_budgets(faults)
         self.budgets = {name: Field(bits, n.bit_length()) for name, n in self._totals.items()}
         # Moves are cached per node, so the nodes that are down in a group need a shared counter.
@@ -112,23 +123,26 @@ class Layout:
         self.now = Field(bits, widths.time if self.timed else 0)
         self.moments = Interned[Instant]("time", widths.time)
         self.extras = [(action, self._owner(action), Field(bits, 1)) for action in faults.extra]
-        self.traffic = -1 << bits.used  # the bits of all messages, including future ones
+        # A negative mask has every higher bit set, so it also covers messages yet to be discovered.
+        self.traffic = -1 << bits.used
 
     def pack(self, world: World) -> int:
         """Pack a world, with all fault budgets unspent."""
         packed = 0
         facts, traced = self.behaviour.split_observations(world.ghosts, world.spoken)
         for i, body in enumerate(self.behaviour.split(world)):
-            own = self._facts_of(facts, self.pids[i])
-            packed |= self.body_id(self.behaviour.body_id(i, body)) << self.body_fields[i].at
-            packed |= self.fact_tables[i].number(own) << self.fact_fields[i].at
+            own_facts = self._facts_of(facts, self.pids[i])
+            body_number = self.body_id(self.behaviour.body_id(i, body))  # numbered, then checked
+            packed |= body_number << self.body_fields[i].at
+            packed |= self.fact_tables[i].number(own_facts) << self.fact_fields[i].at
         if traced != self.behaviour.no_traces:
             packed = self.with_events(packed, traced)
         for name, most in self._totals.items():
             packed |= most << self.budgets[name].at
         for group, count in self.outages:
-            down_or_doomed = {*world.down, *world.crash_points}
-            packed |= len(down_or_doomed.intersection(group.members)) << count.at
+            # A node with a crash point will crash in its next step, so it already counts.
+            down_or_crashing = {*world.down, *world.crash_points}
+            packed |= len(down_or_crashing.intersection(group.members)) << count.at
         for _, _, bit in self.extras:
             packed |= bit.mask
         if world.time is not None:
@@ -136,9 +150,11 @@ class Layout:
         return self.network.put(packed, world.network)
 
     def unpack(self, packed: int) -> World:
+        """Return the world without its budgets. Cuts and Byzantine nodes are those of the start."""
         nodes = range(len(self.pids))
         bodies = {self.pids[i]: self.body(i, packed) for i in nodes}
         facts_per_node = [self.facts(i, packed) for i in nodes]
+        # For each observation, unite the sets of all nodes.
         facts = tuple(frozenset[Any]().union(*sets) for sets in zip(*facts_per_node, strict=True))
         network: core.Network = type(self.start.network)()
         for envelope in self.network.contents(packed):
@@ -186,16 +202,17 @@ class Layout:
         if not news:
             return packed
         assert isinstance(self.network, HistoryNetwork)
+        # `append` maps the bits of an old history to what must be added to get the longer one.
         return packed + self.network.history.append(news)[packed & self.network.history.mask]
 
     def members(self, role: type[Role]) -> list[int]:
         """Return the nodes that have this role, or may ever have a layer of it."""
         found = self._members.get(role)
         if found is None:
-            firsts = [bodies[0].role for bodies in self.behaviour.bodies]
+            initial_nodes = [bodies[0].role for bodies in self.behaviour.bodies]
             # Layers are created and replaced during a run, so their initial roles prove nothing.
             found = self._members[role] = [
-                i for i, node in enumerate(firsts) if node.layers or isinstance(node, role)
+                i for i, node in enumerate(initial_nodes) if node.layers or isinstance(node, role)
             ]
         return found
 
@@ -223,6 +240,7 @@ class Layout:
         return (*own, frozenset(signature for signature in signatures if signature.by == pid))
 
     def _make_network(self, bits: BitAllocator, widths: Widths) -> PlainNetwork | HistoryNetwork:
+        """Choose how messages are stored, and add the history if any trace is observed."""
         network: PlainNetwork
         if self.fifo:
             network = PackedFifo(self.pids, bits, widths.queue)

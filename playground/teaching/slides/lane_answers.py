@@ -10,6 +10,11 @@ each side of a lane's partition, and an `Answer` is one line in such a box:
 While `asking`, a question is open, and the lines do not judge what has just happened. `lane.run` is
 the lane at this step, and `lane.whole` knows its whole run. A *phase* is a part of the run in which
 the sides stay the same.
+
+A reply's `@answers` (its `reply_rule`) decides where it is shown. One that only the asked node
+gives, such as the result of a read, follows its request after an arrow. One that is *announced*
+gets a line of its own: any node may output it (`anywhere`), as with a delivery, or it also answers
+later requests (`final`), as with a decision.
 """
 
 from __future__ import annotations
@@ -78,6 +83,7 @@ def list_answers(lane: LaneStanding, asking: bool) -> list[Answer]:
     if lane.whole.store:
         return [*_list_operations(lane, since, asking)]
     requests = [each for each in run.state.requests if _is_current(each, run, since)]
+    # Beside requests, outputs are shown only if one is recent. Alone, any of this phase will do.
     outputs = _list_outputs(lane, phase_start, since if requests else phase_start)
     return [*_merge([_describe_request(each, lane, asking) for each in requests]), *outputs]
 
@@ -94,13 +100,14 @@ def list_stale_reads(lane: LaneStanding, asking: bool) -> set[Operation]:
 def _list_operations(lane: LaneStanding, since: int, asking: bool) -> Iterator[Answer]:
     """Yield the operations that have changed after step `since`, and last those that still wait."""
     history = sorted(lane.whole.read_history(lane.run.state.world), key=lambda op: op.invoked)
+    # An operation that has been answered since then differs from its earlier, pending form.
     earlier = set(lane.whole.read_history(lane.run.track.get_state(since).world))
     waiting = _find_waiting(lane.run, history)
     stale = _find_outdated(lane, history, asking)
     held_up = _list_waiting_at_heal(lane)
     has_keys = bool(lane.whole.store and lane.whole.store.has_keys)
     for op in sorted(history, key=_get_response_time):
-        is_initial_value = op.process is None
+        is_initial_value = op.process is None  # `build_history` adds it as a write of no client
         if op in waiting:
             outcome = [_describe_wait(lane, asking)]
         elif op in earlier or is_initial_value:
@@ -138,7 +145,7 @@ def _list_waiting_at_heal(lane: LaneStanding) -> set[int]:
     """Return the `invoked` times of the operations that had no reply at the last heal."""
     track = lane.run.track
     heal = lane.whole.find_phase_start(lane.run.state.step)
-    if lane.is_split or heal == track.start.step:
+    if lane.is_split or heal == track.start.step:  # this phase did not begin with a heal
         return set()
     world = track.get_state(heal - 1).world
     history = lane.whole.read_history(world) if partition_of(world).split else ()
@@ -152,7 +159,7 @@ def _merge(requests: Sequence[Answer]) -> Sequence[Answer]:
     """Let nodes share their lines if they have made the same requests, with the same outcomes."""
     by_node = group_by(lambda each: each.pids[0], requests)
     groups = group_by(lambda pid: tuple(each.cells for each in by_node[pid]), naturally(by_node))
-    if len(groups) == len(by_node):
+    if len(groups) == len(by_node):  # no two nodes are alike, so keep the order of the requests
         return requests
     return [each._replace(pids=pids) for pids in groups.values() for each in by_node[pids[0]]]
 
@@ -173,9 +180,9 @@ def _is_current(request: ClientRequest, run: Snapshot, since: int) -> bool:
         return False
     if request.step > since:
         return True
-    own = request.replies.get(request.pid)
-    if own:
-        return own.step > since and not _is_announced(own.output)
+    own_reply = request.replies.get(request.pid)
+    if own_reply:  # an announced reply has its own line, and is no reason to repeat an old request
+        return own_reply.step > since and not _is_announced(own_reply.output)
     return _waits(request, run)
 
 
@@ -207,6 +214,7 @@ def _describe_request(request: ClientRequest, lane: LaneStanding, asking: bool) 
         return Answer([request.pid], line(asked, " → ", outcome))
     if _waits(request, lane.run):
         return Answer([request.pid], line(asked, " → ", _describe_wait(lane, asking)), waits=True)
+    # `ignored` is the world in which the request changed nothing, or None if it had an effect.
     if request.ignored is not None and expects_reply(request.input):
         return Answer([request.pid], line(asked, " → ", ("ignored", "warn")))
     return Answer([request.pid], line(asked))
@@ -227,15 +235,18 @@ def _list_outputs(lane: LaneStanding, first: int, since: int) -> Iterator[Answer
     # A node that is down is left out, unless its output may be part of a violation.
     ignored = () if lane.summary.alarms else world.down
     pids = [pid for pid in world.rules.pids if pid in outputs and pid not in ignored]
-    told = run.state.told
-    if any(told[pid].step > since for pid in pids if pid in told):
+    last_outputs = run.state.told
+    if any(last_outputs[pid].step > since for pid in pids if pid in last_outputs):
         by_text = group_by(lambda pid: _join_outputs(outputs[pid], run.track.hues), pids)
         for text, group in by_text.items():
             yield Answer(group, line((text, "strong")), is_request=False)
 
 
 def _collect_outputs(run: Snapshot, first: int) -> dict[Pid, list[Output]]:
-    """Return each node's outputs after step `first` that no request's line shows."""
+    """Return each node's outputs after step `first` that no request's line shows.
+
+    A replica's `Executed` is left out too, since it is not addressed to a client.
+    """
     replies = {
         (request.pid, request.reply)
         for request in run.state.requests
@@ -272,5 +283,8 @@ def _join_outputs(outputs: Sequence[Output], hues: Hues) -> str:
 
 
 def _find_value(output: Output, hues: Hues) -> str:
-    """Return the parts of an output's label that have a value in them, or ""."""
+    """Return the parts of an output's label that have a value in them, or "".
+
+    The values that the script has introduced are those with a colour in `hues`.
+    """
     return SEPARATOR.join(filter(hues.find, split_label(output)))

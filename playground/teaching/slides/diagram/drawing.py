@@ -5,7 +5,13 @@ in flight looks the same whatever will become of it.
 
 Arrows and events are drawn first, and note in the `Surroundings` what they cover. The labels then
 avoid that. An arrow's *weight* shows how much it matters: it is faint if it is earlier or routine,
-thick if the slide is about it, and otherwise thin. A *break* stands for omitted steps.
+thick if the slide is about it, and otherwise thin. A *break* stands for omitted steps, and a
+*moment* is a step that concerns all nodes, such as a partition.
+
+An `Event` is what happens at one node in step `n`. A `Message` is sent by its `source` event, and
+arrives or is lost in step number `end`. A `Caption` is a text that the layout has chosen for
+its `subjects`: a moment, an event, or equal messages. It becomes a `Label` here, with the spots
+where it may stand. `traffic.py` defines routine and salient messages, outlines and attempts.
 """
 
 from __future__ import annotations
@@ -113,7 +119,16 @@ class Scene(NamedTuple):
 
 
 class Drawing:
-    """Draws a scene, at the positions that its `window` has for lifelines and events."""
+    """Draws a scene, at the positions that its `window` has for lifelines and events.
+
+    The constructor moves some events in the window's layout, and then fixes the arrows. Call
+    `finish` once, since drawing adds to `_around`.
+
+    _first      the number of the figure's first own step; anything earlier is the past
+    _omitted    the numbers of the own steps that breaks replace; `_shown` are the other own steps
+    _around     what has been drawn so far, as obstacles for labels
+    _captioned  the subjects of all captions
+    """
 
     def __init__(self, scene: Scene, window: Window) -> None:
         self._scene = scene
@@ -156,7 +171,10 @@ class Drawing:
         return {message.source for message in self._arrows if message.is_tampered}
 
     def finish(self) -> Figure:
-        """Return the figure. Arrows and events lie on the background, and labels on top."""
+        """Return the figure. Arrows and events lie on the background, and labels on top.
+
+        The word "lost" is optional, so it does not count as dropped if it finds no room.
+        """
         marks = [*self._draw_arrows()]
         marks += (shape for event in self._events for shape in self._draw_event(event))
         marks.sort(key=lambda shape: not shape.faded)  # the faded ones lie behind the others
@@ -186,6 +204,8 @@ class Drawing:
         yield from self._draw_highlights()
         steps = [*self._past, *self._scene.steps]
         run = self._scene.run
+        # Lifelines begin in the state before the first step that is drawn. `run[0]` is the start of
+        # the run, which has no state before it.
         first_index = steps[0].n - run[0].n
         before = run[max(first_index - 1, 0)].state
         yield from draw_lifelines(self._window, before, steps)
@@ -228,14 +248,16 @@ class Drawing:
         """Return the messages to draw, in that order. Each rule overrides those before it."""
         scene = self._scene
         own = list_messages(self._shown)
+        # A "row" is a part of a figure that labels everything, so none of its messages is routine.
         routine = () if scene.focus.view == "row" else scene.traffic.routine
-        busy = [message for message in own if message not in routine]
-        salient = scene.traffic.salient if scene.traffic.is_outline else busy
+        non_routine = [message for message in own if message not in routine]
+        salient = scene.traffic.salient if scene.traffic.is_outline else non_routine
         drawn = [*list_ended(self._past), *scene.carried, *own]
         weights: dict[Message, Weight] = dict.fromkeys(drawn, "faint")
-        weights |= dict.fromkeys(busy, "thin")
+        weights |= dict.fromkeys(non_routine, "thin")
         if len(salient) <= MAX_THICK_ARROWS and not scene.focus.cited:
             weights |= dict.fromkeys(salient, "thick")
+        # An arrow with a caption is never faint.
         for message in [each for each in weights if each in self._captioned]:
             if message in own and self._is_special(message):
                 weights[message] = "thick"
@@ -255,8 +277,9 @@ class Drawing:
             around.strokes.extend(arrow.list_strokes())
             if arrow.weight == "faint":
                 continue
-            tip, base = arrow.find_head()
+            tip, base = arrow.find_head()  # points as complex numbers, x + y * 1j
             middle = (tip + base) / 2
+            # A label may cover an arrowhead if it must, but never the cross of a lost message.
             obstacles = around.marks if arrow.fate == "lost" else around.heads
             obstacles.append(Box.around(middle.real, middle.imag, HEAD_RADIUS))
 
@@ -285,6 +308,7 @@ class Drawing:
         return [e for e in dict.fromkeys(events) if e in self._rings or self._has_dot(e)]
 
     def _has_dot(self, event: Event) -> bool:
+        """Check whether a node does more than follow the time or the round, or has a caption."""
         return event.acts or event in self._captioned
 
     def _draw_event(self, event: Event) -> Iterator[Shape]:
@@ -300,6 +324,8 @@ class Drawing:
             yield Shape("ring", trace_circle(x, y, RING_RADIUS), self._rings[event].colour, width=5)
         radius = self._measure_mark(event)
         is_plain_dot = radius == DOT_RADIUS + MARK_MARGIN
+        # Labels never cover a ring, a cross or a diamond. They avoid a dot if they can, unless it
+        # is faded and sends only faint arrows.
         if not is_plain_dot:
             self._around.marks.append(Box.around(x, y, radius))
         elif not faded or event in self._emphasised_senders:
@@ -340,6 +366,7 @@ class Drawing:
         ]
 
     def _make_label(self, caption: Caption) -> Label:
+        """Return a label with spots at a moment's line, around an event, or along arrows."""
         subject = caption.subjects[0]
         if isinstance(subject, Step):
             x = self._layout.moments[subject]
@@ -353,7 +380,8 @@ class Drawing:
 
     def _label_breaks(self) -> Iterator[Label]:
         for x, omitted in self._layout.breaks:
-            count = len(omitted) or self._scene.before.step  # the one at the start has no steps
+            # A break without steps stands at the start, for the steps before the figure's own.
+            count = len(omitted) or self._scene.before.step
             words = f"{format_count(count, 'event')} omitted"
             yield Label([line((words, "dim"))], list_moment_spots(x, self._window.area))
 
@@ -385,6 +413,6 @@ class Drawing:
 
 def _order_caption(caption: Caption) -> tuple[bool, int, Rank]:
     """Sort needed captions before optional ones, and then those with few spots first."""
-    places = "moment", "above", "below", "arrows"
-    is_optional = caption.rank > Rank.STORY
-    return is_optional, places.index(caption.place), caption.rank
+    fewest_spots_first = "moment", "above", "below", "arrows"
+    is_optional = caption.rank > Rank.STORY  # a lower rank is needed more
+    return is_optional, fewest_spots_first.index(caption.place), caption.rank
