@@ -74,7 +74,9 @@ def search(entries: Sequence[Entry], query: str) -> list[Match]:
     best: dict[Entry, Match] = {}
     for match in sorted([*by_slide, *by_name, *by_text], key=_order):
         best.setdefault(match.entry, match)
-    if not named:  # the resolver may have gone by a slide, which its match does not name
+    # The resolver may have found an entry through a slide's title. That match ranks best but has no
+    # `slide`, so it gets the one from the entry's match by slide.
+    if not named:
         for match in by_slide:
             if match.rank == Rank.SLIDE and best[match.entry].slide is None:
                 best[match.entry] = best[match.entry]._replace(slide=match.slide)
@@ -208,6 +210,7 @@ def _join_names(entry: Entry) -> str:
 
 
 def _join_summary(entry: Entry) -> str:
+    """Return an entry's short texts. `more` is a scenario's outcome, or a course's length."""
     return " ".join((_join_names(entry), entry.about, entry.kind, entry.protocol, entry.more))
 
 

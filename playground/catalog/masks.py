@@ -45,7 +45,7 @@ class Mask(NamedTuple):
 
     def spell(self, place: str = "shell") -> str:
         """Write the needed settings as they are typed in a shell, a form, the screen's command
-        line, a file or Python.
+        line, a file or Python: `place` is "shell", "form", "screen", "file" or "python".
         """
         pairs = format_settings(self.needs)
         whole = {**self.setup, **self.needs}
@@ -95,7 +95,7 @@ def _suggest_changes(unused: dict[str, Change], selected: Bug | None) -> list[st
     the first change of each unchanged role is added. If there is none, an alternative is named.
     """
     selected_changes = selected.changes if selected else ()
-    changed_roles = {change.bases for change in selected_changes}
+    changed_roles = {change.bases for change in selected_changes}  # `bases`: the roles it edits
     # Going backwards leaves the first change of each role in the dictionary.
     first_by_role = {change.bases: name for name, change in reversed(unused.items())}
     added = [name for role, name in reversed(first_by_role.items()) if role not in changed_roles]

@@ -78,7 +78,10 @@ def list_methods(protocol: ProtocolFile) -> list[Method]:
 
 
 def _list_running_methods(role: type[Role], setting: str) -> Iterator[Method]:
-    """Yield a role's methods, also the inherited ones that no subclass hides completely."""
+    """Yield a role's methods, also the inherited ones that no subclass hides completely.
+
+    `find_rival` returns such a subclass: one that overrides the method without calling `super()`.
+    """
     for owner in reversed(role.__mro__):
         if owner is Role or not issubclass(owner, Role):
             continue
@@ -167,7 +170,7 @@ class Draft:
             suffix = owner.__name__.lstrip("_") if len(owners) > 1 else ""
             name = self._find_free(stem + suffix)
             self._classes[owner] = name
-            self._names[name] = None
+            self._names[name] = None  # reserves the name; the class does not exist yet
 
     @property
     def settings(self) -> list[str]:

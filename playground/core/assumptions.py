@@ -88,7 +88,8 @@ def find_breaches(
 ) -> list[Breach]:
     """Return the assumptions that `action` violates; [] if it stays within the model.
 
-    rebooted  the nodes that `crash_bounds.note_reboot` has collected in the run
+    rebooted  the nodes that have recovered from a crash which the model covers only as a Byzantine
+              fault, and so stay faulty; `crash_bounds.note_reboot` collects them
     """
     if before.rules.memory and (breach := _check_shared_memory(before, action)):
         return [breach]
@@ -131,6 +132,9 @@ def _check_action(before: World, action: Action, after: World) -> list[Breach]:
 
 
 def _check_input(world: World, ask: Ask) -> list[Breach]:
+    """Report a false suspicion in a fail-stop model, or an input that itself declares that it
+    violates an assumption (`Input.leaves_while`).
+    """
     asked = ask.input
     if isinstance(asked, Accuse) and world.rules.model.fail_stop and asked.who not in world.down:
         what = f"false suspicion of {asked.who}"
@@ -238,7 +242,7 @@ def find_excess_faults(world: World, rebooted: frozenset[Pid] = frozenset()) -> 
     if breach := _check_reliable_groups(world, traitors):
         return breach
     crashes, group = count_crashes(world, (world.down | rebooted) - traitors)
-    if world.rules.model.byzantine:
+    if world.rules.model.byzantine:  # its bound may be on one role only, which `Model.among` names
         traitors = traitors.intersection(counted_nodes(world))
     extra_crashes = max(0, crashes - group.crashes)
     bound = tolerated_traitors(world)
@@ -305,6 +309,7 @@ def tolerated_traitors(world: World) -> int:
     model = world.rules.model
     if not model.resilience:
         return model.byzantine
+    # `resilience` is the k of the requirement n > kf, such as 3 for n > 3f.
     return min(model.byzantine, (len(counted_nodes(world)) - 1) // model.resilience)
 
 

@@ -115,7 +115,7 @@ def _fuzz_protocol(
             notes: tuple[GoalNote, ...] = ()
             if found is None and campaign.stopped != "interrupt":
                 found, notes = review_suspects(start, sampler.fuzzer, campaign.tally.suspects)
-    if found and healing:
+    if found and healing:  # the run begins at `start`, so from `session` it must heal first
         found = replace(found, first=session.state.step, actions=(*healing, *found.actions))
     notes = tuple(replace(note, first=session.state.step) for note in notes)
     fuzzer = sampler.fuzzer

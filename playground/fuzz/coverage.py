@@ -73,7 +73,8 @@ def summarize_reach(session: Session, fuzzer: Fuzzer, reach: Reach) -> Reached:
     tracer = fuzzer.meter.lines
     if is_large(session):  # starting the nodes again would overrun the time limit
         return Reached(ranges, (), ())
-    # The nodes started before the first run, and their helpers may have other callers.
+    # The nodes started before the first run, so those lines have not been recorded. Creating a
+    # session under the tracer starts them again.
     tracer.trace(Session, session.protocol, session.setup, session.world.rules.model)
     unrun = reach.unrun & tracer.unrun
     plan = fuzzer.plan

@@ -113,7 +113,11 @@ def _prepare_start(
 
 
 def _find_exemptions(session: Session, scope: Scope, plan: Plan) -> dict[str, Acquittal]:
-    """Return the goals that may rightly wait for further requests, each with the reason."""
+    """Return the goals that may rightly wait for further requests, each with the reason.
+
+    That is a fault or a refusal in the session's past or, for all other goals, "other_inputs": the
+    inputs leave out a part of the protocol's workload.
+    """
     past = find_past_exemptions(session.state, plan.properties)
     if scope.vary and lacks_requests(session, plan.inputs.workload):
         return {p.name: past.get(p.name, "other_inputs") for p in plan.properties}
@@ -125,6 +129,7 @@ def _observe_also(start: World, whole: World, wanted: Sequence[Observation[Any]]
 
     Messages in flight need no observer, and with one the fuzzer would replay no old messages.
     """
+    # A world's `ghosts` are the values of its observations, and `none` is the value of a new one.
     recorded = dict(zip(whole.rules.observed, whole.ghosts, strict=True))
     observed = start.rules.observed
     added = [o for o in dict.fromkeys(wanted) if o not in observed and not isinstance(o, InFlight)]

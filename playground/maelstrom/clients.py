@@ -180,7 +180,11 @@ def error_name(code: int) -> str:
 
 
 def make_client_role(requests: Iterable[type[Request]]) -> type[Client]:
-    """Return a client role that takes these requests."""
+    """Return a client role that takes these requests.
+
+    `handlers` maps each event to the name of its method. For `Read`, the role gets a method
+    `send_read`, which is called with the request's fields, as a handler with `@upon` would be.
+    """
     role: type[Client] = type("Client", (Client,), {"__doc__": Client.__doc__})
     role.handlers = {}
     for kind in requests:
@@ -256,7 +260,7 @@ def pair_operations(told: Told) -> tuple[Operation, ...]:
                 found[own[-1]] = replace(found[own[-1]], final=True)
         elif own:
             later_requests = event.later_requests if isinstance(event, LateReply) else 0
-            index = own[-1 - later_requests]
+            index = own[-1 - later_requests]  # count back from the client's latest request
             found[index] = _record_outcome(found[index], event, position)
     paired = _Pairing(told, tuple(found), indices)
     _latest[0] = paired

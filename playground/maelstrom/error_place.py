@@ -43,7 +43,9 @@ _LIBRARY = re.compile(
 
 
 def find_error_place(report: str) -> str:
-    """Return the innermost place in the program's own code, such as "helper.py:3", or ""."""
+    """Return the innermost place in the program's own code, such as "helper.py:3", or else the
+    innermost one in a library. Return "" if the report has no frames.
+    """
     frames = list(_list_frames(report))
     own = [frame for frame in frames if not _LIBRARY.search(frame.file)]
     if not frames:

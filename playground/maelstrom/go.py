@@ -145,8 +145,9 @@ def compile_module(module: Path) -> Path:
             machine_code = wasmtime.Module(wasmtime.Engine(), code).serialize()
         except wasmtime.WasmtimeError:
             raise CannotRun(f"{module.name} is not a valid WebAssembly module") from None
+        # Another process must never see a half-written file.
         partial = output.with_suffix(f".{os.getpid()}")
         partial.write_bytes(machine_code)
         partial.replace(output)
-    output.touch()
+    output.touch()  # the cache removes the least recently changed entries first
     return output

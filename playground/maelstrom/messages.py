@@ -107,9 +107,11 @@ def _label(message: JsonMessage) -> str:
 def classes_with_fields(
     name: str, fields: Iterable[str], seen: Iterable[type[JsonMessage]]
 ) -> list[type[JsonMessage]]:
-    """Return the class with exactly these typed names, and then the others with that class name.
+    """Return the classes that a user may mean by a message's name and fields: the one with exactly
+    these fields, and then all with that name.
 
-    `seen` are the classes of a program's messages, which show how it spells the names.
+    `seen` are the classes of a program's messages, which show how it spells the names: the field
+    `last_seen` may stand for the key "last-seen".
     """
     kind: str | None = name
     spelling = {CLAIMED_SRC: _CLAIMED_KEY}

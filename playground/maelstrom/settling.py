@@ -86,7 +86,7 @@ def settle(cluster: Cluster, workload: Workload, pauses: Sequence[int] = PAUSES)
     to the first that is wrong. If no attempt is left, or time can change nothing, that node's
     client gives up. This marks its read as final, which `converged` and `available` then check.
     """
-    if workload.fragile:
+    if workload.fragile:  # a retransmission can spoil a state that is already right
         cluster.provoke_retransmissions()
     unconfirmed = cluster.list_probing_clients()
     for attempt, pause in enumerate(pauses, 1):
@@ -104,7 +104,11 @@ def settle(cluster: Cluster, workload: Workload, pauses: Sequence[int] = PAUSES)
 
 
 def _probe(cluster: Cluster, workload: Workload, client: Pid) -> bool:
-    """Read at a client's node, and return whether the answer shows all that it should."""
+    """Read at a client's node, and return whether the answer shows all that it should.
+
+    The workload's `current` decides that. Its `is_answered` also accepts the errors that are
+    regular answers. It has a `scan` if one request cannot read everything, as with Kafka's logs.
+    """
     stale_answers = cluster.stale_answers
     last = _read(cluster, workload, client)
     if last.error and not workload.is_answered(last) and cluster.stale_answers > stale_answers:

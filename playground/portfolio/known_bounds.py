@@ -200,7 +200,10 @@ def list_related_bugs(session: Session) -> Iterator[tuple[ProtocolFile, Bug]]:
 
 
 def _list_rules(role: type[Role], classes: Iterable[type]) -> set[str]:
-    """Return the methods and fields that these classes define, under the role's current names."""
+    """Return the methods and fields that these classes define, under the role's current names.
+
+    For a change, the classes are its `own`: itself, and the changes and mixins that it extends.
+    """
     return {find_current_name(role, name) for each in classes for name in list_members(each)}
 
 

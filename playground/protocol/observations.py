@@ -119,6 +119,7 @@ class _Between(Observation[F]):
 
 
 def _add_key(key: Path, event: Event | None) -> Any:
+    """Pair an event with the key of its layer instance, as in (3, event). A single layer has ()."""
     return (*key, event) if key else event
 
 
@@ -153,7 +154,7 @@ class _Traces(Trace[F]):
 
 @dataclass(frozen=True)
 class _Inputs(_Between[F]):
-    inner: bool = True
+    inner: bool = True  # also the requests that a role makes of its layers
 
     @_accepts_happening
     def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, F]]:
@@ -165,7 +166,7 @@ class _Inputs(_Between[F]):
 
 @dataclass(frozen=True)
 class _Outputs(_Between[F]):
-    inner: bool = True
+    inner: bool = True  # also what layers indicate to the role above them
 
     @_accepts_happening
     def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, F]]:

@@ -86,6 +86,7 @@ class _Operations(Trace[Any]):
     def longer(self, told: Told, news: Iterable[tuple[Pid, Any]]) -> Told:
         """Extend the trace, recording a crash only if it interrupts an operation."""
         for pid, event in news:
+            # `dict` keeps each node's last event, which is an input while an operation is pending.
             if type(event) is not Crashed or isinstance(dict(told).get(pid), Input):
                 told = (*told, (pid, event))
         return told
@@ -233,4 +234,5 @@ def _record_call(recorder: history.Recorder, pid: Pid, asked: Event) -> None:
 
 def _check(check: Callable[[History], CheckResult], system: System) -> Verdict:
     result = check(history_of(system.told(operations)))
+    # `holds` is None if the checker has given up, which counts as consistent.
     return result.holds is not False or Clash(result.clash)

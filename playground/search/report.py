@@ -59,6 +59,8 @@ class SearchReport:
         steps = found.steps[:limit]
         explanation = found.explanation
         narration = dict(zip(steps, narrate_steps(found.session, steps), strict=True))
+        # Where a real program's storage service has given an outdated answer, that replaces the
+        # narration.
         stale = explanation.stale if explanation else {}
         return replace(
             self,
@@ -85,7 +87,7 @@ def report_search(
 def report_path(session: Session, request: SearchRequest, found: SearchOutcome) -> SearchReport:
     """Arrange the result of a search for a path to a goal, a condition or a showpiece."""
     verdict = list(_describe_path(goal(session, request), found))
-    reached = found.result.violation
+    reached = found.result.violation  # the search reports the path as a counterexample
     if reached is None:
         return _assemble(session, request, found, "", verdict)
     piece = session.protocol.showpieces[request.what] if request.verb == "show" else None

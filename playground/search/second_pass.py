@@ -32,7 +32,11 @@ FIRST_SHARE = 0.8
 def search_in_two_passes(
     session: Session, driver: Driver, ask: Callable[[Driver], Finding]
 ) -> Finding:
-    """Run a search, and repeat it with the derived forgeries if it finds no violation."""
+    """Run a search, and repeat it with the derived forgeries if it finds no violation.
+
+    `ask` runs the search on the driver that it is given. A driver has one start for each choice of
+    Byzantine nodes.
+    """
     if not has_listed_forgeries(session) or next(iter(driver.starts())).faults.forgeries == 0:
         return driver.retry_past_failures(ask)
     first = driver.with_time_share(FIRST_SHARE).retry_past_failures(ask)
@@ -82,6 +86,7 @@ def _merge_clean_passes(first: Result, second: Result, is_random: bool) -> Resul
 
 
 def _states_per_start(starts: list[Start], given: int | None) -> int:
+    """Return the second pass's limit on states. `given` is that of the first pass, if any."""
     states = 1 + DEFAULT_MAX_STATES // len(starts) if given is None else given
     are_tolerated = all(0 < len(s.world.corrupt) <= tolerated_traitors(s.world) for s in starts)
     if not are_tolerated:

@@ -204,8 +204,10 @@ def _stops_time(state: State, fire: Fire) -> bool:
     A layer written without clocks sets timers that are always due, so a failure detector below it
     would never time out.
     """
-    fired = state.fired.get((fire.pid, fire.timer), 0)
-    return state.world.time is not None and fired > state.clock.elapsed + len(state.world.nodes)
+    # Both are step numbers. Allow one step for each node after time has passed.
+    last_firing = state.fired.get((fire.pid, fire.timer), 0)
+    last_elapse = state.clock.elapsed
+    return state.world.time is not None and last_firing > last_elapse + len(state.world.nodes)
 
 
 def _is_backlog(state: State, key: int) -> bool:
@@ -223,6 +225,7 @@ def _is_backlog(state: State, key: int) -> bool:
 
 def _deliver_recent(state: State) -> MessageAction | None:
     """Deliver the oldest message that was sent since the last timer fired."""
+    # Messages get consecutive keys, and `clock.keys` is their count when the last timer fired.
     for key in range(state.clock.keys, state.keys):
         if key in state.flights and why_not_deliverable(state, state.flights[key]) is None:
             return MessageAction("deliver", key)
@@ -303,6 +306,6 @@ def _membership_reports(state: State) -> Iterator[Ask]:
     world = state.world
     members = _accepting_nodes(world, NewView)
     view = NewView(tuple(members))
-    complete = len(members) + len(world.down) == len(world.nodes)
-    if world.down and members and complete and view not in state.reports.values():
+    do_all_accept = len(members) + len(world.down) == len(world.nodes)  # of the running nodes
+    if world.down and members and do_all_accept and view not in state.reports.values():
         yield Ask(members[0], view)

@@ -73,11 +73,12 @@ class Session:
         """`waived` names the properties whose violation raises no alarm, unless there is a bug."""
         self.setup = flatten_setup(protocol, setup)
         self.nodes = protocol.setup_to_start(setup)
-        self.protocol = protocol.over(self.nodes)
+        self.protocol = protocol.over(self.nodes)  # it also knows the roles of the nodes' layers
         self.given = read_given(protocol, self.nodes, setup)
         self.bug = protocol.find_bug(setup)
-        self.mask = protocol.find_mask(setup)
+        self.mask = protocol.find_mask(setup)  # why the set-up hides a bug or a change, if it does
         self.properties: tuple[Property, ...] = protocol.properties
+        # A run records the observations that any property, measure or picture reads.
         sees = [p.sees for p in self.properties] + [m.sees for m in protocol.measures.values()]
         sees += [p.sees for p in self.protocol.pictures]
         observed = dict.fromkeys(observation for each in sees for observation in each)
@@ -144,7 +145,7 @@ class Session:
     def tell(self, command: c.Command) -> None:
         """Record an executed command, which may have started a branch, and notify the listeners."""
         for branch in self.history.branches[1:]:
-            if not branch.begun:
+            if not branch.begun:  # its first command, which a new branch still lacks
                 branch.begun = self._first_command(branch, command)
         if not isinstance(command, c.NavigationCommand | c.BookmarkCommand):
             self.history.branch.ends.append(self.history.step)
@@ -340,13 +341,16 @@ class Session:
 
     def just_ran(self, pid: str) -> bool:
         """Check whether a crash of this node can still interrupt the last step."""
-        last = self.history.again()
+        last = self.history.again()  # recomputes the last step
         ran = last is not None and any(h.pid == pid for h in last.step.node_steps)
         # A crash point is set before the step, which is impossible while the node is down.
         return ran and not isinstance(self.history.action(self.state.step), CrashInStep | Recover)
 
     def _replay(self, name: str, to: str) -> ReplayMessage:
-        """Find a past message by its id, and return the action that replays it."""
+        """Find a past message by its id, such as "m7", and return the action that replays it.
+
+        `to` is another receiver, or "". A state's `numbers` counts the ids given out so far.
+        """
         number = int(name.strip("m'"))
         if not 1 <= number <= self.state.numbers:
             known = f"; choose from m1 to m{self.state.numbers}" if self.state.numbers else ""

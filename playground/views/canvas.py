@@ -256,6 +256,7 @@ class Canvas:
         is_lost = event.action is StepVerb.DROP
         if is_lost or event.rejected or event.discarded:
             tag = "bad"
+        # A message is `unheard` if it arrives but is not handled.
         head = "×" if is_lost else self._step_symbol(dst, "○" if event.unheard else "●")
         if src == dst:
             self._draw_mark(dst, head, label.fit(self.lanes.text_columns), tag)
@@ -289,10 +290,13 @@ class Canvas:
         text = label.fit(room)
         has_spare_columns = len(text) < room - 1
         distance = head_columns + 1 if has_spare_columns else head_columns
-        self.put(end - distance - len(text) if start < end else end + distance, text, tag)
+        points_right = start < end
+        self.put(end - distance - len(text) if points_right else end + distance, text, tag)
 
     def _write_beside(self, label: ArrowLabel, low: int, high: int, tag: str) -> bool:
-        """Write a label beside the arrow from column `low` to `high`; False if it has no room."""
+        """Write a label to the right of the arrow from column `low` to `high`, or else to its left.
+        Return False if neither side has room.
+        """
         room_after = self.lanes.x(self.lanes.pids[-1]) - high - 1
         if label.least_columns <= room_after:
             self.put(high + 1, f" {label.fit(label.least_columns)} ", tag)

@@ -7,6 +7,9 @@
 The columns are a mark for faults and violations, the event's number, and the node that acts.
 A message is spelled out where it arrives or is lost. Where it is sent, its id and kind suffice if
 that happens within the next few events.
+
+In a `StepRecord`, `done` is the session action, and `action` its verb. `what` is the message, timer
+or input concerned, and `told` has the outputs, each with its node.
 """
 
 from __future__ import annotations
@@ -299,7 +302,8 @@ def _style_change(field: str, change: str) -> Line:
 
 
 def _format_ids(flights: Sequence[InFlightMessage]) -> str:
-    first, last = flights[0], flights[-1]
+    first = flights[0]
+    last = flights[-1]
     are_consecutive = len(flights) == last.number - first.number + 1
     if are_consecutive and len(flights) > MAX_LISTED_IDS:
         return f"{first.name}…{last.name}"

@@ -94,6 +94,7 @@ class Overview:
     def __init__(self, session: Session) -> None:
         self._session = session
         self._spans: dict[tuple[Branch, int, int, int], Span] = {}
+        """By branch, first step, last step and number of nodes."""
         self._scanned: dict[Branch, tuple[int, list[Landmark]]] = {}
         """For each branch, how many of its steps were scanned for Byzantine faults, and those."""
         self._tip: tuple[Branch, int, State] | None = None
@@ -129,6 +130,7 @@ class Overview:
     def _summarize(self, first: int, last: int) -> Span:
         history = self._session.history
         pids = self._session.history.pids
+        # The steps by the index of their node. Those in which several nodes ran count for all.
         ran = Counter(history.ran(first - 1, last))
         downs = []
         for since, down in history.branch.downs_until(last):  # newest first
@@ -285,7 +287,7 @@ def _draw_activity(canvas: Canvas, span: Span, size: int) -> None:
         if not steps:
             continue
         number = "" if lanes.narrow else f" {steps}"
-        room = 8 * (lanes.pitch - 2 - len(number))
+        room = 8 * (lanes.pitch - 2 - len(number))  # in eighths of a column
         eighths = max(min(round(steps * room / full), room), 1)
         bar = BAR_BLOCKS[8] * (eighths // 8) + BAR_BLOCKS[eighths % 8].strip()
         canvas.put(lanes.x(pid) + 1, bar, "arrow")

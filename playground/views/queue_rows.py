@@ -25,6 +25,8 @@ class Flag(NamedTuple):
 class QueueRow(Record):
     """A message in flight.
 
+    label  its name in the paper, such as "1a", or ""
+    what   its name and content, as in "Vote term 7 · granted"
     sent   the step that sent it
     flags  "for slots.3" (its layer, if there are many), "held", "copy of m3", "forged", "edited
            from m3", "replay of m3", "bad tag"
@@ -81,6 +83,6 @@ def has_bad_tag(world: World, envelope: Envelope) -> bool:
 
 
 def describe_origin(flight: InFlightMessage) -> str:
-    """Describe where a message comes from: "copy of m7 · sent at step 4"."""
+    """Describe where a message comes from: "copy of m7 · sent at event 4"."""
     sent = f"sent at event {flight.step}" if flight.step else "sent at startup"
     return f"{flight.origin} · {sent}" if flight.origin else sent

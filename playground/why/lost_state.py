@@ -5,7 +5,7 @@ replay takes the same crash, but lets some of them keep their values. Fields are
 such a replay avoids the failure: each that suffices alone, or else a minimal set of them.
 
 A *move* is a step of the recorded run (see `run`). A *crash point* lets a node crash in the middle
-of a later move.
+of a later move. `Slices[T]` is a generator that pauses between pieces of work, and returns a T.
 """
 
 from __future__ import annotations
@@ -60,6 +60,7 @@ def find_lost_state(replayer: Replayer, fault: Fault) -> Slices[LostState | None
         return None
 
     def suffices(kept: list[int]) -> Slices[bool]:
+        # The replay calls this in place of its usual step function, for that one move.
         stepper = partial(_step_keeping, loss.pid, [loss.values[i] for i in kept])
         return replayer.is_remedy(Change(steppers={loss.move: stepper}))
 

@@ -21,16 +21,19 @@ from playground.text.errors import describe_unknown, nearest_name
 from playground.values import Map
 
 _REMARK = re.compile(r"[^\S\n]*[^\s\[\](){}#;:,\"][^\[\](){}\"\n]*(?:\n|\Z)|[^\S\n]*\n")
-"""A line that is empty or cannot be part of an operation."""
+"""A line that is empty or cannot be part of an operation, such as "History 1". It has no brackets
+or double quotes, and does not begin with one of `#;:,`.
+"""
 
 
 def read_edn(source: SourceText, skipped: list[int]) -> Iterator[Entry]:
     """Yield the entries of an EDN history, and append the offsets of other forms to `skipped`."""
     forms = read(source, _skip_remarks(source, 0, skipped))
-    if len(forms) == 1 and forms[0].parts is not None:
+    if len(forms) == 1 and forms[0].parts is not None:  # one vector or list holds all entries
         forms = list(forms[0].parts)
     for form in forms:
-        value = form.value.value if isinstance(form.value, TaggedValue) else form.value  # a record
+        # A Clojure record is a map with a tag, as in `#jepsen.history.Op {...}`.
+        value = form.value.value if isinstance(form.value, TaggedValue) else form.value
         if isinstance(value, (Symbol, str, int)):
             skipped.append(form.at)
         else:
@@ -149,5 +152,5 @@ def _parse_map(source: SourceText, value: Hashable, at: int) -> Iterator[Entry]:
         at,
         fields.get("time"),
         fields.get("index"),
-        fields.get("error") is not None,
+        error=fields.get("error") is not None,
     )

@@ -2,6 +2,10 @@
 
 As in Knossos, a read of `nil` means "unknown result" if the object cannot hold nil. If the object
 starts as nil, or nil is written, it is an ordinary value. In strict mode it always is.
+
+Each class fills in the hooks of `HistoryModel`. `start` returns the object, which becomes `obj`;
+`argument` reads an entry's argument; and `result` reads the result of an `:ok` entry, or returns
+UNKNOWN for one that constrains nothing. An entry's `f` is the name of its operation.
 """
 
 from __future__ import annotations
@@ -70,7 +74,7 @@ class KeyValueModel(HistoryModel):
 
     name = "kv"
     calls = ("get", "put", "append")
-    keyed = False
+    keyed = False  # values never begin with a key
 
     def start(self, init: Hashable) -> KeyValue:
         if init is None:

@@ -35,14 +35,21 @@ _BEFORE_COMMENT = re.compile(rf"(?:{_QUOTED}|[^#/]|/(?!/))*")
 
 _MARGIN = r"[ >]*+"  # Markdown quotes with >
 _NAME = re.compile(rf"{_MARGIN}(?:(\w[\w.' ()-]*?) *:|(\w+(?: \w+)?) +(?=[|\[<]))?")
-"""The margin and the client, as in "C1:" or, before a bar, "C1 ". It may match nothing."""
+"""The margin and the client, as in "C1:" or, before a bar, "C1 ". It may match nothing.
+
+Group 1 is a name with a colon, and group 2 one without.
+"""
 
 _BARS = {
     "|": re.compile(rf"\|(?P<inside>(?:{_QUOTED}|[^|])*)(?P<end>\|)?"),
     "[": re.compile(rf"\[(?P<inside>(?:{_QUOTED}|\[\]|[^\[\]])*)(?P<end>\])?"),
     "<": re.compile(rf"<(?P<inside>(?>{_QUOTED}|[^<])*?)(?:(?<=-)(?P<end>>)(?= *(?:$|[<|\[]))|$)"),
 }
-"""The pattern of a bar by its first character. The group `end` is missing if it is left open."""
+"""The pattern of a bar by its first character. The group `end` is missing if it is left open.
+
+A `>` ends a bar only after a dash and before another bar or the line's end, since a label such as
+`get(x) -> 1` has one too.
+"""
 
 _AXIS = re.compile(r"(?i)[-=+*_~<> ]*|[-+|<>:\d ]*\b(?:real )?time\b[-+|<>:\d ]*|[-+> ]*t[-+>: ]*")
 """A blank line, a rule, or an axis such as "---- time ---->"."""
@@ -154,6 +161,7 @@ def _parse_span(line: Line, found: re.Match[str]) -> Span:
     # In `|--Wx1-->  |--Rx1--|`, what looks like the first bar's end is the second's start.
     if end is not None and re.search(r"(?:-|->|\.) +$", inside):
         raise line.error_at(_UNFINISHED, start)
+    # An open bar must trail off, as `|--Wx1-->` does. Otherwise its end has just been forgotten.
     trails_off = inside.endswith(("-", ">", ".")) and not inside.startswith("<")
     if end is None and not trails_off:
         raise line.error_at(

@@ -61,7 +61,9 @@ class ProgramFuzzer:
     """Makes one run after another. `poll` is called often, and may raise to end the work.
 
     settled            the number of runs that have settled
-    is_in_first_check  whether the first run to settle is doing so now
+    is_in_first_check  whether the first run to settle is doing so now. The caller lets it exceed
+                       the budget, or a slow failure would be a pass
+    _settles_quickly   whether the last run that tried to settle did so within its steps
     """
 
     def __init__(self, subject: Subject) -> None:

@@ -3,6 +3,8 @@
 A *timed run* follows a *schedule* of requests and faults on one clock, as Maelstrom's tests do, and
 a `Trial` carries out one. A failure is shrunk twice: first as a schedule, and then as the steps of
 a session that repeats it.
+
+The classes implement `Sampler` and `Reduction` of `model_checker/walks/campaign.py`.
 """
 
 from __future__ import annotations
@@ -49,6 +51,7 @@ class TimedSampler:
         self.last: TrialResult | None = None
 
     def count_steps(self, number: int) -> float:
+        """Return the size of batch `number`. An infinite batch is the last one."""
         return inf
 
     def run_batch(self, number: int, tally: Tally, poll: Poll) -> None:
@@ -110,6 +113,9 @@ class _TimedReduction:
         self._stepped = self._prepare_steps()
 
     def _prepare_steps(self) -> ProgramReduction:
+        """Return a reduction without steps yet. A violation without a time came after the faults
+        had stopped, so a session needs `finish` to repeat it.
+        """
         violation = self._outcome.violation
         assert violation is not None
         found = ProgramFailure(
@@ -131,6 +137,7 @@ class _TimedReduction:
             raise
         self._repeat(poll, REPLAY_SECONDS)
         yield from self._stepped.shrink(poll)
+        # In real time only the schedule is shrunk, so the result is minimal only if that has ended.
         if self._subject.real_time and not is_minimal:
             raise Stopped
 

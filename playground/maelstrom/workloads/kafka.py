@@ -260,7 +260,11 @@ converged = convergence_property(
 
 
 def scan(operations: Callable[[], History]) -> Iterator[Request]:
-    """Poll every log from its beginning, and again if a send is acknowledged in the meantime."""
+    """Poll every log from its beginning, and again if a send is acknowledged in the meantime.
+
+    The caller resumes this generator once a poll has succeeded, so that poll is then the last of
+    `operations()`.
+    """
     scanned: dict[str, int] = {}
     while True:
         ends = {KEYS[0]: -1}  # the highest offset of each log; one is polled even if it is empty
@@ -344,6 +348,7 @@ def is_followed_by_commit(op: Operation) -> bool:
 
 
 def generate(random: Random, number: int, ops: History) -> Request:
+    """Return a request for a short run; `_Generator` serves long ones. `number` is unique."""
     key = KEYS[1] if random.random() < SECOND_KEY_SHARE else KEYS[0]
     draw = random.random()
     polled = [offset for _, other, log in _polled_logs(ops) if other == key for offset, _ in log]

@@ -69,7 +69,12 @@ from playground.protocol import Instant, Property
 
 
 class _Step(NamedTuple):
-    """A step of node `i` from the state `body`; `whole` is its reaction without a new crash."""
+    """A step of node `i` from the state `body`; `whole` is its reaction without a new crash.
+
+    A state is given by its number in `behaviour.bodies[i]`. A `Reaction` has the next `body`, the
+    messages `sent`, the number of `effects`, and what observations record: `facts` for those that
+    are sets, and `traced` for those that are sequences.
+    """
 
     behaviour: Behaviour
     i: int

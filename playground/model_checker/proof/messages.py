@@ -14,7 +14,7 @@ class Messages:
     """Assigns a bit to each message. A forgery has its own bit, because it costs budget.
 
     to      the bits of the messages to each node
-    near    the bits of the messages to and from each node
+    near    the bits of the messages to and from each node; a forgery is only near its receiver
     forged  the bits of forgeries
     """
 

@@ -5,6 +5,11 @@ result if it still fails and has a lower `simplify.Cost`. The edits are repeated
 
 The invariant is that the best trace has been replayed and fails, so shrinking may be stopped at any
 time. It ends because the cost falls with every trace that is kept.
+
+A replay runs in an `Attempt`, which refuses the actions that are impossible or outside the model.
+It raises `Ended` with its actions if it fails like the original, and with None if in another way.
+The replay's `Tolerance` says what becomes of a step whose message is gone: "exact" skips it,
+"redirect" takes a similar message, and "repair" also adds the steps that fewer faults call for.
 """
 
 from __future__ import annotations
@@ -57,6 +62,7 @@ class _Shrinking:
     def __init__(self, begin: Callable[[], Attempt], run: Actions) -> None:
         self._begin = begin
         self._best = run
+        # The nodes in whose name the original has forged messages.
         self._forged_for = {a.envelope.src for a in run if isinstance(a, Forge)}
         self._tried: set[tuple[int, Tolerance]] = set()
 

@@ -122,6 +122,7 @@ class UniformStrategy:
                 if left["recoveries"]:
                     yield Recover(pid), "recoveries"
                 continue
+            # The options of a pending choice are fired like timers, but are no timeouts.
             budget = NO_BUDGET if run.agenda(pid).options else "timers"
             for fire in run.timers(pid) if left[budget] else ():
                 yield fire, budget
@@ -156,6 +157,7 @@ class UniformStrategy:
         arrives_at_once = self._left[budget] == inf or not self._network_matters
         if isinstance(action, Forge | Duplicate) and budget != EXTRA_BUDGET and arrives_at_once:
             return self._inject(action)
+        # Skip a timeout that has no effect, but only in a model without clocks (`now` is None).
         if budget == "timers" and run.now is None and not (self._exact or run.has_effect(action)):
             return False
         if isinstance(action, Tick) and not run.has_effect(action):

@@ -70,6 +70,7 @@ def _call_slowed(
         if sys.gettrace() is not tracer:  # an exception inside a tracer removes it, too
             sys.settrace(tracer)
     # The call is now known to end, so the tracer or profiler may take as long as it needs.
+    # An infinite share lifts the limit.
     again = partial(call_watched, float("inf"), function, arguments)
     return call_checked(files, again) if files else again()
 

@@ -66,7 +66,8 @@ def spell_setup(protocol: ProtocolFile, setup: Mapping[str, Any]) -> dict[str, A
     for name, value in (defaults | dict(setup)).items():
         if isinstance(defaults.get(name), Layers):
             layers = _spell_layers(protocol, value)
-            if name in setup or layers != str(value):  # a default is saved only if it is respelled
+            # A default is saved only if it needs another name to be found from a file.
+            if name in setup or layers != str(value):
                 spelled[name] = layers
         elif name in setup:
             spelled[name] = _spell_argument(protocol, name, value)
@@ -90,6 +91,8 @@ def _spell_argument(protocol: ProtocolFile, name: str, value: Any) -> Any:
     spelled = value if _is_toml(value) else as_notation(value)
     if type(protocol) is catalog.ProtocolFile or program_names.is_program(protocol.name):
         return spelled  # its arguments have been read from the notation already
+    # The library's protocol may take any Python value. So check that the plain protocol, which a
+    # saved file will load, reads the same value back.
     try:
         read = catalog.ProtocolFile(protocol.name, protocol.module).convert({name: spelled})
     except BadInput as error:

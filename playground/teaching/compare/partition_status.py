@@ -129,7 +129,10 @@ def phases(statuses: Iterable[PartitionStatus]) -> list[tuple[str, ClientStatus]
 
 
 def _list_phase_ends(statuses: Iterable[PartitionStatus]) -> list[PartitionStatus]:
-    """Return the last status with each set of sides. New sides count once a client has an event."""
+    """Return the last status with each set of sides. New sides count once a client has an event.
+
+    A phase keeps the `earlier` of its first status, so that it covers all of its own events.
+    """
     ends: list[PartitionStatus] = []
     for now in statuses:
         if ends and ends[-1].sides == now.sides:
@@ -181,6 +184,7 @@ def build_history(session: Session, events: Events) -> History:
     initial_writes: dict[Hashable, Operation] = {}  # by key
     for read in filter(kinds.is_read, history):
         if read.result in initial and (read.key, read.result) not in written:
+            # A history's times count from 0, so this write precedes every operation.
             write = Operation(None, "write", read.result, invoked=-2, responded=-1, key=read.key)
             initial_writes.setdefault(read.key, write)
     return [*initial_writes.values(), *history]

@@ -87,6 +87,7 @@ class Track:
 
     def list_steps(self, after: int, last: int) -> list[Step]:
         """Return the steps whose numbers are greater than `after`, up to `last`."""
+        # `steps[0]` stands for the start, while `moves[0]` is the step after it.
         first_index = max(after - self.start.step, 0) + 1
         return self.steps[first_index : last - self.start.step + 1]
 
@@ -256,6 +257,8 @@ class Recorder:
         """
         history = self.session.history
         shared = min(self._before.step, history.step)
+        # A step's owner is the branch that first took it, so two branches share a step with one
+        # owner.
         while shared and history.branch.owner(shared) is not self._branch.owner(shared):
             shared -= 1
         if shared < self._before.step:
@@ -302,7 +305,7 @@ class Recorder:
             reached_at = session.state.goals.get(row.name, 0)
             is_just_reached = row.word == "reached" and reached_at > self._before.step
             is_expected = not expected.keys().isdisjoint((row.name, row.label, *row.ids))
-            is_certain = seeks_stuck or not row.goal
+            is_certain = seeks_stuck or not row.goal  # otherwise an open goal has a placeholder
             if has_failed or is_just_reached or (is_expected and is_certain):
                 yield row
 

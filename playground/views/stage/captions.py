@@ -1,4 +1,9 @@
-"""The sentences around the stage: what has just happened, and what `enter` would do."""
+"""The sentences around the stage: what has just happened, and what `enter` would do.
+
+In a `StepRecord`, `done` is the session action, and `action` its verb. `what` is the message, timer
+or input concerned, and `told` has the outputs. A selection's `due` is the step that must come next
+because no message can arrive, such as a timeout.
+"""
 
 from __future__ import annotations
 

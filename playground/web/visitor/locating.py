@@ -1,4 +1,8 @@
-"""Describes what is on the screen as a link: the inverse of `opening`."""
+"""Describes what is on the screen as a link: the inverse of `opening`.
+
+A `Link` names what to `open`, the step of its script to play `until`, and the commands to
+`do` after those. One step of a script may take several steps of the session, called *events* here.
+"""
 
 from __future__ import annotations
 
@@ -53,7 +57,7 @@ def _link_to_comparison(screen: compare.Compare) -> Link:
     lanes = screen.side_by_side
     left_at = screen.narrator.left
     done = lanes.done if left_at is None else left_at
-    has_parts = lanes.numbering.steps != lanes.total
+    has_parts = lanes.numbering.steps != lanes.total  # some step is divided, as into 5a and 5b
     next_command = NEXT_PART_COMMAND if has_parts else NEXT_COMMAND
     turns = tuple(next_command if turn.complete else turn.heading for turn in lanes.turns[done:])
     script = _link_to_script(lanes.path, screen.place)
@@ -89,8 +93,8 @@ def _measure_scripted_prefix(playback: Playback) -> tuple[int, int]:
     """Return how many steps of the script were played without a gap, and their events."""
     done = 0
     events = 0
-    for taken, _ in playback.executed:
-        if taken.start != events + 1:
+    for taken, _ in playback.executed:  # `taken` is the range of a script step's events
+        if taken.start != events + 1:  # the user has added events of their own
             break
         done += 1
         events = taken.stop - 1

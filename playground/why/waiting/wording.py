@@ -47,7 +47,7 @@ def describe_stall(found: Explanation, unit: str) -> Iterator[Row]:
     if not (found.waits or found.deadlock):
         yield from _describe_standstill(found, standstill)
     yield from _describe_forgotten(standstill, unit)
-    if found.missing_inputs and not found.ended:
+    if found.missing_inputs and not found.ended:  # `ended`: the run itself got past the block
         yield make_heading("The goal is reached after further inputs:")
         yield from limit_rows([*map(_describe_input, found.missing_inputs)], MAX_NODES)
 
@@ -57,6 +57,7 @@ def _describe_standstill(found: Explanation, standstill: Standstill) -> Iterator
     kinds = join_words(sorted({route.kind for route in standstill.sending}))
     traffic = f"keep sending {kinds}" if standstill.sending else "fall silent"
     yield make_heading(f"In a fair continuation, the nodes {traffic}.")
+    # Show the clients that still wait, or else the nodes without which the goal would hold.
     shown = naturally(standstill.clients) or found.stuck
     rows = _describe_nodes(standstill.state, shown)
     if found.stuck and not standstill.clients:
@@ -102,7 +103,7 @@ def _describe_forgotten(standstill: Standstill, unit: str) -> Iterator[Row]:
 def _describe_deadlock(deadlock: Deadlock) -> Iterator[Row]:
     edges = [f"{pid} waits for {other}" for pid, other in deadlock.edges]
     yield make_heading(f"This is a deadlock: {join_words(edges)}.")
-    if not deadlock.repairs:
+    if not deadlock.repairs:  # only a deadlock of requests has these replays as its evidence
         proof = "Each has to send on its link to the next, which is full."
     else:
         others = f" and of {name_nodes(deadlock.bystanders)}" if deadlock.bystanders else ""

@@ -11,6 +11,9 @@ declared   the protocol's own projections, for ordinary and deep runs
 
 The fuzzer calls `pick` for a saved run, `follow` as a run begins, and `note` after each phase. The
 guide follows one run at a time, and records only the cells that the run has newly entered.
+
+An `Adversary` drives one run, and stands for it in an archive. A cell is a pair of a `Grid`, which
+identifies its projection, and a value. `run_kinds.py` describes deep and operated runs.
 """
 
 from __future__ import annotations
@@ -54,7 +57,7 @@ class Guide:
         self.operated = Archive()
         self._archives = self._automatic, self._declared, self.stages, self.operated
         self._conflicts_by_operation: dict[type | None, Conflicts] = defaultdict(Conflicts)
-        self._grids = {Grid(1): projection for projection in plan.projections}
+        self._grids = {Grid(weight=1): projection for projection in plan.projections}
         # The run that is being followed:
         self._declared_cells: list[Cell] = []
         self._stage_cells: list[Cell] = []
@@ -95,6 +98,7 @@ class Guide:
         self._declared.add(adversary, entered)
         self._declared.make_room()  # a declared projection then starts again
         self.note_stage(adversary)
+        # `changes` are the nodes' changes of state since the list was last cleared.
         if run.changes and not self._is_deep:
             self._automatic.add(adversary, self._cells.find_entered(run))
             for grid in self._automatic.make_room():

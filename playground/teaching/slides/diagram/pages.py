@@ -95,14 +95,14 @@ class Diagram:
     def list_rows(self, page: Page, gap: int) -> Iterator[Page]:
         """Divide a page into consecutive ones, each of which has room for all its labels."""
         fitter = Fitter(self.lanes, gap, 0, TEXT_WIDTH - ends.MAX_NAME_WIDTH)
-        flying = page.carried
+        flying = page.carried  # the messages in flight before the row
         first = page.steps.start
         while first < page.steps.stop:
             steps = self.steps[first : min(first + MAX_ROW_STEPS, page.steps.stop)]
             beat = page.beat._replace(last=steps[-1].n)
             _, captions = self._caption(steps, beat, Focus("row"), {}, gap)
             count = fitter.count_fitting(steps, captions)
-            if first + count < page.steps.stop:
+            if first + count < page.steps.stop:  # another row follows, so find a natural break
                 count = find_row_end(self.steps[first : first + count + 1])
             beat = beat._replace(last=steps[count - 1].n)
             yield Page(range(first, first + count), beat, first, flying)

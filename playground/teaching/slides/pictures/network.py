@@ -76,13 +76,17 @@ class Graph(NamedTuple):
         """Return where the line between two nodes' centres leaves their boxes."""
         start, end = (self.places[name] for name in link)
         span = end - start
+        # The span is this many boxes wide or high, whichever is more. Half a box of it is inside.
         boxes = max(abs(span.real) / self.node.real, abs(span.imag) / self.node.imag)
         inside = span / boxes / 2
         return start + inside, end - inside
 
 
 def draw_network(now: Network, then: Network, hues: Hues, top: int, bottom: int) -> Figure | None:
-    """Draw a network. Return None if it is too large, or a label finds no room."""
+    """Draw a network, with a frame around each node whose state differs from the earlier `then`.
+
+    Return None if it is too large, has an arrow from a node to itself, or a label finds no room.
+    """
     arrows = merge_arrows(now.arrows)
     names = [*dict.fromkeys([*now.nodes, *chain.from_iterable(arrows)])]
     if len(names) > MAX_DRAWN_NODES or any(src == dst for src, dst in arrows):

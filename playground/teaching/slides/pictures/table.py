@@ -118,7 +118,7 @@ def _list_needed_columns(head: Sequence[str], body: Entries, pids: Collection[st
 
 
 def _is_needed(name: str, entries: Iterable[Entry], pids: Collection[str]) -> bool:
-    is_of_node = name.rpartition(" ")[2] in pids
+    is_of_node = name.rpartition(" ")[2] in pids  # its last word is a node's name
     return is_of_node or any(entry.cells or entry.is_new for entry in entries)
 
 
@@ -144,7 +144,8 @@ def _select(
 ) -> tuple[Entries, int]:
     """Keep the first row or column, and of the others the new, the bad and the last, in that order.
 
-    Ballots and logs grow at their end, and a result is usually the last column.
+    Ballots and logs grow at their end, and a result is usually the last column. Those whose indexes
+    are `optional` come after all others. Also return how many are left out.
     """
 
     def rank(index: int) -> tuple[bool, bool, bool, int]:

@@ -1,6 +1,9 @@
 """The empty presentation: its 16:9 master, its layouts, and a theme in the slides' colours.
 
 python-pptx starts from a 4:3 template, and cannot add a layout, so some of its own are remade.
+
+Styles refer to the theme by DrawingML's names: the colours "tx1" and "tx2" are its dark ones, "bg2"
+is its second light one, and the fonts "+mj" and "+mn" are those for headings and for body text.
 """
 
 from __future__ import annotations
@@ -59,6 +62,7 @@ TEXT_AREA = Area(PAGE_MARGIN, PAGE_TOP, PAGE_WIDTH, PAGE_HEIGHT)
 NARRATION_INSETS = render_insets(MARGIN, TEXT_PADDING, MARGIN)
 
 LEVELS = 9
+"""The levels of a list for which DrawingML has styles."""
 
 
 class Layouts(NamedTuple):
