@@ -27,6 +27,9 @@ A *flip* delivers messages ahead of a move that they follow in the run, and a *p
 delivers all messages at once. Such a replay leaves the schedule more easily than others do, and a
 replay that has left it avoids any failure. So it delivers new messages in search of the one that a
 move needs, and a safety property must also survive a fair continuation.
+
+A method that returns `Slices[T]` is a generator. It yields the steps spent so far, so that its
+caller can pause or stop it, and returns a T.
 """
 
 from __future__ import annotations
@@ -123,7 +126,7 @@ class Replayer:
         """Replay the run with a change, yielding the steps spent so far. Raises OutOfSteps."""
         replay = _Replay(self, change)
         for index in range(replay.begin, len(self.run.moves)):
-            if self._is_violated(replay.state) and not self.blocked:
+            if self._is_violated(replay.state) and not self.blocked:  # no later move undoes that
                 break
             yield self.spend()
             replay.follow(index)
@@ -172,6 +175,15 @@ class _Replay:
     """The progress of one replay. It shares the run's states up to the move `begin`.
 
     In the methods, `index` is the move that the replay has come to.
+
+    Besides repeating moves, it makes deliveries of its own. They differ in what they may overtake:
+
+    _deliver_selected    delivers what a condition selects, but leaves a message to a later move
+                         that acts on it
+    _deliver_now         delivers one message at once; a later move for it then finds it gone
+    _deliver_chains      uses `_deliver_now` for some messages and for the replies to them
+    _deliver_until_sent  uses it for new messages, until the one that a move needs exists
+    _deliver_ahead       clears a FIFO link up to a message, in either of the first two ways
     """
 
     def __init__(self, replayer: Replayer, change: Change) -> None:
@@ -181,7 +193,7 @@ class _Replay:
         self._moves = run.moves
         self.steps: list[ReplayedStep] = []
         self.error = ""
-        if change.first:
+        if change.first:  # another initial state, so no state of the run is shared
             self.begin = 0
             state = change.first
             origins = dict(list_origins(START, 0, change.first))
@@ -193,12 +205,13 @@ class _Replay:
         self._keys: dict[Origin, int] = {}  # the key that each message has in this replay
         self._sent: list[Origin] = []  # the oldest first
         self._new: dict[Route, list[Origin]] = defaultdict(list)  # those that no move has claimed
-        # For each condition that `_deliver` is called with: how many messages of `_sent` it has
+        # For each condition of `_deliver_selected`: how many messages of `_sent` it has
         # tested, and those that passed but could not be delivered yet.
         self._waiting: dict[Callable[[Origin], bool], tuple[int, list[Origin]]] = {}
         self._register((key, origins[key]) for key in sorted(state.flights))
         # The verdicts start afresh, for the properties that this replay watches.
-        unchecked = replace(state, broken=(), goals=type(state.goals)())
+        no_goals = type(state.goals)()
+        unchecked = replace(state, broken=(), goals=no_goals)
         self.state = record_verdicts(unchecked, replayer.monitor.first(state.world))
 
     def _register(self, messages: Iterable[tuple[int, Origin]]) -> None:
@@ -218,23 +231,26 @@ class _Replay:
         flip = self._change.flip
         if flip and flip.before == index:
             self._apply_flip(flip)
-        if self._change.prompt is not None:
+        if self._change.prompt is not None:  # messages in flight do not wait for their moves
             self._deliver_chains(index, 0)
         if isinstance(move.action, Tick) or _is_deadline(move):  # new messages must not be late
-            self._deliver(index, self._is_new)
-        if index in self._change.overdue:
+            self._deliver_selected(index, self._is_new)
+        if index in self._change.overdue:  # in the run, this move made some messages late
             is_overdue = self._change.overdue[index].__contains__
-            self._deliver(index, is_overdue, early=True)
+            self._deliver_selected(index, is_overdue, early=True)
         if index in self._change.omitted:
             self._keep_unedited(index, move)
-        elif index not in self._taken_early:
-            self._repeat(index, index)
+        elif index not in self._taken_early:  # a flip may have taken it already
+            self._repeat(index, repeated=index)
         for since, includes, early in self._change.owed:
             if since <= index:
-                self._deliver(index, includes, early)
+                self._deliver_selected(index, includes, early)
 
     def _repeat(self, index: int, repeated: int) -> None:
-        """Take the move `repeated` now, if it has a counterpart in the current state."""
+        """Take the move `repeated` now, if it has a counterpart in the current state.
+
+        That is the move `index` itself, unless a flip takes a later move ahead of its turn.
+        """
         move = self._moves[repeated]
         if move.message and self._change.reorders:
             self._deliver_until_sent(index, move)
@@ -242,10 +258,11 @@ class _Replay:
         if action is None:
             return
         if isinstance(action, MessageAction) and move.delivered:
-            # The run's own messages may be overtaken if this move overtakes in the run too, or if
-            # the replay has the run's order anyway.
-            keeps_order = self._change.reorders and not move.breaches
-            self._deliver_ahead(index, action.key, only_new=not keeps_order)
+            # On a FIFO link, new messages that are ahead of this one always arrive first. The run's
+            # own messages are left to their moves, unless a change of order may have put them ahead
+            # of a delivery that broke no assumption in the run.
+            clears_link = self._change.reorders and not move.breaches
+            self._deliver_ahead(index, action.key, only_new=not clears_link)
         self._take(index, repeated, action, self._change.steppers.get(repeated, advance))
 
     def _apply_flip(self, flip: Flip) -> None:
@@ -258,7 +275,7 @@ class _Replay:
             self._replayer.spend()
             self._repeat(flip.before, cause)
             self._taken_early.add(cause)
-        sent_before = len(self._sent)
+        sent_before = len(self._sent)  # whatever is added after this follows from the flip
         for origin in flip.messages:
             self._deliver_ahead(flip.before, self._keys.get(origin, NO_KEY), only_new=False)
             self._deliver_now(flip.before, origin)
@@ -273,7 +290,7 @@ class _Replay:
         limit = len(self.steps) + MAX_CHAIN
         while position < len(self._sent) and len(self.steps) < limit:
             origin = self._sent[position]
-            fault = self._replayer.last_fault.get(origin, START)
+            fault = self._replayer.last_fault.get(origin, START)  # START is before any move
             if fault < index or fault in self._change.omitted:
                 self._deliver_now(index, origin)
             position += 1
@@ -297,6 +314,8 @@ class _Replay:
         if flight is None or why_not_deliverable(self.state, flight):
             return False
         self._replayer.spend()
+        # The step stands for the move that delivers this message in the run. So the replies get the
+        # origins that they have there, and later moves find them.
         arrival = self._replayer.arrival.get(origin)
         return self._take(index, arrival, MessageAction("deliver", key), advance)
 
@@ -324,7 +343,7 @@ class _Replay:
             for origin in ahead:
                 self._deliver_now(index, origin)
         elif new := {*filter(self._is_new, ahead)}:
-            self._deliver(index, new.__contains__)
+            self._deliver_selected(index, new.__contains__)
 
     def _adapt(self, move: Move) -> SessionAction | None:
         """Return the move's action for the current state, or None if it has no counterpart."""
@@ -346,6 +365,7 @@ class _Replay:
                 return None
             timer = min(alike, key=repr)
         original_time = move.before.world.time
+        # A model without clocks has no `time`, and then no timer is early.
         was_due = original_time and original_time.is_due(pid, fire.timer)
         is_early = was_due and world.time and not world.time.is_due(pid, timer)
         return None if is_early else Fire(pid, timer)
@@ -372,25 +392,28 @@ class _Replay:
             for _, edited in list_origins(index, move.before.keys, move.after):
                 self._keys[edited] = self._keys.pop(move.message)
 
-    def _deliver(self, index: int, includes: Callable[[Origin], bool], early: bool = False) -> None:
+    def _deliver_selected(
+        self, index: int, includes: Callable[[Origin], bool], early: bool = False
+    ) -> None:
         """Deliver the messages in flight that `includes` selects, but not the replies to them.
 
         A message waits if it cannot arrive yet, or if a later move acts on it. With `early`, it
         does not wait for a move that only delivers it. The same condition may come after every
         move, so its waiting messages are remembered, and each message is tested only once.
         """
-        last_use = self._replayer.last_fault if early else self._replayer.last_use
-        seen, waiting = self._waiting.get(includes, (0, []))
-        if seen == len(self._sent) and not waiting:
+        reserved_until = self._replayer.last_fault if early else self._replayer.last_use
+        tested, waiting = self._waiting.get(includes, (0, []))
+        if tested == len(self._sent) and not waiting:
             return
-        candidates = [*waiting, *filter(includes, self._sent[seen:])]
+        candidates = [*waiting, *filter(includes, self._sent[tested:])]
         still_waiting: list[Origin] = []
         self._waiting[includes] = len(self._sent), still_waiting
         for origin in candidates:
             flight = self.state.flights.get(self._keys.get(origin, NO_KEY))
             if flight is None:
                 continue
-            if last_use.get(origin, START) > index or why_not_deliverable(self.state, flight):
+            is_reserved = reserved_until.get(origin, START) > index
+            if is_reserved or why_not_deliverable(self.state, flight):
                 still_waiting.append(origin)
                 continue
             self.take_extra(index, MessageAction("deliver", flight.key))
@@ -432,7 +455,9 @@ def _find_first_change(replayer: Replayer, change: Change) -> int:
         changed.append(change.flip.before)
     if change.prompt is not None:
         changed.append(change.prompt)
-    if moves and not replayer.blocked:  # the violation may be a transition
+    # A property of two successive states is violated by a step, and shows in no single state. So
+    # the last move is always taken again.
+    if moves and not replayer.blocked:
         changed.append(len(moves) - 1)
     return min(changed, default=len(moves))
 

@@ -4,6 +4,10 @@ The group is only a guess, made from the nodes' roles and fault budgets. It is v
 search: for every cached transition and each swap of two neighbours in the group, the renamed state
 must react to the renamed event with the renamed result. Such swaps generate all permutations. If
 one fails, the engine starts again and keeps that pair apart.
+
+For example, a1 answers a Prepare from p1 with a Promise. With a1 and a2 swapped, a2 must answer
+that Prepare, in the renamed state, with the renamed Promise. A protocol in which a1 alone is
+special fails this test as soon as the search meets the difference.
 """
 
 from __future__ import annotations
@@ -41,7 +45,8 @@ def detect_group(space: Space, unlike: Collection[tuple[Pid, Pid]]) -> tuple[Pid
     that all its permutations can be tried.
     """
     groups = list[list[Pid]]()
-    special = clients(space) | space.start.corrupt
+    special = clients(space) | space.start.corrupt  # an input or a corruption sets a node apart
+    # Each node joins the first group whose members all resemble it, or else starts a new one.
     for pid in (pid for pid in space.pids if pid not in special):
         for group in groups:
             if all((other, pid) not in unlike and _are_alike(space, other, pid) for other in group):
@@ -51,7 +56,7 @@ def detect_group(space: Space, unlike: Collection[tuple[Pid, Pid]]) -> tuple[Pid
                 break
         else:
             groups.append([pid])
-    largest = max([[], *groups], key=len)
+    largest = max(groups, key=len) if groups else []
     return tuple(largest) if len(largest) > 1 else ()
 
 
@@ -62,6 +67,8 @@ def _are_alike(space: Space, a: Pid, b: Pid) -> bool:
     names = {a: b, b: a}
     if type(start.nodes[a]) is not type(start.nodes[b]):
         return False
+    # Swapping them must leave all of these unchanged: the crash budgets, the groups with a bound on
+    # crashes (`outages`), the partitions, the forgeable messages, and the single forgeries.
     crashes = budget_of(start, faults.crashes)
     return (
         crashes.get(a) == crashes.get(b)
@@ -84,6 +91,8 @@ class DetectedSymmetry(Symmetry):
 
     def verify(self) -> Iterator[None]:
         """Verify all new transitions. Raises AsymmetricNodes."""
+        # Verifying computes the renamed transitions. They are cached too, and make up the next
+        # batch.
         while calls := self.space.behaviour.calls_since(self._verified):
             for call in calls:
                 for a, b in pairwise(self._group):
@@ -91,7 +100,7 @@ class DetectedSymmetry(Symmetry):
                         raise AsymmetricNodes(f"{a} and {b} can't be interchanged", (a, b))
                 self._verified += 1
                 if not self._verified % BATCH_SIZE:
-                    yield
+                    yield  # the search may stop here
 
     def stop_caching(self, node: int) -> None:
         """Keep caching, because only cached transitions can be verified."""
@@ -99,29 +108,37 @@ class DetectedSymmetry(Symmetry):
     def _commutes(
         self, names: Names, i: int, body: int, action: Action, now: Instant | None
     ) -> bool:
-        """Return whether renaming before this transition gives the same as renaming after it."""
+        """Return whether renaming before this transition gives the same as renaming after it.
+
+        The transition is that of the node with index `i` on `action`, in its state with the number
+        `body`. `names` swaps two nodes. Node `j` is the one that `i` becomes, which is `i` itself
+        unless it is one of the two.
+        """
         behaviour = self.space.behaviour
         pids = self.space.pids
         j = pids.index(names.get(pids[i], pids[i]))
 
         def image(number: int) -> int:
             """Rename a state of node `i` to one of node `j`. Both are given by their numbers."""
-            state = rename_body(behaviour.bodies[i][number], behaviour.bodies[j][0].role, names)
+            initial_role = behaviour.bodies[j][0].role
+            state = rename_body(behaviour.bodies[i][number], initial_role, names)
             return behaviour.body_id(j, state)
 
         own = behaviour.react(i, body, action, now)
         expected = image(own.body), rename_value(own.facts, names), rename_value(own.traced, names)
         sent = Counter(rename_envelope(e, names) for e in own.sent)
-        # Messages that a crash cuts off count as sent and lost, unless a loss is observable.
+        # A crash may cut a broadcast to a1, a2 short after a1. Renamed, only a2 gets the message,
+        # which no crash point gives. But a later one sends both, and the message to a1 may then
+        # count as lost. That is valid unless something waits for messages or counts them.
         cut_short = behaviour.bodies[i][body].crash_point is not None
-        lossy = cut_short and not (self.space.awaits_messages or self.space.counts_messages)
+        may_send_more = cut_short and not (self.space.awaits_messages or self.space.counts_messages)
         try:
             return any(
                 (r.body, r.facts, r.traced) == expected
-                and (sent <= Counter(r.sent) if lossy else sent == Counter(r.sent))
+                and (sent <= Counter(r.sent) if may_send_more else sent == Counter(r.sent))
                 for r in self._reactions(j, image(body), rename_action(action, names), now)
             )
-        except Raised:
+        except Raised:  # the original transition did not raise
             return False
 
     def _reactions(
@@ -136,5 +153,7 @@ class DetectedSymmetry(Symmetry):
         if state.crash_point is not None:
             cleared = behaviour.body_id(i, state._replace(crash_point=None))
             effects = behaviour.react(i, cleared, action, now).effects
-            for k in (*self.space.faults.points(effects)[1:effects], effects):
+            # A crash point is the number of effects that happen before the crash.
+            inner_points = self.space.faults.points(effects)[1:effects]
+            for k in (*inner_points, effects):
                 yield behaviour.react(i, behaviour.with_crash_point(i, cleared, k), action, now)

@@ -7,6 +7,15 @@ Anything unusual, including every error, is left to the core, which then runs th
 
 Throughout, `i` is the index of a node, a `Body` is its state, and `number` is the number of that
 state. `ghosts` has what each observation has recorded.
+
+A transition is the `Reaction` of one state to one action. `react` tries three sources in turn:
+
+1. The cache, which is keyed by the state's number, the action and the time.
+2. `_react_directly`, which runs the handlers and has `_apply` turn their effects into a `Reaction`.
+   A node may take several `NodeStep`s in one action, as when it sends a message to itself.
+3. The core, whenever a method of the second source returns None.
+
+Attributes and methods that this class does not define, such as `_find_call`, are `Behaviour`'s.
 """
 
 from __future__ import annotations
@@ -51,7 +60,7 @@ class Transitions(Behaviour):
     def __init__(self, start: World, meter: Meter) -> None:
         super().__init__(start, trusting=True)
         self.meter = meter
-        self._cached = 0
+        self._cached = 0  # the transitions in the tables of all nodes
         model = start.rules.model
         # The nodes that each node can send to.
         self._links = {
@@ -82,6 +91,7 @@ class Transitions(Behaviour):
         """Skip the records of effective handlers, which only a search reports."""
 
     def _empty_tables(self) -> None:
+        """Forget what can be computed again. The states keep their numbers."""
         for table in self._reactions:
             table.clear()
         self._parts.clear()
@@ -102,6 +112,8 @@ class Transitions(Behaviour):
                 return None
             event, call, clock = found
             steps = run_handlers(body.role, event, call, clock, self.meter.lines.run_call)
+            # `_calls` counts the node's computed transitions. A sample of them runs twice, to check
+            # that the handlers are deterministic.
             is_sampled = self._calls[i] % SAMPLE_INTERVAL == 0
             if is_sampled and steps != run_handlers(body.role, event, call, clock):
                 raise SearchError(nondeterminism_message(self.pids[i], body.role, event))
@@ -116,12 +128,13 @@ class Transitions(Behaviour):
         """Return the transition that crashes a node or sets its crash point, or None if only the
         core can compute it.
         """
+        # A run is plain if it began without tampering and without a partition.
         if body.down or body.crash_point is not None or not self._is_plain:
             return None
-        if crash.after is not None:
+        if crash.after is not None:  # it stays up, to crash after that many effects of a step
             after = self.body_id(i, body._replace(crash_point=crash.after))
             return Reaction(after, None, (), (), 0)
-        if body.program:
+        if body.program:  # a client that has a sequence of inputs to submit
             return None
         try:
             survivor = self.meter.lines.trace(reset_volatile, body.role)
@@ -152,6 +165,7 @@ class Transitions(Behaviour):
                         continue
                     if effect.to not in links:
                         return None
+                    # The message is genuine (True), and is sent at the time `now`.
                     sent.append(Envelope(pid, effect.to, effect.message, True, now, effect.path))
                 elif type(effect) is SetTimer:
                     timers[effect.timer] = effect.after
@@ -164,6 +178,7 @@ class Transitions(Behaviour):
         # Comparing the fields by identity is cheap, and spares an unchanged state its hashing.
         has_recovered = body.down  # a crashed node handles nothing else
         if has_recovered or not all(map(is_, vars(body.role).values(), vars(role).values())):
+            # `_replace(role=role, down=False)` would be slower.
             after = Body(
                 role, after.timers, False, after.crash_point, after.clock, after.due, after.program
             )
@@ -171,6 +186,8 @@ class Transitions(Behaviour):
         if sent:  # a broadcast sends one object, which is checked once
             self.collisions.check({id(e.message): e.message for e in sent}.values())
         return Reaction(
+            # The fields are the next state's number, the new facts, the new trace events, the
+            # messages, and the number of effects.
             number if after is body else self.body_id(i, after),
             facts,
             traced,
@@ -185,18 +202,27 @@ class Transitions(Behaviour):
         return sort_envelopes(sent, self._rules.model.fifo)
 
     def _observe(self, steps: list[NodeStep]) -> tuple[Facts | None, Traces]:
-        """Return the facts and the trace events that these steps add, as `Reaction` has them."""
+        """Return the facts and the trace events that these steps add, as `Reaction` has them.
+
+        A *fact* belongs to an unordered observation, such as the decisions, and a *trace event* to
+        an ordered one. Recording starts from empty observations, so the result has only what is
+        new, and holds for every run that takes this transition. (None, ()) means that nothing was
+        observed.
+        """
         ghosts = self._unseen
         for step in steps:
             is_local = _LOCAL_EFFECTS.issuperset(map(type, step.effects))
             observers = self._observers_of(type(step.event)) if is_local else self._observers
             for k, observation in observers:
+                # `grow` returns the same object if the step adds nothing.
                 if (grown := observation.grow(ghosts[k], step)) is not ghosts[k]:
                     ghosts = (*ghosts[:k], grown, *ghosts[k + 1 :])
+        # The signatures that were sent, which a forger may reuse from now on.
         spoken = sent_signatures(steps, self._auth) if self._auth else frozenset()
         if ghosts is self._unseen and not spoken:
             return None, ()
         facts, traced = self.split_observations(ghosts, spoken)
+        # The signatures are the last set in `facts`, and are not checked.
         for values in (*facts[:SIGNATURES], *traced):
             self.collisions.check(values)
         new_facts = None if facts == self.no_facts else facts
@@ -209,6 +235,7 @@ def _with_timers(body: Body, changes: dict[Any, Instant | None], now: Instant | 
     started = {timer: after for timer, after in changes.items() if after is not None}
     timers = body.timers.difference(changes).union(started)
     due = body.due
+    # In a timed model, `due` has a pair (timer, local time) for each timer that is set.
     if body.clock is not None and now is not None:
         local = body.clock.shows(now)
         kept = [deadline for deadline in due if deadline[0] not in changes]

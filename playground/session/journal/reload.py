@@ -9,6 +9,14 @@ the new session, so that undo, redo and goto lead to the end of the same command
 
 If a move fails, the moves that build on it are skipped. The replay resumes when the user went back
 to a position that the new session has reached.
+
+For example, `finish` took steps 3 to 10 in the old run, and takes steps 3 to 14 in the new one. A
+later `goto 10` then goes to step 14, the end of the same command, and `goto 5` still goes to step
+5.
+
+A `Position` is a step together with the branch that first reached it. A transcript's `Entry` is a
+command with the position that it led to. A function that returns `Slices` is a generator, which
+yields its progress in steps so that a long reload can be shown and stopped.
 """
 
 from __future__ import annotations
@@ -80,17 +88,17 @@ def moves_of(session: Session, playback: Playback | None) -> list[PastMove]:
         return [PastMove(positions[i], [entries[i]]) for i in range(first, stop)]
 
     moves: list[PastMove] = []
-    done = 0
+    divided = 0  # the number of entries that are already part of a move
     for end, lines in _scripted_moves(session, playback):
         commands = [parse(each) for each in lines]
         wanted = Position(session.history.branch.owner(end), end)
-        first = _find_commands(entries, positions, done, commands, wanted)
-        if first is None:
+        first = _find_commands(entries, positions, divided, commands, wanted)
+        if first is None:  # the remaining entries count as the user's
             break
-        moves += list_user_moves(done, first)
-        done = first + len(commands)
-        moves.append(PastMove(positions[first], entries[first:done], scripted=True))
-    return moves + list_user_moves(done, len(entries))
+        moves += list_user_moves(divided, first)
+        divided = first + len(commands)
+        moves.append(PastMove(positions[first], entries[first:divided], scripted=True))
+    return moves + list_user_moves(divided, len(entries))
 
 
 def _find_commands(
@@ -124,7 +132,7 @@ def _scripted_moves(session: Session, playback: Playback | None) -> list[tuple[i
         return [(len(lines), lines)]
     history = session.history
     here = session.history.step
-    history.go(history.branch.tip)
+    history.go(history.branch.tip)  # `executed` lists only what precedes the current step
     steps = [(taken.stop - 1, step.do) for taken, step in playback.executed]
     history.go(here)
     return steps
@@ -192,22 +200,26 @@ class ReloadedSession:
         # The screen may record one action of the user as several commands, which undo as one.
         # The old branches know at which steps such an action ended.
         old_command_ends = cache(lambda branch: {0, *branch.ends_until(branch.tip)})
-        done = 0
+        done = 0  # the progress, in estimated steps
         command_start = 0  # the step after which the user's current command began
         for move in moves:
             first = self.session.state.step
-            known = self._map_position(move.end)  # None if the move leads to a new position
-            if known and not move.scripted and _is_navigation(move):
-                self._go_to(known)
+            counterpart = self._map_position(move.end)  # None if the move led to a new position
+            if counterpart and not move.scripted and _is_navigation(move):
+                self._go_to(counterpart)
                 command_start = self.session.state.step
-            elif not self.stopped:
+            elif not self.stopped:  # else the move builds on a failed one, and is skipped
                 yield from self._try(move, done)
-                if move.scripted or move.start.step in old_command_ends(move.end.branch):
+                begins_command = move.scripted or (
+                    move.start.step in old_command_ends(move.end.branch)
+                )
+                if begins_command:
                     command_start = first
                 elif command_start < first:  # the steps of an automatic run count as one command
                     self.session.history.branch.join(command_start, self.session.state.step)
                     self.lines.append(f"{JOIN_PREFIX}{command_start}")
-            if not known or move.scripted:
+            # A skipped move is recorded too, so that going back to it stops the replay again.
+            if not counterpart or move.scripted:
                 self._record(move, first)
             done += sum(estimate_steps(entry.command) for entry in move.entries)
             yield done
@@ -227,10 +239,12 @@ class ReloadedSession:
         `first` is the step of the new session before the move.
         """
         outcome = MappedPosition(Position.of(self.session.history), self.stopped)
+        # A script's step may include an undo, and so end its commands on several branches.
         for branch in {entry.end.branch for entry in move.entries}:
             on_branch = [entry for entry in move.entries if entry.end.branch is branch]
             last = max(on_branch, key=lambda entry: entry.end.step)
             replayed = self._replayed[branch]
+            # Only a move that got further on the branch is added, which keeps the list sorted.
             if not replayed or replayed[-1].old.end.step < last.end.step:
                 replayed.append(_ReplayedMove(PastMove(move.start, [last]), first, outcome))
 
@@ -243,13 +257,16 @@ class ReloadedSession:
         if not old.step:
             return MappedPosition(Position(self.session.history.branches[0], 0))
         replayed = self._replayed[old.branch]
+        # The move that took the old step is the first that ends at or after it.
         index = bisect_left(replayed, old.step, key=lambda each: each.old.end.step)
         if index == len(replayed):
             return None
         move, first, outcome = replayed[index]
-        step = max(first + old.step - move.start.step, 0)
+        steps_into_move = old.step - move.start.step
+        step = max(first + steps_into_move, 0)
         if old == move.end or step > outcome.position.step:
             return outcome
+        # The new run did reach this step, so a later failure of the move is no problem here.
         return MappedPosition(Position(outcome.position.branch, step))
 
     def _go_to(self, outcome: MappedPosition) -> None:
@@ -295,6 +312,7 @@ class ReloadedSession:
             return replace(command, which=c.Selector(id=name))
         if message is not None and isinstance(command, c.ReplayCommand):
             sent = self._sent_messages()
+            # After `replay m3 to=a2`, the recorded receiver is a2 and says nothing about m3.
             candidates = (f for f in sent if command.to or f.envelope.dst == message.dst)
             return replace(command, id=_find_counterpart(command, command.id, message, candidates))
         return command
@@ -306,6 +324,7 @@ class ReloadedSession:
         yield from before.flights.values()
         for _, result in history.skim(1, history.step):
             flights = result.state.flights
+            # Keys are serial numbers, and `keys` is the next one, so these are the step's messages.
             yield from (flights[k] for k in range(before.keys, result.state.keys) if k in flights)
             before = result.state
 
