@@ -46,8 +46,10 @@ def _scenes_from(history: History, first: int) -> Iterator[Scene]:
 
 
 class DetectorChecker:
-    """Tracks which detector classes fit the outputs of a session. Results are cached, so steps are
-    not processed twice, even after an undo.
+    """Tracks which detector classes fit the outputs of a session.
+
+    The results of recent calls are cached. A call continues from the latest one at or before its
+    step on the current branch, or else from the start.
     """
 
     def __init__(self, history: History) -> None:
@@ -82,6 +84,7 @@ class DetectorChecker:
         """Return the latest cached result on the current branch, up to `step`."""
         for known in sorted((k for k in self._known if k <= step), reverse=True):
             state, opinions = self._known[known]
+            # Another branch has another state at the same step.
             if self._history.at_hand(known) is state:
                 return known, opinions.copy()
         return BEFORE_START, Opinions()

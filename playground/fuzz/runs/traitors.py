@@ -28,14 +28,15 @@ FIRST_NODES_RATE = 0.5
 """How often the traitors are among the first nodes, which usually lead first."""
 
 MUTATION_RATE = 0.5
-"""How often a message is changed at all, and then each of its fields and elements. Even odds make
-every combination of old and new parts equally likely."""
+"""How often a message is mutated at all, how often each field of a record is, and how often a
+thinned set keeps each element. Even odds make every combination equally likely."""
 
 
 def pick_corruptions(limits: Limits, random: Random) -> list[Corrupt]:
     """Choose traitors.  Each is silent, runs the honest code or follows a strategy, and may send
     forgeries besides."""
     strategies = limits.plan.traitors
+    # Only the `counted` nodes use up the model's bound on traitors, `limits.byzantine`.
     already_corrupt = limits.plan.start.corrupt & limits.counted
     most = min(len(strategies), limits.byzantine - len(already_corrupt))
     if most <= 0:
@@ -46,8 +47,8 @@ def pick_corruptions(limits: Limits, random: Random) -> list[Corrupt]:
         candidates = candidates[: count + random.randint(0, 1)]
     corruptions = []
     for pid in random.sample(candidates, count):
-        honest_code = None
-        silence = strategies[pid][0]
+        honest_code = None  # without a strategy, a traitor keeps its role
+        silence = strategies[pid][0]  # the plan lists it first
         any_strategy = random.choice(strategies[pid])
         corruptions.append(Corrupt(pid, random.choice([honest_code, silence, any_strategy])))
     return corruptions
@@ -77,8 +78,14 @@ def derive_forgery(run: Run, receivers: Sequence[Pid], random: Random) -> Envelo
 
 
 def _mutate(value: Any, donor: Any, traitor: Pid, random: Random) -> Any:
-    """Replace parts of a value with those of `donor`. Where the two are equal, make a change: sign
-    in the traitor's name, thin out a set, or change one element of a tuple. Booleans are flipped.
+    """Return a variation of `value`. `donor` is the same part of another message of its kind.
+
+    a signed value  the donor's, or if they are equal, the same body signed by the traitor
+    a record        some fields are mutated, if the donor has the same class
+    an equal set    a random subset
+    an equal tuple  one element is mutated, with itself as the donor
+    a Boolean       its negation
+    anything else   the donor's value; so an equal number or string stays as it is
     """
     match value:
         case Signed():
