@@ -6,6 +6,9 @@ A member takes effect if it overrides an inherited one, handles an event, or is 
 its file. Even then it is idle if it has a *rival*: a member of the same name in a class that comes
 earlier in the method resolution order, and that never calls it through `super()`. Uses are found
 by the names in code objects, without running anything.
+
+A *change* is a subclass that edits a protocol's roles. `change.own` are the classes with its code:
+itself, and the other changes and mixins that it extends. `change.bases` are the roles it edits.
 """
 
 from __future__ import annotations
@@ -34,7 +37,7 @@ def refuse_idle_members(change: Change, running: Sequence[type[Role]]) -> None:
         raise BadInput(problem, _locate(change.role))
     for owner, name in members:
         problems = [_describe_idleness(change, owner, name, role) for role in running]
-        if all(problems):
+        if all(problems):  # it is enough to take effect in one role
             raise BadInput(f"{owner.__name__}.{name} {problems[0]}", _locate(owner, name))
 
 
@@ -64,6 +67,7 @@ def _describe_idleness(change: Change, owner: type, name: str, role: type[Role])
         return f"has no effect, because {rival.__name__}.{name} replaces it; {fix}"
 
     inherited = _list_inherited_names(change, role)
+    # A method with an inherited name but other parameters is its class's own, and no override.
     overrides = name in inherited and not is_own_member(owner, name)
     is_handler = bool(getattr(member, "__upon__", None))
     if overrides or is_handler or _is_used(owner, name):

@@ -132,10 +132,16 @@ def review_suspects(
 
 
 def _review(session: Session, fuzzer: Fuzzer, failure: Failure) -> Finding | GoalNote | None:
+    """Shrink and judge one suspect. Return a bug, a note, or None if neither is confirmed.
+
+    A hang's `faulty` actions are its run until the faults stop, and its `settled` ones continue
+    until it has settled. `judge_hang` returns the reason why it is no bug, or None for a bug.
+    """
     hangs = _shrink_briefly(fuzzer, failure)
     if not hangs:
         return None
-    simplest, original = hangs[-1], hangs[0]
+    simplest = hangs[-1]
+    original = hangs[0]
     for hang in dict.fromkeys([simplest, original]):  # requests may not end the simplest
         reason = judge_hang(fuzzer.plan, hang)
         if reason is None:
@@ -158,6 +164,7 @@ def _shrink_briefly(fuzzer: Fuzzer, failure: Failure) -> list[Hang]:
             raise Stopped
 
     def accept(hang: Hang) -> bool:
+        """Refuse a run without a request, and one that newly departs from the workload."""
         if not has_request(fuzzer.plan, hang):
             return False
         may_differ = not hangs or has_other_inputs(fuzzer.plan, hangs[-1])
@@ -218,6 +225,7 @@ def _replay_hang(
     session = copy_session(start)
     steps = replay_actions(session, actions)
     live = LiveContinuation(session, goal)
+    # `advance` returns whether the live schedule reaches the goal.
     if live.advance() or goal.name in run_to_end(look_ahead(session.state, (goal,))).goals:
         return None
     return session, tuple(number_lines(live.lines, steps.stop))

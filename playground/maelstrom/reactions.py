@@ -50,8 +50,11 @@ ID_STRIDE = 32
 ids, in which a node takes every ID_STRIDE-th one.  So ids are unique, and follow from its past."""
 
 OWN_THREADS = {"Python": 1, "JavaScript": inf}
-"""With at most this many threads, a busy loop is the program's bug, since no other thread could end
-it.  With more, or in another runtime, it may be waiting for a thread that the shim holds back."""
+"""By language, the most threads with which a busy loop is certainly the program's own bug.
+
+With more, it may be waiting for a thread that the shim holds back, and real time may help. That is
+ruled out for Python with one thread and for JavaScript with any number. Other languages count as 0.
+"""
 
 CONTEXT_LENGTH = 20
 """The characters that an error shows before the first difference between two lines."""
@@ -94,6 +97,11 @@ class Program:
         return self.path.name
 
     def __reduce__(self) -> tuple[Any, ...]:
+        """Pickle the name of the program, and what has been learned about how to start it.
+
+        Unpickling reuses the program of that name if this process has one. A `Past` is compared by
+        identity, so unpickled histories must join that program's trees to find its processes.
+        """
         state = {
             "sends_ids": self.sends_ids,
             "uncovered_wait": self.uncovered_wait,
@@ -132,6 +140,8 @@ class Program:
     def start(self, origin: Origin) -> Process:
         """Return a new process for one life of a node: a prefetched one, if there is one."""
         self.counts["starts"] += 1
+        # Only a node's first life in virtual time is prefetched. A later life may never come again,
+        # and in real time a spare's clock would run while it waits.
         if self._spares is None or origin.real_time or origin.life:
             return self._spawn(origin)
         process = self._spares.pop(origin, None) or self._spawn(origin)
@@ -240,14 +250,17 @@ class Past:
         with _close_on_error(process):
             child = self._add_child(stimulus, process.react(stimulus))
         self.program.counts["inputs"] += 1
-        if not child.reaction.fatal:
+        if not child.reaction.fatal:  # the process is still alive
             _processes[child] = process
             if len(_processes) > MAX_PROCESSES:
                 _processes.pop(next(iter(_processes))).close()
         return child
 
     def has_news(self) -> bool:
-        """Return whether a node that runs in real time may have printed something since."""
+        """Return whether a step may find output that the node has printed since its last one.
+
+        Only a live process in real time can be asked. For any other node the answer is True.
+        """
         process = _processes.get(self)
         return not isinstance(process, RealTimeProcess) or process.has_news()
 
@@ -340,6 +353,7 @@ def _quote_from(line: str, start: int) -> str:
 
 
 def _is_setup(stimulus: Stimulus) -> bool:
+    """Check for `init` or `topology`. A wait counts too, since it delivers no other message."""
     return isinstance(stimulus, Wait) or json.loads(stimulus)["src"] == SETUP_CLIENT
 
 

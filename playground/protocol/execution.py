@@ -143,6 +143,16 @@ def with_fields(node: R, values: dict[str, Any]) -> R:
     return copy
 
 
+# A *layer* is a role that another holds in a field. Its *path* is ("omega",) for the field `omega`,
+# and ("slots", 3) for instance 3 of a field that is declared with `layers()`. Paths of nested
+# layers are concatenated. The functions below read these tables of a role's class:
+#
+#   layers         the names of the fields that hold layers
+#   _makers        for each `layers()` field, the function that creates an instance
+#   _requested     those of them whose instances no message creates
+#   _first_values  for each variable, the function that computes its initial value
+
+
 def below(node: Role) -> list[tuple[Path, Role]]:
     """Return the layers directly below a role, each with its path."""
     found: list[tuple[Path, Role]] = []
@@ -306,6 +316,7 @@ def find_unsilenced_base(role: type[R]) -> type[R]:
 
     Any other role is returned unchanged.
     """
+    # `make_silent_to` derives such a role, and lists those nodes in `_ignores`.
     base = role.__mro__[1]
     return base if "_ignores" in vars(role) and base is not RoleBase else role
 

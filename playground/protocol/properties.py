@@ -210,6 +210,7 @@ class _MakesLayers(ABC):  # noqa: B024 - a virtual base class
 
 def _zip_nodes(role: type[Role], systems: Sequence[System]) -> Iterable[tuple[Role, ...]]:
     """Return one tuple per node or layer of `role`, holding its state in each of `systems`."""
+    # `System.all` selects nodes by `isinstance`, so this class finds those that can create layers.
     makers: Any = _MakesLayers
     if len(systems) == 1 or not systems[0].all(makers):
         return zip(*(system.all(role) for system in systems), strict=True)
@@ -224,7 +225,7 @@ def _whole_nodes(system: System) -> Iterator[Role]:
     at = 0
     while at < len(parts):
         yield parts[at]
-        at += sum(1 for _ in stack(parts[at]))
+        at += sum(1 for _ in stack(parts[at]))  # the node itself and its layers
 
 
 def _describe_non_verdict(result: object) -> str:

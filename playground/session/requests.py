@@ -158,6 +158,7 @@ def record_output(requests: Requests, pid: Pid, record: OutputRecord) -> Request
         return requests
     updated = [*requests]
     # Only a request with a value of its own, such as a command, may be executed once for each copy.
+    # `rule.same` names the field that has this value in both the request and its reply.
     shared = bool(rule and rule.same and not rule.final) and len(found) > 1
     for index in found:
         request = requests[index]

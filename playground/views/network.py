@@ -71,7 +71,7 @@ def network_lines(
     now: Network, then: Network, columns: int, rows: float = inf, large: bool = False
 ) -> list[FigureRow]:
     """Draw the graph within `columns`. Only the list of neighbours may exceed `rows`."""
-    graph = _Graph(now, then)
+    graph = _Graph(now, then)  # what differs from the earlier network, `then`, is highlighted
     for canvas in _layouts(graph, LARGE_SCALES + SMALL_SCALES if large else SMALL_SCALES, columns):
         lines = canvas.lines()
         if lines and len(lines) <= rows and max(map(line_width, lines)) <= columns:
@@ -138,6 +138,7 @@ class _Graph:
         both = [self.arrows.get((b, a)), self.arrows.get((a, b))]
         # Each direction has a label, "" for a bare arrowhead, or None for no arrowhead.
         back, forth = (add_symbol(arrow.text, arrow.mark) if arrow else None for arrow in both)
+        # With arrows both ways, only a direction that has a label keeps its arrowhead.
         if all(both):
             back, forth = back or None, forth or None
         tags = [self.tag(arrow) for arrow in both if arrow]
@@ -298,6 +299,8 @@ def _torus_grid(mesh: Grid) -> Grid:
 def _ring_grid(names: list[str], columns: int) -> Grid:
     """Arrange the nodes clockwise around a rectangle."""
     right = columns - 1
+    # `right` and `bottom` are the last column and row. The border has 2 * (right + bottom) places,
+    # which is the number of nodes, rounded up to an even one.
     bottom = (len(names) + 1) // 2 - columns + 1
     places = [(x, 0) for x in range(right)]
     places += [(right, y) for y in range(bottom)]

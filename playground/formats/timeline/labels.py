@@ -3,6 +3,14 @@
 Every form is reduced to a verb, its arguments, and what follows them. The number of these parts
 then tells whether the first is a key. Only `R(x)` and `Rx` need the rest of the timeline, in which
 x may be a key or a value: `resolve_keys` decides that.
+
+label           operation  key   value  result
+Wx1             write      x     1
+W(1)            write      none  1
+Get(x) -> 1     read       x            1
+R(1)            read       none         1
+
+As in Jepsen, `f` is the name of an operation, such as "read".
 """
 
 from __future__ import annotations
@@ -238,6 +246,7 @@ def resolve_keys(bars: Sequence[Bar]) -> list[Bar]:
 
 def _resolve(call: Call, keys: Sequence[str]) -> Call:
     """Resolve an operation that returns. If x is a key, `R(x)` lacks its result."""
+    # `parse_label` has taken the x of `R(x)` for the result.
     names_key = call.key is None and call.result in keys
     lacks_result = call.f in (*_QUERIES, "cas") and call.result is UNKNOWN and not call.asked
     if names_key or lacks_result:
@@ -248,7 +257,7 @@ def _resolve(call: Call, keys: Sequence[str]) -> Call:
 def _resolve_pending(call: Call, keys: Sequence[str]) -> Call:
     """Resolve an operation that never returns. If x is a key, `R(x)` is a read of it."""
     if call.key is None and call.result in keys:
-        return Call(call.f, call.result)
+        return Call(call.f, key=call.result)
     if call.asked or call.result not in (UNKNOWN, NOTHING):
         raise BadInput(
             f"this {call.f} has a result, but its bar has no end; close the bar, or leave out "

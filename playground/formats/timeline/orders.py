@@ -136,7 +136,7 @@ class _Steps:
     def list_successors(self, state: _State) -> list[tuple[int, _State]]:
         """Return each operation that may be placed next, with the state after it."""
         successors = []
-        missing = ~state.placed
+        missing = ~state.placed  # bit i is set if operation i is not placed yet
         for index in self.candidates:
             is_unplaced = missing >> index & 1
             is_ready = is_unplaced and not missing & self.predecessors[index]
@@ -152,6 +152,7 @@ class _Steps:
         """Return the state after an operation, or None if it would have another result."""
         call = self.bars[index].call
         slot = self.slots[index]
+        # `obj` is a store of all keys, and `each` is the specification of a single key.
         value, result = self.obj.each.apply(state.values[slot], self.invocations[index])
         result = NOTHING if result is None else result
         if call.result is not UNKNOWN and call.result != result:

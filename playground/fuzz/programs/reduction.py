@@ -58,6 +58,10 @@ class ProgramReduction:
     """Turns a failure into a finding. If no replay shows it, the finding says why, as its doubt.
 
     The failure of a timed run has no steps and no world at first. `repeat` tries to supply them.
+
+    A *timed* run drives the programs under a request rate, without worlds. The methods are called
+    in the order `repeat` (for such a run only), `shrink` and `confirm`. Throughout, a failure whose
+    `world` is None has not been reproduced in steps.
     """
 
     def __init__(

@@ -7,6 +7,8 @@ hop reaches one node at most, so that a node may know what no other does.
 
 A message is *fresh* until it is delivered or passed over, and an exchange leaves none fresh. What
 it has not delivered stays in flight, for later phases.
+
+A tuple of options below is a menu from which one value is drawn, so a repeated value is likelier.
 """
 
 from __future__ import annotations
@@ -36,6 +38,8 @@ HAS_RACES = (False, False, True)
 def run_exchange(strategy: Strategy, interrupt_rate: float, hops: Sequence[int] = ()) -> bool:
     """Deliver within `strategy.side`, hop by hop, and return whether that was not interrupted.
 
+    That side has the nodes that the current partition leaves connected.
+
     hops  the numbers of whole hops after which it may be interrupted, if not the usual ones
     """
     adversary = strategy.adversary
@@ -44,7 +48,7 @@ def run_exchange(strategy: Strategy, interrupt_rate: float, hops: Sequence[int] 
         hops = BYZANTINE_INTERRUPTED_HOPS if adversary.limits.byzantine else INTERRUPTED_HOPS
     last_hop = random.choice(hops) if random.random() < interrupt_rate else MAX_HOPS
     for hop in range(last_hop + 1):
-        if strategy.note:
+        if strategy.note:  # a callback that is to see the state before each hop
             strategy.note(adversary)
         for _ in range(FORGERY_BURSTS):
             strategy.send_forgeries()
@@ -53,6 +57,7 @@ def run_exchange(strategy: Strategy, interrupt_rate: float, hops: Sequence[int] 
         adversary.fresh = []
         if not arriving:
             break
+        # The setting is drawn on first use, and then stays the same for the run.
         if adversary.policy.get("race", HAS_RACES):
             arriving = _keep_fastest(arriving, adversary.policy)
         random.shuffle(arriving)

@@ -45,7 +45,7 @@ def run_failures(strategy: Strategy) -> None:
     adversary = strategy.adversary
     run = strategy.run
     random = strategy.random
-    adversary.rates = Rates()
+    adversary.rates = Rates()  # no random faults besides those below
     has_rounds = run.model.timing == "rounds"
     senders_fail = has_rounds or random.random() < FAILING_SHARE
     failure_rate = random.choice(FAILURE_RATES) if senders_fail else 0
@@ -57,12 +57,12 @@ def run_failures(strategy: Strategy) -> None:
         adversary.ask_workload()
     for hop in range(random.choice(HOP_COUNTS)):
         strategy.send_forgeries()
-        if not adversary.fresh:
+        if not adversary.fresh:  # these are the messages that are neither delivered nor delayed
             _start_something(adversary, senders_fail)
         if not adversary.fresh:
             continue
         if hop == overtaken_hop:
-            adversary.take_fresh()
+            adversary.take_fresh()  # one message stays in flight, and misses this hop
         elif len(run.down) < most_down:
             _maybe_fail_sender(adversary, failure_rate)
         arriving = adversary.fresh[:BURST_STEPS]

@@ -35,7 +35,8 @@ LEAST_IDLE_MICROS = 40_000
 """A busy loop sleeps for a quarter of its idle time, or of this.  A long wait takes few polls."""
 
 FIRST_MILLISECOND = 1000
-"""Until `init` arrives, the clock is ahead by STAGGER."""
+"""Until `init` arrives, the clock is ahead by STAGGER. That differs between nodes, so that programs
+which seed a generator with the time get different values."""
 
 FOREVER_SECONDS = 10**9
 """A timeout of this length stands for none, and sets no deadline."""
@@ -86,7 +87,7 @@ class Scheduler:
         self.now = 0
         self.last_reading = 0  # of the clock, by the program
         self.last_activity = 0  # the time of the last input or output
-        self.input_length = 0
+        self.input_length = 0  # the bytes that the playground has written to stdin so far
         self.polls_left = POLLS_AFTER_INPUT
         self.waiting = []  # (is_ready, deadline, gate), oldest first
 
@@ -104,7 +105,7 @@ class Scheduler:
         return gate
 
     def wait(self, is_ready, seconds=None):
-        """Block until `is_ready()` or the timeout, and return which it was."""
+        """Block until `is_ready()` or the timeout, and return whether it is ready."""
         if is_ready():
             return True
         deadline = None
@@ -129,9 +130,10 @@ class Scheduler:
         """Report that every thread waits, and block until the playground lets time go on."""
         deadline = min((each for _, each, _ in self.waiting if each is not None), default=-1)
         is_stuck = deadline < 0 and has_unflushed_output()  # no timer will flush it later
+        # The report is "DEADLINE UNFLUSHED", with -1 for no deadline. The reply is "NOW BYTES".
         os.write(CONTROL, b"%d %d\n" % (deadline, is_stuck))
         reply = real_read(CONTROL, 64)
-        if not reply:
+        if not reply:  # the playground has closed the socket
             os._exit(0)
         self.now, length = map(int, reply.split())
         self.polls_left = POLLS_AFTER_TIME
@@ -176,7 +178,7 @@ class Stdin(io.RawIOBase):
         try:
             return os.readv(0, [buffer])
         except BlockingIOError:
-            return None
+            return None  # how a raw stream says that it has no data yet
 
 
 raw_stdout = Stdout(1, "w", closefd=False)
@@ -331,6 +333,7 @@ def patch_randomness():
     random.seed(SEED)
     replace(os, "urandom", lambda size, /: source.randbytes(size))
     random._urandom = os.urandom
+    # None makes the import of a C module fail, so that its pure Python fallback is used.
     sys.modules["_uuid"] = None  # it reads the real clock
 
 

@@ -4,6 +4,12 @@ Every write has a value of its own, so a read names the transaction that it depe
 order of a key's versions is only known in part: null is first, and a transaction that reads a
 version and then writes the key follows it (ww).  A reader precedes the writers of later versions
 (rw).  Each edge is certain, so a cycle proves an anomaly, but an anomaly need not leave a cycle.
+
+wr  T1 writes x=1, and T2 reads x=1: T1 precedes T2
+ww  T2 then also writes x=2: T1 precedes T2
+rw  T3 reads x=1 too, so it has missed T2's write: T3 precedes T2
+
+A transaction is a list of operations (f, key, value), where f is "r" or "w".
 """
 
 from __future__ import annotations

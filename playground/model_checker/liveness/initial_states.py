@@ -27,6 +27,7 @@ def initial_states(start: World, faults: Faults) -> Iterator[InitialState]:
     inside an input's step. Inputs to corrupted or crashed nodes are skipped, as are those that
     change nothing.
     """
+    # `extra` has the inputs and forgeries that a search may each use once.
     asks = sequence_inputs([action for action in faults.extra if isinstance(action, Ask)])
     yield _apply_inputs(InitialState(start), asks)
     crashable = crashable_nodes(start, faults.crashes)
@@ -36,10 +37,12 @@ def initial_states(start: World, faults: Faults) -> Iterator[InitialState]:
         before = _apply_inputs(InitialState(start), asks[:n])
         if ask.pid not in crashable - before.world.down - before.world.corrupt:
             continue
+        # A crash point is the number of effects, such as sends and writes, that precede the crash.
         effects = sum(len(list(h.effects)) for h in perform(before.world, ask).node_steps)
         inner_points = faults.points(effects)[1:effects]  # after some effects, but not after all
         for point in inner_points:
             crash = Crash(ask.pid, point)
+            # This Crash only sets the crash point. The node goes down in the step of the input.
             world = step(step(before.world, crash), ask)
             interrupted = InitialState(world, (*before.actions, crash, ask), crashed=ask.pid)
             yield _apply_inputs(interrupted, asks[n + 1 :])

@@ -62,6 +62,7 @@ def find_causes(start: World, actions: Sequence[Action]) -> list[set[int]]:
             last[pid] = n
         before = world
         world = perform(world, action).world
+        # Record this action as the sender of each copy that it has added. Consuming one hides one.
         for envelope in set(world.network):
             sent = world.network.count(envelope) - before.network.count(envelope)
             if envelope == consumed:
@@ -81,7 +82,7 @@ def reorder(start: World, actions: Sequence[Action]) -> tuple[Action, ...]:
     """
     needs = find_causes(start, actions)
     final = len(actions) - 1
-    place: dict[int, int] = {}
+    place: dict[int, int] = {}  # the new position of each action so far, by its old one
     order: list[int] = []
     waiting = set(range(len(actions)))
 

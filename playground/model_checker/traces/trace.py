@@ -21,6 +21,7 @@ def trace_back(
             for _ in space.moves(world):
                 pass
         except Raised as again:
+            # `moment` has the actions of the failing step. It leads to no world, so its delta is 0.
             *before, failing = actions_of(space, [*path_to(world), Move(again.moment, 0)])
             raised.actions = (*reorder(space.start, before), failing)
             return
@@ -43,6 +44,11 @@ def find_move(space: Space, before: int, after: int) -> Move:
 
 
 def actions_of(space: Space, moves: Sequence[Move]) -> tuple[Action, ...]:
+    """Return the core actions of some moves.
+
+    With `space.copies`, a packed message stays in flight and may arrive any number of times. The
+    core needs a Duplicate for each further arrival.
+    """
     actions = tuple(action for move in moves for action in move.actions)
     return insert_duplicates(space.start, actions) if space.copies else actions
 
@@ -53,6 +59,7 @@ def insert_duplicates(start: World, actions: Sequence[Action]) -> tuple[Action, 
     for action in actions:
         done.append(action)
         while (missing := _missing_envelope(start, done)) is not None:
+            # Duplicate it just before its previous delivery, while it is still in flight.
             last = max(i for i, a in enumerate(done[:-1]) if a == Deliver(missing))
             done.insert(last, Duplicate(missing))
     return tuple(done)

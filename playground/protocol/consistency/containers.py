@@ -4,6 +4,9 @@ An object's `outlook` reads all results of a history in advance, and returns a f
 for the linearizability search. Given a step from `state` to `after`, that returns the position at
 which the last operation was invoked whose result the step makes impossible, or NO_POSITION. If a
 read at position 9 lacks the element x, then adding x rules out 9, and the search postpones that.
+
+A *position* is the index of an invocation or a response in the history. `objects.Sequential`
+describes the other methods, such as `pure` and `needed`.
 """
 
 from __future__ import annotations
@@ -69,6 +72,7 @@ class GrowingSet(Sequential[int]):
         raise self.unknown_call(call)
 
     def agrees(self, answer: Any, result: Any) -> bool:
+        # An `add` answers None, and any result fits it. A read answers with the state's bits.
         return result is UNKNOWN or answer is None or answer == self.bits.bits_of(result)
 
     def pure(self, call: Invocation, result: Any) -> bool:
@@ -84,6 +88,7 @@ class GrowingSet(Sequential[int]):
         """Return pruning rules for the search: an element that is missing from a read's result must
         be added after that read.
         """
+        # In reverse, so that an element's first add overwrites its later ones.
         first_add = {op.value: op.invoked for op in reversed(_effective_ops(history, "add"))}
         reads = sorted(answered_ops(history, "read"), key=lambda op: -op.invoked)  # latest first
         last_missed: dict[Hashable, int] = {}  # by element, the last read that lacks it

@@ -199,6 +199,10 @@ def _make_prefix_rule(
     A result *depends* on a step if the step writes one of its pieces that no other operation does,
     or if it can only be reached from the state before the step. Unless the string is a prefix of
     that result after the step, the result is ruled out.
+
+    For example, "a", "b" and "c" are each appended once, and a read returns "ab". Appending "b" to
+    "" rules it out, since the only "b" is then in the wrong place. So does appending "c" to "a",
+    since "a" cannot be written again.
     """
     by_piece: dict[str, list[ReadResult]] = defaultdict(list)
     for result in results:

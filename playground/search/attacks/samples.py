@@ -66,6 +66,9 @@ def learn_digests(samples: Iterable[Message]) -> dict[str, Formula]:
     """Return the fields that are digests of other fields in messages of one kind, with formulas.
 
     The hash function is `digest`, or a function of the protocol that returns a `Digest`.
+
+    For example, if a sample has `d == digest(request)`, the result maps "d" to a function that
+    computes `digest(message.request)`.
     """
     found: dict[str, Formula] = {}
     for message in samples:
@@ -79,8 +82,11 @@ def learn_digests(samples: Iterable[Message]) -> dict[str, Formula]:
 
 def _formulas(message: Message, name: str) -> Iterator[Formula]:
     """Yield the ways in which the field `name` might be computed from the others."""
+    # If the message's module is not loaded, `sys` stands in as one without hash functions.
     module = sys.modules.get(type(message).__module__, sys)
     functions: list[Any] = [f for f in vars(module).values() if inspect.isfunction(f)]
+    # `Digest` is an alias of str. So `-> Digest` is stored as str, or as text if the module
+    # postpones its annotations.
     hashes = [f for f in functions if f.__annotations__.get("return") in (str, "Digest")]
     others = [other for other in message.names() if other != name]
     value = text(getattr(message, name))

@@ -68,7 +68,7 @@ class FieldCondition(NamedTuple):
             return self.of(state.world.nodes[self.pid])
         if self.name == "clock":
             return state.world.local_time(self.pid)
-        last = state.told.get(self.pid)
+        last = state.told.get(self.pid)  # the record of its last output
         return text(last.output if last else None)
 
     def holds(self, state: State) -> bool:
@@ -212,7 +212,11 @@ def _find_short_form(session: Session, field: FieldCondition) -> ShortForm | Non
 
 
 def _parse_pattern(what: str, form: ShortForm, line: str) -> list[str]:
-    """Return the words of a short form as the protocol writes them, keeping each `*`."""
+    """Return the words of a short form as the protocol writes them, keeping each `*`.
+
+    For example, with the form's example "1 1 2", the pattern "1 *" is read as "1 1", written back
+    by the protocol, and masked again to ["1", "*"].
+    """
     typed = line.strip().strip("\"'").split()
     example = form.example.split()
     # The example's words stand in for the wildcards, so that the other words are checked.

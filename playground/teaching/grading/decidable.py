@@ -4,6 +4,10 @@
 differ in several ways: a student may forge any value, repeat an input, heal a partition, or let any
 amount of time pass. A challenge that allows such a move is refused. That does not depend on its
 answer, or a student could tell from the allowed moves that the goal is possible.
+
+A challenge's goal is a search command. Its verb is `search` (violate a property), `reach` (reach a
+goal), `way` (make a condition true) or `show` (reach one of the protocol's notable situations). A
+*gap* is something that a student may do and the search does not try.
 """
 
 from __future__ import annotations
@@ -106,6 +110,7 @@ def _are_replays_duplicates(start: Session) -> bool:
     It does if the script has used up no message, and a duplicate may wait in flight unnoticed.
     """
     in_flight = {flight.number for flight in start.state.in_flight()}
+    # `numbers` counts the messages sent so far. A duplicate has the number of its original.
     is_complete = len(in_flight) == start.state.numbers
     return is_complete and not do_losses_matter(start.world, liveness=False)
 
@@ -113,7 +118,7 @@ def _are_replays_duplicates(start: Session) -> bool:
 def _are_all_crashes_tried(start: Session, crashes: int) -> bool:
     """Check that only the budget limits the crashes of a search, as it does a student's."""
     world = start.world
-    allowed = frozenset(world.rules.pids) - world.rules.memory
+    allowed = frozenset(world.rules.pids) - world.rules.memory  # shared memory never crashes
     is_limited = binding_groups(world, crashes) or world.crash_points
     return crashable_nodes(world, crashes) == allowed and not is_limited
 

@@ -6,6 +6,10 @@ search for a shortest solution, which runs at most once and also supplies a miss
 
 All reading, replaying and searching happens in a `Worker`. Only the loading and the search of a
 trusted challenge have no limits. So whatever a student's file contains, it costs only its own row.
+
+The *par* is the least number of moves that solves a challenge. A submission names its challenge in
+the key `solves`. A challenge is *chosen* if the teacher names it with `--challenge`, *installed* if
+it is in the catalog, and *given* if it is a file among the submissions. The first two are trusted.
 """
 
 from __future__ import annotations

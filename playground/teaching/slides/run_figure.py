@@ -69,6 +69,7 @@ def draw_cited(
     last = max(last, start)
     beat = Beat(last, fields=track.beats[run.beat].fields)
     lead_in = min([*cited, last]) - start
+    # `first` is an index into the track's steps, whereas `last` and `cited` are numbers of steps.
     first = lead_in if lead_in > MAX_LEAD_IN else 0
     if is_cycle:
         first = _find_whole_attempts(track.diagram, beat, first)
@@ -85,11 +86,12 @@ def _find_whole_attempts(diagram: Diagram, beat: Beat, first: int) -> int:
     A livelock repeats *attempts*, such as ballots. The figure begins with one of them, early enough
     to show `min(ATTEMPTS)`, since fewer would not be marked as a repetition.
     """
-    start = diagram.steps[0].n
+    start = diagram.steps[0].n  # the number of the step with index 0
     steps = diagram.steps[: beat.last - start + 1]
     attempts = Traffic(steps, beat, Focus("overview"), diagram.wording).attempts
     if not attempts:
         return first
+    # Each attempt is given by the message that opens it, which step `n` sends.
     # The first attempt is shown from the start of the run, and the last few must stay.
     possible = attempts[1 : len(attempts) - min(ATTEMPTS) + 1]
     indexes = (opening.n - start for opening in possible)

@@ -45,6 +45,10 @@ class ForgeSheet(Modal[None]):
 
     The other attacks are tried after the sheet has been drawn. The best is then highlighted, but
     the fields keep the real message until the user chooses an attack.
+
+    attacks      the left list, whose entries are `attacks.attacks`; `chosen` is the highlighted one
+    parts        the right list, with a `row` for each part of its `draft`
+    _has_chosen  until it is set, `enter` sends the highlighted attack, and afterwards `parts.draft`
     """
 
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -129,6 +133,7 @@ class ForgeSheet(Modal[None]):
         """List the attacks. If none were found, hide the list and say `otherwise`."""
         self._search = None
         self.attacks.is_complete = True
+        # They go above "By hand", which keeps the cursor if the user has chosen already.
         self.attacks.insert(found, len(found) if self._has_chosen else 0)
         if not found:
             self._remark = otherwise
@@ -209,6 +214,8 @@ class ForgeSheet(Modal[None]):
 
     def _list_keys(self) -> list[Hint]:
         editing = self.parts.has_focus
+        # A row's `tree` is its value, which the row that adds an item lacks. Its `item` is set if
+        # it belongs to an item of a list.
         row = self.parts.row
         keys = [(" enter", "add" if editing and not row.tree else "send", "submit")]
         keys.append(("esc", "cancel", "dismiss"))

@@ -4,6 +4,10 @@ A continuous run takes its steps on the ticks of a timer, one frame per tick. Th
 simulated time at no cost, so timeouts would follow each other as fast as deliveries do. To prevent
 that, skipped time builds up a *wait*, which is counted in steps and shrinks with every tick. Until
 it is over, no timer fires and the demo gives idle nodes no input. Other steps go on.
+
+A protocol's *demo* is what it adds to a live run in free play: delays of messages, a recurring
+input for idle nodes, and *cues*, which are commands for given steps, such as {12: "crash p3"}. A
+cue is the only command here that is a string.
 """
 
 from __future__ import annotations
@@ -53,9 +57,9 @@ class AutoRun(GesturePart):
     def __init__(self, play: PlayView, commands: Commands) -> None:
         super().__init__(play)
         self._commands = commands
-        self._ticking = commands.live_run
+        self._ticking = commands.live_run  # holds the timer, and is true while that is set
         self._demo = Demo() if self.opened.playback else demo_of(self.session)
-        self._speed = min(bisect_left(SPEEDS, self._demo.speed), len(SPEEDS) - 1)
+        self._speed = min(bisect_left(SPEEDS, self._demo.speed), len(SPEEDS) - 1)  # an index
         self._wait = 0.0
         self._idle: State | None = None  # in which this run found nothing to do
         self._reached: State | None = None  # by the last tick of this run
@@ -69,6 +73,7 @@ class AutoRun(GesturePart):
 
     @property
     def moving(self) -> bool:
+        """Whether the run is on and may have work. An idle run resumes once the state changes."""
         return bool(self._ticking) and self.session.state is not self._idle
 
     @property
@@ -175,6 +180,7 @@ class AutoRun(GesturePart):
             self._idle = None
             self.screen.app.clear_notifications()  # the nodes are no longer waiting
         before = self.session.state
+        # Frames that follow each other without another command in between are undone as one.
         wrong = self._execute(command, continues=before is self._reached)
         self._reached = self.session.state
         skipped = float(self._reached.clock.now - before.clock.now) / UNITS_PER_STEP

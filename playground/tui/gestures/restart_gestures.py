@@ -133,6 +133,8 @@ class RestartGestures(GesturePart):
         """Load the edited files, and replay the user's moves on them."""
         old = self.opened
         self._pause()
+        # If the last reload failed to replay some moves, and the user has taken no step since, its
+        # moves are tried again. The shortened run would lack them.
         moves = old.unreplayed or reload.moves_of(old.session, old.playback)
         self.play.sync(self.play.since)  # reading the moves travels through the history
         task = reload.reload(old.session, old.playback, moves)

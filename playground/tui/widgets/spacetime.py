@@ -84,7 +84,7 @@ class SpaceTime(CursorLines):
         self._session = session
         self.step_log = step_log
         self.overview = Overview(session)
-        self.clocks = False
+        self.clocks = False  # whether each step shows its vector clock
         self.ids = False
         self.size_of_row = 1
         self.find_mark: Callable[[int], Cell | None] = lambda _: None
@@ -246,6 +246,7 @@ class SpaceTime(CursorLines):
             if first <= self.step <= last:
                 self._orders = self.step_log.orders(self.step, range(first, last + 1))
 
+    # The next four are hooks of the base classes, after which the marks may have to change.
     def sync(self) -> None:
         self._mark_causality()
         super().sync()
@@ -256,6 +257,7 @@ class SpaceTime(CursorLines):
 
     def handle_scroll(self) -> None:
         self._mark_causality()
+        # The base class has cached the lines, whose marks and labels depend on the rows in view.
         self._known.clear()
         super().handle_scroll()
 

@@ -124,19 +124,19 @@ class Past:
     def _list_until(self, state: State, last: int, most: int) -> list[Row]:
         """Return the `most` rows that end with step `last`, oldest first."""
         rows: list[Row] = []
-        for run in self._list_runs(state, min(last, state.step)):
-            rows[:0] = _fold(run)
+        for group in self._list_groups(state, min(last, state.step)):
+            rows[:0] = _fold(group)
             if len(rows) >= most:
                 break
         return rows[-most:] if most > 0 else []
 
-    def _list_runs(self, state: State, last: int) -> Iterator[list[Row]]:
-        """Yield the runs of steps that may fold, newest first.
+    def _list_groups(self, state: State, last: int) -> Iterator[list[Row]]:
+        """Yield the groups of consecutive steps that may fold, newest first.
 
-        Each run is then folded from its oldest step, so that a new step regroups no earlier ones.
+        Each is oldest first, and is folded in that order, so that a new step moves no earlier one.
         """
         violation = find_violation(state)
-        run: list[Row] = []
+        group: list[Row] = []
         for step in range(last, max(last - MAX_SCANNED_STEPS, 0), -1):
             stroke = self._find_stroke(step)
             if violation and stroke.outputs:
@@ -144,23 +144,23 @@ class Past:
                 stroke = _blame(stroke, blamed)
             violates = violation is not None and violation.step == step
             row = Row(stroke, step > self.since, violates, self._find_mark(step))
-            if run and not _is_alike(row, run[-1]):
-                yield run[::-1]
-                run = []
-            run.append(row)
-        yield run[::-1]
+            if group and not _is_alike(row, group[-1]):
+                yield group[::-1]
+                group = []
+            group.append(row)
+        yield group[::-1]
 
     def _find_mark(self, step: int) -> Cell | None:
         return ("proves the answer", "key") if step == self.proof else self.find_mark(step)
 
     def _find_stroke(self, step: int) -> Stroke:
         """Return a step's stroke. It is cached with its step, which another branch replaces."""
-        moment = self.log.row(step)
+        logged = self.log.row(step)
         known = self._strokes.get(step)
-        if known is None or known[0] is not moment:
+        if known is None or known[0] is not logged:
             if len(self._strokes) >= MAX_CACHED_STROKES:
                 self._strokes.clear()
-            known = self._strokes[step] = moment, _make_stroke(moment)
+            known = self._strokes[step] = logged, _make_stroke(logged)
         return known[1]
 
 
@@ -182,10 +182,10 @@ def _is_alike(one: Row, other: Row) -> bool:
     return one.is_latest == other.is_latest and a.pattern == b.pattern and a.down == b.down
 
 
-def _fold(run: list[Row]) -> list[Row]:
-    """Join each step of a run to the row before it, wherever their nodes allow that."""
+def _fold(group: list[Row]) -> list[Row]:
+    """Join each step of a group to the row before it, wherever their nodes allow that."""
     rows: list[Row] = []
-    for row in run:
+    for row in group:
         if rows and (joined := _join(rows[-1].stroke, row.stroke)):
             rows[-1] = row._replace(stroke=joined)
         else:
@@ -213,10 +213,10 @@ def _join(row: Stroke, step: Stroke) -> Stroke | None:
     return None
 
 
-def _make_stroke(moment: DiagramStep) -> Stroke:
+def _make_stroke(logged: DiagramStep) -> Stroke:
     """Return the stroke of a single step."""
-    event = moment.event
-    pattern = _choose_pattern(moment)
+    event = logged.event
+    pattern = _choose_pattern(logged)
     senders: tuple[Pid, ...] = (event.pid,) if event.pid else ()
     receivers: tuple[Pid, ...] = ()
     if event.src and event.dst and pattern.payload:
@@ -227,19 +227,19 @@ def _make_stroke(moment: DiagramStep) -> Stroke:
         pattern,
         senders,
         receivers,
-        _write_caption(moment) if pattern.shape == "rule" else "",
-        tuple(_list_outputs(moment)),
-        moment.down,
-        moment.traitors,
-        moment.cuts,
+        _write_caption(logged) if pattern.shape == "rule" else "",
+        tuple(_list_outputs(logged)),
+        logged.down,
+        logged.traitors,
+        logged.cuts,
         alone=not _may_fold(event, pattern),
     )
 
 
-def _list_outputs(moment: DiagramStep) -> Iterator[Output]:
-    for pid, output in moment.event.told:
+def _list_outputs(logged: DiagramStep) -> Iterator[Output]:
+    for pid, output in logged.event.told:
         tag = "refusal" if is_refusal(output) else "good"
-        yield Output(pid, event_text(output), "dim" if pid in moment.traitors else tag)
+        yield Output(pid, event_text(output), "dim" if pid in logged.traitors else tag)
 
 
 def _may_fold(event: StepRecord, pattern: Pattern) -> bool:
@@ -254,28 +254,28 @@ def _may_fold(event: StepRecord, pattern: Pattern) -> bool:
             return event.action not in PARTITION_VERBS and not (event.told or event.mishap)
 
 
-def _choose_pattern(moment: DiagramStep) -> Pattern:
-    event = moment.event
+def _choose_pattern(logged: DiagramStep) -> Pattern:
+    event = logged.event
     verb = event.action
     match verb:
         case StepVerb.DELIVER | StepVerb.DROP:
-            return _choose_arrow(moment)
+            return _choose_arrow(logged)
         case StepVerb.HOLD | StepVerb.RELEASE:
-            return _mark_message(moment, "‖", "dim")
+            return _mark_message(logged, "‖", "dim")
         case StepVerb.DUPLICATE | StepVerb.REPLAY:
-            return _mark_message(moment, "‶", "warn")
+            return _mark_message(logged, "‶", "warn")
         case StepVerb.FORGE | StepVerb.EDIT:
-            return _mark_message(moment, "☠", "bad")
+            return _mark_message(logged, "☠", "bad")
         case StepVerb.ASK if not isinstance(event.what, Oracle):
-            return _mark_local_event(moment, "●")
+            return _mark_local_event(logged, "●")
         case StepVerb.CHOOSE:
-            return _mark_local_event(moment, "●")
+            return _mark_local_event(logged, "●")
         case StepVerb.FIRE:
-            return _mark_local_event(moment, "◷")
+            return _mark_local_event(logged, "◷")
         case StepVerb.ASK | StepVerb.SUSPECT | StepVerb.TRUST | StepVerb.LEADER | StepVerb.CLOCK:
             command = " ".join([verb, *_list_arguments(event)])
             return Pattern(verb, "mark", "◌", make_visible(command), "warn")
-        case StepVerb.CRASH if event.pid in moment.down:
+        case StepVerb.CRASH if event.pid in logged.down:
             return Pattern(verb, "mark", "✖", inflect(verb).past, "bad")
         case StepVerb.CRASH:
             return Pattern(verb, "mark", "✂", "will crash in its next step", "warn")
@@ -295,36 +295,36 @@ def _choose_pattern(moment: DiagramStep) -> Pattern:
             assert_never(verb)
 
 
-def _mark_message(moment: DiagramStep, sign: str, tag: str) -> Pattern:
+def _mark_message(logged: DiagramStep, sign: str, tag: str) -> Pattern:
     """Return the mark of a step that leaves its message in flight."""
-    verb = moment.event.action
-    return Pattern(verb, "mark", sign, inflect(verb).label, tag, moment.payload, moment.tampering)
+    verb = logged.event.action
+    return Pattern(verb, "mark", sign, inflect(verb).label, tag, logged.payload, logged.tampering)
 
 
-def _mark_local_event(moment: DiagramStep, sign: str) -> Pattern:
+def _mark_local_event(logged: DiagramStep, sign: str) -> Pattern:
     """Return the mark of an input, a timeout or a choice, in which its node may have crashed."""
-    event = moment.event
+    event = logged.event
     what = event_text(event.what) if event.what else ""
     tag = "bad" if event.discarded else "arrow"
-    return Pattern(event.action, "mark", "✖" if event.pid in moment.down else sign, what, tag)
+    return Pattern(event.action, "mark", "✖" if event.pid in logged.down else sign, what, tag)
 
 
-def _choose_arrow(moment: DiagramStep) -> Pattern:
-    event = moment.event
+def _choose_arrow(logged: DiagramStep) -> Pattern:
+    event = logged.event
     is_lost = event.action is StepVerb.DROP
     if is_lost:
         head = "×"
         remark = "lost"
-    elif event.unheard:
+    elif event.unheard:  # it arrived, but was rejected, discarded or ignored
         head = "○"
         remark = event.mishap or ""
     else:
-        head = "✖" if event.dst in moment.down else "●"
+        head = "✖" if event.dst in logged.down else "●"
         remark = ""
     has_failed = is_lost or event.rejected or event.discarded
-    tag = "bad" if has_failed or moment.tampering else "arrow"
+    tag = "bad" if has_failed or logged.tampering else "arrow"
     return Pattern(
-        event.action, "arrow", head, remark, tag, moment.payload, moment.tampering, moment.late
+        event.action, "arrow", head, remark, tag, logged.payload, logged.tampering, logged.late
     )
 
 
@@ -347,11 +347,11 @@ def _list_arguments(event: StepRecord) -> Iterator[str]:
                 yield "strobe"
 
 
-def _write_caption(moment: DiagramStep) -> str:
+def _write_caption(logged: DiagramStep) -> str:
     """Say what a rule stands for: a new round, the time, or the command that cut or healed."""
-    event = moment.event
+    event = logged.event
     if isinstance(event.done, Tick):
-        return f"round {moment.round}" + (f" · {event.note}" if event.note else "")
+        return f"round {logged.round}" + (f" · {event.note}" if event.note else "")
     if isinstance(event.done, Elapse) and event.note:
         return make_visible(event.note)
     return make_visible(event.command)

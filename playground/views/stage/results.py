@@ -34,7 +34,8 @@ def draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
 def _draw_last_result(
     view: NodeView, request: ClientRequest | None, violation: Violation | None, columns: int
 ) -> Line:
-    if view.since:  # it no longer holds what it decided, such as a lease
+    # `since` is an output after the last decision: the node no longer holds, say, its lease.
+    if view.since:
         sign, _ = _choose_mark(view.refused, violation)
         both = f"{sign} {view.decision}{SEPARATOR}{view.since}"
         return line((both if width(both) <= columns else elide(view.since, columns), "dim"))
@@ -56,10 +57,12 @@ def _find_wrong_result(scene: Scene, violation: Violation, pid: Pid) -> Output |
         return None
     wrong = max(own, key=lambda record: record.step)
     step = find_last_step(violation)
-    newest = scene.state.told[pid]
+    newest = scene.state.told[pid]  # its last output
+    # In a dispute, several nodes claim the same thing at once.
     if violation.dispute and newest.step > step and newest.output != wrong.output:
         return None  # it has given up what was disputed, such as a lease
     request = scene.requests.get(pid)
+    # A request that was ignored, or that an earlier decision had answered, changes nothing.
     if request and request.step > step and request.ignored is None and request.decided is None:
         return None  # it has taken on a new request
     return wrong.output
@@ -75,6 +78,7 @@ def _choose_mark(refused: bool, violation: Violation | None) -> tuple[str, str]:
 def _shorten(sign: str, event: str, columns: int) -> str:
     """Shorten "✓ Delivered A · from p1". If name and value do not both fit, the value stays."""
     first = event.partition(SEPARATOR)[0]
+    # The candidates are "Delivered A · from p1", "Delivered A" and "A".
     for text in (event, first, first.partition(" ")[2]):
         if text and width(text) + 2 <= columns:
             return f"{sign} {text}"

@@ -5,6 +5,9 @@ and the value follows in the rows below. If even those are too few, a count such
 the entries that are left out: the oldest of a log or a table, and otherwise the last.
 
 *Peers* are nodes with the same fields. A field gets the same number of rows on all their cards.
+
+A `VariableRow` has its value as text in `now`. A collection also has its entries in `listing`, and
+a collection of records has a `table`, whose first row names their fields.
 """
 
 from __future__ import annotations

@@ -9,6 +9,10 @@ wires are left out, and each inbox is a stack of chips that name their senders.
 
 All chips of a wire have the same width: the greatest at which they touch neither each other, nor
 the sender's name, nor another node's lifeline, and stay on their side of a partition's wall.
+
+A *wall* is the column at which a partition is drawn, and the *pitch* is the distance between two
+lifelines. `scene.traffic` has the sends to draw, the keys of the blocked messages that are only
+counted (`folded`, by receiver), and the number of all others (`omitted`).
 """
 
 from __future__ import annotations
@@ -139,6 +143,7 @@ class Wires:
     def _draw_counts(self, y: int) -> None:
         """Count each card's blocked messages that are not drawn, or else the omitted ones."""
         _, folded, omitted = self._scene.traffic
+        # Pairs of a receiver and its keys, by column: receivers that share a card get one count.
         counts = group_by(lambda item: self._cards.x[item[0]], folded.items())
         self._drawing.grid.append([])
         for x, items in sorted(counts.items()):
@@ -233,7 +238,7 @@ class Wires:
             if more := len(inbox) - sum(map(len, shown)):
                 y = rows[-1] if room > 1 else rows[0] - 1  # a single row is taken by its chip
                 self._surface.centre(x, y, line((f" +{more:,} more ", "dim")))
-            grid += [[] for _ in stack[len(grid) :]]
+            grid += [[] for _ in stack[len(grid) :]]  # as many rows as the tallest stack so far
             for row, equal in zip(grid, stack, strict=False):
                 row += [(x, key) for key in self._scene.pick_stops(equal)]
         self._drawing.grid += grid

@@ -7,6 +7,10 @@ not to blame.
 Each becomes a `Point`: a heading with alternative clauses, the fullest first, of which a slide
 takes the first that fits. `Explanation` describes the findings. Its `stalled` is set if the failure
 is a goal out of reach, rather than a violation.
+
+Its `needed` faults are None if they were not examined, and [] if the run fails without any. `ended`
+is set for a goal that failed only for a while, and `bug.steps` are the steps at which a known bug
+matters.
 """
 
 from __future__ import annotations
@@ -114,6 +118,7 @@ def _describe_triggers(found: Explanation, bug_doc: str) -> Iterator[Point]:
     if any(not lost or find_victim(fault) != lost.pid for fault in needed):
         yield _describe_needed(found)
     # A race of a message that is lost only repeats that its loss is needed.
+    # `lost` is the step that drops the late message, or None.
     if found.race and found.race.late[0].lost not in {fault.move.step for fault in needed}:
         yield _describe_race(found.race, found)
     if found.bug and bug_doc and (move := _find_decisive(found)):

@@ -8,6 +8,9 @@ Every cell that a run has entered has exactly one saved run and one place in a p
 cheapest is continued next. Its cost rises whenever a run enters the cell and whenever its own run
 is picked, so rare cells come first, and none keeps the turn. A run's *handicap* scales that cost:
 it is higher for a run that is long or has little left to break. A full archive forgets whole grids.
+
+A *projection* keeps a small part of the state, such as the shape of each node's log, so that many
+states share a cell. A run is saved as its `Adversary`, which holds the run and can be forked.
 """
 
 from __future__ import annotations
@@ -177,6 +180,7 @@ def _compute_handicap(run: Run) -> float:
     """Return a factor, at least 1, by which a run is less promising than an empty one."""
     # An observation is a set of (node, fact) pairs. Once many nodes have repeated a fact, as when
     # all have decided, little can go wrong.
+    # `ghosts` has what each observation has recorded.
     observed_sets = [facts for facts in run.ghosts if isinstance(facts, frozenset)]
     repeats = sum(len(facts) - len({fact for _, fact in facts}) for facts in observed_sets)
     length_factor = 1 + len(run.log) / LENGTH_SCALE

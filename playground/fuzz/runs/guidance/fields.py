@@ -6,6 +6,9 @@ are those of fields that are not variables, so that they cannot clash with one.
 
 The table is read after every phase, and most of it has been seen before. So everything is cached,
 by the numbers that a Behaviour gives to the states of nodes: a new Behaviour needs new Fields.
+
+A `Run` has these numbers in `bodies`, one for each node. An *item* is a record, such as a log
+entry, or a *payload*, which is a text that an input carried. `colours` explains a `Colouring`.
 """
 
 from __future__ import annotations
@@ -79,7 +82,7 @@ class Fields:
         return self._last_state
 
     def _read_state(self, run: Run) -> State:
-        known = self._rows
+        known = self._rows  # for each node, the rows of its states by their numbers
         rows = [known[i].get(n) or self._read_row(i, n) for i, n in enumerate(run.bodies)]
         # `ghosts` has what each observation has recorded. Each becomes a field of its own.
         seen = {
@@ -103,7 +106,7 @@ class Fields:
         """Return a hash of the kind of a step."""
         found = self._steps.get(change)
         if found is None:
-            i, before, action, after = change
+            i, before, action, after = change  # a node's index, and the numbers of its states
             bodies = self._behaviour.bodies[i]
             found = hash(classify_step(bodies[before], action, bodies[after]))
             self._steps[change] = found

@@ -44,6 +44,10 @@ class Outline:
     skeleton  a hash of what is left without these three
     items     the records and payloads in it, such as log entries
     entries   the values of a map or sequence by key; any other value with items is its only entry
+
+    For example, take the tuple (3, "p2", "A"), where p2 is the second node and A the first payload.
+    It has size 3, numbers (3,), pids (1,) and payloads (0,). Its skeleton says only "a number, a
+    node, a payload", and so equals that of (7, "p1", "A").
     """
 
     __slots__ = ("entries", "items", "numbers", "payloads", "pids", "size", "skeleton")
@@ -132,6 +136,7 @@ def _abstract(field: tuple[Outline, ...]) -> dict[Level, Abstraction]:
     for outline in set(field):
         numbers = map(number_ranks.get, outline.numbers)
         payloads = map(payload_ranks.get, outline.payloads)
+        # The rank of zero is included, since it tells whether the other ranks are above or below 0.
         shapes[outline] = hash((outline.skeleton, number_ranks[0], *numbers, *payloads))
     # Without names, a shape still says whether a node names itself, as in a vote for itself.
     levels: dict[Level, Abstraction] = {

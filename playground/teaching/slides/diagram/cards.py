@@ -6,6 +6,9 @@ its card is too low for it. Neighbours with equal cards share one.
 
 A row's `topic` is what it is about, such as one field, and its `need` why it is there. A smaller
 `Need` is a stronger one, and any above `Need.ASKED` is optional.
+
+From the strongest, the needs are FAULT (the node is down or a traitor), NEWS (mentioned or chosen,
+and changed), ASKED (mentioned or chosen), CHANGED, CONTEXT, and PEER (only for comparison).
 """
 
 from __future__ import annotations

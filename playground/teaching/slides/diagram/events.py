@@ -1,6 +1,9 @@
 """A run as a diagram sees it: steps, the events at their nodes, and the messages between these.
 
 They refer to each other, and are compared by identity, since equal messages have different arrows.
+
+A *moment* is a step that concerns all nodes, such as the end of a round. A *mishap* is why a
+message was not handled, or that a step lost messages or crashed a node midway.
 """
 
 from __future__ import annotations
@@ -63,6 +66,7 @@ class Event:
         """Whether anything happens. Time may pass without effect."""
         if self.acts or self.status:
             return True
+        # A row has a previous value, `was`, only if it has just changed.
         return self.view.up and any(row.was is not None for row in self.view.rows)
 
     @property

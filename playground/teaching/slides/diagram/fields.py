@@ -3,6 +3,9 @@
 A field is a row of a node's card. If it ever changes, it gets points for each sign that the lesson
 is about it, and their sum is its *rank*. It is *telling* if its rank is at least `VALUE_POINTS`, or
 if no field of its role ranks higher. So a role whose fields change always has a telling one.
+
+A *variable* is an attribute of the role. A card's rows may show variables under other names, so a
+script that checks the variable `n` may be about the row "ballot". That row is then its *proxy*.
 """
 
 from __future__ import annotations
@@ -129,7 +132,7 @@ def _find_row_changes(
             for row in _keep_changed(event.view.rows):
                 field = event.view.role, row.name
                 changes[field].add(event)
-                if hues.find(row.now):
+                if hues.find(row.now):  # it has a value or a ballot that the run colours
                     with_values.add(field)
     return changes, with_values
 

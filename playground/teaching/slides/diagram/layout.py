@@ -12,6 +12,9 @@ Every message is drawn, and it is the captions that give way:
 
 So a figure never exceeds its width, and its events keep the order that `positions` gives them. Only
 when even the bare arrows do not fit are steps in the middle omitted.
+
+A figure's *own steps* are those that its slide is about. `Positions` places steps from 0 at a
+scale, and a `Layout` has their final pixels. A smaller `Rank` marks a more important caption.
 """
 
 from __future__ import annotations
@@ -180,7 +183,7 @@ class Fitter:
         def place(chosen: Sequence[Caption], scale: float) -> Positions:
             return Positions(steps, self._lanes, self._gap, chosen, scale, numbers)
 
-        scale = min(self._find_scale(shown, room), 1)
+        scale = min(self._find_scale(shown, room), 1)  # 1 is the usual length of an arrow
         chosen = [*captions]
         if not is_complete:
             chosen = _choose_captions(captions, partial(place, scale=scale), room)
@@ -195,6 +198,7 @@ class Fitter:
             return self.fit(steps, shown, past.drop_steps(), captions, is_complete)
         self._fill(layout, positions)
         layout.tips |= dict.fromkeys(past.overtaken, layout.end)
+        # A message that ends after the last step is still in flight.
         layout.keep_order([message for message in layout.tips if message.end > steps[-1].n])
         layout.captions += chosen
         return layout
@@ -305,6 +309,7 @@ def _choose_captions(
 
     def fits(caption: Caption) -> bool:
         words = sum(each.words for each in (*chosen, caption))
+        # An important caption of one word is exempt from the limit on words.
         is_cheap = caption.words == 1 and caption.rank <= Rank.KIND
         if words > WORD_LIMITS.get(caption.rank, inf) and not is_cheap:
             return False
@@ -314,6 +319,7 @@ def _choose_captions(
         return do_all_fit or place([*chosen, caption]).width <= room * squeeze
 
     for caption in tried:
+        # The versions are the whole caption and, for an important message, its first row alone.
         best = next(filter(fits, caption.list_versions()), None)
         if best and len(chosen) < MAX_CAPTIONS:
             chosen.append(best)
