@@ -100,7 +100,7 @@ class BaseApp(TypedAhead, RecoveringApp):
         try:
             next(rest)  # imports one module
         except StopIteration:
-            gc.enable()
+            gc.enable()  # start-up has disabled it
             gc.collect()
             gc.freeze()
         else:

@@ -4,6 +4,8 @@ After `ask p1 Propose value=A`, every A on the screen has one colour, and so has
 (1,p1). Values are learnt from commands, because a script's must be known before they are executed.
 They are then found as words in any text, since protocols and lessons format them as they like. A
 value keeps its colour once it has one.
+
+A line is a tuple of *cells*, each a text with the *tag* of its style. A colour is such a tag.
 """
 
 from __future__ import annotations
@@ -94,6 +96,7 @@ class Hues:
         in_digest = rf"(?<=_)(?:{words})(?=\.\w)"  # between an underscore and a dot
         self._exact = re.compile(rf"{ballot}|(?P<value>{alone}|{in_digest})")
         prose_words = _alternation(self._values.keys() - ARTICLES)
+        # "A" after a word, a comma or a parenthesis is a value: there the article would be "a".
         mid_sentence_a = r"|(?<=[\w,)] )A" if "A" in self._values else ""
         self._prose = re.compile(rf"{ballot}|\b(?P<value>{prose_words}{mid_sentence_a})\b")
 

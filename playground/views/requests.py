@@ -99,7 +99,12 @@ def request_outcome(request: ClientRequest, state: State, again_key: str = "") -
 
 
 def _describe_futility(request: ClientRequest, state: State) -> str:
-    """Say why a request was ignored or came too late, or return "" if it was not."""
+    """Say why a request was ignored or came too late, or return "" if it was not.
+
+    It was *ignored* if it changed nothing; `request.ignored` is then the world that it was made in.
+    It is *too late* if it had an effect, but a final decision preceded it, its node has decided,
+    and it has no reply.
+    """
     pid = request.pid
     earlier = _describe_earlier_decision(request)
     if request.ignored is not None:
@@ -107,7 +112,8 @@ def _describe_futility(request: ClientRequest, state: State) -> str:
             return f"ignored: {why}"
         if not expects_reply(request.input):
             return f"ignored: nothing changed at {pid}"
-        if request.reply is None:  # if it asked for the default value, it may still be answered
+        # A request for the default value changes nothing, but the final decision may answer it.
+        if request.reply is None:
             return f"changed nothing at {pid}"
     if request.reply is None and earlier and pid in state.decisions:
         return f"too late: {earlier}"
@@ -186,7 +192,9 @@ def _describe_split(request: ClientRequest, traitors: frozenset[Pid]) -> str:
 def _is_over(request: ClientRequest, state: State) -> bool:
     """Return whether a request came after the decision of a protocol that runs only once.
 
-    If no decision is declared final, the node's only one must have answered this kind of request.
+    `request.decided` is such a decision, if the protocol declares one as final. Otherwise it is
+    inferred: the node has decided just once, in reply to another request of this kind, and has
+    ignored this one. An example is a second request to start an election that is already over.
     """
     if request.decided is not None:
         return True
@@ -230,9 +238,10 @@ def _explain_ignored(world: World, pid: Pid, asked: Input) -> str:
     _, calls = trace_handlers(partial(perform, world, Ask(pid, asked)))
     if not calls or not last_condition(calls[-1]):
         return ""
-    guards = parse_source(calls[-1].code).guards
-    conditions = [guards[number].source for number in calls[-1].lines if number in guards]
-    tested = conditions[-1]
+    last_call = calls[-1]
+    guards = parse_source(last_call.code).guards  # the handler's conditions, by line number
+    conditions = [guards[number].source for number in last_call.lines if number in guards]
+    tested = conditions[-1]  # the source text of the last condition that ran
     names = re.findall(r"\bself\.(\w+)", tested)
     calls_method = re.search(r"\bself\.[\w.]+\(", tested)
     facts = [f"{n} = {format_labelled(v)}" for n, v, _ in variables(world.nodes[pid]) if n in names]
@@ -245,6 +254,7 @@ def _explain_ignored(world: World, pid: Pid, asked: Input) -> str:
 def _format_replies(request: ClientRequest, traitors: frozenset[Pid]) -> str:
     """Format each distinct reply to a request, with the nodes that gave it."""
     asked = request.input
+    # The result None of a read means that there was no value. Other calls just have no result.
     if isinstance(asked, Call) and asked.f not in FETCHES and request.reply == Returned(None):
         return "completed"
     nodes = group_by(lambda pid: request.replies[pid].output, naturally(request.replies))

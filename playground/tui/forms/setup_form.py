@@ -58,6 +58,7 @@ def setup_form(protocol: ProtocolFile, current: Mapping[str, Any], values: Value
 
 def _make_bug_field(protocol: ProtocolFile, current: Mapping[str, Any], shown: Values) -> FormField:
     """Offer the known bugs, the file's own changes, and the combinations that are likely meant."""
+    # A mask says why a bug or change cannot show, and `needs` has the settings that let it.
     suggested = protocol.find_mask({}).needs.get("bug", NO_BUG)
     present = [bug.name for bug in map(protocol.find_bug, (current, shown)) if bug]
     choices = list(dict.fromkeys([NO_BUG, *protocol.bugs, suggested, *present]))

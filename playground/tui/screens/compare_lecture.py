@@ -29,7 +29,12 @@ NARRATION_ROWS = 5
 
 
 class ComparisonView(Presenter):
-    """A read-only lecture view of a comparison."""
+    """A read-only lecture view of a comparison.
+
+    The narrator's `sheet` is a page of rules that replaces the narration. Its `withheld` is the
+    reason why the narration no longer fits the run, and its `wave` is the group of a step's events
+    that is being shown. Each is false if there is none.
+    """
 
     narrator: ComparisonNarrator
 
@@ -153,7 +158,7 @@ class CompareLecture(ComparisonView):
 
     def action_forward(self) -> None:
         """Reveal the answer to an open question, or else take the next step."""
-        if self.has_class("-blank"):
+        if self.has_class("-blank"):  # on a blanked screen, the key only brings the lecture back
             self.action_blank()
         elif self._compare.waves.end() or self.narrator.tell_more():
             self.redraw()

@@ -33,7 +33,7 @@ class Notes(Screen[None]):
         super().__init__()
         self._here: LecturePlace | None = None
         self._notes = LectureNotes("", "", [], [])
-        self._began = 0.0
+        self._began = 0.0  # when the lecture began; a new one restarts the clock
         self._zero = 0.0  # when the clock showed 0:00
 
     def compose(self) -> ComposeResult:

@@ -31,7 +31,11 @@ MAX_COPIED_STEPS = 1000
 
 
 class ViewActions:
-    """The actions that leave the session unchanged."""
+    """The actions that leave the session unchanged.
+
+    `panes.plan` has the names of the visible panes, and `panes.alone` is that of the maximised one,
+    or "". The diagram's `step` is the number of the selected one.
+    """
 
     def __init__(self, play: Play) -> None:
         self.play = play

@@ -4,6 +4,9 @@ The stages form a *grid*, filled row by row. A lane that is wide enough draws it
 and a narrower one as a line each. The grid is chosen for the *limit*, the rows that the board
 usually has, and not for the rows that it has now. So a question below the board only shortens the
 last row of lanes, and moves no card, unless that row would become too low.
+
+A *lane* is one protocol's run, and its *stage* draws its nodes and messages. A step of the script
+may be shown in several *waves*, each a group of its events.
 """
 
 from __future__ import annotations
@@ -224,7 +227,7 @@ class Board(Tiles):
 
     def find_lane(self, point: Offset) -> int | None:
         """Return the index of the lane whose row or stage is at a position on the screen."""
-        row = point.y - self._table.region.y - 1
+        row = point.y - self._table.region.y - 1  # below the table's heading
         if self._table.region.contains_point(point) and row >= 0:
             return row
         inside = (n for n, lane in enumerate(self.lanes) if lane.region.contains_point(point))

@@ -3,6 +3,9 @@
 A violation fills the bar with its details. Otherwise a *complete* bar has one line with all
 properties, and a last line lists the *trouble*: stuck goals, notes on who is served, and broken
 assumptions. A bar with nothing to say takes no row.
+
+A row's `word` is its verdict, such as "holds" or "blocked". A *waived* property is violated, but
+that is no failure. The *valence* says which decisions are still possible, as in "bivalent".
 """
 
 from __future__ import annotations

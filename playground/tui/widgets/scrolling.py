@@ -35,12 +35,12 @@ class InstantScrollView(HookedScrollView, can_focus=True):
     """Whether a line is highlighted; otherwise the keys scroll."""
 
     cursor: reactive[int] = reactive(0, repaint=False)
-    _clicked: tuple[int, float] = -1, 0.0
+    _clicked: tuple[int, float] = -1, 0.0  # the line and the time of the last click
 
     @dataclass
     class Chosen(Message):
         """A line was clicked. `column` counts from the start of the line; `ctrl` is that key's
-        state.
+        state. `chain` is 1 for a single click, and 2 for a double click.
         """
 
         lines: InstantScrollView
@@ -151,7 +151,8 @@ class InstantScrollView(HookedScrollView, can_focus=True):
         column = event.x - left + self.scroll_offset.x
         last_index, last_time = self._clicked
         self._clicked = index, event.time
-        # A click on another line, or long ago, was one that closed a list.
+        # Textual's count of clicks may include one that closed another list. So it is used only if
+        # this list has just had a click on the same line.
         again = last_index == index and event.time - last_time < DOUBLE_CLICK_SECONDS
         chain = event.chain if again else 1
         self.post_message(self.Chosen(self, column, event.button, chain, event.ctrl))

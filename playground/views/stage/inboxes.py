@@ -8,6 +8,10 @@ messages to that node. So a message's line shows its receiver, and its chip name
 cards start with a fixed share of the width, and take more only if the inboxes do not need it.
 
 Cards and chips that do not fit are counted, and both scroll so that the selection is in view.
+
+A *deck* is the nodes that share a card, usually one. A *chip* is the label of a message, or of
+several equal ones. *Folded* messages are blocked ones that are only counted. A *wall* is the line
+between two sides of a partition, and a node's *door* is where a message's path meets its line.
 """
 
 from __future__ import annotations
@@ -220,6 +224,7 @@ class InboxLayout:
             chip = self._maker.make_count(folded, f"⊘ {len(folded):,}{'' if inbox else ' blocked'}")
             right -= chip.columns
             self._drawing.add_chip(chip._replace(x=right, y=y))
+            # The count is one more target for the arrow keys, in the row that `_add_stops` began.
             self._drawing.grid[-1].append((len(self._drawing.grid[-1]), chip.keys[0]))
         capacity = max((right - left) // (CHIP_COLUMNS + 1), 1) * self._step
         shown = scroll_stack(stack_messages(inbox, capacity), self._scene.current, capacity)

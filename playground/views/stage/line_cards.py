@@ -4,6 +4,9 @@ A column is as wide as its widest entry needs, and is at the same place on every
 cards can be read downwards. Columns get room in the order of their rank (see `peers`), but stand in
 their usual order. Each first gets its usual width, or as much of that as fits; one that would get
 less than its least width is left out and counted. What remains then widens them towards whole.
+
+*Peers* are nodes with the same fields. An *extra* is an entry that is no field, such as a timer or
+a result.
 """
 
 from __future__ import annotations

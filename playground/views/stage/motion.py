@@ -1,10 +1,16 @@
 """The frames of a wave: delivered chips slide away, then new ones leave their senders.
 
-A chip slides to its row of the history, which appears as it arrives. Without a history, it slides
-into its card.
+A *wave* is a group of steps that are shown together. A *chip* is the label of a message in flight,
+or of several equal ones, whose `keys` it has. A node's *door* is the point at which its messages
+leave and arrive.
+
+A delivered chip slides to its row of the history (`past`), which appears as it arrives. Without a
+history, it slides into its receiver's card.
 """
 
 from __future__ import annotations
+
+from collections.abc import Sequence
 
 from playground.session.events import StepRecord
 from playground.session.transitions import MessageAction
@@ -26,17 +32,9 @@ class Motion:
         self._new = new
         self._leaving = [move for step in steps if (move := _find_leaving(old, new, step))]
         """The chips that are delivered or lost, each with where it goes."""
-        first = steps[0].n if steps else 0
-        self._covers = [
-            Chip(0, line.y, (line.empty,), "", ()) for line in new.past if line.steps.start >= first
-        ]
+        self._covers = _cover_history(new, first=steps[0].n if steps else 0)
         """Bare lifelines that hide the wave's rows of the history until its chips arrive."""
-        senders = {flight.key: flight.envelope.src for step in steps for flight in step.sent}
-        self._starts = {
-            chip.keys: new.doors[senders[chip.keys[0]]][0] - chip.columns // 2
-            for chip in new.chips
-            if senders.keys() >= set(chip.keys)
-        }
+        self._starts = _find_starts(new, steps)
         """For the keys of each new chip, the column at its sender from which it slides."""
 
     def __bool__(self) -> bool:
@@ -66,6 +64,28 @@ class Motion:
         return self._new.surface.lines(chips)
 
 
+def _cover_history(new: StageDrawing, first: int) -> list[Chip]:
+    """Return a cover for each row of the history from step `first` on.
+
+    A cover shows the row without its steps. It is a chip without messages, because chips are what
+    can be drawn over the stage without changing it.
+    """
+    rows = (row for row in new.past if row.steps.start >= first)
+    return [Chip(x=0, y=row.y, lines=(row.empty,), fill="", keys=()) for row in rows]
+
+
+def _find_starts(new: StageDrawing, steps: Sequence[StepRecord]) -> dict[tuple[int, ...], int]:
+    """Return, by the keys of each new chip, the column that centres it on its sender's door."""
+    senders = {flight.key: flight.envelope.src for step in steps for flight in step.sent}
+    starts = {}
+    for chip in new.chips:
+        if senders.keys() >= set(chip.keys):  # these steps have sent all of its messages
+            sender = senders[chip.keys[0]]
+            door_x, _ = new.doors[sender]
+            starts[chip.keys] = door_x - chip.columns // 2
+    return starts
+
+
 def _find_leaving(
     old: StageDrawing, new: StageDrawing, step: StepRecord
 ) -> tuple[Chip, Point] | None:
@@ -79,6 +99,7 @@ def _find_leaving(
         x, y = new.doors[step.dst]
         if row := next((line for line in new.past if step.n in line.steps), None):
             x, y = new.lifelines[step.dst], row.y
+        # The chip ends centred on that point, with its last line in that row.
         return chip, (x - chip.columns // 2, y + 1 - len(chip.lines))
     if step.action is StepVerb.DROP:
         lost = tuple(tuple((text, "bad") for text, _ in row) for row in chip.lines)

@@ -36,7 +36,7 @@ def list_fields(peers: Sequence[NodeView]) -> list[tuple[VariableRow, ...]]:
 
 def rank_fields(peers: Sequence[NodeView]) -> list[int]:
     """Return the rank of each field: the best that it has at any of the peers."""
-    is_declared = hasattr(peers[0].node, "__pane__")
+    is_declared = hasattr(peers[0].node, "__pane__")  # the role chooses its own rows
     return [
         min(_rank_field(row, index, is_declared) for row in rows)
         for index, rows in enumerate(list_fields(peers))
@@ -44,7 +44,7 @@ def rank_fields(peers: Sequence[NodeView]) -> list[int]:
 
 
 def _rank_field(row: VariableRow, index: int, is_declared: bool) -> int:
-    if row.is_empty and row.was is None:
+    if row.is_empty and row.was is None:  # `was` is set only if the value has just changed
         return EMPTY
     # A pane starts with what its protocol is about, and so does a role that starts with a log.
     is_log = row.listing is not None and row.listing.keep_end
