@@ -36,6 +36,7 @@ class HangReduction:
         fuzzer.runner.poll = lambda: None
         shrinker = Shrinker(fuzzer, failure)
         shrinker.find_failing_prefix(failure.actions)
+        # The replay must hang again, and `judge_hang` must find no reason why that is no bug.
         if shrinker.hang is None or judge_hang(fuzzer.plan, shrinker.hang):
             raise SearchError("a failing run cannot be repeated; a property is not deterministic")
         self._goal = shrinker.hang.goal
@@ -66,9 +67,11 @@ class HangReduction:
             yield len(self._best)
 
     def _ends_dead(self, hang: Hang) -> bool:
+        """Check that the run keeps to the workload, and is in a dead end once it has settled."""
         return not has_other_inputs(self._fuzzer.plan, hang) and self._is_bug(hang.settled)
 
     def _is_dead_at_once(self, hang: Hang) -> bool:
+        """Check that it is in a dead end even before the steps in which it settles."""
         return self._ends_dead(hang) and self._is_bug(hang.faulty)
 
     def _is_bug(self, trace: tuple[Action, ...]) -> bool:

@@ -261,7 +261,7 @@ class FuzzResult:
         if found.doubt:
             lesson = "\n".join([f"{lesson} {found.describe_doubt()}", *found.timeline])
         scenario = build_scenario(found.counterexample, title, lesson)
-        if not found.is_shown:
+        if not found.is_shown:  # its steps do not end in the violation, but it is still expected
             scenario.end = {name: "violated"}
         write(scenario, path)
 

@@ -85,6 +85,9 @@ def narrate_steps(session: Session, steps: range) -> list[str]:
 def _spell_actions(session: Session, actions: Iterable[Action]) -> Iterator[str]:
     """Yield the commands for these actions; each must be executed before the next is requested. A
     crash in the middle of an event is written after that event.
+
+    The actions have it before: `Crash(p1, after=1)` sets a *crash point*, and p1's next event then
+    stops after one effect. The commands are that event, and then `crash p1 after=1`.
     """
     world = session.world
     unwritten: dict[Pid, int] = {}  # crash points that are set, and have no command yet
@@ -98,6 +101,7 @@ def _spell_actions(session: Session, actions: Iterable[Action]) -> Iterator[str]
             flight = _find_flight(session, action.envelope)
             if flight.held:
                 yield f"release {flight.name}"
+        # The nodes whose crash points this action has used up.
         crashing = [pid for pid in unwritten if pid in armed and pid not in world.crash_points]
         # Only one node can interrupt a step retroactively. In a tick, the others are armed first.
         crashing.sort(key=session.just_ran)

@@ -46,7 +46,9 @@ MAX_STEPS = 10_000
 """The length of the longest run that is explained. All of its states are kept in memory."""
 
 MAX_EARLIER_STATES = 8
-"""How many states are checked for a block that has ended. Each costs a fair continuation."""
+"""How many states before a repair or an input are checked for a block that has ended. The end of a
+cycle is checked besides. Each costs a fair continuation.
+"""
 
 EARLIER_CYCLE_STEPS = 200
 """How many moves are searched for a livelock that has ended. A longer cycle is missed."""
@@ -84,7 +86,7 @@ def _explain(session: Session, name: str | None) -> _Work[Explanation | None]:
     wanted = session.protocol.property(name).name if name else None
     failures = yield from _list_failures(session, wanted)
     chosen = wanted or _choose_failure(session, failures)
-    if chosen not in failures:
+    if chosen not in failures:  # nothing fails now, or not the wanted property
         earlier = yield from _explain_earlier(session, wanted)
         # Its other failures are the present ones, not those of that time.
         return replace(earlier, others=tuple(failures)) if earlier else None
@@ -160,11 +162,11 @@ def _examine_program(found: Explanation) -> None:
 
 def _examine_replays(session: Session, found: Explanation) -> Slices[None]:
     """Add what replays show, the most telling first. Raises OutOfSteps or ReplayRaised."""
-    is_violation = found.blame is not None
+    is_violation = found.blame is not None  # `_examine_run` sets it only for a violation
     replayer = Replayer(found.run, found.failed, blocked=not is_violation)
     if replayer.blocked:
         unchanged = yield from replayer.replay(Change())
-        if not unchanged.fails:
+        if not unchanged.fails:  # a fair continuation escapes from the livelock
             yield from _examine_escape(found, replayer, unchanged)
             return
         yield from _examine_stalled_goal(found, unchanged)
@@ -228,6 +230,7 @@ def _explain_earlier(session: Session, wanted: str | None) -> _Work[Explanation 
         for name, verdict in verdicts.items():
             if name not in goals or verdict not in FAILURES:
                 continue
+            # The goal fails in `past`, so `_explain` does not call this function again.
             found = yield from _explain(past, name)
             # A goal that only lacked an input is no block.
             if found and (found.needed or found.cycle):

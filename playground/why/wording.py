@@ -91,6 +91,7 @@ def describe_causes(found: Explanation, style: Style) -> Iterator[Row]:
     yield from _describe_facts(found.facts, found.replies, moves, style)
     if found.cycle and not found.waits:
         yield from _describe_cycle(found.cycle, found.preemptions, style.unit)
+    # `escapes` is the length of a fair continuation that reaches the goal, if one does.
     if found.escapes is None:
         yield from _describe_replays(found, moves, style)
     else:
@@ -187,6 +188,8 @@ def _describe_faults(found: Explanation, style: Style) -> Iterator[Row]:
     """Say that the run has no faults, that it needs none of them, or which ones it needs."""
     needed = found.needed
     total = len(found.faults)
+    # A run without faults goes unremarked if a decisive step or a stale answer explains it.
+    # `needed` is None if the faults were not examined, and [] if the failure needs none.
     if not total and not found.decisive and not found.stale:
         traitors = name_nodes(found.run.first.world.rules.traitors)
         besides = f" besides the Byzantine {traitors}" if traitors else ""
@@ -241,7 +244,7 @@ def _describe_bug(
         return
     first = bug.steps[0]
     remedy = "reaches the goal" if found.stalled else "avoids the violation"
-    if first > found.step:
+    if first > found.step:  # the bug matters only in the fair continuation
         yield make_heading(f"From here on, the {code} code {remedy}:")
     else:
         yield make_heading(f"The decisive {style.unit}, where the {code} code {remedy}:")
@@ -277,7 +280,7 @@ def _describe_rule(rule: Rule, wrong: str, right: str) -> Iterator[Row]:
     labels = (wrong, "bad"), (right, "good")
     for (label, tag), lines in zip(labels, rule.find_difference(), strict=True):
         shown = [(text, "code") for text in lines]
-        if len(shown) > MAX_CODE_LINES + 1:
+        if len(shown) > MAX_CODE_LINES + 1:  # the count takes a line too
             shown[MAX_CODE_LINES:] = [(f"… {len(lines) - MAX_CODE_LINES} more lines", "dim")]
         for number, cell in enumerate(shown or [("(no such code)", "dim")]):
             shown_label = label if number == 0 else ""

@@ -87,6 +87,7 @@ def has_request(plan: Plan, hang: Hang) -> bool:
 def _has_rest_of_workload(plan: Plan, trace: Sequence[Action], end: World) -> bool:
     """Check whether a client that is free to do so has yet to make a request of the workload."""
     unasked = Counter(plan.inputs.workload) - Counter(a for a in trace if isinstance(a, Ask))
+    # A client in `programs` is still working through a sequence of inputs.
     return any(ask.pid not in {*end.down, *end.corrupt, *end.programs} for ask in unasked)
 
 

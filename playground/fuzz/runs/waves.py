@@ -124,7 +124,7 @@ class _Wave:
         """Isolate no server, one, as many as a quorum can spare, or half; and perhaps a client."""
         limits = self.adversary.limits
         pids = self.run.pids
-        servers = len(limits.counted)
+        servers = len(limits.counted)  # the nodes whose faults count towards the model's bounds
         spare = limits.byzantine or (servers - 1) // 2
         count = self.policy.get("isolated", (0, 1, spare, spare, servers // 2))
         isolated = self.random.sample(sorted(limits.counted), max(0, min(count, servers)))

@@ -1,4 +1,9 @@
-"""Splits a request into independent searches, and merges their results."""
+"""Splits a request into independent searches, and merges their results.
+
+A `Share` is one of these searches: some properties, and either a block of random walks numbered
+from `first`, or an exhaustive search if its `walks` is 0. A `Task` runs it on a worker. Lowering
+the task's `limit` bounds the depth of its search, and a limit of 0 stops it.
+"""
 
 from __future__ import annotations
 
@@ -154,6 +159,7 @@ class DistributedSearch:
         if broken is None:
             return
         for other, task in list(self._unfinished.items()):
+            # An empty trace is a violation in the initial world, which no search can improve on.
             if other.first > share.first or not broken.trace:
                 self._unfinished.pop(other).limit = 0
             elif not share.walks:
@@ -220,8 +226,8 @@ class DistributedSearch:
         def rank(share: Share) -> tuple[int, int, int]:
             return share.first, len(broken[share].trace), broken[share].place
 
-        place, trace, minimal = broken[min(broken, key=rank)]
-        return Violation.of(self._job.start, self._job.properties[place], trace, minimal)
+        index, trace, minimal = broken[min(broken, key=rank)]
+        return Violation.of(self._job.start, self._job.properties[index], trace, minimal)
 
 
 def _stop(tasks: Iterable[Task]) -> None:

@@ -10,6 +10,10 @@ which too many nodes are down.
 
 The exception is a `single` search, which *skips* the worlds with two equal messages in flight. They
 do not count as viable, so what remains are only *suspects*, and each needs a proof of its own.
+
+A dead end is *owed* if it lies within the goal's own assumptions, and otherwise *excused*. A world
+is *shifted* if it equals an earlier one but for higher ballots. Worlds here are packed: each is one
+integer with bit fields.
 """
 
 from __future__ import annotations
@@ -84,7 +88,7 @@ def search_dead_end(query: DeadEndQuery, most_down: int) -> Result:
             again = unmerged.run()
             return again if again.stopped in (None, "interrupt") else result
         except Overflow as overflow:
-            widths = widths.widen(overflow.field)
+            widths = widths.widen(overflow.field)  # a bit field was too narrow, so start again
 
 
 class _Search(Search):
@@ -95,6 +99,15 @@ class _Search(Search):
     viable         the worlds from which the goal is, or may be, reachable
     excused        the first dead end that the goal's assumptions exclude
     cycle          the length of a cycle of shifted worlds that avoids the goal, or 0
+    skipped        the worlds that a `single` search has not expanded
+    untried        the restriction that skipping them puts on the result, in words
+
+    From `Search`, whose `run` calls `explore`, which calls `_expand` for each level:
+
+    seen     each visited world with its parent, or None for an initial one, nearest first
+    level    the worlds that are found but not yet expanded
+    broken   the dead end to report
+    stopped  the bound that left the search incomplete, if any
     """
 
     space: GoalSpace
@@ -142,9 +155,11 @@ class _Search(Search):
             self.stopped = self.stopped or "dead ends"
 
     def _select_suspects(self, dead_ends: list[int]) -> list[int]:
+        """Return the nearest suspects, and those of the others with the fewest messages."""
         nearest = dead_ends[:MAX_SUSPECTS]
         others = dead_ends[MAX_SUSPECTS:]
         # An old message can hinder the proof, in which it may arrive any number of times.
+        # The bits under the mask `traffic` encode the messages in flight.
         others.sort(key=lambda world: (world & self.space.traffic).bit_count())
         return nearest + others[:MAX_SUSPECTS]
 
@@ -158,7 +173,7 @@ class _Search(Search):
         only_owed = self.query.only_owed
         for world in candidates:
             broken = PackedViolation(self.goal, BLOCKED_VERDICT, world)
-            if not (self.skipped or only_owed):
+            if not (self.skipped or only_owed):  # it is certain, and need not be owed
                 return broken
             found = self._build_violation(broken)
             if self.skipped and not self._confirm(found):
@@ -199,6 +214,8 @@ class _Search(Search):
     def _is_settled(self, world: int) -> bool:
         """Return whether a world's future does not matter: a lasting goal holds, or too many nodes
         are down. Any world in which the goal holds is marked as viable.
+
+        A goal that is not `lasting` may become false again, so its worlds are still expanded.
         """
         if self.checks.holds(self.goal, world):
             self.viable.add(world)
@@ -217,7 +234,9 @@ class _Search(Search):
             table = space.fault_free_table()
             still_unknown = []
             for world in reversed(unknown):  # deepest first, so that one pass covers a whole path
+                # A shifted world was not expanded, and has the fate of the one that it repeats.
                 original = self.shifts.same.get(world, world)
+                # Each cache has the steps that depend only on the bits under its mask.
                 steps = (step for mask, cache in table for step in cache[original & mask])
                 if original in viable or any(
                     space.network.after(original, step) in viable for step in steps

@@ -2,6 +2,9 @@
 
 A round ends once every message that can arrive has arrived. All nodes then handle the tick in one
 step, so its moves are all combinations of what each node may do: complete the tick, or crash in it.
+
+A packed world is one integer, and a move changes it by adding its `delta`. `network.take` returns
+the delta that removes a message, and `network.heads` the messages that may arrive next at a node.
 """
 
 from __future__ import annotations
@@ -22,7 +25,8 @@ def round_moves(space: MoveGenerator, world: int) -> Iterator[Move]:
     network = space.network
     down = {pid for i, pid in enumerate(space.pids) if space.body(i, world).down}
     heads = [e for i in range(len(space.pids)) for e in network.heads(i, world)]
-    # Such a loss cannot wait for the head of a FIFO link: by then the sender may have recovered.
+    # On a FIFO link, any message of a crashed sender may be lost, and not only the next one: by the
+    # time a later one is next, the sender may have recovered.
     losable = dict.fromkeys(network.contents(world)) if space.fifo else heads
     for e in losable:
         if e.src in down:

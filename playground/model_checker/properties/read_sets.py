@@ -57,7 +57,8 @@ class ReadSet:
         """Return the projection of a node and its layers onto the read set."""
         found: list[Any] = [body.down] if DOWN_FIELD in self.fields else []
         found += [body.clock] if CLOCK_FIELD in self.fields else []
-        # The roles whose nodes the property has asked for.
+        # A field is a role with a name. The pseudo name ANY_FIELD says that the property has asked
+        # for the role's nodes, and ALL_FIELDS that it has read their entire state.
         roles = tuple(role for role, name in self.fields if name == ANY_FIELD)
         for _, part in stack(body.role) if roles else ():
             kind = type(part)

@@ -160,7 +160,7 @@ class Run:
         self.stride = 1
         self.model = start.rules.model
         self.pids = start.rules.pids
-        self.bodies = [0] * len(self.pids)
+        self.bodies = [0] * len(self.pids)  # 0 is each node's state in `start`
         self.network = list(start.network)
         self.ghosts = start.ghosts
         self.spoken = start.spoken
@@ -429,6 +429,7 @@ class Run:
                 if not facts <= ghosts[k]:
                     ghosts[k] = ghosts[k] | facts
                     self._changed = True
+        # `traced` has the events for each trace, or is () if there are none at all.
         for (k, trace), events in zip(self.runner.traces, done.traced, strict=False):
             if events:
                 ghosts[k] = trace.longer(ghosts[k], events)

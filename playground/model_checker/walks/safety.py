@@ -127,6 +127,8 @@ class Check:
         such a step, so it is no violation here either.
         """
         old, new = _View(self, before), _View(self, after)
+        # The keys are compared without the nodes' state numbers, since a node may have changed in a
+        # layer that the property does not read. The roles that it reads are compared by value.
         return (
             not self.reads_time
             and self.make_key(replace(before, bodies=after.bodies)) == self.make_key(after)

@@ -1,9 +1,18 @@
-"""Named variants of a message, each with one lie in it.
+"""Named variants of a message for an attacker to send, each with one part changed.
 
 A receiver usually checks several fields, so a variant changes one part and leaves the rest valid.
 A number is raised or lowered, a node becomes another of its role, a list gains or loses an item,
 and any other value becomes an invented one or one from another message. Only the first variants
-are tried, so the parts take turns, and those that make the clearest lie come first.
+are tried, so the parts take turns, in the order of `_rank_part`.
+
+A `Draft` is a message as the syntax tree (kind, sender, receivers, fields...). A `Row` describes
+one part of it, at any depth: its `tree` is the value, its `kind` the type, and `within` names the
+enclosing part. Its `place` is the path of indexes from the root. In a message whose first field is
+the ballot (1, p1), that ballot is at (FIRST_FIELD,) and p1 at (FIRST_FIELD, 1). Each list has one
+more row, without a tree, for the item that could be added.
+
+The `Forger` suggests values for a row. Its `change` replaces a part, or removes it if given no
+value, and updates the signatures and digests that depend on it.
 """
 
 from __future__ import annotations
@@ -42,6 +51,7 @@ from playground.text.syntax_trees import BracketedItems, Tree
 T = TypeVar("T")
 
 Variant = tuple[str, Draft]
+"""A title for the user, such as "Claim a later term", and the changed message."""
 
 MAX_ALTERNATIVES = 2
 """The number of other values to try for one part, and of other nodes to try at each end."""
@@ -63,15 +73,17 @@ def declare_variants(forger: Forger, draft: Draft) -> Iterator[Variant]:
                 forged = message and Draft.of(Envelope(src, dst, message, path=draft.layer))
             except Exception:  # noqa: BLE001 - it may meet states that its author did not foresee
                 continue
+            # An edit of a message in flight cannot change its kind.
             if forged and (forged.kind is draft.kind or not forger.flight):
                 yield each.name, forged
 
 
 def derive_variants(forger: Forger, draft: Draft) -> Iterator[Variant]:
     """Yield variants with one part changed: values before numbers, and each part in turn."""
-    digests = {FIRST_FIELD + draft.kind.names().index(n) for n in forger.digests(draft.kind)}
-    rows = [row for row in forger.rows.of_fields(draft) if row.place[0] not in digests]
-    rows = sorted(rows, key=lambda row: row.depth)[:MAX_ROWS]
+    # Fields that are digests of others are not varied, since `change` recomputes them.
+    digest_indexes = {FIRST_FIELD + draft.kind.names().index(n) for n in forger.digests(draft.kind)}
+    rows = [row for row in forger.rows.of_fields(draft) if row.place[0] not in digest_indexes]
+    rows = sorted(rows, key=lambda row: row.depth)[:MAX_ROWS]  # the outermost parts
     names = [row.name for row in rows]
     rows.sort(key=_rank_part)
     parts = [_vary_part(forger, draft, row, names.count(row.name) > 1) for row in rows]
@@ -116,6 +128,8 @@ def _name_part(row: Row, needs_context: bool) -> str:
 def _list_other_numbers(forger: Forger, draft: Draft, row: Row, number: int) -> list[int]:
     """Return a higher number, the receiver's own, and a lower one. The receiver's is the value of
     its field with the same name, such as its current term.
+
+    For term 2 and a receiver in term 5, the result is [6, 5, 1].
     """
     field = draft.kind.names()[row.place[0] - FIRST_FIELD]
     own = getattr(_receiver(forger, draft), field, None)
@@ -126,6 +140,7 @@ def _list_other_numbers(forger: Forger, draft: Draft, row: Row, number: int) -> 
 
 
 def _name_new_number(row: Row, needs_context: bool, old: int, new: int) -> str:
+    # The protocol marks such numbers as terms and ballots as `Annotated[int, ranked]`.
     if ranked in get_args(row.kind) and not needs_context:
         return f"Claim {'a later' if new > old else 'an earlier'} {row.name}"
     return f"{'Raise' if new > old else 'Lower'} {_name_part(row, needs_context)} to {new}"
@@ -133,6 +148,7 @@ def _name_new_number(row: Row, needs_context: bool, old: int, new: int) -> str:
 
 def _vary_value(forger: Forger, draft: Draft, row: Row, part_name: str) -> Iterator[Variant]:
     """Yield the message without this part if it is a list's last item, and with other values."""
+    # `row.item` is the place of the innermost list item that is or contains this part.
     next_place = (*row.place[:-1], row.place[-1] + 1)
     is_last_item = row.place == row.item and draft.get(next_place) is None
     if is_last_item:
@@ -151,7 +167,10 @@ def _vary_value(forger: Forger, draft: Draft, row: Row, part_name: str) -> Itera
 
 def _alternatives(forger: Forger, row: Row) -> list[Tree]:
     """Return other values for a whole part. Of a compound one, only the parts are varied, unless
-    it is optional or signed.
+    it is optional or signed: then it may become None, or a signed value that has been sent.
+
+    A simple value gets one invented value, if its type allows any, and then real ones: those seen
+    in messages, and None.
     """
     if row.kind == Pid and row.tree:
         peers = _peers(forger, forger.rows.convert(row.tree, Pid))
@@ -177,12 +196,12 @@ def _add_item(forger: Forger, draft: Draft, row: Row) -> Iterator[Variant]:
     invented = to_tree(INVENTED_VALUES[0])
     depth = len(row.place)
     parts = [part for part in forger.rows.of_fields(grown) if part.place[:depth] == row.place]
-    for part in parts:
+    for part in parts:  # the first part of the new item that can take the invented value gets it
         is_leaf = part.tree and not items_of(part.tree)
         if is_leaf and not part.is_key and invented in forger.suggest(part):
             yield f"{title} with {invented}", forger.change(grown, part.place, invented)
             break
-    if row.name == ITEM_NAME:
+    if row.name == ITEM_NAME:  # the items have no name of their own, so name the list
         title += f" to {_with_article(row.within)}"
     yield title, grown
 

@@ -141,8 +141,9 @@ class _RaceSearch:
 
     def fails_promptly(self) -> Slices[bool]:
         """Check whether the run also fails if every message arrives at once, the oldest first."""
+        # For a violation, the moves that drop a message are left out, so that it arrives too.
         drops = frozenset(() if self._blocked else self._order.loss.values())
-        outcome = yield from self._replayer.replay(Change(drops, prompt=self._rivals.start))
+        outcome = yield from self._replayer.replay(Change(omitted=drops, prompt=self._rivals.start))
         return outcome.fails
 
     def is_triangle(self, candidate: Candidate) -> bool:
@@ -167,7 +168,7 @@ class _RaceSearch:
             other = yield from self._shrink(candidate, other)
             if len(other.flip.messages) > MAX_LATE:
                 return None
-            needed = other.flip.messages[1:]
+            needed = other.flip.messages[1:]  # the remaining companions
             if needed and (yield from self._try(candidate, needed)):
                 return None  # the companions will do alone, and are candidates themselves
             return other if self._has_effect(candidate, other) else None
@@ -217,7 +218,7 @@ class _RaceSearch:
         flip = Flip(rival, messages, tuple(sorted(causes)), candidate.relayed)
         if flip not in self._tried:
             drops = frozenset(order.loss[m] for m in messages if m in order.loss)
-            outcome = yield from self._replayer.replay(Change(drops, flip=flip))
+            outcome = yield from self._replayer.replay(Change(omitted=drops, flip=flip))
             other = OtherOrder(flip, outcome, self._blocked)
             self._tried[flip] = other if self._avoids_failure(other) else None
         return self._tried[flip]
@@ -240,6 +241,7 @@ class _RaceSearch:
         if it comes in time is just what avoids the failure.
         """
         node = find_node(self._order.moves[candidate.rival]) or candidate.message.route.dst
+        # The deliveries to that node which the flip has moved ahead of the rival.
         steps = [t for t in other.hastened if t.delivered and t.delivered.dst == node]
         if not steps:
             return False

@@ -59,6 +59,7 @@ class Standstill(NamedTuple):
     @property
     def awaited(self) -> list[ClientRequest]:
         """The requests whose clients still wait. A client that has crashed since does not."""
+        # `is_answered` says that such an input gets a reply, not that this one has had it.
         world = self.state.world
         return [
             request

@@ -9,6 +9,9 @@ An *item* is a record or a payload, such as a log entry. A *colour* is a set of 
 bit mask: for an item, those that include it; for a node, those whose items it holds in full. If A
 is the only committed entry, A has colour 1 and B has 0, as has a node whose log lacks A. Two votes
 from such nodes then differ from two votes of nodes that hold A, whatever their names and terms.
+
+An `Outline` is a field's value taken apart. Its `items` are the items in it, and its `pids` the
+indexes of the nodes that it names.
 """
 
 from __future__ import annotations

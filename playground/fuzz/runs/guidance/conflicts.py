@@ -11,6 +11,10 @@ It is the same cell whatever the index, the payloads and the names of the nodes.
 One more projection is for recovery protocols, in which a restarted node asks the others for their
 state. Its cell says how much the properties have observed since the last such recovery. The more
 that is, the more out of date are the replies to it, should they arrive after the next restart.
+
+A *cell* is a class of states that count as alike: a `Grid`, and a key within it. A *projection*
+maps a state to its cell. The table of fields has an `Outline` of each node's value, whose `entries`
+are its values by key or index.
 """
 
 from __future__ import annotations
@@ -66,6 +70,7 @@ class Conflicts:
                 grid = self._grids[name].rivals
             cells.append((grid, (bool(run.corrupt), *values)))
         if adversary.recovery:
+            # What each observation has recorded now, and had recorded at the last recovery.
             pairs = zip(run.ghosts, adversary.recovery.observed, strict=True)
             growth = (len(now) - len(then) for now, then in pairs if isinstance(now, Sized))
             cells.append((self._recoveries, sum([min(each, MAX_GROWTH) for each in growth])))
@@ -74,6 +79,7 @@ class Conflicts:
     def _select_variables(self, table: Table, fields: Fields) -> list[str]:
         """Return the variables to project, and add grids for those that hold their first item."""
         for name, field in table.items():
+            # The table also has parts of variables, which are not `whole`.
             if name in fields.whole and name not in self._grids and any(o.items for o in field):
                 self._grids[name] = _Grids(Grid(1), Grid(RIVALS_WEIGHT))
         names = [name for name in self._grids if name in table]
