@@ -35,6 +35,7 @@ def is_index(path: Path) -> bool:
 def _read_order() -> list[str]:
     """Return the semester and the courses that it names, without parsing its TOML."""
     path = scenarios.ROOT / f"{SEMESTER}.toml"
+    # A line such as `deeper = ["models", "rpc"]` names the courses that go with a week.
     deeper = re.findall(r"^deeper\s*=(.*)", try_read_text(path), re.MULTILINE)
     return [path.stem, *re.findall(r"\w+", " ".join(deeper))]
 

@@ -92,6 +92,7 @@ def _create_change(path: Path, of: str, typed: list[str]) -> None:
         raise BadInput(f"{of} is a program, and has no roles; edit a copy of it instead")
     if protocol.name.endswith(".py") and Path(protocol.place).parent != path.parent.resolve():
         raise BadInput(f"{path} must be in the folder of {of}, to import it")
+    # A mask says why a known bug or a change cannot show in the default set-up. Mostly it is empty.
     print_warning(protocol.find_mask({}).describe(), of)
     methods = list_methods(protocol)
     if not typed:

@@ -72,6 +72,7 @@ def command(
         raise BadInput("--do needs --way; otherwise put the commands in a scenario")
     # A search begins before the script by default, and --way after it.
     start = until if way is None or _is_typed(ctx, "until") else None
+    # `spent` is the seconds of the time limit that the set-up has used.
     session, asked, spent = shared.starting_point(
         target, set_ or [], ask or [], start, auth, options.bounds
     )
@@ -228,6 +229,7 @@ def _print_result(outcome: PortfolioOutcome, save: Path | None, fuzz: str, verbo
     if broken := outcome.result.violation:
         with redirect_stdout(sys.stderr):
             run = (outcome.finding or found).counterexample
+        # A padded run has had steps added so that it folds better, and is no longer the shortest.
         is_shrunk = outcome.finding.minimal if outcome.finding else run.padded
         heading = "Shrunk counterexample" if is_shrunk else broken.heading()
         print_counterexample(heading, run, verbose)

@@ -22,7 +22,7 @@ def make_flag(row: Option) -> Any:
 
 
 def with_search_options(command: C) -> C:
-    """Replace a command's `**options` by a flag for each option in the table."""
+    """Replace a command's `**` parameter by a flag for each option in the table."""
     declared = signature(command, eval_str=True)
     own = [p for p in declared.parameters.values() if p.kind != p.VAR_KEYWORD]
     flags = []

@@ -35,8 +35,9 @@ def is_ignored(node: Role, envelope: Envelope, observed: Iterable[Observation[An
         return False
     if done.effects or vars(done.after) != vars(node):
         return False
-    nothing = NodeStep(node.pid, message, node, node, ())
-    return not any(o.grow(o.none, nothing) for o in observed)
+    # An observation may record the mere arrival, so see whether an empty one gains anything by it.
+    arrival = NodeStep(node.pid, message, node, node, ())
+    return not any(o.grow(o.none, arrival) for o in observed)
 
 
 def delivery_steps(node: Role, envelope: Envelope) -> list[NodeStep]:

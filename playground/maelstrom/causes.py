@@ -71,7 +71,7 @@ def _find_overwrites(steps: Sequence[Step]) -> Iterator[tuple[int, str]]:
         body = body_of(action.envelope.message)
         key_text = encode(body.get("key"))
         key = dst, key_text
-        current = store.load(key_text)
+        current = store.load(key_text)  # (value,), or () if the key does not exist
         if body.get("type") == "read":
             unpaired_reads.setdefault(key, {}).setdefault(src, []).append(current)
         elif body.get("type") == "write":

@@ -93,7 +93,7 @@ def _keep_lock_file_out(root: Path, target: Path) -> Iterator[None]:
     cached_lock = target / "Cargo.lock"
     project_lock = root / "Cargo.lock"
     target.mkdir(exist_ok=True)
-    target.touch()
+    target.touch()  # the cache removes its least recently changed entries
     with (target / "building").open("w") as turn:
         fcntl.flock(turn, fcntl.LOCK_EX)  # other processes may build the same project
         is_lent = not project_lock.exists()

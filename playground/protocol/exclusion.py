@@ -50,6 +50,7 @@ class Competitor(Role):
     def phase(self) -> Phase:
         return "out"
 
+    # The input that its user must eventually give, which checks of goals therefore supply.
     def __owes__(self) -> Input | None:
         return Leave() if self.phase == "inside" else None
 

@@ -128,7 +128,10 @@ class AskCommand(Record):
 
 
 class CrashCommand(Record):
-    """With `after`, it cuts short the run's last event if `pid` ran in it, or else its next."""
+    """Crashes a node. With `after`, it crashes after that many effects of an event, such as sends.
+
+    That event is the run's last if `pid` ran in it, or else the next one of `pid`.
+    """
 
     pid: str
     after: int | None = None

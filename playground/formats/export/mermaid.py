@@ -69,6 +69,7 @@ def _choose_arrow(event: StepRecord) -> str | None:
     """Return the arrow of a step, or None if it is drawn as a note."""
     match event.action:
         case StepVerb.DELIVER:
+            # A dotted arrow if the message was rejected, discarded or ignored, else a solid one.
             return "--)" if event.unheard else "->>"
         case StepVerb.DROP:
             return "-x"

@@ -43,7 +43,7 @@ def _history_entries(session: Session) -> Iterator[str]:
     asked: dict[Pid, Read | Write] = {}
     for pid, event in _client_events(session):
         if isinstance(event, Read | Write):
-            if pid in asked:
+            if pid in asked:  # its last operation got no response, so the outcome is unknown
                 yield _format_entry(number[pid], "info", asked[pid], None)
                 number[pid] += len(pids)
             asked[pid] = event

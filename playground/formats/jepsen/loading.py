@@ -78,6 +78,7 @@ def load(
     notation, found, skipped = parse_history(source)
     model_class, found = _fit_model(found, model, source)
     reader = model_class(found, init, strict)
+    # An entry's position is its rank in real time, which may differ from its index in `entries`.
     order, entries, positions = order_entries(found, source, coarse=notation == "log")
     operations = _PairingPass(source, reader, order, porcupine).pair_all(entries, positions)
     line_at = dict(zip(positions, (source.line(entry.at) for entry in entries), strict=True))

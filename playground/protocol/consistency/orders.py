@@ -196,7 +196,7 @@ def find_order(
         for task in reversed(tasks):  # so that the earliest invocation is on top of the stack
             if not node.done & task.bit and task.needs & ~node.done == 0:
                 after = steps.take(node.state, task.kind).after
-                if after != NO_STATE:
+                if after != NO_STATE:  # the operation can have its recorded result in this state
                     stack.append(_Node(node.done | task.bit, after, (node.path, task.op)))
     return None
 

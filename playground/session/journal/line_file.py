@@ -36,7 +36,7 @@ def append_line(path: Path, line: str) -> None:
         separator = "\n" if _ends_within_line(file, size) else ""
         data = f"{separator}{line}\n".encode("utf-8", "surrogateescape")
         if os.write(file, data) < len(data):
-            os.ftruncate(file, size)  # the start of one name may be another name
+            os.ftruncate(file, size)  # a truncated line could be read as another valid one
             raise OSError(errno.ENOSPC, "no space is left")
     finally:
         os.close(file)

@@ -4,6 +4,10 @@ A *lane* is one protocol's run, and a `Standing` has all lanes at one step. A *s
 that is yet to be drawn. The *featured* lanes, which the step chooses or names, get diagrams, two
 side by side if they fit. *Twins* are two lanes that a node cannot tell apart, and are shown as
 whole runs. While `asking`, a question is open, and no figure may give its answer away.
+
+A step may choose figures by name (`frame.figures`), choose the overview (`is_chosen`), and choose
+lanes with its key `lanes` (`has_own_lanes`). A standing `is_split` if a lane is partitioned now,
+and `has_partition` if one is at any time.
 """
 
 from __future__ import annotations

@@ -2,6 +2,10 @@
 
 A figure's height depends on the text below it, so it is chosen first, as a *shot*, and drawn later.
 While `asking`, a question is open, and the figure must not give its answer away.
+
+A `run` is a snapshot after one step of the script, and `run.before` the state before that step. Its
+`track` is the whole path, which has the diagram, and `run.beat` is the index of the step's page in
+it.
 """
 
 from __future__ import annotations
@@ -70,6 +74,7 @@ def _is_about_livelock(run: Snapshot) -> bool:
     """Check whether a step finds a livelock, or only comments on one."""
     is_still = run.state.step == run.before.step
     livelocks = (row for row in run.verdicts if row.word == "livelock")
+    # The `known` verdicts are those that the previous step has shown too.
     return any(is_still or row not in run.known for row in livelocks)
 
 

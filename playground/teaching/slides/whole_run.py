@@ -57,7 +57,7 @@ def draw_whole_run(script: Playback | SideBySide) -> str:
         recorder.choose_fields(fields or None)
         run = recorder.take(whole, {}, last=True)
         for _, found in explain_failure(run):
-            run.track.late = found.late
+            run.track.late = found.late  # the messages that the diagram emphasises as late
         heading = abridge(line((title, "title")), TITLE_SIZE, 2)
         elements += place_rows(heading, MARGIN, y)
         y = _add_run(elements, run._replace(before=run.state), y + measure_height(heading))
@@ -69,7 +69,7 @@ def _add_run(elements: list[Element], run: Snapshot, y: int) -> int:
     diagram = run.track.diagram
     gaps = len(diagram.lanes) - 1
     gap = min(max(LIFELINES_HEIGHT // max(gaps, 1), MIN_GAP), MAX_GAP)
-    height = sum(MARGINS[0]) + gaps * gap
+    height = sum(MARGINS[0]) + gaps * gap  # with the largest margins above and below
     focus = Focus("row", violations=run.violating_steps)
     for page in diagram.list_rows(diagram.pages[0], gap):
         elements += diagram.draw(page, y, y + height, focus).elements

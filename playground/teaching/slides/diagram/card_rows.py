@@ -74,7 +74,11 @@ class Row(NamedTuple):
 
 
 class RowChooser:
-    """Chooses the rows of the cards after some steps. `before` is the state before them."""
+    """Chooses the rows of the cards after some steps. `before` is the state before them.
+
+    A `view` is a node after the steps, as its pane on the screen shows it. It `leads` if it
+    considers itself leader. A rank of VALUE_POINTS is that of a field that holds a proposed value.
+    """
 
     def __init__(
         self, steps: Sequence[Step], before: State, page: Page, focus: Focus, wording: Wording
@@ -134,6 +138,7 @@ class RowChooser:
             if self._ends_with_output(view.role):
                 return []
             fields = [row for row in fields if row.rank >= VALUE_POINTS]
+        # A greater need is a weaker reason, so none of these rows is stronger than CHANGED.
         return [row._replace(need=max(row.need, Need.CHANGED)) for row in fields]
 
     def _ends_with_output(self, role: str) -> bool:
@@ -261,7 +266,7 @@ class RowChooser:
         for event in self._events[view.pid]:
             if event.verb is StepVerb.RECOVER:
                 rows += event.view.rows
-        return {row.name for row in rows if row.was is not None}
+        return {row.name for row in rows if row.was is not None}  # `was` is the replaced value
 
     def _choose_fields(
         self, view: NodeView, candidates: Sequence[VariableRow], changed: Collection[str]
@@ -296,7 +301,7 @@ class RowChooser:
         """Return why a card has a field that is neither chosen nor mentioned for its node."""
         if self._beat.mentions(row.name):  # for another node, so the reader may compare the two
             return Need.CHANGED if is_new else Need.CONTEXT
-        if not self._fields.is_telling(view, row):
+        if not self._fields.is_telling(view, row):  # it ranks too low among its role's fields
             return None
         if is_new and view.up:
             return Need.CHANGED

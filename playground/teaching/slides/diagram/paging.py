@@ -23,9 +23,9 @@ def list_pages(steps: Sequence[Step], beats: Sequence[Beat]) -> Iterator[Page]:
     starts: list[int] = []  # the first index of each usual page
     flying: list[Message] = []
     page = None
-    first = 0
+    first = 0  # the index of the first step that no beat has covered yet
     for beat in beats:
-        stop = beat.last - steps[0].n + 1
+        stop = beat.last - steps[0].n + 1  # the index after its last step, whose number is `last`
         own = steps[first:stop]
         if page and not any(step.is_visible for step in own):
             page = page._replace(steps=range(page.steps.start, stop), beat=beat, is_still=True)
