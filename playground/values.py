@@ -137,6 +137,7 @@ def _ordered(items: dict[K, V]) -> dict[K, V]:
 
 
 def _fix_values(items: Mapping[K, V]) -> dict[K, V]:
+    """Apply `fixed` to the values. A plain dict that needs no change is returned as it is."""
     if type(items) is dict and UNFIXED_TYPES.isdisjoint(map(type, items.values())):
         return items
     return {key: fixed(value) for key, value in items.items()}

@@ -29,7 +29,11 @@ from playground.catalog.spelling import make_keys
 
 
 def find_introduced(script: Path, place: CoursePlace | None = None) -> frozenset[str]:
-    """Return the protocols that a script introduces, named as `name_module` names them."""
+    """Return the protocols that a script introduces, named as `name_module` names them.
+
+    `place` is the script's place in a course, if it is opened from one. A course that only indexes
+    a lecture's slides counts as none.
+    """
     if place is not None and not place.file.is_index:
         return _find_introduced_in(place)
     entry = _describe(script)
@@ -101,7 +105,11 @@ def _is_lesson(entry: Entry) -> bool:
 
 
 def _list_taught(entry: Entry, script: Path) -> list[str]:
-    """Return the protocols that a script names, and the layers whose normal case it is."""
+    """Return the protocols that a script names, and the layers whose normal case it is.
+
+    A layer is recognised by an alias of the script: "NAME normal case" adds the bundled protocol
+    NAME, even if the script plays another one on top of it.
+    """
     named = [_identify(name, script.parent) for name in entry.parts]
     aliases = [alias for alias in entry.aliases if NORMAL_CASE in alias]
     keys = {key for alias in aliases for key in make_keys(alias)}

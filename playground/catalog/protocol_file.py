@@ -148,7 +148,11 @@ class ProtocolFile:
         return own + tuple(role for role in self.below if role not in own)
 
     def _is_hidden_by(self, base: type, role: type[Role]) -> bool:
-        """Check whether a change has taken the name of its base, as in `class Server(Server)`."""
+        """Check whether a change has taken the name of its base, as in `class Server(Server)`.
+
+        The base is then no global of the module, although the nodes still run it. `UNREACHED_NAME`
+        is the global that lists the classes which the file's `setup` does not create.
+        """
         is_unreached = role.__name__ in vars(self.module).get(UNREACHED_NAME, ())
         return is_unreached and base.__name__ == role.__name__
 
@@ -160,6 +164,7 @@ class ProtocolFile:
             if not isinstance(later, Property) or later in found.values():
                 continue
             earlier = found.get(later.name)
+            # `each` is the role to whose nodes a property applies one by one, if any.
             if earlier and earlier.each and later.each and earlier.each is not later.each:
                 # monotone(A, "term") and monotone(B, "term") have the same name, so the earlier
                 # one gets its role as a prefix.
@@ -168,6 +173,7 @@ class ProtocolFile:
             found[later.name] = later
         return tuple(found.values())
 
+    # Below this method, `property` in the class body no longer means the built-in decorator.
     def property(self, name: str) -> Property:
         """Return the property with this name, id or label, ignoring case."""
         if found := find_property(self.properties, name):
@@ -268,7 +274,10 @@ class ProtocolFile:
         return bugs
 
     def find_mask(self, setup: Mapping[str, Any]) -> Mask:
-        """Return what keeps a set-up's known bug, or a change, from showing. Raises BadInput."""
+        """Return what keeps a set-up's known bug, or a change, from showing. Raises BadInput.
+
+        A bug may need a setting, such as more nodes. The mask is empty if nothing is in its way.
+        """
         bug = self.find_bug(setup)
         mask = self._find_mask(bug, setup) if bug else Mask()
         return mask if mask.why else find_unused(self, setup)
@@ -319,6 +328,7 @@ class ProtocolFile:
         if self.changes and not self._import_sibling("_traitor") and (origin := self._origin):
             return origin.strategies(find_unchanged(role))
         correct_roles = [c for c in self.roles if "__breaks__" not in vars(c)]
+        # The role itself or, if it is a known bug, the correct role from which it derives.
         honest: Any = next(c for c in role.__mro__ if c in correct_roles)
         module = self._import_sibling("_traitor")
         found = [c for c in list_classes(module, honest) if c not in self.roles]
@@ -423,6 +433,7 @@ class ProtocolFile:
         return replace(self, below=tuple(role for role in parts if role not in own))
 
     def _with_bug(self, nodes: Nodes, arguments: Mapping[str, Any]) -> Nodes:
+        """Return the nodes with the bug or changes that `bug` selects. Raises BadInput."""
         if (bug := self.find_bug(arguments)) is None:
             name = str(arguments["bug"])
             raise BadInput(describe_unknown(f"bug of {self.name}", name, self.bugs))

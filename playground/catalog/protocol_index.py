@@ -23,7 +23,11 @@ def names() -> list[str]:
 
 
 def teaching_order() -> list[str]:
-    """Return the names in teaching order: as each family's docstring lists them, then the rest."""
+    """Return the names by family, and in teaching order within each.
+
+    That is the order in which they first appear as words anywhere in the family's `__init__.py`,
+    normally in its docstring. Those that do not appear follow alphabetically.
+    """
     return sorted(names(), key=_teaching_rank)
 
 

@@ -21,6 +21,7 @@ from playground.protocol.consistency.history import UNKNOWN
 def report(
     timeline: Timeline, guarantee: str, answer: Answer, guessed: bool, seconds: float
 ) -> dict[str, Any]:
+    """Return the whole JSON object. `guessed` says that the user did not name the model."""
     verdict = answer.verdict
     encoder = _Encoder(timeline, guarantee)
     explanation = " ".join(describe_conflict(timeline, guarantee, answer))

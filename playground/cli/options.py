@@ -34,7 +34,7 @@ def complete_among(choices: Sequence[str]) -> Completer:
 
 
 def until_option(description: str) -> Any:
-    """Return the option for a parameter. Typer takes no union, so that is annotated `Any`."""
+    """Declare `--until`. Its parameter is annotated `Any`, as Typer takes no union like `Until`."""
     return option("--until N", description, parser=_parse)
 
 

@@ -27,6 +27,8 @@ FAULT_FLAGS = (
 
 def describe_repeats(command: Any, ctx: Any, arguments: list[str]) -> Iterator[str]:
     """Yield a warning for each option that takes one value and is given several."""
+    # Click's parser returns each option's last value, the other arguments, and an entry for every
+    # use of an option.
     values, _, given = command.make_parser(ctx).parse_args(args=list(arguments))
     for option, times in Counter(given).items():
         if times > 1 and not (option.multiple or option.is_flag):

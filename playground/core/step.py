@@ -86,7 +86,7 @@ def start_nodes(nodes: Sequence[Role], model: Model, observed: Iterable[Observat
         rules=rules,
         nodes=Map((node.pid, node) for node in nodes),
         network=Fifo() if model.fifo else Bag(),
-        ghosts=tuple(o.none for o in rules.observed),
+        ghosts=tuple(o.none for o in rules.observed),  # each observation's empty value
         time=start_clocks(pids, model.offsets) if model.timing == "timed" else None,
     )
     node_steps: list[NodeStep] = []
@@ -132,6 +132,7 @@ def perform(world: World, action: Action) -> Step:
         case Crash(pid, None):
             require_up(world, pid)
             return Step(_crash(world, pid, world.nodes[pid]))
+        # This only sets a crash point: the node crashes after that many effects of its next step.
         case Crash(pid, after):
             require_up(world, pid)
             return Step(replace(world, crash_points=world.crash_points | {pid: after or 0}))
@@ -169,6 +170,7 @@ def _fire(world: World, pid: Pid, timer: Timer) -> Step:
 
 
 def _ask(world: World, ask: Ask) -> Step:
+    """Give an input to a node. A client in `world.programs` has further inputs queued."""
     pid = ask.pid
     require_up(world, pid)
     require_decided(world, pid)
@@ -220,6 +222,8 @@ def _deliver(world: World, envelope: Envelope) -> Step:
         raise NotEnabled(f"{envelope} can't arrive: {why}")
     rest = replace(world, network=world.network.take(envelope))
     auth = world.rules.model.auth
+    # The receiver rejects a message whose sender, or a claim in whose content, fails
+    # authentication.
     if not envelope.genuine or unproved(envelope.message, auth, envelope.dst) is not None:
         return Step(rest, rejected=envelope)
     return _react(rest, envelope.dst, envelope.message, envelope.src, path=envelope.path)
@@ -234,7 +238,11 @@ def _react(world: World, pid: Pid, event: Event, *src: Pid, path: Path = ()) -> 
 
 
 def _run(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
-    """Run one atomic step of a node: the handler, then its messages to itself."""
+    """Run one atomic step of a node: the handler, then its messages to itself.
+
+    `event` is None when the node starts or recovers. A world is `tampered` once a message has been
+    forged or edited, or a node runs a Byzantine strategy.
+    """
     before = world.nodes[pid]
     if pid in world.crash_points:
         return _run_until_crash(world, pid, event, call)

@@ -40,6 +40,9 @@ class BatchWorkers:
     """One batch at a time for each worker of a cluster. If that fails, the campaign stops.
 
     Without a cluster, processes beside this one are started once there is a batch for them.
+
+    It implements `Workers` of `walks/campaign.py`. `job` is the pickled session and scope, and
+    `stack` closes the processes that are started here.
     """
 
     def __init__(self, job: bytes, size: int, cluster: Cluster | None, stack: ExitStack) -> None:
@@ -49,8 +52,8 @@ class BatchWorkers:
         self._stack = stack
         self.is_local = cluster is None
         self._busy: dict[int, Task] = {}  # by the number of the batch
-        self._steps: dict[int, int] = {}  # the most that each batch has reported
-        self._looked = -inf
+        self._steps: dict[int, int] = {}  # the most steps that each batch has reported
+        self._looked = -inf  # when `collect` last read the reports
 
     def has_room(self) -> bool:
         others = self.size - 1 if self.is_local else self.size  # this process runs batches too
@@ -80,7 +83,8 @@ class BatchWorkers:
                 task.report = None
                 if report.done:
                     del self._busy[number]
-                # A batch that is repeated keeps what its first attempt has found.
+                # If a worker is lost, another repeats its batch from the start. Those reports are
+                # ignored until they have caught up with the first attempt's.
                 if report.done or report.tally.effort.size >= self._steps.get(number, 0):
                     self._steps[number] = report.tally.effort.size
                     reports.append(report)

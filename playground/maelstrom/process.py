@@ -133,9 +133,9 @@ class Process:
             self._pipes.register(fd, select.POLLIN)
         self._has_log = True  # whether stderr is still open
         self._written = 0  # the bytes of input so far
-        self._clock = 0
-        self._deadline: int | None = None
-        self._unflushed = False
+        self._clock = 0  # in microseconds, like the deadline
+        self._deadline: int | None = None  # of its next timer
+        self._unflushed = False  # whether the shim has reported output that is stuck in a buffer
 
     def react(self, stimulus: Stimulus) -> Reaction:
         """Give the program a line or let time pass, and return what it did meanwhile."""
@@ -229,6 +229,7 @@ class Process:
             failure = f"wrote over {LIMITS.output_bytes / 1e6:g} MB to stdout in one step"
         else:
             return
+        # Quote the last complete line, or the unfinished one if there is no other.
         *complete, unfinished = self._output.rsplit(b"\n", 2)
         last_line = complete[-1] if complete else unfinished
         last = last_line[:200].decode(errors="replace")
@@ -286,7 +287,7 @@ class VirtualProcess(Process):
                 raise
         self._started = False
         self._now: int | None = None  # the common clock's time, in a timed run
-        self._reports = select.poll()
+        self._reports = select.poll()  # only the shim's socket; `_pipes` also wakes up for it
         for poll in (self._reports, self._pipes):
             poll.register(self._control, select.POLLIN)
 

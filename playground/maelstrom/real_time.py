@@ -72,7 +72,10 @@ class RealTimeProcess(Process):
         return bool(self._unsent)
 
     def has_news(self) -> bool:
-        """Return whether it has printed a message. Meanwhile, its log is kept from blocking it."""
+        """Return whether output is waiting on stdout.
+
+        This also writes pending input and reads the log, since a full pipe would block the program.
+        """
         self._flush()
         ready = [fd for fd, _ in self._pipes.poll(0)]
         if self._stderr in ready:

@@ -181,6 +181,8 @@ class StaleKv(LinKv):
         for stale in oldest_by_cell.values():
             _, answer = self.outcome(versions[stale])
             oldest_by_answer[encode(answer)] = stale
+        # The first answer is that of the current version, since both dicts keep the order in which
+        # their keys first appeared.
         like_current, *different = oldest_by_answer.values()
         if different:
             self.choose(Answer(0), *map(Answer, sorted(different)))
@@ -214,7 +216,10 @@ class StaleKv(LinKv):
         return cells
 
     def outcome(self, version: Cell) -> tuple[Cell | None, Body]:
-        """Apply the request to this version; return the update, if any, and the reply."""
+        """Apply the request to this version; return the update, if any, and the reply.
+
+        None means no update. The empty cell is an update that stores nothing, as in `SeqKv`.
+        """
         raise NotImplementedError
 
     def max_staleness(self, client: Pid) -> int:
@@ -243,6 +248,8 @@ class SeqKv(StaleKv):
             return None, answer  # it changes nothing, so it can be ordered in the past
         current = self.load(_key_of(request))  # an update must apply to the latest version
         stored, answer = execute(current, request)
+        # If it fails there, it still counts as an update, of the cell to itself. So its client,
+        # which has seen the latest version, is brought up to date.
         return stored or current, answer
 
     def max_staleness(self, client: Pid) -> int:

@@ -1,4 +1,9 @@
-"""The caveats of a search without violations: what the model allows but was not tried."""
+"""The caveats of a search without violations: what the model allows but was not tried.
+
+Each caveat is a phrase for the verdict. `faults` has the bounds of the search, in which None means
+any number. `copies` says that messages could be duplicated without a bound, and `liveness` that
+goals were checked too.
+"""
 
 from __future__ import annotations
 
@@ -43,6 +48,11 @@ def describe_untried(
 
 
 def unchecked_assumptions(result: Result, symmetry: str) -> tuple[str, ...]:
+    """Return what the search assumed, without checking it, when it treated states as equal.
+
+    `symmetry` is the option: a symmetry that the user declares is trusted, but a detected one is
+    verified.
+    """
     found = []
     if result.shifted:
         found.append("ranked numbers are only compared with each other")
@@ -57,6 +67,7 @@ def sets_timers(result: Result) -> bool:
     """Return whether any node may have set a timer."""
     if result.behaviour is None:
         return True
+    # A body is one state of a node that the search has met.
     bodies = (body for node in result.behaviour.bodies for body in node)
     # The options of a pending choice are stored as timers, and do not count.
     return any(len(body.timers) > len(body.options) for body in bodies)
@@ -83,6 +94,7 @@ def _describe_crash_bounds(start: World, faults: Faults) -> Iterator[str]:
     allowed = count_tolerated_down(start)
     # The model bounds the nodes that are down at once: with recovery, crashes are unlimited.
     if allowed and not isinstance(faults.crashes, int):
+        # The search had a bound for each role.
         for role, most in faults.crashes.items():
             yield limit_count(most, "crash", "crashes", f" of {role}")
     elif allowed and (model.recovery or crashes + len(start.down) < allowed):
@@ -117,6 +129,11 @@ def _describe_link_bounds(
 
 
 def _describe_detector_bounds(start: World, faults: Faults, liveness: bool) -> Iterator[str]:
+    """Yield the limits on a failure detector's reports.
+
+    Correct reports are bounded by `faults.reports`, except in a search for goals, which gets them
+    all. *Oracle events* are particular reports, perhaps wrong ones, that were given as inputs.
+    """
     oracle_events = [a for a in faults.extra if isinstance(a, Ask) and isinstance(a.input, Oracle)]
     reports = None if liveness else faults.reports
     if reports:
@@ -124,7 +141,7 @@ def _describe_detector_bounds(start: World, faults: Faults, liveness: bool) -> I
     handled = {kind for node in start.nodes.values() for kind in detector_inputs(node).values()}
     if oracle_events or reports == 0:
         yield _format_count(len(oracle_events), "oracle event")
-    elif handled != {Accuse}:  # which alone declares a perfect detector
+    elif handled != {Accuse}:  # nodes that handle only Accuse assume that it is never wrong
         yield "no failure detector mistakes"
 
 

@@ -67,6 +67,7 @@ def fuzz_safety(
     try:
         runs = _run_fuzzer(session, scope, Budget(watch.remaining, LOOK_STEPS), progress)
     except BadInput as error:
+        # An accident is a defect such as an endless loop or a random number in a handler.
         if is_accident(error):
             raise
         return RandomRuns(obstacle=error.sentence)
@@ -107,6 +108,8 @@ def _is_due(session: Session, p: Property, is_named: bool) -> bool:
     if p.kind == "eventually" or any(each.property == p.name for each in state.broken):
         return False
     # A property that the user names is checked even if the model does not promise it.
+    # `blame` is asked about an imagined violation: `bug` if all the property's assumptions hold,
+    # and `left` has the steps so far that have broken one.
     if_violated = blame(state, p, BrokenProperty(state.step, p.name, ""))
     return if_violated.bug or (is_named and not if_violated.left)
 

@@ -1,4 +1,9 @@
-"""The outcome of a search and its random runs as sentences, and as a page of the screen."""
+"""The outcome of a search and its random runs as sentences, and as a page of the screen.
+
+In a `PortfolioOutcome`, `search` is the outcome of the search, `random` that of the random runs,
+and `finding` the violation that those found, if any. A `Syntax` spells options for the shell or for
+the screen.
+"""
 
 from __future__ import annotations
 
@@ -62,6 +67,7 @@ def answer_request(
 
 
 def _describe_origin(found: PortfolioOutcome, syntax: Syntax) -> str:
+    """Say that a random run found the violation, and why the search did not."""
     if series := found.search.auto:
         return f"{syntax.auto} found it in a random run, after {series.seconds:.1f} s."
     if lacked := found.list_lacked():
@@ -105,4 +111,5 @@ def _recommend(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
 
 
 def _skips_instants(found: SearchOutcome) -> bool:
+    """Check whether time only jumped from deadline to deadline in a model with clocks."""
     return found.session.world.time is not None and not found.options.grain

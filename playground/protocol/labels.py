@@ -108,6 +108,7 @@ def label_as(kind: type[T], label: str | Callable[[T], str]) -> None:
                 raise TypeError(f"{kind.__name__} has no field {used!r}; {choices}")
     elif not callable(label):
         raise TypeError(f"the label of {kind.__name__} must be a template or a function")
+    # With the field names, `declared_label` notices a subclass that has other fields.
     given.__label__ = names, label
 
 
@@ -288,7 +289,7 @@ def _describe_collection(value: Any, depth: int) -> str:
     if value and depth > MAX_DEPTH:
         return format_count(len(value), "entry", "entries")
     listing = listing_of(value, depth)
-    if listing is None:
+    if listing is None:  # the only collection without a listing is a set of signatures
         return _describe_certificate(value, depth)
     # A list of phrases inside another value would have no visible beginning or end.
     ambiguous = depth > 0 and listing.separator == _PHRASE_SEPARATOR and len(value) > 2

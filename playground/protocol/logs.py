@@ -125,8 +125,8 @@ def no_gaps(system: System) -> Verdict:
         candidates = range(1, min(max(known), len(known) + 1))
         if missing := set(candidates) - known:
             return Clash(f"{pid} commits slot {max(known)}, but not slot {min(missing)}")
-    for pid, (early, late) in sorted(seen_if_listed(system, _inversions)):
-        return Clash(f"{pid} commits slot {early} before slot {late}")
+    for pid, (higher, lower) in sorted(seen_if_listed(system, _inversions)):  # the first, if any
+        return Clash(f"{pid} commits slot {higher} before slot {lower}")
     return True
 
 

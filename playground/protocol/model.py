@@ -234,6 +234,7 @@ class Model:
         masked = {
             fault for fault, assumption in CARRIED.items() if assumption in transport.provides
         }
+        # `links` lists the faults that are tolerated, so those that the transport masks are added.
         links = {*self.links, *masked}
         if "fifo" in transport.provides:
             links.discard("fifo")

@@ -4,6 +4,9 @@ A search delivers independent messages in an arbitrary order, and leaves out tho
 matter. `run fifo N` delivers all of them, oldest first. `straighten` changes only the order, and
 only where the world is the same afterwards, so a shortest run stays one. `pad` also delivers
 messages that were left out, where that saves commands and the violation stays the same.
+
+To *fold* is to write consecutive deliveries as one such command. A *stretch* is a sequence of
+deliveries in the fair schedule's order.
 """
 
 from __future__ import annotations
@@ -49,6 +52,7 @@ PADDING_BUDGET = 20_000
 """The number of steps that `pad` may replay."""
 
 _UNWATCHED = Monitor((), ())
+"""A monitor that checks no properties."""
 
 
 def straighten(state: State, actions: Actions) -> Actions:
@@ -112,6 +116,7 @@ def _reorder(state: State, part: Actions) -> Actions | None:
         if followed < MIN_FOLDED_STEPS and left:
             return None  # nothing would fold, and the given order keeps effects next to causes
         state = _take_all(state, left)
+        # The new order must also have as many breaches of assumptions, which `outside` lists.
         if state.world == wanted.world and len(state.outside) == len(wanted.outside):
             return (*ordered, *left)
     return None
@@ -136,6 +141,7 @@ class _Padder:
     def __init__(self, start: State, actions: Actions, broken: Property) -> None:
         self._broken = broken
         self._budget = PADDING_BUDGET
+        # A padded run must fail with the same explanation, and break only the same assumptions.
         self._why = self._describe_violation(start.world, actions)
         self._allowed = {o.breach.assumption for o in _take_all(start, actions).outside}
 
@@ -173,6 +179,7 @@ class _Padder:
                 stretch.append(delivery)
                 if delivery in rest:
                     rest.remove(delivery)
+                    # The stretch is one command, in place of the actions that it has taken.
                     if len(actions) - len(rest) > MIN_SAVED_COMMANDS:
                         yield tuple(stretch), tuple(rest)
 

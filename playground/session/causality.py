@@ -55,7 +55,9 @@ def _mark_past(events: Steps, steps: range, found: dict[int, Order], pids: tuple
     here = steps[0]
     start, _ = events[here]
     reached = set(involved_nodes(start, pids))  # the nodes whose earlier steps are in the past
-    senders: dict[int, set[Pid]] = {here: set()}  # by step, who sent a message into the past
+    # The steps whose message a step in the past concerns, each with the nodes that sent one. Of a
+    # tick, only those nodes join `reached`. `here` is listed so that it counts even without a node.
+    senders: dict[int, set[Pid]] = {here: set()}
     for n in steps:
         event, cause = events[n]
         nodes = involved_nodes(event, pids)
@@ -122,6 +124,7 @@ class VectorClocks:
         if event.action in GLOBAL_ACTIONS:
             self._now = {pid: self._increment(pid, self._now[pid]) for pid in nodes}
             self._by_node[len(self._by_step)] = dict(self._now)
+            # The step itself gets the maximum over all nodes. `zero` gives `max` a second argument.
             self._by_step.append(tuple(map(max, *self._now.values(), zero)))
             return
         for pid in nodes:

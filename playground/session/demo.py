@@ -28,12 +28,14 @@ def find_cue(session: Session, demo: Demo) -> str | None:
     if session.setup or not cue:
         return None
     workload = session.protocol.workload(session.nodes)
+    # The transcript begins with the workload's inputs, which are no intervention.
     later = session.transcript[len(workload) :]
     return cue if all(_is_part_of_demo(entry, demo) for entry in later) else None
 
 
 def _is_part_of_demo(entry: Entry, demo: Demo) -> bool:
-    before = entry.end.step - 1
+    """Check whether an executed command is one of the demo's cues, or only lets the run go on."""
+    before = entry.end.step - 1  # a cue takes one step, and is listed under the step before it
     is_cue = before in demo.cues and parse(demo.cues[before]) == entry.command
     return is_cue or isinstance(entry.command, c.RunCommand | c.AdvanceCommand)
 

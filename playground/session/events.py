@@ -173,6 +173,7 @@ def _name_range(flights: list[InFlightMessage]) -> str:
 def step_record(before: State, action: SessionAction, result: Transition) -> StepRecord:
     """Build the record of the step that an action took from the state `before`."""
     after = result.state
+    # Keys are given out in order, so this range has the messages that the step has added.
     new = [after.flights[k] for k in range(before.keys, after.keys) if k in after.flights]
     # A crash in a step repeats that step, whose record already has the outputs.
     node_steps = () if isinstance(action, CrashInStep) else result.step.node_steps

@@ -139,7 +139,8 @@ def run_in_slices(
 def _run_slice(session: Session, schedule: Schedule, steps: int, left: int) -> int:
     """Run one slice, after which `left` steps remain, and return the number of steps taken.
 
-    Until near the end of a fair or random run, the session need not remember the schedule.
+    `Session.run` also remembers the schedule as its last one. Until near the end of a fair or
+    random run that is not needed, so the history is driven directly.
     """
     if left < RESTORED_STATES or not isinstance(schedule, FairSchedule | RandomSchedule):
         return session.run(schedule, steps)

@@ -98,6 +98,8 @@ def verdicts(
     future = yield from look_ahead(state, properties)
     livelocked = yield from livelocked_goals(history, {p.name for p in unreached}, future.goals)
     waiting: set[str] = set()
+    # If the continuation ends or repeats, a goal may still only be waiting for an input. Such a
+    # goal keeps its verdict "open".
     if future.period is not None:
         missed = tuple(p for p in unreached if p.name not in future.goals)
         requests = (yield from unsubmitted_requests(history, workload)) if missed else []
@@ -192,6 +194,9 @@ class FairRun:
         self._discards: int | None = None  # the count before this run
 
     def next(self, state: State) -> SessionAction | None:
+        """Return the next action, or None to end the run. Apart from a run in which nothing can
+        happen, it ends only where a timer would fire or time would pass.
+        """
         if self._discards is None:
             self._discards = state.discards
         action = _find_due_report(state) or self._fair.next(state)
@@ -222,7 +227,7 @@ class FairRun:
         # No state has recurred. After many rounds without progress, the run may be given up.
         idle_rounds = len(self._rounds) - self._last_progress
         stalled = state.world.time is None and idle_rounds > MAX_TIMEOUT_ROUNDS
-        self.storm = stalled and state.clock.hinted
+        self.storm = stalled and state.clock.hinted  # a handler has called `restart_timer`
         # A forgery can block a slot forever while retries add new slots, so no state repeats.
         return self.storm or (stalled and state.world.tampered and isinstance(timer, Fire))
 
@@ -273,10 +278,11 @@ def look_ahead(
     run = FairRun(lambda state: names <= set(state.goals))
     end = yield from run_schedule(run, state, monitor, FAIR_STEPS, watch)
     keeps_changing = run.period is not None and run.period > 1
-    if run.storm or (end.clock.hinted and keeps_changing):
+    if run.storm or (end.clock.hinted and keeps_changing):  # hinted: it uses `restart_timer`
         # The fair run kept deposing healthy leaders, which says nothing about the protocol.
         live = SettlingSchedule(properties, lambda s: names <= set(s.goals), by_rank=True)
         end = yield from run_schedule(live, state, monitor, LIVE_STEPS, watch)
+        # A live run that has settled counts as a cycle in which the nodes do not change.
         return Continuation(1 if live.is_steady(end) else run.period, end)
     return Continuation(run.period, end)
 

@@ -97,12 +97,16 @@ def describe_assumptions(timeline: Timeline, guarantee: str, answer: Answer) -> 
 
 
 def _describe_touching(timeline: Timeline, meaning: str, answer: Answer) -> Remark:
+    """Say whether it matters that bars which share only an end column count as concurrent.
+
+    `meaning` completes "it is ...", as in "linearizable".
+    """
     pairs = (
         f"{name_bar(one)} with {name_bar(other)} in column {other.start}"
         for one, other in timeline.touching
     )
     rule = f"Bars that touch count as concurrent: {_join(pairs)}."
-    other = answer.if_ordered
+    other = answer.if_ordered  # the verdict if such bars were ordered instead
     matters = None if other is None else answer.verdict.differs(other)
     if other is None or matters is None:
         return Remark(f"{rule} Whether the answer depends on this is unknown.", is_warning=True)
@@ -121,6 +125,7 @@ def _describe_touching(timeline: Timeline, meaning: str, answer: Answer) -> Rema
 
 
 def _describe_loss(verdict: Verdict, other: Verdict) -> str:
+    """Name the results for the bars with ? that `verdict` allows and `other` does not."""
     lost = [results for results in verdict.outcomes if results not in other.outcomes]
     return f"? cannot be {_join(map(_format_results, lost), 'or')}"
 

@@ -5,6 +5,11 @@ of rounds or time. This module gives whichever the protocol takes, and lets the 
 It tells success from the outside: the candidates are the nodes that send after the signal, and they
 have failed if no other node changes its state. Nothing relies on that guess being right, since a
 failed election is a valid run too.
+
+`strategy.side` are the nodes that the current partition leaves connected. `adversary.fresh` are the
+messages that have been sent but neither delivered nor delayed. An *exchange* delivers those within
+the side, then their replies, and so on; each such generation is a *hop*. `adversary.suspect(nodes)`
+fires a timer of these nodes that may depose a leader.
 """
 
 from __future__ import annotations
@@ -71,11 +76,11 @@ def elect_leader(strategy: Strategy, returning: list[Pid]) -> None:
 def _let_client_retry(strategy: Strategy) -> None:
     """Let a client time out, so that it tells the replicas of a request that is not served."""
     adversary = strategy.adversary
-    servers = adversary.limits.counted
+    servers = adversary.limits.counted  # the nodes whose faults the model bounds
     clients = [pid for pid in strategy.side if pid not in servers]
     if strategy.random.random() < UNSEEN_REQUEST_RATE:
         adversary.ask(clients)
-        adversary.fresh.clear()
+        adversary.fresh.clear()  # the request stays in flight, but no exchange delivers it
     adversary.trigger_timeout(clients)
     run_exchange(strategy, CLIENT_INTERRUPT_RATE, hops=(1,))
 
@@ -95,6 +100,7 @@ def _campaign(strategy: Strategy) -> None:
     is_interruptible = strategy.random.random() < INTERRUPTIBLE_SHARE
     interrupt_rate = strategy.election_interrupt_rate if is_interruptible else 0
     for _ in range(MAX_ATTEMPTS):
+        # `run.changes` has an entry for each change of a node's state, with the node's index first.
         earlier_changes = len(run.changes)
         has_sent = bool(adversary.fresh)
         is_finished = run_exchange(strategy, interrupt_rate)
@@ -127,6 +133,7 @@ def _report_partition(strategy: Strategy, candidates: Sequence[Pid]) -> None:
 
 def _appoint_leader(adversary: Adversary, informed: list[Pid], candidates: Sequence[Pid]) -> None:
     """Name one leader to all informed nodes, if possible a candidate that does not lead yet."""
+    # A node that already takes itself for the leader is not changed by its own appointment.
     not_leading = [pid for pid in informed if adversary.is_accepted(Ask(pid, Appoint(pid)))]
     preferred = [pid for pid in not_leading if pid in candidates]
     leader = adversary.random.choice(preferred or not_leading or informed)

@@ -207,13 +207,13 @@ class Wasi:
         start = max(self.now, self.last_reading)
         timeouts = [nanos for _, kind, _, nanos in wanted if kind == CLOCK_EVENT]
         deadlines = [find_deadline(start, nanos) for nanos in timeouts if nanos < NO_TIMER_NANOS]
-        deadline = min(deadlines, default=-1)
+        deadline = min(deadlines, default=-1)  # -1 tells the playground that there is none
         while True:
             is_due = 0 <= deadline <= self.now
             has_input = self.taken < self.input_length
             ready = [
-                struct.pack(EVENT, userdata, 0, kind)
-                for userdata, kind, _, _ in wanted
+                struct.pack(EVENT, tag, 0, kind)
+                for tag, kind, _, _ in wanted
                 if (is_due if kind == CLOCK_EVENT else has_input)
             ]
             if ready:
@@ -224,6 +224,7 @@ class Wasi:
     def rest(self, deadline):
         """Report the deadline, and block until the playground sends a new time or more input."""
         self.log = b""
+        # The 0 says that no output is stuck in a buffer.
         os.write(CONTROL, b"%d 0\n" % deadline)
         reply = os.read(CONTROL, 64)
         if not reply:

@@ -4,6 +4,9 @@ The anomalies are named as in Adya, "Weak Consistency" (1999). A transaction is 
 (f, key, value), where f is "r" or "w". The weak levels are checked by looking for their anomalies.
 Serializability is checked exactly, by a search for a serial order, while the history is short. A
 long one fails only if its dependency graph proves an anomaly, so there a pass is no proof.
+
+A failed check returns a `Clash`, which is false. So `first and second` is the first failure, and
+`not cycle or Clash(...)` is True if there is no cycle. A `Version` is a key with a value.
 """
 
 from __future__ import annotations
@@ -73,6 +76,7 @@ class Txn(Request):
 
 
 def _index_writers(ops: History) -> dict[Version, list[Operation]]:
+    """Return the transactions that ask to write each version, whatever their outcome."""
     found: dict[Version, list[Operation]] = {}
     for op in ops:
         for f, key, value in op.request.txn:
@@ -230,6 +234,7 @@ def strict_serializable(ops: History) -> Verdict:
 
 
 # Elle only requires internal consistency from the stronger models.
+# `well_formed` adds that check to G0, so it takes the place and the name of `read_uncommitted`.
 _WEAKER_LEVELS = (replace(well_formed, name=read_uncommitted.name), read_committed)
 
 LEVELS: dict[Consistency, tuple[Property, ...]] = {

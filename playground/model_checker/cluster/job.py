@@ -56,6 +56,7 @@ class Job:
             raise SearchError(f"this can't be sent to another process: {error}") from error
         # If the pickle may refer to a class of the user's script, the worker must import that too.
         script = getattr(sys.modules["__main__"], "__file__", "") if b"__main__" in inner else ""
+        # The pickle is nested so that a worker can run `load` before it unpickles the rest.
         return pickle.dumps((script, load, inner))
 
 

@@ -131,7 +131,11 @@ class Search:
         )
 
     def explore(self) -> None:
-        """Expand level by level until a violation, a bound, or the end of the state space."""
+        """Expand level by level until a violation, a bound, or the end of the state space.
+
+        Meanwhile `behaviour.poll`, which is called between pieces of slow work, checks this
+        search's limits.
+        """
         behaviour = self.space.behaviour
         outer_poll = behaviour.poll
         behaviour.poll = self._poll
@@ -149,7 +153,7 @@ class Search:
                 return
             if self._expand(self.level):
                 self.depth += 1
-                self.space.regroup(len(self.seen))
+                self.space.regroup(len(self.seen))  # may merge two caches of steps, for speed
 
     def _expand(self, level: list[int]) -> int:
         """Expand one level, and return the number of new worlds."""
@@ -183,13 +187,15 @@ class Search:
         try:
             self.transitions += self.advance(part, space.table(), self.seen, new)
         except Raised as raised:
+            # A handler has failed. Add the trace to the error, and let no limit interrupt that.
             space.behaviour.poll = lambda: None
             if self.symmetry is None:  # a path through renamed worlds is not a real trace
                 with pause_alarms():
                     trace_back(space, self.path, part, raised)
             raise
         fresh = new[known:]
-        # A counter that has overflowed would corrupt its neighbour in the next step.
+        # A guard bit is set if a message's counter has overflowed, which would corrupt its
+        # neighbour in the next step.
         if (guard := space.network.guard) and any(map(guard.__and__, fresh)):
             raise Overflow("copies")
         self.broken = self.check(part, fresh)
@@ -221,6 +227,7 @@ class Search:
     def do_housekeeping(self) -> None:
         """Do the work between chunks: check bounds and symmetry, run the prover, trim caches."""
         self._check_bounds()
+        # The verification is slow, and yields wherever the search may stop.
         for _ in self.symmetry.verify() if self.symmetry else ():
             self._check_bounds()
             if self.stopped:
@@ -248,6 +255,9 @@ class Search:
         self.report_progress(Progress(states, self.transitions, self.depth, self.frontier, now))
 
     def _check_resources(self) -> None:
+        """Set `stopped` if time or memory is used up. With an empty frontier the search is
+        complete, so no limit applies.
+        """
         bounds = self.bounds
         now = time.monotonic() - self.clock
         self._next_poll = self.clock + now + POLL_SECONDS
@@ -276,6 +286,7 @@ class Search:
             prover.give_up("it needs more memory")
 
     def estimate_bytes(self) -> int:
+        # The size of the newest world stands for that of all.
         world = sys.getsizeof(next(reversed(self.seen)))
         worlds = sys.getsizeof(self.seen) + len(self.seen) * world + POINTER_BYTES * self.frontier
         return worlds + self.space.behaviour.bytes + self.space.bytes

@@ -80,7 +80,12 @@ def is_dead_end(world: World, goal: Property, recoveries: int = 0) -> bool:
 
 
 def find_prospect(world: World, goal: Property, recoveries: int = 0) -> Prospect:
-    """Search for an order of messages and timers that reaches the goal."""
+    """Search for an order of messages and timers that reaches the goal.
+
+    Up to `recoveries` crashed nodes may recover on the way. Timers that retransmit would make the
+    search endless, so it first tries a relaxed world, which has all runs of the real one and more.
+    A dead end there is a real one; any other result says nothing.
+    """
     world = narrow_observations(world, (goal,))
     model = world.rules.model
     counts_messages = model.capacity or in_flight_indices(goal.sees)
@@ -97,6 +102,10 @@ def find_prospect(world: World, goal: Property, recoveries: int = 0) -> Prospect
 
 
 def _search_goal(world: World, goal: Property, recoveries: int, copies: bool) -> Prospect:
+    """Run one bounded search. With `copies`, a message may arrive any number of times.
+
+    The search starts again with a wider field whenever a field of the packed world overflows.
+    """
     behaviour = Behaviour(world)
     faults = Faults(recoveries=recoveries)
     widths = Widths()
@@ -120,7 +129,7 @@ class _SearchForGoal(Search):
     def check(self, expanded: list[int], new: list[int]) -> PackedViolation | None:
         super().check(expanded, new)
         if self.checks.reached:
-            self.stopped = "proof"
+            self.stopped = "proof"  # any reason ends the loop; the caller reads `checks.reached`
         return None
 
 
@@ -137,6 +146,8 @@ def find_exemption(
     Progress is due only once crashed nodes have recovered, if they can, oracles have reported the
     others, and clients have repeated a request that was refused or ignored, or that a failed node
     had.
+
+    `trace` leads from `start` to `end`, and `inputs` has the requests that clients may repeat.
     """
     model = start.rules.model
     violated = list_violated_assumptions(start, trace)
@@ -151,6 +162,7 @@ def find_exemption(
         return "not_promised"
     if faults & NODE_FAULTS:
         return "failed_node" if _do_retries_help(end, goal, asks) else None
+    # After a refusal all requests may be repeated, and otherwise only the ignored ones.
     if not has_refusal(start, trace):
         asks = list_ignored(start, trace, asks)
         if not asks:

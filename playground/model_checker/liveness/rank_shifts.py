@@ -37,7 +37,7 @@ class ShiftDetector:
     def __init__(self, space: Space) -> None:
         self.same = dict[int, int]()
         self._space = space
-        self._first = dict[object, int]()
+        self._first = dict[object, int]()  # the first world with each key
         # The bits that are compared as they are, such as the budgets, the facts and the history.
         all_bodies = sum(field.mask for field in space.body_fields)
         self._unshifted = ~(all_bodies | space.traffic) | space.history
@@ -59,7 +59,11 @@ class ShiftDetector:
         return [world for world in level if world not in self.same]
 
     def cycle(self, seen: ParentMap, reached: Collection[int]) -> int:
-        """Return the length of a cycle that avoids the `reached` worlds, or 0 if none is known."""
+        """Return the length of a cycle that avoids the `reached` worlds, or 0 if none is known.
+
+        A repetition is a cycle only if the earlier world is an ancestor of the later one, so this
+        follows the parents in `seen`. `reached` are the worlds in which the goal holds.
+        """
         for world, first in self.same.items():
             steps = 0
             while world not in reached and (before := seen[world]) is not None:

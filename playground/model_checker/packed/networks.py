@@ -160,7 +160,10 @@ class Interned(Generic[T]):
 
 
 class SequenceField(Interned[T]):
-    """A field that holds a link's queue or the history. `extend` appends to one of its values."""
+    """A field that holds a link's queue or the history. `extend` appends to one of its values.
+
+    The field's bits hold only the number of a sequence; 0 is the empty one. `at` is their offset.
+    """
 
     def __init__(
         self, name: str, bits: BitAllocator, width: int, empty: T, extend: Callable[[T, Any], T]
@@ -184,6 +187,7 @@ class SequenceField(Interned[T]):
         return found
 
     def _delta(self, news: object, field: int) -> int:
+        """Return what appending `news` adds to a world whose bits under `mask` are `field`."""
         longer = self._extend(self.values[field >> self.at], news)
         return (self.number(longer) << self.at) - field
 
@@ -325,6 +329,7 @@ class MonotonicBag(PackedBag):
         messages = 0
         for envelope in move.sent:
             one = self._slot(envelope).one
+            # An access to shared memory is counted instead, in the number to add.
             messages |= 0 if self._is_access(envelope) else one
         return move.delta + self._sum_counters(filter(self._is_access, move.sent)), messages
 

@@ -111,9 +111,11 @@ class RegionChecker:
         ]
         self._first_alike = dict[int, int]()  # the representative of each class, by its number
         self._classes = Numbering()
+        # One shared object for each set of classes.
         self._interned = dict[Representatives, Representatives]()
         self._cached_states = cache(self._project_states)
         self._cached_steps = cache(self._project_steps)
+        # The regions and the combinations in which no witness was found.
         self._passed_regions = set[object]()
         self._passed_combinations = set[tuple[int, int, int]]()
 
@@ -159,9 +161,9 @@ class RegionChecker:
         """Return the first state of node `i` that the property can't tell from this one."""
         space = self._space
         reads = self._reads
-        seen = i, reads.project(space.body(i, state)), reads.facts(space.facts(i, state))
-        own = state & (space.body_fields[i].mask | space.fact_fields[i].mask)
-        return self._first_alike.setdefault(self._classes.number(seen), own)
+        visible = i, reads.project(space.body(i, state)), reads.facts(space.facts(i, state))
+        own_bits = state & (space.body_fields[i].mask | space.fact_fields[i].mask)
+        return self._first_alike.setdefault(self._classes.number(visible), own_bits)
 
     def _has_witness_among(self, shared: int, classes: Sequence[Representatives]) -> bool:
         """Return whether some combination of one of these classes per node is a witness."""
@@ -206,4 +208,4 @@ class RegionChecker:
         if (shared, fields) != (self._shared_read, self._reads.fields):
             self._shared_read = shared
             raise ReadSetGrew
-        return bool(verdict) == (p.kind == "eventually")
+        return bool(verdict) if p.kind == "eventually" else not verdict

@@ -39,7 +39,11 @@ CLOCK_FIELD: Field = (Role, "clock")
 
 
 class _ReadLog:
-    """A holder for the set that records the node fields read by the property being evaluated."""
+    """The process-wide state of `track_reads`.
+
+    fields   the set to which reads are added now
+    patched  the roles whose `__getattribute__` must be restored
+    """
 
     def __init__(self) -> None:
         self.fields = set[Field]()
@@ -61,7 +65,7 @@ _READ_LOG = _ReadLog()
 
 def _note_read(node: Role, name: str) -> Any:
     """Record the read of a field. This is the `__getattribute__` of a watched role."""
-    if name in ("__dict__", "_hash"):
+    if name in ("__dict__", "_hash"):  # as when a node is compared or hashed
         _READ_LOG.fields.add((type(node), ALL_FIELDS))
     elif name in object.__getattribute__(node, "__dict__"):
         _READ_LOG.fields.add((type(node), name))
@@ -123,7 +127,7 @@ class View(SystemView):
 
     def recorded(self, observation: Observation[Any]) -> Any:
         """Return what an observation has recorded: a trace, or the union of all nodes' facts."""
-        granted(observation, self._sees)
+        granted(observation, self._sees)  # raises unless the property has declared it
         space = self._space
         k = space.behaviour.observation_index(observation)
         if isinstance(observation, Trace):
@@ -135,6 +139,7 @@ class View(SystemView):
         while rest:  # in a large cluster, most nodes have no facts
             # Find the node whose field has the highest bit that is set.
             i = bisect_left(space.fact_fields, rest.bit_length(), key=lambda field: field.at) - 1
+            # That field holds the number of the node's facts, which have one set per observation.
             parts.append(space.fact_tables[i].values[rest >> space.fact_fields[i].at][k])
             rest &= ~space.fact_fields[i].mask
         return frozenset().union(*parts)

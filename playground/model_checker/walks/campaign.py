@@ -7,6 +7,9 @@ A sampler's work is a sequence of numbered batches, each of which depends only o
 steps of the budget are dealt out to the batches in that order, and the tallies are added up in that
 order, as far as the first batch with a decisive failure. So the result is the same wherever each
 batch ran, unless the time runs out first.
+
+A *tally* is what a batch has done and found. A failure is *decisive* if no later batch could give a
+better result, as with a safety violation; see `Campaign._record`.
 """
 
 from __future__ import annotations
@@ -180,7 +183,8 @@ class Campaign(Generic[R_co]):
         """Run batches until a decisive failure, or the end of the budget or of the batches."""
         self._began = self._budget.clock()
         try:
-            # Most bugs show in the first batch, before a new process could have started.
+            # Most bugs show in the first batch, before a new process could have started. So local
+            # workers are hidden from `_poll`, which would start them, until that batch has ended.
             self._workers = None if workers is None or workers.is_local else workers
             self._run_here()
             self._workers = workers

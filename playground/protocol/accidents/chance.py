@@ -28,7 +28,7 @@ _IMPORT = re.compile(
     r"|\b(urandom|getrandom)\b"
 )
 
-_GO_BETWEENS = frozenset({"random", "secrets", "uuid", "datetime", "_pydatetime"})
+_RELAYING_MODULES = frozenset({"random", "secrets", "uuid", "datetime", "_pydatetime"})
 """The modules that pass such a value on to their caller, as `logging` does not."""
 
 _CLOCK = re.compile(r"(time|monotonic|perf_counter|process_time|thread_time|clock_gettime)(_ns)?")
@@ -124,7 +124,7 @@ def _find_call_site(frame: FrameType | None, files: frozenset[str]) -> FrameType
     """Return the protocol's frame that gets the value, or None if a library keeps it to itself."""
     while frame and frame.f_code.co_filename not in files:
         is_generated = frame.f_code.co_filename == "<string>"  # as a dataclass's constructor is
-        if not (is_generated or frame.f_globals.get("__name__") in _GO_BETWEENS):
+        if not (is_generated or frame.f_globals.get("__name__") in _RELAYING_MODULES):
             return None
         frame = frame.f_back
     return frame
@@ -137,7 +137,9 @@ def _review(use: Use, files: frozenset[str]) -> tuple[str, str, int] | None:
 
 @lru_cache(maxsize=1024)
 def _review_trees(use: Use, trees: tuple[ast.Module, ...]) -> tuple[str, str, int] | None:
-    """Do the work of `_review`, once for each use and version of the files."""
+    """Do the work of `_review`. The cache makes that, and so a warning, happen once for each use
+    and version of the files.
+    """
     instruction = use.offset // 2  # each takes two bytes
     line, end_line, _, end_column = next(islice(use.code.co_positions(), instruction, None))
     call = _find_call(sources.parse_file(use.file), end_line, end_column)

@@ -72,6 +72,7 @@ def generate_stages(history: History, steps: StepTable) -> Iterator[ResponseStag
 
     for _, event, index in _sort_events(history):
         if event == _INVOCATION:
+            # Without a free bit, the pending operations hold exactly the lowest ones.
             bit = free_bits.pop() if free_bits else 1 << len(pending)
             entry = pending[index] = _make_pending(history[index], bit, steps)
             for operations in select_lists(entry):

@@ -3,6 +3,9 @@
 Each step of the run becomes one line of the notation. The lines are grouped into the steps of the
 saved script: one for each executed step of the original script, which keeps its narration, and one
 for each command of the user. The scenario ends by expecting the present verdicts and fields.
+
+`executed` lists the script steps that were played, each with the range of the session steps that it
+took. Session step n is `lines[n - 1]`.
 """
 
 from __future__ import annotations
@@ -79,6 +82,7 @@ def _build_scenario(
 ) -> Scenario:
     world = session.world
     verdicts = session.verdicts().items()
+    # A property with a node's name is left out, since that key expects the node to be up or down.
     end: dict[str, Any] = {name: word for name, word in verdicts if name not in world.nodes}
     end["outside"] = BreachDescriptions(session)
     for pid in world.rules.pids:
@@ -138,6 +142,7 @@ def _merge_steps(
         kept.figure = step.figure
         kept.fields = step.fields
         kept.do = list(lines[first:last])
+        # It stays a part of the step before only if no command of the user has come between.
         kept.continues = step.continues and first == here and bool(steps)
         steps.append(kept)
         here = last
@@ -198,6 +203,7 @@ def save_in_slices(
     `solves` names the attempted challenge, and `impossible` is a claim about it. Raises BadInput.
     """
     lines = yield from _spell_history(session)
+    # Compute the verdicts in slices. They are cached for `_build_scenario`.
     for _ in session.judging():
         yield len(lines)
     scenario = _build_scenario(session, lines, title, lesson, executed)

@@ -16,6 +16,11 @@ from playground.protocol.roles import stack
 
 
 def classify_step(before: Body, action: Action, after: Body) -> Hashable:
+    """Return a step's kind. A `Body` is the state of the node that takes it.
+
+    The kind consists of the event's type, the node's crash point, and a pair such as ("term",
+    "more") for each variable that changed.
+    """
     old = _read_variables(before.role)
     # In a crash, every combination of lost variables would count as a discovery.
     new = {} if after.down else _read_variables(after.role)
@@ -32,6 +37,7 @@ def _read_variables(node: Role) -> dict[str, Any]:
     found: dict[str, Any] = {}
     for path, part in stack(node):
         for name in part.variables():
+            # A name that is taken already gets the first part of its layer's path as a prefix.
             found[f"{path[0]}.{name}" if name in found else name] = getattr(part, name)
     return found
 
