@@ -75,6 +75,7 @@ def fit_listing(listing: Listing, columns: int) -> str:
     for count in _count_down_entries(listing, columns):
         if width(shown := make_visible(listing.shortened(count))) <= columns:
             return shown
+    # No whole entry fits. Show the first words of one or, failing that, only their number.
     start_of_entry = elide(make_visible(listing.shortened(1)), columns)
     has_no_words = re.fullmatch(r"(\+\d+ )?…", start_of_entry)
     if not has_no_words:

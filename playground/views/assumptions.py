@@ -9,7 +9,10 @@ from playground.text.styled_text import format_short
 
 
 def describe_assumptions(world: World, rebooted: frozenset[Pid] = frozenset()) -> str:
-    """Summarize the model and the faults used so far: "async · lossy dup reorder · crashes 0/1"."""
+    """Summarize the model and the faults used so far: "async · lossy dup reorder · crashes 0/1".
+
+    `rebooted` are the recovered nodes whose crash counted as Byzantine; they still count as failed.
+    """
     model = world.rules.model
     brief = {"duplicating": "dup", "reordering": "reorder"}
     links = " ".join(brief.get(link, link) for link in model.links) or "reliable links"
@@ -24,6 +27,8 @@ def describe_assumptions(world: World, rebooted: frozenset[Pid] = frozenset()) -
 
 def _describe_crashes(world: World, failed: frozenset[Pid]) -> str:
     """Compare the failed nodes with the model's bound, for each group that has its own."""
+    # The group that is furthest over its bound, or closest to it. In a Byzantine model, crashes
+    # beyond that bound use up the allowance for traitors.
     down, group = count_crashes(world, failed)
     allowed = group.crashes
     count_as_byzantine = world.rules.model.byzantine and down > allowed and not group.never_fails

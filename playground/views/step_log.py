@@ -3,6 +3,9 @@
 A history stores only actions and some states, so a step's record takes a replay. One replay covers
 the neighbouring steps too, since a diagram scrolls. The cache is keyed by the branch that owns a
 step, so branches share their common past, and an undo invalidates nothing.
+
+A step's *cause* is the step that put its message in flight. A `CrashInStep` repeats the step before
+it up to a crash, and so becomes the cause of the messages that this step still sends.
 """
 
 from __future__ import annotations
@@ -115,37 +118,38 @@ class StepLog:
 
     def row(self, step: int) -> DiagramStep:
         """Return a step with `late` and `tampering`, which depend on the preceding steps."""
-        moment = self[step]
+        entry = self[step]
         known = self._rows.get(step)
-        if known is None or known[0] is not moment:
-            late = self._is_late(step, moment)
-            row = moment._replace(late=late, tampering=self._trace_tampering(moment))
-            known = self._rows[step] = moment, row
+        if known is None or known[0] is not entry:
+            late = self._is_late(step, entry)
+            row = entry._replace(late=late, tampering=self._trace_tampering(entry))
+            known = self._rows[step] = entry, row
         return known[1]
 
     def find_tampering(self, flight: InFlightMessage) -> Tampering | None:
         """Return how a message in flight, or the one that it is a copy of, was tampered with."""
         return self.row(flight.step).tampering if flight.made else None
 
-    def _trace_tampering(self, moment: DiagramStep) -> Tampering | None:
+    def _trace_tampering(self, entry: DiagramStep) -> Tampering | None:
         """Follow a step's message back through its edits and copies to where it came from.
 
         Of several edits the earliest counts, since it has replaced what the sender really sent.
         """
         found = None
-        while moment.payload is not None:
-            done = moment.event.done
-            flight = moment.flight
+        # Each pass looks at one step, and then goes to its cause.
+        while entry.payload is not None:
+            done = entry.event.done
+            flight = entry.flight
             is_redirected = isinstance(done, ReplayMessage) and done.to is not None
             if isinstance(done, Forge) or is_redirected:
                 return Tampering()
             if isinstance(done, EditInFlight) and flight:
-                found = Tampering(moment.payload._replace(message=flight.envelope.message))
+                found = Tampering(entry.payload._replace(message=flight.envelope.message))
             is_from_node = flight is not None and not flight.made  # no copy, edit or forgery
-            if not moment.cause or is_from_node:
+            if not entry.cause or is_from_node:
                 break
-            moment = self[moment.cause]
-            if moment.event.action is StepVerb.DELIVER:  # it was the reply to another message
+            entry = self[entry.cause]
+            if entry.event.action is StepVerb.DELIVER:  # it was the reply to another message
                 break
         return found
 
@@ -164,11 +168,11 @@ class StepLog:
             self._states = {(owner(n), n): result.state for n, result in near}
         return self._states[owner(step), step]
 
-    def _is_late(self, step: int, moment: DiagramStep) -> bool:
+    def _is_late(self, step: int, entry: DiagramStep) -> bool:
         """Check whether a round ended, or a newer message overtook this one, while it travelled."""
-        cause = moment.cause
-        dst = moment.event.dst
-        if cause is None or moment.event.action is not StepVerb.DELIVER:
+        cause = entry.cause
+        dst = entry.event.dst
+        if cause is None or entry.event.action is not StepVerb.DELIVER:
             return False
         between = (self[n] for n in range(max(cause, step - LOOKBACK_STEPS) + 1, step))
         return any(
@@ -176,12 +180,12 @@ class StepLog:
             for m in between
         )
 
-    def _find_send(self, moment: DiagramStep) -> int:
+    def _find_send(self, entry: DiagramStep) -> int:
         """Return the step whose handler sent a step's message, or 0 if there is none.
 
         A crash that cuts the preceding step short is recorded as the cause of that step's messages.
         """
-        cause = moment.cause or 0
+        cause = entry.cause or 0
         return cause - 1 if cause and self[cause].event.action is StepVerb.CRASH else cause
 
     def _drop_stale_caches(self) -> None:
@@ -201,9 +205,9 @@ class StepLog:
         earliest = max(1, step - CHUNK_STEPS)
         while first > earliest and (branch.owner(first - 1), first - 1) not in self._cache:
             first -= 1
-        for moment in self._walk(first, max(step, min(branch.tip, step + CHUNK_STEPS))):
-            n = moment.event.n
-            self._cache[branch.owner(n), n] = moment
+        for entry in self._walk(first, max(step, min(branch.tip, step + CHUNK_STEPS))):
+            n = entry.event.n
+            self._cache[branch.owner(n), n] = entry
 
     def _walk(self, first: int, last: int) -> Iterator[DiagramStep]:
         """Replay and yield the steps from `first` to `last`, without `late` and `tampering`."""
@@ -291,8 +295,8 @@ class StepLog:
             self._clocks_for = key
         vectors = self._clocks
         if len(vectors) < step:
-            for moment in self._walk(len(vectors) + 1, step):
-                vectors.add(moment.event, moment.cause)
+            for entry in self._walk(len(vectors) + 1, step):
+                vectors.add(entry.event, entry.cause)
         return vectors[step]
 
 

@@ -87,6 +87,7 @@ def _select_bars(lanes: Lanes, columns: int) -> list[list[PlacedBar]]:
     marked = [(y, n) for y, n in ranked[:2] if lanes[y][n].mark in ("bad", "warn")]
     essential = max(len(marked), 1)
     lengths = range(SHORT_LABEL_LENGTH + 1, columns)
+    # `bisect_left(values, True, key=...)` counts the leading values that are not too wide.
     spare_length = bisect_left(lengths, True, key=lambda each: is_too_wide(essential, each))
     longest = SHORT_LABEL_LENGTH + spare_length
     further_bars = bisect_left(range(2, most), True, key=lambda each: is_too_wide(each, longest))
@@ -103,10 +104,12 @@ def _lane_spans(lane: Sequence[Bar], kept: Sequence[int], longest: int) -> Itera
     following = 0  # the index after the last kept bar
     for n in (*kept, len(lane)):  # the extra index finds the run at the end
         if n > following:
+            # The ellipsis stands where the first omitted bar begins, or at the far left.
             gap = (lane[following].start, BEGINS) if following else START_POINT
             yield PlacedBar(gap, gap)
         if n < len(lane):
             bar = lane[n]
+            # A bar that ends at the event at which it begins must still end after its start.
             end = END_POINT if bar.end is None else max((bar.end, ENDS), (bar.start, ENDS_AT_ONCE))
             label = add_symbol(bar.text, bar.mark)
             is_clipped = width(label) > longest

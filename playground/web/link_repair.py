@@ -55,7 +55,11 @@ def _strip_punctuation(suffix: str) -> str:
 
 
 def _repair(key: str, value: str) -> str:
-    """Decode a value that was encoded twice, and remove what can't belong to it."""
+    """Decode a value that was encoded twice, and remove what can't belong to it.
+
+    `do` is a command, `set` and `model` are NAME=VALUE, `open` and `part` are names, and `run` is a
+    compressed run.
+    """
     if key == "do":
         return unquote_plus(value) if ENCODED_COMMAND.match(value) else value
     if key in ("set", "model"):

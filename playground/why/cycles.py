@@ -66,7 +66,7 @@ def find_cycle(moves: list[Move]) -> Slices[list[Move]]:
         if not is_progress(move.action):  # a fault or a random choice need not recur
             detector.clear()
         since = detector.visit(index, world).since  # the earlier move that led to this state too
-        if since is not None and since < last_change:
+        if since is not None and since < last_change:  # some node has changed in between
             cycle = slice(since + 1, index + 1)
     return moves[cycle]
 
@@ -102,6 +102,7 @@ def _find_gains(
     """
     outcome = yield from replayer.replay(Change(omitted))
     steps = [*takewhile(lambda taken: not isinstance(taken.action, Fire | Ask), outcome.steps)]
+    # The replay begins at the first omitted move, but a chain of messages may begin earlier.
     shared = replayer.run.moves[: min(omitted, default=None)]
     whole: list[Move | ReplayedStep] = [*shared, *steps]
     causes = trace_causes(whole)[len(shared) :]  # for each step, where its chain of messages began

@@ -22,14 +22,17 @@ CLUTTER_PATTERN = re.compile(
 """Matches the files that operating systems, archivers and learning platforms add to a download."""
 
 # In each pattern, group 1 is the student's name. The student chooses the rest of a file's name,
-# which may look like a classmate's, so the first number counts.
+# which may look like a classmate's, so the first number counts. They match, in this order,
+# "Ada Byron_123_assignsubmission_file", "Lab 1_abyron_attempt_2026-01-31-09-30-00_a.toml" and
+# "123-456 - Ada Byron - Jan 31".
 STUDENT_PATTERNS = (
     re.compile(r"(.+?)_(?P<id>\d+)_assignsubmission_"),  # Moodle
     re.compile(rf".*_([^_]+){_ATTEMPT_PATTERN}"),  # Blackboard
     re.compile(r"(?!20\d\d-(?:20)?\d\d )\d+-\d+ - (.+?) ?- "),  # Brightspace; not an academic year
 )
 CANVAS_PATTERN = re.compile(r"(.+?)_(?:LATE_|late_)?(?P<id>\d{3,})_(?!20\d\d_)(?=\d{3,}_)")
-"""Matches the student's name and IDs at the start of a file name from the Canvas platform.
+"""Matches the student's name and IDs at the start of a file name from the Canvas platform, as in
+"byronada_LATE_1234_56789_a.toml". The first number is the user's ID.
 
 A year is not accepted as an ID, because course names such as cs_451_2026_fall look similar.
 """

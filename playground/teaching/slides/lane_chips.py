@@ -3,6 +3,11 @@
 A node is shown as a *chip*, a rounded outline with a word in it, and a *flag* such as "down" below.
 Nodes with equal chips share one, which lists their names. But where a store's values are short and
 names do not matter, each server gets a small circle of its own, so that majorities can be counted.
+
+A *lane* is one protocol of the comparison. `standing` has all lanes after a step, and `lane` one of
+them: `lane.run` is its snapshot at that step, and `lane.whole` has facts about its whole run. A
+lane has a `store` if its clients read and write. The nodes are *anonymous* in a comparison with a
+partition, if the narration names none.
 """
 
 from __future__ import annotations
@@ -127,6 +132,7 @@ def _describe_fields(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> Chip
     if not view.up:
         return Chip((), flag, is_down=True)
     chosen = choose_rows(lane, pid, names)
+    # `was` is the earlier value of a field that has changed, and otherwise None.
     rows = [row for row in chosen if not row.is_empty or row.was is not None]
     if not flag and _is_notable_leader(lane, view, has_fields=bool(rows)):
         flag = _name_leader(view)
@@ -150,6 +156,7 @@ def _is_notable_leader(lane: LaneStanding, view: NodeView, has_fields: bool) -> 
 
 
 def _find_fault(view: NodeView) -> Line:
+    """Return the flag "down" or "traitor", or no flag."""
     if not view.up:
         return line(("down", "dim"))
     return line(("traitor", "bad")) if view.corrupt else ()

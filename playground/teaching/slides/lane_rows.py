@@ -2,6 +2,9 @@
 
 A row has *marks*, such as verdicts, below the lane's name. A box has *chips* for the nodes on that
 side of the partition, and a line for each *answer*: a request with its outcome, or an output.
+
+`standing` has all lanes after a step, and `lane` one of them: `lane.run` is its snapshot at that
+step. `asking` says that a question to the audience is open.
 """
 
 from __future__ import annotations
@@ -24,6 +27,7 @@ MAX_MESSAGE_KINDS = 3
 """More kinds of message than this are only counted together."""
 
 Fill = Literal["card", "step", "alarm"]
+"""The background of a box: plain, for a request that waits in a partition, or for a stale read."""
 
 Sides = dict[str, tuple[Pid, ...]]
 
@@ -76,6 +80,7 @@ def _align(sides: Sides, first: LaneStanding) -> Sides:
     If they do not correspond one to one, their order stays.
     """
     above = partition_of(first.run.state.world).sides
+    # For each side, the positions of the sides above with which it shares a node.
     places = {
         label: [n for n, other in enumerate(above) if not {*side}.isdisjoint(other)]
         for label, side in sides.items()

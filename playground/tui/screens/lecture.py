@@ -3,6 +3,17 @@
 Besides its own keys, a lecture *borrows* some of the play screen's, such as those for faults. Since
 the audience should see what a key acts on, the selected message is hidden until the lecturer asks
 for it or leaves the script, and a key for a message first only reveals it.
+
+The state that this file reads is defined in `LectureView`, `Presenter` and the narrator:
+
+self.unnarrated    neither a script nor a search's trace describes the current state
+self.selecting     the lecturer has asked to see the selection; see also `shows_selection`
+self.plan          the regions of the visible panes; `self.alone` names a maximised one
+self._auto         the timer of auto-advance, or None while that is off
+narrator.walked    the steps taken along a search's trace, or None if the run is not on one
+narrator.passed    the user has taken steps that follow neither the script nor such a trace
+opened.scripted    the script has steps left that may follow here
+"-blank", "-small" CSS classes: the lecturer has blanked the screen; the terminal is too small
 """
 
 from __future__ import annotations
@@ -89,6 +100,7 @@ class Lecture(LectureView):
         return self.shows_selection and not self.typing and not self.has_class("-small")
 
     def show_heading(self, title: str, place: str, noted: str) -> int:
+        """Show the heading, and return the rows that remain above the key bar."""
         footer_rows = 1 if self._shows_keys else 0
         return super().show_heading(title, place, noted) - footer_rows
 
@@ -102,8 +114,9 @@ class Lecture(LectureView):
 
     @property
     def last_command(self) -> str:
-        state, command = self._gestures.commands.done
-        return command if state is self.opened.session.state and state.step > self.since + 1 else ""
+        """The last command, if it led to the current state and took several steps; else ""."""
+        after, command = self._gestures.commands.done
+        return command if after is self.opened.session.state and after.step > self.since + 1 else ""
 
     def _publish(self) -> None:
         """Publish the lecture's position for the audience's screens."""
@@ -115,18 +128,22 @@ class Lecture(LectureView):
     # ---- moving through the script
 
     def action_forward(self) -> None:
-        """Reveal the answer or take the next step, as on the play screen."""
+        """Reveal the answer or take the next step, as on the play screen.
+
+        A blanked screen is only restored. After the last step, a course goes on to its next part.
+        """
         self.selecting = False
         narrator = self.narrator
         if self.has_class("-blank"):
             self.action_blank()
         elif narrator.has_more or narrator.hints.have_begun:
+            # The current step has more to show, such as an answer, or a challenge gives its hints.
             self._gestures.script.action_next()
         elif self._is_free_play or self.opened.scripted or narrator.found_more:
-            before = narrator.place
+            place_before = narrator.place
             self._gestures.script.action_next()
-            if self._auto and before == narrator.place and self.app.screen is self:
-                self.action_auto()  # the step has failed, and would fail again
+            if self._auto and place_before == narrator.place and self.app.screen is self:
+                self.action_auto()  # turn it off: the step has failed, and would fail again
         elif not self.open_next_part():
             self._stop_timer()
             self.redraw()
@@ -146,16 +163,18 @@ class Lecture(LectureView):
         self._gestures.auto.pause()
         script = self.opened.playback
         if self.has_class("-blank"):
-            self.action_blank()
-        elif self.narrator.walked:
+            self.action_blank()  # restores the screen
+        elif self.narrator.walked:  # at least one step into a search's trace
             self._gestures.commands.act(c.UndoCommand())
         elif self.opened.back():
+            # In a script, mark the changes of the whole scripted step that is now the last.
             self.play.sync(self.opened.began if script is not None and script.total else None)
         else:
             self.open_previous_part()
 
     @property
     def ahead(self) -> bool:
+        """Whether the narration has anything further to show: a step, a hint or an answer."""
         narrator = self.narrator
         has_steps = narrator.has_hint if narrator.hints.have_begun else self.opened.scripted
         return not self.unnarrated and (has_steps or narrator.has_more or narrator.found_more)
@@ -168,6 +187,7 @@ class Lecture(LectureView):
             super().action_auto()
 
     def action_pace(self, by: int) -> None:
+        """Change the speed of what `action_auto` runs: the protocol, or else the reading."""
         if self.unnarrated:
             self._gestures.auto.change_speed(by)
         else:
@@ -179,6 +199,10 @@ class Lecture(LectureView):
         return self.play.complete_command(start)
 
     def execute(self, typed: str) -> str | None:
+        """Execute a typed command or the name of an action, and return the error message, if any.
+
+        A word that is both counts as the command.
+        """
         action = None if typed.strip() in COMMAND_WORDS else find_action(typed.strip())
         if action is None:
             return self._gestures.execute(typed)
@@ -197,7 +221,7 @@ class Lecture(LectureView):
             if self.play.selection.flight is not None:
                 self.inform(f"↑ ↓ choose a message, then press {key_of(action)} again")
                 return
-        if action == "return":
+        if action == "return":  # to the script, whose narration hides the selection
             self.selecting = False
         self.app.clear_notifications()
         await self.play.run_action(action)
@@ -226,6 +250,7 @@ class Lecture(LectureView):
 
     @on(Stage.Selected)
     def _handle_stage_click(self, event: Stage.Selected) -> None:
+        """Use a clicked node. Reveal any other selection, or deliver it on a double click."""
         selection = self.play.selection
         if selection.node is not None:
             self._gestures.messages.use_selection()
@@ -242,8 +267,9 @@ class Lecture(LectureView):
     # ---- choosing what is shown
 
     def maximise(self, pane: str) -> None:
+        """Let a pane fill the screen above the narration, or restore all panes if it does."""
         if pane == "picture" and not self.opened.session.protocol.pictures:
-            super().maximise(pane)
+            super().maximise(pane)  # only says that there is no picture
         else:
             self.alone = "" if self.alone == pane else pane
             self.selecting = False

@@ -110,6 +110,7 @@ class PlayLayout:
             self.details = True
         if name in ("log", "diagram"):  # they share a region
             self._shows_log = name == "log"
+        # If a pane is maximised, the requested one takes its place; the home pane restores all.
         self.alone = name if self.alone and name != self.home else ""
 
     def count_rows(self, paragraphs: Sequence[Line]) -> int:
@@ -182,6 +183,7 @@ class PlayLayout:
         The cards take at most 2/5 of the rows, and the diagram 2/5 of the rest if enough remain.
         """
         is_wide = area.width >= WIDE_COLUMNS
+        # The rows for the table and the trace: at least, and before a diagram may be added.
         if is_wide:
             least_rows = TABLE_ROWS
             roomy_rows = TABLE_ROWS + EDGE_ROWS

@@ -34,10 +34,10 @@ class PicturePane(Lines):
         super().__init__(id="picture", title=" · ".join(about))
         self._session = session
         self._state: State | None = None
-        self.drawings: Drawings = ()
-        self._whole: list[Line] = []
+        self.drawings: Drawings = ()  # each picture now, paired with its earlier form
+        self._whole: list[Line] = []  # the cached lines of the unabridged pictures
         self._is_whole_cut = False  # whether a text or a column did not fit into those lines
-        self._whole_columns = 0
+        self._whole_columns = 0  # the width for which they were drawn; 0 if there are none
 
     def draw(self, before: State, state: State) -> None:
         """Take the pictures of `state`, marking changes since `before`. Then call `fit_to_size`."""

@@ -88,6 +88,7 @@ class Queue(CursorLines):
 
     def _widths(self) -> tuple[int, int]:
         """Return the widths of the id and link columns."""
+        # The longest id has the highest number so far, and the prime of a duplicate.
         return len(f"m{self.selection.state.numbers}'"), self._link
 
 

@@ -1,4 +1,9 @@
-"""The places of the nodes' lifelines in the history, and the lines that have no step on them."""
+"""The places of the nodes' lifelines in the history, and the lines that have no step on them.
+
+A *wall* is the vertical line between two sides of a partition. A `Stroke` is the step, or the
+steps, of one row, with the faults that held afterwards. The *now line* is the rule that stands for
+the present.
+"""
 
 from __future__ import annotations
 
@@ -49,7 +54,7 @@ class Lifelines(NamedTuple):
 
     def fit_name(self, pid: Pid, x: int) -> str:
         """Return what fits of a name that is centred on column `x`."""
-        clear_of_margin = 2 * (x - self.margin) + 1
+        clear_of_margin = 2 * (x - self.margin) + 1  # the widest name that stays right of it
         return clip(pid, max(min(self.names, clear_of_margin), len("p1")))
 
 

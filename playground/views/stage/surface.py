@@ -53,6 +53,8 @@ class Surface:
         if end < self.columns and not row[end]:
             row[end] = " "
         row[start:end] = chars
+        # The new text itself may have been clipped in the middle of a wide character, at either
+        # end.
         row[start] = row[start] or " "
         if width(row[end - 1]) > 1:
             row[end - 1] = " "
@@ -192,7 +194,7 @@ class StageDrawing:
         return next((line.steps for line in self.past if line.y == y), None)
 
     def find_neighbour(self, target: Target | None, right: int, down: int) -> Target | None:
-        """Return where an arrow key leads from `target`.
+        """Return where an arrow key leads from `target`. `right` and `down` are -1, 0 or 1.
 
         Left and right follow the reading order. Up and down take the nearest target in the next
         row that has one, but never another node's timer; with no such row, they act as left and
@@ -204,12 +206,13 @@ class StageDrawing:
             return stops[0].target if stops else None
         if down and (found := self._find_in_next_row(stops[at], down)):
             return found.target
+        # The slice has this stop and those beyond it, in the direction of the key.
         if right and (found := _find_message_after_row(stops[at::right])):
             return found.target
         return stops[max(min(at + (right or down), len(stops) - 1), 0)].target
 
     def _find_in_next_row(self, start: _Stop, down: int) -> _Stop | None:
-        for y in range(len(self.grid))[start.y :: down][1:]:
+        for y in range(len(self.grid))[start.y :: down][1:]:  # the rows below, or above
             stops = [_Stop(x, y, each) for x, each in self.grid[y]]
             # A timer in another column belongs to another node.
             allowed = [s for s in stops if s.x == start.x or not isinstance(s.target, Fire)]
@@ -225,6 +228,6 @@ def _find_message_after_row(stops: Sequence[_Stop]) -> _Stop | None:
     """
     start, *ahead = stops
     row_goes_on = bool(ahead) and ahead[0].y == start.y
-    if row_goes_on or not isinstance(start.target, int):
+    if row_goes_on or not isinstance(start.target, int):  # a message is given by its key
         return None
     return next((stop for stop in ahead if isinstance(stop.target, int)), None)

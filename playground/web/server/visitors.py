@@ -33,14 +33,16 @@ class Visitors:
         """`name` is what a visitor gets without a link."""
         self._first = Link(name).suffix()
         self._shared = shared
-        self._present: list[Path] = []
+        self._present: list[Path] = []  # the folder of each connected viewer
         self.downloads: OrderedDict[str, tuple[str, str]] = OrderedDict()
         """The name and text of each file, by an unguessable key."""
 
     async def serve(self, viewer: Viewer) -> None:
         """Return when the viewer has left.  Raises ChildFailed."""
         link = viewer.query.get("link", "")
-        if not names_target(link) and "resumed" not in viewer.query:  # else it may be the menu
+        # A page that is reloaded sends "resumed". If its link names nothing, it may have been at
+        # the menu, so only a new arrival is sent to the default.
+        if not names_target(link) and "resumed" not in viewer.query:
             link = f"{self._first}&{link.removeprefix('?')}"
         arrival = {
             "width": viewer.width,

@@ -66,6 +66,8 @@ def read_race(session: Session, order: CausalOrder, other: OtherOrder, end: int)
     """Return the race of a replay, or None if it makes no visible difference or no session can play
     it. The run's own moves are those before `end`.
     """
+    # The change that the replay made: `messages` arrive just before the move at index `before`. If
+    # it is `relayed`, so do the messages that follow from them.
     flip = other.flip
     message = flip.messages[0]
     rival = order.moves[flip.before]

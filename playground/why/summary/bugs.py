@@ -68,6 +68,8 @@ def _list_differences(wrong: Transition, right: Transition, code: str) -> Iterat
     for (pid, event), receivers in extra.items():
         verb = "sends" if receivers else "outputs"
         replaced = _find_same_kind(missing, pid, event)
+        # It replaces another message or output, unless the correct code has it too, for other
+        # receivers.
         if replaced is not None and (pid, event) not in without_bug:
             what = name_apart(event, [replaced])
             instead = name_apart(replaced, [event])

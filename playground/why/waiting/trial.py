@@ -20,6 +20,9 @@ receives in the repaired run makes it send Accept, so it goes on.
 
 Serving others is neither of the last two. An acceptor that would reply to a Prepare is not waiting
 for one, nor is a server that would pass on a client's request.
+
+`standstill.accepted` are the nodes whose state does not keep the goal from holding. A *route* is a
+sender, a receiver, a kind of message and its layer, whatever the contents.
 """
 
 from __future__ import annotations

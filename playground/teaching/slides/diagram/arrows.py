@@ -71,7 +71,12 @@ class Arrow(NamedTuple):
 
 
 def route(message: Message, window: Window, run: Sequence[Step], now: State) -> Arrow:
-    """Return a message's arrow in the state `now`."""
+    """Return a message's arrow in the state `now`.
+
+    `run` has consecutive steps, so step n is `run[n - run[0].n]`. A message is in flight until its
+    step `end`; one that ends without a `target` event is lost. A *wall* is the horizontal line of a
+    partition.
+    """
     src, dst = message.link
     x = window.locate(message.source)
     start = x, window.ys[src]

@@ -9,6 +9,9 @@ A figure has room for few captions, so `layout` keeps them by `Rank`, from ESSEN
 `beat` has the words of the slide's narration. `focus.cited` are the steps that an explanation
 refers to, and `focus.view` is "step" for one step of a script, "overview" for a whole run, and
 "row" for a part of a figure that labels everything.
+
+An *outline* is the overview of a long run, in which `traffic` draws the routine messages faintly. A
+*ring* marks the event of a violation, or the decisive one. A caption needs its first `least` rows.
 """
 
 from __future__ import annotations
@@ -60,6 +63,7 @@ class _Outputs:
         # By outputs, the first node that has them. In reverse, the first overwrites the others.
         first_nodes = {tuple(event.outputs): event.pid for event in reversed(events)}
         self.echoes = {event for event in events if first_nodes[tuple(event.outputs)] != event.pid}
+        # Echoes that all repeat the same output, such as one decision, are never too many.
         is_varied = len({tuple(event.outputs) for event in self.echoes}) > 1
         self.has_many_echoes = is_varied and len(events) > MAX_ECHOED_OUTPUTS
         self.are_stamps = _are_stamps(events)
@@ -193,6 +197,7 @@ class EventCaptioner:
             yield Caption(Rank.CHANGE, "below", [event], notes[: self._max_rows])
 
     def _describe_status(self, event: Event) -> list[Line]:
+        """Return an event's new status or its mishap, unless the node's card shows that status."""
         is_on_card = self._on_cards.get(event.pid, NO_CARD).status == event.view.status
         return [] if is_on_card and not event.mishap else self._wording.describe_status(event)
 

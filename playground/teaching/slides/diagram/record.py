@@ -64,11 +64,18 @@ def record_run(start: State, moves: Iterable[Move]) -> list[Step]:
 
 
 class _Recorder:
+    """Builds the diagram's steps one by one.
+
+    step      the step that is being recorded, and `_before` the state before it
+    _flying   the messages in flight, by their keys in the session
+    _last_up  for each node that is down, the state before its crash
+    """
+
     def __init__(self, start: State) -> None:
         self.step = Step(start)
         self._before = start
         self._ignoring: set[Pid] = set()  # the nodes that have ignored a message
-        self._last_up: dict[Pid, State] = {}  # of the nodes that are down
+        self._last_up: dict[Pid, State] = {}
         self._flying = {f.key: self._send(f.envelope) for f in start.in_flight()}
 
     def add(self, action: SessionAction, result: Transition) -> Step:
@@ -153,6 +160,7 @@ class _Recorder:
         """Return a node's event in the current step, which is created on first use."""
         step = self.step
         if pid not in step.events:
+            # A node that recovers is compared with what it was before its crash.
             before = self._last_up.get(pid, self._before)
             view = node_view(pid, before, step.state)
             status = _find_new_status(view, before, step.state)
@@ -223,6 +231,8 @@ class _Recorder:
             self._end(message, "withdrawn")
         if unsent:
             self._note_mishap(unsent[0].envelope.src, "crashed", _describe_unsent(unsent, previous))
+        # A message that was lost on sending is withdrawn too, if the shortened step no longer loses
+        # it.
         for message in previous.sent:
             if message.fate == "lost" and message.envelope not in result.step.lost:
                 message.fate = "withdrawn"

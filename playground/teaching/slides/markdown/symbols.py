@@ -50,7 +50,10 @@ _SCRIPTS = {"<sub>": ("~", r"\textsubscript"), "<super>": ("^", r"\textsuperscri
 
 
 def replace_symbols(escaped: str) -> str:
-    """Replace the symbols in escaped prose. Greek prose needs a font anyway, and stays."""
+    """Replace the symbols in escaped prose. Greek prose needs a font anyway, and stays.
+
+    For example, "x₁ ≤ 2" becomes "x~1~ $\\leq$ 2".
+    """
     if escaped.isascii() or _GREEK_WORD.search(escaped):
         return escaped
     result = ""
@@ -117,6 +120,7 @@ def _spell(char: str) -> str:
     if name.startswith("box drawings"):
         return _spell_box_drawing(name)
     category = unicodedata.category(char)
+    # Unicode's categories: Pd is a dash, Cf an invisible format character, Mn a combining mark.
     if category == "Pd":
         return "-"
     return "" if category in ("Cf", "Mn") else f"[{name}]"

@@ -2,6 +2,9 @@
 
 Each placeholder states its own place and font size. Otherwise it would take those of the deck into
 which the slide is pasted, and cover the figure.
+
+Placeholder 0 is the title, and 1 the body. The last argument of `render_body` anchors the text at
+the top ("t"), centre ("ctr") or bottom ("b") of its shape; "l" and "r" align a line.
 """
 
 from __future__ import annotations
@@ -62,6 +65,7 @@ def fill_slide(slide: Slide, page: Page) -> None:
     for holder in [*slide.placeholders]:
         if not holder.text_frame.text:  # it would show a prompt
             holder.element.getparent().remove(holder.element)
+    # Every shape needs an id that is unique on its slide.
     for number, name in enumerate(slide.element.xpath("//p:cNvPr"), 1):
         name.set("id", str(number))
 
@@ -71,6 +75,7 @@ def _add(slide: Slide, xml: str) -> None:
 
 
 def _fill_placeholder(slide: Slide, index: int, area: Area, body: str) -> None:
+    """Place and fill a placeholder, and move it to the end of the reading order so far."""
     holder = slide.placeholders[index]
     move(holder, area)
     set_body(holder, body)
@@ -78,6 +83,7 @@ def _fill_placeholder(slide: Slide, index: int, area: Area, body: str) -> None:
 
 
 def _fill_heading(slide: Slide, page: Page) -> None:
+    # The second text, if there is one, is the position in the right corner.
     title, *places = (e for e in draw_heading(page.title, page.corner) if isinstance(e, Text))
     area = HEADING_AREA
     if places:
