@@ -1,11 +1,27 @@
 """Chooses the narration of one run: a script's step, a challenge's task or a search's trace.
 
-`page` has the order of precedence: a trace that the user is following, a challenge's result, the
-reason why the script no longer applies, a page of rules, and only then the script's current step.
+`page` shows the first of these that applies:
 
-A *position* in the script is the number of its steps that have been executed (`done`). The
-narration is *withheld* while the run differs from what the script describes. The user has *passed*
-a step of the script by taking further events after it.
+1. the trace that a search found (`trail`), while the user follows it
+2. without a script, only a note on the given state, if there is one
+3. in a challenge, the feedback on a claim that its goal is impossible, or else the grade
+4. the reason why the narration is *withheld*: the run differs from what the script describes
+5. a page of rules
+6. the opening page, before the script's first step
+7. a challenge's hint, which is a step of its script without commands
+8. the script's current step, or the conclusion after the last one
+
+A *position* in the script is the number of its steps that have been executed (`done`). The run has
+*passed* that position if it has further events after it.
+
+One step may take several key presses. The base classes keep track of how much of it has been shown:
+
+    wave         the group of the step's events that is on the screen; None once its result is
+    open         its question waits for an answer; afterwards it is `answered`
+    sheet        the page of rules that replaces its narration, if any
+    has_more     the next key shows more of this step, instead of executing the next one
+
+`Questions` has a timeline of the script's end, with `_is_over`, `finished` and `concluded`.
 """
 
 from __future__ import annotations
@@ -57,7 +73,12 @@ END_LINE = line(("End of the script. Continue on your own.", "kind"))
 
 
 class StoryPage(NamedTuple):
-    """The narration of one step: what led to it, its text, and what the user is asked to do."""
+    """The narration of one step, in the parts that a screen places separately.
+
+    recap   a summary of the steps that were skipped on opening
+    text    what goes above the stage, as far as it fits; if empty, the last event is shown there
+    prompt  what goes below the stage: a question, a challenge's task, rules, or the keys to press
+    """
 
     recap: list[Line]
     text: list[Line]
@@ -73,16 +94,18 @@ class ScriptNarrator(RulesNarrator):
         self.hints = Hints(opened)
         self._playback = opened.playback
         self._challenge = ChallengeStatus(opened)
-        self.par = self._challenge.par
+        self.par = self._challenge.par  # the number of moves to compare a solution with
         self.trail: Trail | None = None  # the trace that a search found
         self._divergence: Divergence | None = None
-        self._start = 0  # the position at which the script opens by default
-        self._preloaded = False  # whether the steps up to there were played unseen
+        # The position of the file's key `start`, to which its recap belongs. The session may have
+        # opened elsewhere, because of a course or `--until`.
+        self._start = 0
+        self._skipped_to_start = False  # whether the steps up to there were played unseen
         if script := opened.playback:
-            self.origin = script.file.path, script.numbering
+            self.origin = script.file.path, script.numbering  # for the record of answers
             self._divergence = Divergence(script)
             self._start = script.numbering.count(script.scenario.start)
-            self._preloaded = script.done >= self._start
+            self._skipped_to_start = script.done >= self._start
 
     @property
     def _done(self) -> int:
@@ -93,7 +116,7 @@ class ScriptNarrator(RulesNarrator):
 
     def _list_sheets(self) -> list[RuleSheet]:
         if self._rules is None:
-            return collect_sheets(self._opened.session, discreet=False)
+            return collect_sheets(self._opened.session, discreet=False)  # no answer to give away
         return self._rules.list_all(self._answered_up_to, self.solved)
 
     @property
@@ -113,6 +136,7 @@ class ScriptNarrator(RulesNarrator):
         """Estimate the lines of the script's longest narration, without its question."""
         script = self._playback
         assert script is not None
+        # The paragraphs at each position from 0 on, and then those of the conclusion.
         pages = [[script.session.protocol.title]]
         pages += [step.say.split("\n\n") for step in script.scenario.step]
         pages.append([plain_text(each) for each in conclusion_lines(self._lesson)])
@@ -122,6 +146,7 @@ class ScriptNarrator(RulesNarrator):
 
     @property
     def has_script(self) -> bool:
+        """Whether there is anything to narrate: steps, a challenge or exercises."""
         playback = self._playback
         return playback is not None and bool(
             playback.total or playback.scenario.challenge or playback.scenario.exercise
@@ -159,11 +184,12 @@ class ScriptNarrator(RulesNarrator):
 
     @property
     def has_hint(self) -> bool:
-        """Whether the script's next step is a hint that the user may need."""
+        """Whether an unsolved challenge has a hint left, as its script's next step."""
         return self.hints.left > 0 and not self.solved
 
     @property
     def upcoming(self) -> Upcoming:
+        """The footer's name for what the next key shows; the rest of this step precedes a hint."""
         return "hint" if self.has_hint and not self.has_more else super().upcoming
 
     def record(self, played: PlayedStep) -> list[Expectation]:
@@ -171,18 +197,19 @@ class ScriptNarrator(RulesNarrator):
         assert self._divergence is not None
         self._divergence.record(played)
         if played.number <= self._start:  # the user is seeing the steps that were skipped
-            self._preloaded = False
+            self._skipped_to_start = False
         self._challenge.record_step()
         self.reset_question(played.number)
         return [*self._divergence.failed]
 
     @property
     def withheld(self) -> Line:
+        """Why the narration may be false of this run; empty if it holds."""
         return self._divergence.reason if self._divergence else ()
 
     @property
     def proof(self) -> int | None:
-        """The step that demonstrates the answer, once that is revealed."""
+        """The session step that demonstrates the question's answer, once that is revealed."""
         if self.question is None or not self.answered or self._playback is None:
             return None
         return self._playback.proof(self._question_key)
@@ -202,7 +229,9 @@ class ScriptNarrator(RulesNarrator):
         return parse_paragraphs(playback.scenario.step[playback.done - 1].say)
 
     def _given_lines(self) -> list[Line]:
-        """Return what was filled in, until the user has taken a step from the given state."""
+        """Return a note on the values that were filled in to complete a *given state*, one that
+        was stated instead of reached. It is shown until the user has taken a step from there.
+        """
         session = self._opened.session
         has_begun = self._opened.played and session.state.step > 0
         return [given_line(session.given)] if session.given and not has_begun else []
@@ -228,34 +257,40 @@ class ScriptNarrator(RulesNarrator):
         playback = self._playback
         # Without feedback, even a wrong claim counts, or the mark would tell the answer.
         has_claimed = self._challenge.has_unjudged_claim
-        done = (self.solved or has_claimed) if self._challenge.task else self.finished
-        if playback and done and not playback.scenario.exercise:
+        is_completed = (self.solved or has_claimed) if self._challenge.task else self.finished
+        if playback and is_completed and not playback.scenario.exercise:
             record_completed(playback.file.path)
 
     @property
     def opens_midway(self) -> bool:
         """Whether this is the step at which the script opened, with earlier ones left unseen."""
-        return self._preloaded and self._start > 1 and self._done == self._start
+        return self._skipped_to_start and self._start > 1 and self._done == self._start
 
     def _question(self) -> tuple[Question | None, int]:
+        """Return the current step's question and position, or (None, 0) if the step is not shown.
+
+        A question is about the step's result, so it waits while a wave shows an earlier state.
+        """
         playback = self._playback
         if playback is None or not playback.done or self.withheld or self.wave or self.sheet:
             return None, 0
         return playback.scenario.step[playback.done - 1].ask, playback.done
 
     def lines(self) -> list[Line]:
-        """Return the whole narration with its commands, or else the protocol's description."""
+        """Return the narration for a view that has room for all of it: the page, and details."""
         playback = self._playback
         lines = [*chain(*self.page())]
         if self.walked is not None or self._challenge.grade:
-            return lines
+            return lines  # a trace or a grade is not about a step of the script
         if playback is None:
-            return self._protocol
-        if self.withheld and (playback.passed or playback.left is not None):
+            return self._free_play_lines
+        is_off_script = playback.passed or playback.left is not None
+        if self.withheld and is_off_script:  # the step's commands do not explain this state
             return [*lines, *self._continuations()]
         done = playback.done
-        if not done:
+        if not done:  # no commands have run yet, so cite the scenario's sources instead
             return [*lines, *format_sources(playback.scenario.seeds)]
+        # One key press may have played several steps, which are *joined*.
         commands = [command for step in playback.joining.list_shown(done) for command in step.do]
         return [*lines, line((make_visible(" · ".join(commands)), "dim"))] if commands else lines
 
@@ -269,6 +304,8 @@ class ScriptNarrator(RulesNarrator):
             commands = make_visible(" · ".join(playback.scenario.step[playback.done].do))
             tries = "tries the script's next step" + (f": {commands}" if commands else ".")
             yield line((f"{key_of('next')} ", "key"), (tries, "dim"))
+
+    # The next three properties are hooks for `TutorialNarrator`.
 
     @property
     def exercise(self) -> list[Line]:
@@ -304,41 +341,46 @@ class ScriptNarrator(RulesNarrator):
 
     @property
     def passed(self) -> bool:
-        """Whether the user has taken steps that follow neither the script nor a search's trace."""
+        """Whether the run has events after the current step, other than along a search's trace.
+
+        `Playback.passed` is the same without that exception.
+        """
         return self.walked is None and self._playback is not None and self._playback.passed
 
     def _build_opening_page(self, playback: Playback) -> StoryPage:
         """Return the page before the script's first step."""
         given = self._given_lines()
-        if not playback.total:
+        if not playback.total:  # there is no step to start
             about = self._challenge.describe_task() or parse_paragraphs(playback.conclusion)
-            return StoryPage([], [*given, *about] or self.current_text(), [])
+            return StoryPage([], text=[*given, *about] or self.current_text(), prompt=[])
         start = line((f"{key_of('next')} ", "key"), "starts the script.")
         if given:  # the picture needs the prompt's row
-            return StoryPage([], [*given, *self._challenge.describe_task(), start], [])
+            return StoryPage([], text=[*given, *self._challenge.describe_task(), start], prompt=[])
         opening = self._challenge.describe_task() or self.announce_rules() or self.current_text()
-        return StoryPage([], opening, [start])
+        return StoryPage([], text=opening, prompt=[start])
 
     def page(self) -> StoryPage:
         """Return what must be visible before the user continues."""
         if self.trail is not None and (walked := self.walked) is not None:
             first, *rest = trace_lines(self.trail.answer, walked)
-            return StoryPage([], [first], rest)
+            return StoryPage([], text=[first], prompt=rest)
         if self._playback is None:
-            return StoryPage([], self._given_lines(), [])
+            return StoryPage([], text=self._given_lines(), prompt=[])
         if verdict := self._challenge.judge_claim():
-            return StoryPage([], verdict, [self._challenge.state_goal()])
+            return StoryPage([], text=verdict, prompt=[self._challenge.state_goal()])
         if grade := self._challenge.grade:
             first, *rest = self._challenge.describe_result(grade)
-            return StoryPage([], [first], rest)
+            return StoryPage([], text=[first], prompt=rest)
         return self._build_script_page(self._playback)
 
     def _build_script_page(self, playback: Playback) -> StoryPage:
+        # A step's expectations describe the state at its end, and no later one.
         failed = self._divergence.failed if self._divergence and not playback.passed else []
         if reason := self.withheld:
-            return StoryPage([], [], [reason, *map(failure_line, failed)])
+            return StoryPage([], text=[], prompt=[reason, *map(failure_line, failed)])
         if sheet := self.sheet:
-            return StoryPage([], [*self._given_lines(), self.sheet_hint()], sheet.draw())
+            text = [*self._given_lines(), self.sheet_hint()]
+            return StoryPage([], text=text, prompt=sheet.draw())
         if not playback.done:
             return self._build_opening_page(playback)
         if self.hints.is_showing:
@@ -350,33 +392,36 @@ class ScriptNarrator(RulesNarrator):
         steps = playback.scenario.step[: playback.done]
         task = next((step for step in reversed(steps) if step.do), steps[0])
         hint = [*self.current_text(), *question_lines(self), *self._challenge.describe_task()]
-        return StoryPage([], parse_paragraphs(task.say), hint)
+        return StoryPage([], text=parse_paragraphs(task.say), prompt=hint)
 
     def _build_step_page(self, playback: Playback) -> StoryPage:
         """Return a step's narration, with its question and a challenge's task as the prompt."""
-        needs_recap = self._preloaded and not self.concluded
+        needs_recap = self._skipped_to_start and not self.concluded
         earlier = recap(playback.scenario, playback.done) if needs_recap else []
         text = self.current_text()
         prompt = [*question_lines(self), *self._challenge.describe_task()]
         if self._challenge.task:
             text = [*text, *self._given_lines()]
-        elif self.finished and not self.has_more:
+        elif self.finished and not self.has_more:  # no rules or conclusion are still to come
             prompt.append(END_LINE)
-        return StoryPage(earlier, text, prompt)
+        return StoryPage(recap=earlier, text=text, prompt=prompt)
 
     @property
     def hint(self) -> str:
-        """The keys that answer the open question or, at the end, continue the course."""
+        """The keys that answer the open question or, at the end, continue the course.
+
+        This is unrelated to a challenge's `hints`.
+        """
         if self.open:
             return answer_hint(self, key_of("next"))
         has_steps = self._playback is not None and self._playback.total > 0
-        is_told = has_steps and self._is_over and not self.has_more
-        if (is_told or self.solved) and self.walked is None:
+        is_all_shown = has_steps and self._is_over and not self.has_more
+        if (is_all_shown or self.solved) and self.walked is None:
             return next_part_hint(self._opened.following)
         return ""
 
     @cached_property
-    def _protocol(self) -> list[Line]:
+    def _free_play_lines(self) -> list[Line]:
         """The text for free play: the first keys to try, and the protocol's description."""
         protocol = self._opened.session.protocol
         lines = [line((make_visible(protocol.title), "strong")), *docstring_lines(protocol)]
@@ -400,7 +445,10 @@ def _plan_rules(opened: OpenSession) -> LessonRules | None:
 
 
 def _find_opening(opened: OpenSession) -> int:
-    """Return the position at which the lesson begins. A challenge begins after its first step."""
+    """Return the earliest position for the pages of rules: where a course opens the lesson, or 0.
+
+    The file's own `start` does not count. In a challenge they never come before the first step.
+    """
     script = opened.playback
     if script is None:
         return 0

@@ -14,11 +14,19 @@ from playground.tui.session.answers import record_answer
 
 
 class Questions(ABC):
-    """Tracks a script's questions, each under the number of its step.
+    """Tracks a script's questions, each under its `number`: the position in the script of its step.
 
     A step shows its question, which is *open* until the user picks a choice or continues. That
     reveals the answer. The conclusion comes one key press after the last step, so that it takes no
-    rows from that step's picture.
+    rows from that step's picture. So a lesson whose narration is not withheld ends like this:
+
+        on the screen            _is_over  finished  has_more  concluded
+        a wave of the last step  yes       no        yes       no
+        its open question        yes       no        yes       no
+        its answer               yes       yes       yes       no
+        the conclusion           yes       yes       no        yes
+
+    A *wave* is a group of a step's events that is shown on the way to its result (see `waves`).
     """
 
     def __init__(self) -> None:
@@ -42,7 +50,7 @@ class Questions(ABC):
 
     @abstractmethod
     def _question(self) -> tuple[Question | None, int]:
-        """Return the current step's question, if any, and the step's number."""
+        """Return the current step's question, if any, and the position in the script."""
 
     @property
     def _question_key(self) -> int:
@@ -53,7 +61,7 @@ class Questions(ABC):
     @property
     @abstractmethod
     def withheld(self) -> Line:
-        """The reason why the narration and the question no longer apply to the run, or ""."""
+        """The reason why the narration and the question no longer apply to the run, or ()."""
 
     @property
     @abstractmethod
