@@ -238,7 +238,10 @@ class Playground(BaseApp):
         return None
 
     def _ask_again(self, review: reviews.Review, is_retold: bool = False) -> None:
-        """Retell the lesson of a review's question, and then open it. Skip a broken lesson."""
+        """Retell the lesson of a review's question, and then open it. Skip a broken lesson.
+
+        This takes two calls: the first shows a recap, and `on_recap_read` makes the second.
+        """
         if not review.questions:  # they were answered in another window
             self._end_review(review)
             return
@@ -420,7 +423,7 @@ class Playground(BaseApp):
         """Leave the session for the menu, or for the screen that opened it. It can be resumed
         later.
         """
-        if self._covered:
+        if self._covered:  # an example or a lane: uncover the screen that opened it
             self._close_session()
             self.opened = self._covered.pop()
             self.clear_notifications()
@@ -476,6 +479,7 @@ def _entry_of(shown: OpenSession | compare.Compare | course.CourseScreen | None)
     if shown.playback is None:
         return shown.session.protocol.name
     path = shown.playback.file.path
+    # A script in the working directory goes by its file name.
     is_local = path.exists() and Path(path.name).exists() and path.samefile(path.name)
     return path.name if is_local else lesson_name(path)
 

@@ -57,7 +57,8 @@ class Commands(GesturePart):
                 return None
             session.do(command)
         except BadInput as error:
-            idle = isinstance(error, NothingToDo)  # its advice names commands, not keys
+            # The advice in such an error names commands, so it is replaced by one that names keys.
+            idle = isinstance(error, NothingToDo)
             wrong = str(NothingToDo(self.opened.why_idle()) if idle else error)
             self.play.add_to_log(line(("✗ ", "bad"), make_visible(wrong)))
             return wrong

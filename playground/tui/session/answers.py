@@ -107,7 +107,8 @@ class AnswerRecord:
                 same[asked.done] = answer.chosen == answer.answer
             elif asked := _find_reworded(answer, questions):
                 reworded[asked.done] = answer.chosen == answer.answer
-        results = reworded | same
+        # Both map a question's position to whether its latest answer was right.
+        results = reworded | same  # an answer to the present wording wins
         return [asked._replace(right=results.get(asked.done)) for asked in questions]
 
     def list_missed(self) -> list[LessonQuestion]:

@@ -37,13 +37,14 @@ class ChallengeStatus:
     """The challenge of an open session. Any other session has no `task`, and nothing to say.
 
     A student answers by reaching the goal, or with the *claim* that no run reaches it.
+    The *par* is the number of moves with which a solution is compared.
     """
 
     def __init__(self, opened: OpenSession) -> None:
         self._opened = opened
         self.par = ParSearch(opened.playback.file if opened.playback else None)
         self._has_hint_since_claim = False
-        self._graded: State | None = None
+        self._graded: State | None = None  # the state to which `_last_grade` belongs
         self._last_grade: Grade | None = None
 
     @cached_property

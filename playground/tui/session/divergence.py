@@ -46,6 +46,7 @@ class Divergence:
             return ()  # a challenge narrates its task, which the user's moves do not change
         if playback.left is not None:
             return () if self._matches(playback.left) and not self.failed else divergence_line()
+        # The run has not left the script, so any later events are those of the script's next step.
         if playback.passed:
             label = playback.numbering.label(playback.done + 1)
             partly = f"Step {label} of the script is partly undone. "
@@ -85,16 +86,18 @@ class Divergence:
     def _matches(self, left: int) -> bool:
         """Check whether the current world equals the one that the script alone would produce.
 
-        The run left the script after step `left`. Duplicates of messages in flight are ignored.
+        `left` is the session step after which the run left the script. Duplicates of messages in
+        flight are ignored.
         """
         playback = self._playback
         session = playback.session
         if session.state.step > MAX_COMPARED_STEPS:
             return False
         try:
-            if playback.first > left:  # the script has continued since the run left it
+            current_step_began = playback.first  # a session step, like `left`
+            if current_step_began > left:  # the script has continued since the run left it
                 scripted = self._replay_script()
-            else:
+            else:  # the run itself has been in the script's world
                 scripted = session.history.at(left).world
         except BadInput:
             return False

@@ -34,14 +34,18 @@ def lesson_name(script: Path) -> str:
 
 def read_completed() -> list[str]:
     """Return the finished lessons and solved challenges, the latest last."""
-    # Earlier versions named another package's lesson after its folder, and not its family.
+    # A stored line may name another package's lesson after its folder instead of its family, or
+    # give an included lesson's path in another installation. Both become the lesson's name.
     renamed = {lesson_name(path): name for name, path in plugins.find_scripts().items()}
     lines = read_lines(data_folder() / COMPLETED_FILE)
     return [*dict.fromkeys(renamed.get(line) or recognize_script(line) for line in lines)]
 
 
 def record_name(script: Path) -> str:
-    """Return a script's line in the record. A user's file must not pass for a bundled namesake."""
+    """Return a script's line in the record: a name such as "commit/tutorial" if it is installed,
+    and else its full path. With `lesson_name`, a user's own commit/tutorial.toml would pass for the
+    bundled one.
+    """
     return recognize_script(name_script(script))
 
 
@@ -54,10 +58,10 @@ def record_completed(script: Path) -> None:
 
 
 def find_unfinished(week: int = 0) -> course.CoursePlace | None:
-    """Return the semester's next unfinished part, in one week or after the latest finished one.
+    """Return the first unfinished part of a week of the semester. Weeks are counted from 1.
 
-    The search wraps around the semester's end. Finishing one of `FIRST_LESSONS` does not move its
-    start, because some of them lie in late weeks.
+    With week 0, search the whole semester, from the latest finished part on and around its end.
+    Finishing one of `FIRST_LESSONS` does not move that start, as some of them lie in late weeks.
     """
     done = read_completed()
     places = read_semester().places

@@ -59,29 +59,41 @@ class IdleVerdicts:
     def follow(self, state: State, moving: bool = False) -> None:
         """Take a state, and look ahead from it in the next idle period.
 
-        A `moving` run is never idle. It keeps an outlook until a fault, a request or a goal
-        changes, and needs none while all nodes are up and connected.
+        `moving` says that a live run is taking steps, so that there will be no idle period.
         """
         world = state.world
         pending = [(each.pid, each.input) for each in state.requests if each.pending]
         situation = world.down, world.cuts, state.asks, pending, set(state.goals)
-        is_unchanged = situation == self._situation and (moving or state is self._state)
+        is_faulty = bool(world.down or world.cuts)
+        is_same_outage = is_faulty and situation == self._situation
+        is_same_state = state is self._state
         self._state = state
         self._situation = situation
-        is_faulty = bool(world.down or world.cuts)
-        keeps_outlook = is_unchanged and is_faulty
-        if keeps_outlook and moving and (self._timer or self._outlook.words):
+        if moving:
+            self._follow_moving(state, is_faulty, keeps_outlook=is_same_outage)
+        else:
+            self._follow_still(state, keeps_outlook=is_same_outage and is_same_state)
+
+    def _follow_still(self, state: State, keeps_outlook: bool) -> None:
+        """Start the computation for a run that stands still. A kept outlook shows until it ends."""
+        self.cancel()
+        if not keeps_outlook:
+            self._outlook = Outlook({})
+        if self._needs_outlook(state):
+            self._start(IDLE_SECONDS, self._judge(), only_in=state)
+
+    def _follow_moving(self, state: State, is_faulty: bool, keeps_outlook: bool) -> None:
+        """Compute one outlook for all steps of a live run until a fault, a request or a goal
+        changes. It needs none while all nodes are up and connected.
+        """
+        if keeps_outlook and (self._timer or self._outlook.words):
             return  # it is being computed, or known
         self.cancel()
         if not keeps_outlook:
             self._outlook = Outlook({})
-        if not self._needs_outlook(state):
-            return
-        if not moving:
-            self._start(IDLE_SECONDS, self._judge(), state)
-        elif is_faulty:
+        if is_faulty and self._needs_outlook(state):
             work = foresee(state, self._session.properties, list_cut_off(state))
-            self._start(IDLE_SECONDS, work, state=None)  # it goes on while the run takes steps
+            self._start(IDLE_SECONDS, work, only_in=None)
 
     def _needs_outlook(self, state: State) -> bool:
         """Check whether this is the session's state, and a goal or a request may be stuck."""
@@ -108,17 +120,20 @@ class IdleVerdicts:
         properties = self._session.properties
         return (yield from foresee(state, properties, list_cut_off(state), words))
 
-    def _start(self, delay: float, work: Computation[Outlook], state: State | None) -> None:
+    def _start(self, delay: float, work: Computation[Outlook], only_in: State | None) -> None:
+        """Schedule a slice of `work`, which is abandoned once the session has left the state
+        `only_in`. With None, it goes on while the run takes steps.
+        """
         self._work = work
-        self._timer.set(self._screen.set_timer(delay, partial(self._compute, work, state)))
+        self._timer.set(self._screen.set_timer(delay, partial(self._compute, work, only_in)))
 
-    def _compute(self, work: Computation[Outlook], state: State | None) -> None:
-        """Compute for one time slice and schedule the next, unless the session has left `state`."""
+    def _compute(self, work: Computation[Outlook], only_in: State | None) -> None:
+        """Compute for one time slice, and then show the outlook or schedule the next slice."""
         if work is not self._work:  # a timer that was stopped may already have queued this call
             return
         self._timer.stop()
         until = perf_counter() + SLICE_SECONDS
-        while state is None or self._session.state is state:
+        while only_in is None or self._session.state is only_in:
             try:
                 next(work)
             except StopIteration as stop:
@@ -126,5 +141,5 @@ class IdleVerdicts:
                 self._show()
                 return
             if perf_counter() > until:
-                self._start(PAUSE_SECONDS, work, state)
+                self._start(PAUSE_SECONDS, work, only_in)
                 return

@@ -29,7 +29,10 @@ def publish_run(
     since: int,
     look: DisplaySettings = DEFAULT_SETTINGS,
 ) -> None:
-    """Publish a single run.  Followers replay its journal, so it may diverge from the script."""
+    """Publish a single run.  Followers replay its journal, so it may diverge from the script.
+
+    `since` is the session step after which changes are marked.
+    """
     script = opened.playback
     place = _add_question(_make_place(opened.place, script.file.path if script else None), narrator)
     if script is not None:

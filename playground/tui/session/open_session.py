@@ -5,6 +5,9 @@ commands, and so takes any number of session steps; `done` counts those that hav
 
 The run has *left* the script once it has events that the script did not cause. Script steps that
 one key press plays together are *joined*.
+
+An *example* is a session that is opened for a look, such as the scenario behind a term. It writes
+no journal. A *reload* replays the user's commands, or *moves*, after the files have been edited.
 """
 
 from __future__ import annotations
@@ -62,7 +65,9 @@ class OpenSession:
         self.playback = playback
         self.journal = log
         self.left: int | None = None
-        """The step at which the run diverged from the script, if the script then continued."""
+        """The value of `Playback.left` when `begin` last started a step of the script. Unlike
+        that, it is set only once the script has been continued on a diverged run.
+        """
         self._title = title
         self._unscripted: list[Branch] = []  # the branches on which no script is offered
         self._is_example = False

@@ -73,7 +73,9 @@ class TutorialNarrator(ScriptNarrator):
         # How many of the session's commands have been examined. Those of the script are skipped.
         self._read = sum(len(step.do) for step in self._playback.scenario.step)
         self._completed = 0
-        self._home = 0  # the step at which the current exercise began
+        # The session step at which the current exercise began, or 0 if that is not known yet. The
+        # user's steps after it are a *detour*.
+        self._home = 0
 
     @property
     def _waiting(self) -> Exercise | None:
@@ -89,6 +91,7 @@ class TutorialNarrator(ScriptNarrator):
             start = entries[self._read - 1].end.step if self._read else 0
             end = entry.end.step
             self._read += 1
+            # Any command that goes back in the history, such as `goto`, counts as an undo.
             action = "undo" if end < start else _find_exercised_action(entry.command)
             if action == self._exercises[self._completed].action:
                 self._completed += 1
@@ -110,6 +113,7 @@ class TutorialNarrator(ScriptNarrator):
 
     @property
     def withheld(self) -> Line:
+        """The exercises leave the script on purpose, so nothing is withheld after its end."""
         return super().withheld if self._opened.scripted else ()
 
     @property

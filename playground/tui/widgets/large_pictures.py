@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from playground.protocol.pictures import Drawing, Network, Table
+from playground.protocol.pictures import Drawing, Network, Timeline
 from playground.text.styled_text import HUES, Cell, Line, line, line_width, pad, plain_text
 from playground.tui.widgets.large import LARGE_FONT, draw_large
 from playground.tui.widgets.lines import BACKGROUND_PREFIX, Lines
@@ -21,6 +21,10 @@ from playground.views.pictures import Drawings, draw_figure, fit_pictures, note_
 
 MAX_TILE_COLUMNS = 24
 """The width to which a tile with short text may grow."""
+
+MIN_TILE_PADDING = 1
+TILE_GAP = 1
+"""The columns that a tile has besides its text in any case, and those that follow it."""
 
 TILE_PADDING = 3
 """The columns by which a tile with longer text may still grow."""
@@ -68,18 +72,19 @@ def _abridge(pictures: Drawings, columns: int, rows: int) -> list[Line]:
 
 
 def _enlarge(now: Drawing, then: Drawing, columns: int, height: int, hues: Hues) -> list[Line]:
-    """Draw one picture with each of its lines `height` rows tall."""
+    """Draw the picture `now` with each line `height` rows tall, and its changes since `then`."""
     figure = draw_figure(now, then, columns)
     if isinstance(now, Network):
         redrawn = draw_figure(now, then, columns, height * len(figure), large=True)
         return [row.cells for row in redrawn]
-    if not isinstance(now, Table):
+    if isinstance(now, Timeline):
         thickness = min(height, LARGE_FONT.rows)
         return [part for lane in figure for part in _draw_bars(lane, thickness, hues)]
     lines = [row.cells for row in figure]
-    if not now.rows or len(lines[-1]) < len(lines[0]):  # not even small letters fit
+    if not now.rows:  # the table is empty, and its one line says so
         return lines
     grid = [[(text.strip(), tag) for text, tag in row] for row in lines]
+    # Try tiles with large letters, then with small ones, and else keep the ordinary table.
     if height > LARGE_FONT.rows and (found := _draw_table(grid, columns, height, hues)):
         return found
     return _draw_table(grid, columns, min(height, LARGE_FONT.rows), hues) or lines
@@ -88,8 +93,9 @@ def _enlarge(now: Drawing, then: Drawing, columns: int, height: int, hues: Hues)
 def _draw_table(grid: list[list[Cell]], columns: int, height: int, hues: Hues) -> list[Line]:
     """Draw a table as tiles, in large letters if its rows are tall enough; [] if it is too wide."""
     texts = [[_draw_cell(cell, height > LARGE_FONT.rows) for cell in row] for row in grid]
-    needed = [max(map(_max_width, column)) + 1 for column in zip(*texts, strict=True)]
-    spare = (columns - sum(needed)) // len(needed) - 1  # for each tile, without the gap after it
+    widest = (max(map(_max_width, column)) for column in zip(*texts, strict=True))
+    needed = [width + MIN_TILE_PADDING for width in widest]
+    spare = (columns - sum(needed)) // len(needed) - TILE_GAP  # by which each tile may grow
     if spare < 0:
         return []
     widths = [min(least + spare, max(least + TILE_PADDING, MAX_TILE_COLUMNS)) for least in needed]
@@ -103,7 +109,7 @@ def _draw_table(grid: list[list[Cell]], columns: int, height: int, hues: Hues) -
 
 
 def _space_out(cells: Line) -> Line:
-    return tuple(part for cell in cells for part in (cell, (" ", "")))
+    return tuple(part for cell in cells for part in (cell, (" " * TILE_GAP, "")))
 
 
 def _draw_bars(lane: FigureRow, height: int, hues: Hues) -> list[Line]:
@@ -125,13 +131,17 @@ def _draw_cell(cell: Cell, enlarge: bool) -> list[Line]:
 
 
 def _cell_colour(cell: Cell, hues: Hues, tinted: bool) -> str:
-    """Return the colour of a cell's value, unless the cell is marked as bad or uncertain."""
+    """Return the tag of a cell's tile. If `tinted`, it colours the background of any text.
+
+    That is the colour of the cell's value, if it has exactly one. Otherwise, and for a cell that is
+    marked as bad or uncertain, it is the cell's own tag.
+    """
     text, tag = cell
     values = {hue for _, hue in hues.paint((cell,)) if hue in HUES}
     colour = values.pop() if len(values) == 1 else tag or "strong"
     if tinted and text:
         return f"{BACKGROUND_PREFIX}{colour}"
-    return "strong" if colour == "dim" else colour
+    return "strong" if colour == "dim" else colour  # headings are dim at their normal size
 
 
 def _draw_tile(text: Sequence[Line], tag: str, columns: int, height: int) -> list[Cell]:

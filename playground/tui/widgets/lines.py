@@ -113,7 +113,7 @@ class Lines(InstantScrollView):
         self._room = Size()  # the size for which the rows were built
         self._drawn: tuple[object, list[_Row]] = ((), [])  # the viewport and rows on screen
         self._stale = True
-        self.hidden = True
+        self.hidden = True  # until a layout gives it a place; updates are skipped meanwhile
 
     # ---- what to draw
 
@@ -177,6 +177,7 @@ class Lines(InstantScrollView):
 
     @property
     def corner(self) -> tuple[int, int]:
+        """The column and row within the widget at which the first visible line begins."""
         return 2 if self.framed else 0, self._above
 
     def handle_move(self) -> None:
