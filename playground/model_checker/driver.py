@@ -161,6 +161,7 @@ class Driver:
             if honest_starts == starts or is_honest_run:
                 raise
         honest_bounds = cap_states(self.bounds, HONEST_STATES)
+        # This search is run only to raise a real error. The next one has the answer.
         found = ask(replace(self, starts=lambda: honest_starts, bounds=honest_bounds))
         if found.result.stopped == "interrupt":
             return found
@@ -264,7 +265,7 @@ class Driver:
         if self.distribute:  # the searches ran in parallel, so their times do not add up
             workers = min(busy_workers, self.workers)
             result = replace(result, seconds=monotonic() - began, workers=workers)
-        return Finding(result, start.prefix)
+        return Finding(result, start.prefix)  # a violation ends the loop at its own start
 
     def _check_required(
         self, properties: tuple[Property, ...], required: Callable[[Property], bool]
@@ -288,7 +289,7 @@ class Driver:
         time = first.world.time
         if not time or not found.result.complete:
             return found
-        if first.faults.grain or sets_timers(found.result):  # time did advance
+        if first.faults.grain or sets_timers(found.result):  # time did advance, by steps or timers
             return found
         until = time.now + TIME_HORIZON if first.faults.until is None else first.faults.until
         starts = [
@@ -325,7 +326,7 @@ class Driver:
                 )
                 if is_final(part):
                     return Finding(result, start.prefix)
-            if part.stopped == "seconds":
+            if part.stopped == "seconds":  # the last goal's search has run out of time
                 break
         assert result is not None
         return Finding(result)

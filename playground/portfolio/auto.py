@@ -154,9 +154,9 @@ class _Portfolio:
         if self._goals and self._goals.violation:
             return PortfolioOutcome(self._goals.conclude(), self._random)
         found = self._main.conclude()
-        assert found.auto is not None
+        assert found.auto is not None  # the record of the series of searches
         series = found.auto._replace(known=self._known.report())
-        if hinted := self._known.violation:
+        if hinted := self._known.violation:  # the outcome of a search in a known bug's bounds
             searches = series.searches + self._known.searches
             series = series._replace(reported=self._known.summarize(hinted), searches=searches)
             return PortfolioOutcome(replace(hinted, auto=series), self._random)

@@ -24,9 +24,10 @@ def over_time(history: History, judge: Judge, excused: Container[int] = ()) -> T
     """Return a timeline of each client's operations. It marks the first operation that cannot be
     linearized, and the operation that it should have observed.
     """
+    # An operation is identified by the position of its invocation. The `excused` are not checked.
     checked = [op for op in history if op.invoked not in excused]
     verdict = judge(checked)
-    if not verdict.prefix:
+    if not verdict.prefix:  # no violation was found
         # An order of the other operations says nothing about a history with excused ones.
         order = verdict.order if len(checked) == len(history) else ()
         return Timeline(_build_lanes(history, {}), _describe_order(order))

@@ -188,12 +188,13 @@ class Role(RoleBase):
         If the layer has many instances, `key` selects one. Passing `Tick()` to a round-based layer
         ends its round.
         """
+        # The event comes last, or by keyword. `key` is what precedes it: [] or [the key].
         *key, event = given if asked is None else (*given, asked)
         if isinstance(event, Tick):
             effects = self._require_handler()
         else:
             effects = self._require_handler(Input, event)
-        key_count = 1 if layer in self._makers else 0
+        key_count = 1 if layer in self._makers else 0  # only a `layers()` field has many instances
         if layer not in self.layers or len(key) != key_count:
             with_key = "key, " if key_count else ""
             like = f"({layer!r}, {with_key}{type(event).__name__}(...))"
@@ -273,9 +274,10 @@ class Role(RoleBase):
         """Freeze the new node, and initialise the fields that its constructor does not take."""
         effects_slot.__set__(self, None)
         state = self.__dict__
+        # Keep the initial values that setup() passed, since handlers may overwrite their fields.
         if given := Map((name, state[name]) for name in self._given):
             state[GIVEN] = given
-        state.update((name, Map()) for name in self._makers)
+        state.update((name, Map()) for name in self._makers)  # `layers()` fields start empty
         reset_fields(self, [name for name in self._first_values if name not in state])
 
     def __getstate__(self) -> dict[str, Any]:
@@ -288,11 +290,13 @@ class Role(RoleBase):
 
     def __setattr__(self, name: str, value: Any) -> None:
         """Assign a field inside a handler, and record a change of a stable field as an effect."""
+        # `_effects` has three states. It is unset while the constructor runs, None in a frozen
+        # node, and the list of the effects so far in the copy on which a handler runs.
         state = self.__dict__
         if type(value) in UNFIXED_TYPES:
             value = fixed(value)
         if name not in state:  # the constructor sets each field once
-            if hasattr(self, "_effects"):
+            if hasattr(self, "_effects"):  # the constructor has ended
                 hint = f"declare it with a type, as in {name}: int = 0"
                 raise AttributeError(f"{type(self).__name__} declares no field {name!r}; {hint}")
         else:
@@ -350,7 +354,7 @@ def kinds(node: Role) -> Iterator[Role]:
     """Yield the node and, recursively, every role in its fields: its layers, and the templates from
     which it may create layers later.
     """
-    yield node
+    yield node  # like all that follow, an instance and not a class
     parts = [part for _, part in below(node)]
     for held in vars(node).values():
         values = held.values() if isinstance(held, Map) else [held]

@@ -135,7 +135,7 @@ def enabled_timers(state: State) -> list[tuple[Pid, Timer]]:
     timers = state.world.timers
     if time is not None:
         timers = frozenset(t for t in timers if time.is_due(*t))
-    elif state.world.rules.model.timing == "rounds":
+    elif state.world.rules.model.timing == "rounds":  # those not fired since the last tick
         timers = frozenset(t for t in timers if state.fired.get(t, 0) <= state.ticked)
     if state.world.rules.model.capacity is not None:
         world = state.world
@@ -328,7 +328,7 @@ class RandomSchedule:
             self._source.skip_draws(len(keys))
             key = STUCK_KEY
         keys += put_back
-        if not stays_stuck:
+        if not stays_stuck:  # else all that were put back are placeholders
             self._candidates += len(put_back)
         self._drawn = key
         return None if key == STUCK_KEY else key
@@ -340,6 +340,7 @@ class RandomSchedule:
         """
         flights = state.flights
         known = self._known
+        # The first call may come late in a run, when most earlier keys are no longer in flight.
         new = [*range(known, state.keys)] if known else [f.key for f in state.in_flight()]
         self._known = state.keys
         if self._drawn in flights:  # it was drawn but is still in flight

@@ -94,7 +94,11 @@ def _parse_list(init: Hashable) -> tuple[Hashable, ...]:
 
 
 class UnorderedQueueModel(HistoryModel):
-    """An unordered queue. A dequeue that finds it empty is checked only in strict mode."""
+    """An unordered queue. A dequeue that finds it empty is checked only in strict mode.
+
+    Its specification takes the dequeued element as the argument, and returns whether that was
+    present. So the argument comes from the `:ok` entry, and every result is True.
+    """
 
     name = "unordered-queue"
     calls = ("enqueue", "dequeue")

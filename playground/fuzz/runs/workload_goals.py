@@ -23,9 +23,13 @@ PROBE_RUNS = 3
 
 
 def with_workload_goals(plan: Plan) -> Plan:
-    """Mark the lasting goals that a fault-free run reaches only without further requests."""
+    """Mark the lasting goals that a fault-free run reaches only without further requests.
+
+    A goal is *lasting* if it must stay true once it is reached.
+    """
     runner = Runner(Behaviour(plan.start, trusting=True))
     only_workload = replace(plan, inputs=Inputs(plan.inputs.workload))
+    # Each probe run begins with one of these further requests, or with none.
     first_requests = (None, *plan.inputs.repeats[-PROBE_RUNS:])
 
     def is_workload_goal(name: str) -> bool:

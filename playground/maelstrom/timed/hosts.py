@@ -75,7 +75,7 @@ class VirtualHosts(Hosts):
     def advance(self, limit: int) -> Iterator[tuple[Pid, Reaction]]:
         while self._alarms and self._alarms[0][0] <= limit:
             at, pid = heappop(self._alarms)
-            if self._deadlines[pid] == at:
+            if self._deadlines[pid] == at:  # else the alarm is outdated
                 self.now = max(self.now, at)
                 self._deadlines[pid] = None
                 yield pid, self.react(pid, Wait.DEADLINE)
@@ -103,12 +103,12 @@ class RealTimeHosts(Hosts):
         super().__init__()
         self._began = monotonic()
         self._pipes = select.poll()
-        self._owners: dict[int, Pid] = {}
+        self._owners: dict[int, Pid] = {}  # the node of each output pipe, by file descriptor
         self._congested: set[Pid] = set()  # nodes whose input pipe is full
 
     def start(self, node: Node, life: int) -> None:
         super().start(node, life)
-        self._get(node.pid).is_patient = False
+        self._get(node.pid).is_patient = False  # a reaction is whatever it has printed so far
         self._watch_pipes()
         self._read_clock()
 
@@ -116,12 +116,12 @@ class RealTimeHosts(Hosts):
         before = self.now
         until_limit = max(limit - self._read_clock(), 0)
         wait = min(until_limit, CONGESTED_SLEEP if self._congested else MAX_SLEEP)
-        ready = self._pipes.poll(wait / 1_000)
+        ready = self._pipes.poll(wait / 1_000)  # in milliseconds
         self.lag = max(self.lag, self._read_clock() - before - wait)
         for pid in self._processes:
             self.holdup = max(self.holdup, int(self._get(pid).usage.update().holdup * SECOND))
         for pid in sorted({self._owners[fd] for fd, _ in ready} | self._congested):
-            yield pid, self.react(pid, Wait.DEADLINE)
+            yield pid, self.react(pid, Wait.DEADLINE)  # which collects output without waiting
         if any(events & select.POLLHUP for _, events in ready):  # a closed pipe is always ready
             self._watch_pipes()
 

@@ -12,6 +12,15 @@ that is safe. The methods share these parameters:
             message out of the network, or a unit out of a budget
     before  the actions that are merged into the move, such as the forgery before its delivery
 
+Each field has a `mask`, the position `at` of its lowest bit, and `of(bits)`, which reads it. So
+`-(1 << field.at)` is the delta that counts it down. For example, the delta of a timeout is
+
+    (new number - old number) << body_fields[i].at    the node's next state
+    - (1 << budgets["timers"].at)                     the `cost`: one timeout less remains
+
+and a further term if the step is observed. The messages that it sends are listed beside the delta,
+in `Move.sent`. In `Faults`, a budget of 0 forbids a fault, and None allows any number of them.
+
 The invariant is that a node's moves depend on no bits outside its mask, because `Space` caches them
 by those bits. The order of the moves decides which of several shortest counterexamples is found.
 """
@@ -62,6 +71,10 @@ class MoveGenerator(Layout):
     patient  deliveries without effect and losses are kept, because a FIFO link, the end of a round
              or a goal waits for them
     pairs    the properties that compare the states before and after each step
+
+    `Layout` describes the inherited fields, and the flags such as `copies` and `counts_messages`.
+    `goal` says that the search is for a goal. A node with `body.options` has a nondeterministic
+    choice pending, and handles no other event until it has taken one of them.
     """
 
     def __init__(
@@ -95,6 +108,7 @@ class MoveGenerator(Layout):
     def _compute_own_mask(self, i: int) -> int:
         """Return the bits that determine node `i`'s moves, apart from those of messages."""
         mask = self.body_fields[i].mask | self.fact_fields[i].mask | self.now.mask
+        # Fields do not overlap, so the sum of their masks is their union.
         mask |= sum(budget.mask for budget in self.budgets.values())
         mask |= sum(count.mask for _, count in self.outages)
         mask |= sum(bit.mask for _, owner, bit in self.extras if owner == i)
@@ -105,6 +119,7 @@ class MoveGenerator(Layout):
     def mask(self, i: int) -> int:
         """Return the mask of the bits that determine node `i`'s moves."""
         bits = self._own_masks[i] | self.network.inbox[i]
+        # Whether a node may send on a bounded link depends on its own messages in flight.
         return bits if self.capacity is None else bits | self.network.sent_by(self.pids[i])
 
     def moves(self, world: int) -> Iterator[Move]:
@@ -125,7 +140,8 @@ class MoveGenerator(Layout):
         return not describe_overflow(in_flight, sent, self.capacity or 0)
 
     def _moves_of(self, i: int, bits: int) -> Iterator[Move]:
-        arriving = list(self.network.heads(i, bits))
+        """Yield the moves of node `i` in their fixed order, without regard to link capacity."""
+        arriving = list(self.network.heads(i, bits))  # the messages that may be delivered next
         yield from self._first_moves(i, bits)
         for e in arriving:
             yield from self.arrival_moves(i, bits, e, self.network.take(e, bits))
@@ -203,19 +219,24 @@ class MoveGenerator(Layout):
         for crash in self._crash_point_moves(i, bits, number, action, cost, *before):
             # A step without effect may write a value to disk and restore the old one before it
             # ends. A crash in between matters if it leaves something else than a plain crash.
+            # That plain crash is the first of `crash_moves`.
             if is_kept or crash.delta - cost != next(self.crash_moves(i, bits)).delta:
                 yield crash
 
     def _crash_point_moves(
         self, i: int, bits: int, number: int, action: Action, cost: int, *before: Action
     ) -> Iterator[Move]:
-        """Yield the moves in which the node crashes after some effects of this step."""
+        """Yield the moves in which the node crashes after some effects of this step.
+
+        Each sets a crash point and takes the step at once. If crash points are instead preset,
+        `crash_moves` sets them as moves of their own.
+        """
         budget = self._crash_budgets[i]
         if self._presets_crash_points or budget is None:
             return
         if not (bits & budget.mask and self._has_room(i, bits)):
             return
-        cost -= 1 << budget.at
+        cost -= 1 << budget.at  # one crash less remains
         # If the node crashes before the step instead, the message stays in flight. That is another
         # outcome if messages are counted, or if the node may recover and has to receive it then.
         loss_matters = self.counts_messages or (
@@ -271,7 +292,8 @@ class MoveGenerator(Layout):
         if not (may_drop or may_duplicate):
             return
         duplicate_cost = 0 if self.copies_on_demand else self._budget_delta("duplicates")
-        # A duplicate that does not travel arrives as it is made.
+        # A duplicate that *travels* is put in flight by one move, and delivered by another. Any
+        # other arrives as it is made, and the original stays in flight.
         duplicates_travel = self.patient and not self.merges_copies
         # A duplicate joins the end of a FIFO link, so it matters how early it is made.  A loss can
         # wait until the message is first in line, unless messages in flight are counted.
@@ -319,6 +341,7 @@ class MoveGenerator(Layout):
         signatures = self._sent_signatures(bits)
         # Unlimited forgeries are delivered as they are made, since they would pile up in flight.
         forgeries_travel = self.patient and self.faults.forgeries is not None
+        # `wanted` is the envelope in the action, and `made` the one that arrives if it is accepted.
         for wanted, made, needs in self._forgeries_to[i]:
             if needs <= signatures:
                 self.behaviour.forged.add(type(made.message))
@@ -337,14 +360,15 @@ class MoveGenerator(Layout):
         duplicate may stay in flight.
         """
         for move in self.forged_arrival_moves(i, bits, e, forge):
+            # An unlimited forgery can simply be made again, and shared memory has no duplicates.
             if self.faults.forgeries is None or self.start.rules.accesses(e):
                 yield move
-            elif self.copies:
+            elif self.copies:  # like every message, it stays in flight and may arrive again
                 yield move._replace(sent=(*move.sent, e))
             else:
                 yield move
                 if self._has_budget(bits, "duplicates"):
-                    actions = (forge, Duplicate(e), *move.actions[1:])
+                    actions = (forge, Duplicate(e), *move.actions[1:])  # the first is `forge`
                     delta = move.delta + self._budget_delta("duplicates")
                     yield Move(actions, delta, (*move.sent, e), move.traced)
 
@@ -370,7 +394,11 @@ class MoveGenerator(Layout):
             yield from self.arrival_moves(i, bits, e, self._budget_delta("forgeries"), *before)
 
     def _extra_moves(self, i: int, bits: int, number: int, body: Body) -> Iterator[Move]:
-        """Yield the moves for those of `Faults.extra` that concern node `i` and are unused."""
+        """Yield the moves for those of `Faults.extra` that concern node `i` and are unused.
+
+        These are given actions, such as requests, that may each occur once. Each has a bit that is
+        set until then, so its cost `-bit.mask` clears that.
+        """
         is_choosing = bool(body.options)
         for action, owner, bit in self.extras:
             if owner != i or not bits & bit.mask:

@@ -9,7 +9,8 @@ This is sound only while nodes cannot influence each other within a round. So th
 as soon as one sends, signs or outputs between two ticks.
 
 A set of messages is an integer with a bit for each (`Messages`). A node's `share` is the part of
-the fault budgets that it may spend (`budgets`).
+the fault budgets that it may spend (`budgets`). A node's state is a packed integer, which also has
+the bits of those budgets. Its *closure* is all the states that it can reach within the round.
 """
 
 from __future__ import annotations
@@ -114,6 +115,8 @@ class RoundRegions(Regions):
         seen = set(todo)
         for state, missing in todo:  # it grows in the loop
             self.effort.spend(STATE_COST)
+            # `needs` is the bit of the message that an edge delivers, or 0. The cached edges may
+            # include some for messages outside this inbox.
             for needs, after, sent, traced in node.edges(state, inbox):
                 if needs & ~inbox or not within(after & budgets, share):
                     continue
@@ -127,10 +130,11 @@ class RoundRegions(Regions):
 
     def _end_round(self, node: Automaton, ready: Iterable[int]) -> tuple[list[Exit], Steps]:
         """Take the tick in each of these states, and return the exits and the steps."""
+        # The states after the tick, by what the node sends and appends to the history in it.
         targets = defaultdict[tuple[int, Traces], set[int]](set)
         steps = set[tuple[int, int]]()
         for state in ready:
-            if not self.space.body(node.i, state).options:
+            if not self.space.body(node.i, state).options:  # a pending choice must come first
                 self.effort.spend(CALL_COST)
                 move = self.space.tick_move(node.i, state)
                 targets[self.messages.bits(move.sent), move.traced].add(state + move.delta)

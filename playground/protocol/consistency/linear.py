@@ -10,6 +10,12 @@ checked separately, by the search in `frontier`. A violation is then explained i
 
 Both steps repeat the search, within limits. Reaching one makes the explanation less precise, and
 never changes the verdict.
+
+A search returns an `Ordering`, which is `possible` if it has found a linearization. Its *effort*
+counts the configurations and operations that it tries, and with a limit on that it may raise
+GaveUp. A `Lookahead`, which `obj.outlook` builds, prunes steps that would make a later response
+impossible; the empty `Lookahead()` prunes nothing. A *position* is the time of an invocation or a
+response.
 """
 
 from __future__ import annotations
@@ -167,9 +173,9 @@ def _decide(history: History, obj: Sequential[Any], deadline: float | None) -> O
     if outlook.unexplained != NO_POSITION:  # a result that nobody wrote needs no search
         return Ordering(False, reached=outlook.unexplained, certain=False)
     exact = Frontier(history, obj, deadline, outlook)
-    if not exact.indeterminate:
+    if not exact.indeterminate:  # no operation has an unknown outcome
         return exact.search()
-    responses = len(exact.stages) + SPARE_RESPONSES
+    responses = len(exact.stages) + SPARE_RESPONSES  # there is a stage for each response
     effort_per_configuration = len(exact.indeterminate) + 1
     try:
         return exact.search(EFFORT_PER_RESPONSE * responses * effort_per_configuration)

@@ -1,6 +1,17 @@
 """Edits drafts: suggests values, fills in what can be computed, and spells the command.
 
 A *draft* is a forged message under construction: a syntax tree, with a `Row` for each of its parts.
+A part's *place* is the indexes that lead to it. For a Vote from p1 to p2 and p3 with one field:
+
+    (Vote, p1, (p2, p3), Signed(A, p1))
+
+    (0,)  KIND       Vote           (2, 1)  the second receiver    p3
+    (1,)  SENDER     p1             (3,)    the first field        Signed(A, p1)
+    (2,)  RECEIVERS  (p2, p3)       (3, 0)  its signature's body   A
+
+So `place[:1] == RECEIVERS` holds for any receiver. The `kind` of a draft is its message class, but
+that of a row is its part's type. `world.spoken` has the signatures that have been sent, which an
+attacker can copy.
 
 A draft starts as a real message, so that it is plausible before anything is changed. A part's
 suggestions are the values that such parts had in real messages, then invented ones, and then
@@ -74,7 +85,7 @@ class Forger:
         self.world = self.state.world
         self.rows = Rows(session.protocol.classes)
         self._digests: dict[type[Message], dict[str, Formula]] = {}
-        self._suggested: dict[Any, list[Tree]] = {}
+        self._suggested: dict[Any, list[Tree]] = {}  # by `_pool_of`
         if flight and not flight.envelope.message.names():
             raise BadInput(f"{type(flight.envelope.message).__name__} has no fields to edit")
 
@@ -86,7 +97,10 @@ class Forger:
 
     @cached_property
     def samples(self) -> dict[str, list[Envelope]]:
-        """Real messages by the name of their kind, those of this run first."""
+        """Real messages by the name of their kind, those of this run first.
+
+        Every kind of the protocol has an entry, even if that is empty.
+        """
         events = self.session.protocol.events.items()
         found: dict[str, list[Envelope]] = {n: [] for n, e in events if issubclass(e, Message)}
         for e in dict.fromkeys([*self.recent, *rehearsed_messages(self.session)]):
@@ -109,7 +123,8 @@ class Forger:
     def start(self, name: str = "", link: Draft | None = None) -> Draft:
         """Return a draft of the kind with this name, or of any kind. Raises BadInput.
 
-        It keeps the sender and the receivers of `link` if one of those handles this kind.
+        `link` is the draft that it replaces. It keeps the sender and the receivers of that, if one
+        of those receivers handles this kind.
         """
         name = self._choose_kind(name)
         samples = self.samples[name]
@@ -144,7 +159,7 @@ class Forger:
         message. Where that leaves a choice, they are those of the sample.
         """
         pids = self.world.rules.pids
-        senders = [pid for pid in pids if set(handlers) - {pid}]
+        senders = [pid for pid in pids if set(handlers) - {pid}]  # those with another to send to
         traitors = [pid for pid in senders if pid in self.world.corrupt]
         if sample:
             src, dst = sample.src, sample.dst
@@ -182,7 +197,7 @@ class Forger:
             yield from map(to_tree, pids)
         elif choices := list_choices(kind, pids):
             yield from map(to_tree, [False, True] if kind is bool else choices)
-        elif isinstance(kind, Pair):
+        elif isinstance(kind, Pair):  # a map's entry: every key, each with the first value
             values = [*self._candidates(kind.value, "value")][:1]
             keys = self._candidates(kind.key, "key")
             yield from (BracketedItems(":", (key, value)) for key in keys for value in values)
@@ -193,6 +208,7 @@ class Forger:
     def _candidates_by_type(self, kind: Any) -> Iterator[Tree]:
         """Yield signatures that can be copied, invented values, and examples of a type."""
         pids = self.world.rules.pids
+        # The *arms* of `int | None` are int and NoneType. Any other type is its own only arm.
         arms = get_args(kind) if get_origin(kind) in (Union, UnionType) else [kind]
         if any(Signed in (arm, get_origin(arm)) for arm in arms):
             yield from map(to_tree, naturally(self.world.spoken)[-MAX_SIGNATURES:])
@@ -207,7 +223,7 @@ class Forger:
 
     @cached_property
     def _seen(self) -> dict[Any, dict[Tree, None]]:
-        """The values that parts of messages have had."""
+        """The values that parts of real messages have had, as an ordered set for each pool."""
         found: dict[Any, dict[Tree, None]] = {}
         for samples in self.samples.values():
             distinct = list({e.message: e for e in samples}.values())
@@ -225,9 +241,12 @@ class Forger:
         return True
 
     def turn(self, draft: Draft, row: Row, by: int) -> Draft:
-        """Change a number by one, or another part to its next or previous suggestion."""
+        """Add `by`, which is 1 or -1, to a number. Give another part its next or previous
+        suggestion.
+        """
         number = number_in(row.tree)
-        # A type with a fixed set of values has choices, whichever nodes there are.
+        # A number of a type such as Literal[0, 1] goes through its choices instead. Only their
+        # existence matters, so a dummy stands for the names of the nodes.
         if number is not None and not list_choices(row.kind, ["p"]):
             return self.change(draft, row.place, to_tree(number + by))
         values = self.suggest(row)
@@ -249,9 +268,10 @@ class Forger:
         if row.place[:1] == RECEIVERS and typed == "*":
             return draft.put(RECEIVERS, BracketedItems("(", self._audience(draft)))
         may_be_several = row.place[:1] == RECEIVERS or isinstance(row.kind, Pair)
+        # In braces, "p1, p2" is read as several items, and "a: 1" as a map's entry.
         items = items_of(read("{" + typed + "}")) if may_be_several else ()
         trees = items or (read(typed),)
-        for tree in trees:
+        for tree in trees:  # only validates: both calls raise BadInput
             value = self.rows.convert(tree, row.kind)
             if row.place[:1] in (SENDER, RECEIVERS):
                 self.session.resolver.node(value)
@@ -264,7 +284,10 @@ class Forger:
         return tuple(map(to_tree, others or self.world.rules.pids))
 
     def grow(self, draft: Draft, row: Row) -> Draft:
-        """Add an item to a list: one that it lacks, if there is such a suggestion."""
+        """Add an item to a list: one that it lacks, if there is such a suggestion.
+
+        `row` is the list's last, empty row, so its place without the last index is the list's.
+        """
         held = {_key_of(item) for item in items_of(draft.get(row.place[:-1]))}
         preferred = self._audience(draft) if row.place[:1] == RECEIVERS else ()
         values = [*preferred, *self.suggest(row)]
@@ -274,7 +297,9 @@ class Forger:
         return self.change(draft, row.place, new)
 
     def change(self, draft: Draft, place: Place, *new: Tree) -> Draft:
-        """Replace or remove a part, and update the signatures and digests that depend on it."""
+        """Replace a part with the `new` ones, or remove it if there are none. Then update the
+        signatures and digests that depend on it.
+        """
         if place == KIND:
             return self.start(self.rows.convert(new[0], str), draft)
         draft = draft.put(place, *new)
@@ -283,14 +308,16 @@ class Forger:
             if is_in_field and place[depth] == 0:  # a signature's first item is its body
                 draft = self._sign(draft, place[:depth])
         for name, formula in self.digests(draft.kind).items():
-            at = (FIRST_FIELD + draft.kind.names().index(name),)
-            if is_in_field and place != at:
+            digest_place = (FIRST_FIELD + draft.kind.names().index(name),)
+            if is_in_field and place != digest_place:  # the user may set a wrong digest on purpose
                 with suppress(Exception):  # the protocol's hash function may reject the value
-                    draft = draft.put(at, to_tree(formula(self.build(draft))))
+                    draft = draft.put(digest_place, to_tree(formula(self.build(draft))))
         return draft
 
     def _sign(self, draft: Draft, place: Place) -> Draft:
-        """Replace a signature that the attacker can't create with one that it can copy."""
+        """Replace a signature that the attacker can't create with one that it can copy: another
+        signer's on the same body. Change nothing if there is none, or if the part is no signature.
+        """
         tree = draft.get(place)
         if not (isinstance(tree, BracketedItems) and tree.kind in ("Signed", "Tagged")):
             return draft
@@ -362,7 +389,7 @@ class Forger:
             actions = [resolver.edit(state, command)]
         try:
             state = self._next_round if draft.next_round else state
-            first = state.keys
+            first = state.keys  # the key that the next message will get
             for action in actions:
                 state = advance(state, action, self.session.monitor).state
         except CannotStep as error:

@@ -5,6 +5,13 @@ the events of the run. The user may undo, redo and take steps of their own at an
 position in the script is not stored. Instead, each executed script step leaves a *mark* at the
 branch and session step where it ended. The script has come as far as the last mark on the path to
 the current state. Later marks are kept, so that a redo finds them again.
+
+For example, if script step 1 takes the session steps 1-3, and script step 2 takes 4-6:
+
+    the run is at                    done  first  passed  left
+    session step 6                   2     3      False   None
+    step 5, after an undo            1     0      True    None  (script step 2 is partly undone)
+    a step 7 of the user's own       2     3      True    6
 """
 
 from __future__ import annotations
@@ -195,7 +202,9 @@ class Playback:
 
     @property
     def passed(self) -> bool:
-        """Whether any step was taken after the current script step."""
+        """Whether the run has session steps after the current script step: the user's own, or
+        those of a next script step that is partly undone.
+        """
         return self.find_end(self.done) < self.session.history.step
 
     @property
@@ -221,7 +230,7 @@ class Playback:
     ) -> LongTask[ExecutedCommands]:
         """Like `begin`, but go on to step `end`, or to an earlier one that fails an expectation.
 
-        `passed` is called with `done` and `first` after each step before that one.
+        The callback `passed` gets the values of `done` and `first` after each earlier step.
         """
         if self.done >= self.total:
             raise BadInput("the script is over")
@@ -333,7 +342,12 @@ class Playback:
         del self._marks[self.done - 1 :]
 
     def _record_end(self, number: int, here: _Mark) -> None:
-        """Record the end of a script step. If it ended here before, later steps can be redone."""
+        """Record the end of the script step with the index `number`, counted from 0.
+
+        If it ended here before, this is a redo. It keeps its old mark, which knows where it began,
+        and later steps can be redone too. But a later mark at this same session step would count as
+        executed at once, so it is dropped with all that follow.
+        """
         old = self._marks[number] if number < len(self._marks) else None
         if old and old.branch is here.branch and old.step == here.step:
             later = self._marks[number + 1 :]

@@ -71,6 +71,7 @@ def check_budgets(
     unlimited, except for the messages of strategies.
     """
     history = session.history
+    # A traitor may withhold its messages and change its strategy at no further cost.
     excused = {*unsent, *find_free_treason(session, first, last)}
     counted = (step for step in range(first + 1, last + 1) if step not in excused)
     costs = {step: _find_action_cost(history.action(step)) for step in counted}

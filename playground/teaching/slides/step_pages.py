@@ -48,6 +48,7 @@ def make_step_pages(title: str, frame: Frame, following: Frame | None) -> list[P
         pages = make_text_pages(title, place, [*narration, *question])
     else:
         shots = _list_shots(frame, asking=frame.question is not None)
+        # `divide_text` returns the text of each page. The earlier figures repeat the first.
         pairs = [(shot, divide_text(narration)[0]) for shot in shots[:-1]]
         pairs += [(shots[-1], text) for text in divide_text(narration, question)]
         pages = _make_pages(title, frame, pairs)

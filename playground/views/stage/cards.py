@@ -237,7 +237,7 @@ def _draft_card(scene: Scene, view: NodeView, columns: int) -> _Draft:
 def _count_fields(draft: _Draft, ranks: Sequence[int], rows: int) -> int:
     """Return how many fields, which have these ranks, are among a card's first `rows` entries."""
     ranked = [*ranks, *(entry.rank for entry in (*draft.status, *draft.extras))]
-    return sum(1 for index in _pick_best(ranked, rows) if index < len(ranks))
+    return sum(1 for index in _pick_best(ranked, rows) if index < len(ranks))  # fields come first
 
 
 def _pick_best(ranks: Sequence[int], count: int) -> list[int]:
@@ -321,7 +321,7 @@ def _shorten(text: str, columns: int) -> str:
 @lru_cache(maxsize=512)
 def _draw_field(row: VariableRow, up: bool, detailed: bool, names: int, columns: int) -> Line:
     """Draw "promised ▸(1,p2)". Values line up after `names` columns, unless one is too long."""
-    changed = row.was is not None and up
+    changed = row.was is not None and up  # a row has its previous value only just after a change
     disk = line(("■" if row.stable else " ", "dim")) if detailed else ()
     room = columns - len(disk)
     # A long name gives way to the value, but keeps a third of the row.

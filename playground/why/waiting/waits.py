@@ -158,6 +158,7 @@ def _find_awaited(trial: Trial, missing: list[Envelope]) -> Slices[list[Envelope
 def _find_enough(trial: Trial, wait: Wait) -> Slices[list[Senders]]:
     """Return the minimal sets of senders that are enough, or [] if there are too many to try."""
     senders = wait.senders
+    # For one kind, the node's next step counts as going on. Several kinds must let it finish.
     suffices = trial.finishes if len(wait.kinds) > 1 else trial.goes_on
     enough: list[Senders] = []
     tries = 0

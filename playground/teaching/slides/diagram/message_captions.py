@@ -229,6 +229,7 @@ class MessageCaptioner:
             return Rank.KIND
         if self._traffic.is_roomy:
             return Rank.FAN
+        # Messages that no delivery has caused begin an exchange.
         return Rank.VALUE if batch[0].source.received else Rank.OPENING
 
 

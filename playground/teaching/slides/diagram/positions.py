@@ -15,6 +15,10 @@ Captions lie in horizontal *strips*: above, on or below a lifeline, and for thos
 between lifelines. For each strip, it is enough to know how far it is taken. This only makes room
 for the captions; `placement` chooses their exact spots.
 
+A *moment* is a step that concerns all nodes, such as the end of a round, and is drawn as a vertical
+line. `n` is the number of a step: an event's own, or the one that sends a message. A message's
+`end` is the step that delivers or loses it.
+
 Distances are pixels. To fit a figure's width, those of arrows and events are multiplied by a
 *scale*, while captions keep their size.
 """
@@ -351,11 +355,12 @@ class Positions:
     def _miss_siblings(self, message: Message, x: float, shortfall: float = 0) -> float:
         """Move an arrow's end right from `x`, if it would seem to pass through a sibling's arrival.
 
-        It ends `shortfall` gaps before its receiver.
+        It ends `shortfall` gaps before its receiver. An arrow from p1 to p3 crosses p2's lifeline
+        halfway. If a sibling arrives there, the end moves until the crossing is to the right of it.
         """
         sent = self.events.get(message.source, EARLIER_X)
         src, dst = (self._lanes[pid] for pid in message.link)
-        rise = dst - src - copysign(shortfall, dst - src)
+        rise = dst - src - copysign(shortfall, dst - src)  # the arrow's signed height, in gaps
         earlier = (m.target for m in message.source.sent if m.target and m.end < message.end)
         arrivals = sorted((self.events[e], self._lanes[e.pid]) for e in earlier if e in self.events)
         clearance = EVENT_GAP * self.scale
