@@ -2,7 +2,8 @@
 
 Python iterates over a set of strings in a different order in each process.  Fields and arguments of
 handlers are `FixedSet`s, but a handler may build a set of its own, as in `for p in NAMES - {me}`.
-So the file is compiled with a call around everything that it iterates over.
+So the file is compiled with a call around what its loops, comprehensions, unpackings and
+`ITERATING_BUILTINS` iterate over. A set passed to another function, such as `str.join`, is missed.
 """
 
 from __future__ import annotations
@@ -28,7 +29,7 @@ def in_order(value: Any) -> Any:
 
 
 def with_ordered_sets(tree: ast.Module) -> ast.Module:
-    """Wrap every iterated expression in `in_order`, in place and keeping line numbers."""
+    """Wrap those iterated expressions in `in_order`, in place and keeping line numbers."""
     for node in list(ast.walk(tree)):
         match node:
             case ast.For() | ast.comprehension():

@@ -66,7 +66,8 @@ def command(
 ) -> int:
     """Grade saved solutions of challenges by replaying them. For a class, pass --challenge.
 
-    Exits with 0 if all are solved, with 1 if any is not, and with 2 on bad input.
+    Exits with 0 if all are solved, with 1 if any is not, and with 2 on bad input or if a claim
+    stays undecided.
     """
     from playground.teaching.grading import grader
     from playground.teaching.grading.submissions import collect

@@ -68,7 +68,7 @@ def diagram_line(
     mark: Cell | None = None,
     labels: Labels | None = None,
 ) -> Line:
-    """Return the row of one step, truncated to `columns` with an ellipsis.
+    """Return the row of one step, truncated to `columns` unless that would hide its lanes.
 
     `now` is the session's current step, and `order` is this step's causal order relative to the
     selected one. `clock` is shown if given, unless no process took part in the step. `mark` is the

@@ -4,8 +4,15 @@ A history stores only actions and some states, so a step's record takes a replay
 the neighbouring steps too, since a diagram scrolls. The cache is keyed by the branch that owns a
 step, so branches share their common past, and an undo invalidates nothing.
 
-A step's *cause* is the step that put its message in flight. A `CrashInStep` repeats the step before
-it up to a crash, and so becomes the cause of the messages that this step still sends.
+A step's *cause* is the step from which the arrow of its message is drawn. That is the *handler
+step*, in which the sender's handler ran, unless the sender crashed in it. Such a crash is a step of
+its own (`CrashInStep`), which repeats the handler step up to the crash:
+
+    step 4   tick               p1 and p2 send their messages of a new round
+    step 5   crash p1 after=1   step 4 again, but p1 sends only its first message
+
+The state now dates all these messages to step 5. The cause of p1's message is step 5, and that of
+p2's messages is step 4. The handler step of all of them is step 4.
 """
 
 from __future__ import annotations
@@ -58,7 +65,7 @@ class DiagramStep(NamedTuple):
     """A step with the context that the diagram needs.
 
     down       the nodes that were down after the step
-    cause      the step that sent its message, if any; 0 for messages sent at startup
+    cause      the cause of its message, if it has one; 0 for messages sent at startup
     cuts       the links that were cut after the step
     traitors   the nodes that were Byzantine after the step
     round      the round after the step
@@ -149,7 +156,9 @@ class StepLog:
             if not entry.cause or is_from_node:
                 break
             entry = self[entry.cause]
-            if entry.event.action is StepVerb.DELIVER:  # it was the reply to another message
+            # A replay has no flight, so it leads here even if a node sent the original. If that
+            # node was handling a delivery, the payload of this step is another message.
+            if entry.event.action is StepVerb.DELIVER:
                 break
         return found
 
@@ -175,16 +184,16 @@ class StepLog:
         if cause is None or entry.event.action is not StepVerb.DELIVER:
             return False
         between = (self[n] for n in range(max(cause, step - LOOKBACK_STEPS) + 1, step))
-        return any(
-            m.event.action is StepVerb.TICK or (m.event.dst == dst and self._find_send(m) > cause)
-            for m in between
-        )
+        for other in between:
+            if other.event.action is StepVerb.TICK:
+                return True
+            # `cause` needs no such correction: no handler step lies between it and its own.
+            if other.event.dst == dst and self._find_handler_step(other) > cause:
+                return True
+        return False
 
-    def _find_send(self, entry: DiagramStep) -> int:
-        """Return the step whose handler sent a step's message, or 0 if there is none.
-
-        A crash that cuts the preceding step short is recorded as the cause of that step's messages.
-        """
+    def _find_handler_step(self, entry: DiagramStep) -> int:
+        """Return the handler step of a step's message, or 0 if there is none."""
         cause = entry.cause or 0
         return cause - 1 if cause and self[cause].event.action is StepVerb.CRASH else cause
 
@@ -232,23 +241,20 @@ class StepLog:
             before = result.state
 
     def _find_cause(self, before: State, action: SessionAction) -> int | None:
-        """Return the step that sent the message on which an action operates."""
+        """Return the cause of the message on which an action operates, if there is one."""
         match action:
             case MessageAction(_, key) | EditInFlight(key):
                 flight = before.flights.get(key)
-                return self._sending_step(flight) if flight else None
+                return self._find_cause_of_flight(flight) if flight else None
             case ReplayMessage(number):
-                # Messages are numbered in order, so find the first state that has this many.
+                # The original, such as m7, is no longer in flight. `State.numbers` counts the
+                # messages so far, so its cause is the first step after which that is at least 7.
                 history = self._session.history
                 return bisect_left(range(before.step), number, key=lambda n: history.at(n).numbers)
         return None
 
-    def _sending_step(self, flight: InFlightMessage) -> int:
-        """Return the step that sent a message.
-
-        A crash during a step that all nodes take, such as a tick, cuts it short only for the
-        crashed node.
-        """
+    def _find_cause_of_flight(self, flight: InFlightMessage) -> int:
+        """Return the step to which the state dates a message, unless another node crashed there."""
         action = self._session.history.action(flight.step) if flight.step else None
         other_has_crashed = isinstance(action, CrashInStep) and action.pid != flight.envelope.src
         return flight.step - 1 if other_has_crashed else flight.step
@@ -269,9 +275,11 @@ class StepLog:
             return self[step].cause or None
         history = self._session.history
         before, after = history.at(step - 1), history.at(step)
-        # Each message gets a key and a number from counters in the state. A replay names a number.
+        # Counters in the state give each message a key, by which actions name it while it is in
+        # flight, and the number of its name, such as m7, by which a replay names it later.
         sent_keys = range(before.keys, after.keys)
         sent_numbers = range(before.numbers + 1, after.numbers + 1)
+        # The rest of the run may be long, so this reads the history's actions undecoded.
         for n, code in enumerate(history.codes(step, len(self)), step + 1):
             if code >= 0:  # a `MessageAction`, the usual case, which needs no decoding
                 if history.key(code) in sent_keys:

@@ -62,7 +62,7 @@ def timeline_lines(now: Timeline, then: Timeline, columns: int) -> Iterator[Figu
 
 
 def _select_bars(lanes: Lanes, columns: int) -> list[list[PlacedBar]]:
-    """Return as many of the most important bars as fit.
+    """Return all bars if they fit with whole labels, and otherwise the most important that fit.
 
     More bars and longer labels never need less room, so both are found by bisection: first the
     length at which the one or two marked bars fit, and then the number of bars at that length.
@@ -90,6 +90,7 @@ def _select_bars(lanes: Lanes, columns: int) -> list[list[PlacedBar]]:
     # `bisect_left(values, True, key=...)` counts the leading values that are not too wide.
     spare_length = bisect_left(lengths, True, key=lambda each: is_too_wide(essential, each))
     longest = SHORT_LABEL_LENGTH + spare_length
+    # Once labels are clipped, at least one bar is omitted, unless there is only one.
     further_bars = bisect_left(range(2, most), True, key=lambda each: is_too_wide(each, longest))
     return place(1 + further_bars, longest)
 

@@ -54,7 +54,10 @@ class Bar:
     place: Place
 
     def precedes(self, other: Bar) -> bool:
-        """Return whether this operation returned before the other was invoked."""
+        """Return whether this operation returned before the other was invoked.
+
+        A client's operations always follow each other in the order of their starts.
+        """
         if self.client == other.client:
             return self.start < other.start
         return self.end is not None and self.end < other.start

@@ -29,7 +29,8 @@ def with_workload_goals(plan: Plan) -> Plan:
     """
     runner = Runner(Behaviour(plan.start, trusting=True))
     only_workload = replace(plan, inputs=Inputs(plan.inputs.workload))
-    # Each probe run begins with one of these further requests, or with none.
+    # Each probe run begins with one of these further requests, or with none. Even then the two
+    # plans differ, because a stalled run makes further requests if its plan has any.
     first_requests = (None, *plan.inputs.repeats[-PROBE_RUNS:])
 
     def is_workload_goal(name: str) -> bool:

@@ -1,8 +1,8 @@
 """Memoized node transitions: a handler runs once for each node state and event.
 
 A node sees only its own fields and the event, so its part of a step is the result of `core.perform`
-on a world that contains nothing else, and can be cached. A new transition is computed twice to
-check that the handler is deterministic.
+on a world that contains nothing else, and can be cached. To check that the handler is
+deterministic, new transitions are computed twice; `_examine_call` says when a sample suffices.
 
 Throughout, `i` is the index of a node, and `body` is one of its states (`Body`) or the number of
 that state. The invariant is that numbers never change their meaning, so a cached `Reaction` stays
@@ -115,7 +115,7 @@ Reactions = dict[tuple[int, Action, Instant | None], Reaction]
 class Behaviour:
     """The states of all nodes, numbered in order of discovery, and their transitions.
 
-    calls      the number of distinct (node state, event) pairs handled
+    calls      the number of (node state, event) pairs handled; one that was forgotten counts again
     effective  the (role, event type) pairs that ever had an effect
     forged     the message types that could be forged
     trusting   check only a sample for determinism, because another search has checked the handlers

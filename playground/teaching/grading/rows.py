@@ -13,7 +13,9 @@ from playground.text.styled_text import make_visible
 
 _MONTH = "(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*"
 _NON_TEXT_PATTERN = re.compile(
+    # A formula such as =A1, also with a full-width sign, or a truth value:
     r"\s*(?:[=+\-@\uff1d\uff0b\uff0d\uff20].*|true|false"
+    # Anything with a digit that has only the signs of numbers, and perhaps a month: 1e5, 3/4, 2 May
     rf"|(?=.*\d)(?:[\d\s.,:/%$()e+-])*(?:{_MONTH}[\d\s.,/-]*)?)",
     re.IGNORECASE,
 )
@@ -45,7 +47,10 @@ class Row(NamedTuple):
 
     @property
     def is_skipped(self) -> bool:
-        """Whether grading was interrupted before this file. An undecided claim was looked at."""
+        """Whether grading was interrupted before this file.
+
+        A row is also "ungraded" if the search could not decide its `claim`.
+        """
         return self.kind == "ungraded" and not self.claim
 
     @property

@@ -59,14 +59,22 @@ def count_band_rows(screen_rows: int, has_picture: bool) -> int:
 
 
 def fix_stage_rows(rows: int, limit: int, band: int, has_picture: bool) -> int:
-    """Return the height of a stage with a history, in `rows` of the usual `limit`.
+    """Return the height of a stage with a history, which should stay still during a run.
 
-    It does not depend on the run. Verdicts take their rows from the band. So does a question,
-    unless the picture, which it may be about, would become too small.
+    The stage and the band usually share `limit` rows. While a verdict or a question is shown, they
+    have only `rows`. The band gives up rows first, but one with a picture gives up no more than a
+    verdict takes, because a question may be about that picture. With a picture, a `limit` of 30 and
+    a `band` of 8:
+
+        rows   stage   band
+        30     22      8      as usual
+        28     22      6      below a verdict
+        25     19      6      below a question
     """
     least_band = band - VERDICT_ROWS if has_picture else 0
-    usual = min(limit - band, rows - least_band)
-    return max(usual, rows - band)  # the band never grows
+    usual_stage = limit - band
+    stage = min(usual_stage, rows - least_band)
+    return max(stage, rows - band)  # rows beyond the limit go to the stage, not to the band
 
 
 def plan_band(area: Region, stage_rows: int, requests: int, picture: tuple[int, int]) -> Plan:
@@ -103,33 +111,50 @@ def plan_without_history(
 ) -> Plan:
     """Place a stage without a history, the requests, the picture and the diagram, by priority.
 
+        stage                    stage
+        requests          or     requests
+        picture | diagram        picture
+                                 diagram
+
     The picture is abridged only when the stage has given up all rows that it does not need for
     its wires. Rows that no other pane can use go to the stage. Without `lanes` it has no diagram.
     """
     request_rows = min(requests, _limit_requests(area.height, needs))
-    rows = max(area.height - request_rows, 0)
-    free = rows - needs.wired  # the most that the picture and the diagram may take
-    picture_columns, picture_rows = picture
-    if picture_rows > free:
-        picture_rows = free if free >= MIN_PICTURE_ROWS else 0
+    shared_rows = max(area.height - request_rows, 0)  # of the stage, the picture and the diagram
+    most_lower_rows = shared_rows - needs.wired  # of the picture and the diagram
+    picture_columns, full_picture_rows = picture
+    picture_rows = _fit_picture(full_picture_rows, most_lower_rows)
 
-    split = _round_up(picture_columns)
-    beside = picture_rows > 0 and area.width - split >= DIAGRAM_MARGINS + LANE_COLUMNS * lanes
-    rows_of_both = (
-        max(picture_rows, MIN_DIAGRAM_ROWS) if beside else picture_rows + MIN_DIAGRAM_ROWS
-    )
-    has_diagram = lanes > 0 and rows_of_both <= free
-    surplus = min(rows - needs.usual, free)  # beyond the stage's usual height; a diagram takes it
-    lower_rows = max(rows_of_both, surplus) if has_diagram else picture_rows
+    # Decide whether the diagram fits beside the picture, below it, or not at all.
+    picture_width = _round_up(picture_columns)
+    diagram_width = DIAGRAM_MARGINS + LANE_COLUMNS * lanes
+    is_beside = picture_rows > 0 and picture_width + diagram_width <= area.width
+    if is_beside:
+        rows_with_diagram = max(picture_rows, MIN_DIAGRAM_ROWS)
+    else:
+        rows_with_diagram = picture_rows + MIN_DIAGRAM_ROWS
+    has_diagram = lanes > 0 and rows_with_diagram <= most_lower_rows
+
+    lower_rows = picture_rows
+    if has_diagram:  # it can use any height, so it also takes what the stage rarely needs
+        spare_rows = min(shared_rows - needs.usual, most_lower_rows)
+        lower_rows = max(rows_with_diagram, spare_rows)
 
     plan: Plan = {}
-    plan["stage"], rest = area.split_horizontal(rows - lower_rows)
+    plan["stage"], rest = area.split_horizontal(shared_rows - lower_rows)
     plan["requests"], rest = rest.split_horizontal(request_rows)
-    if beside and has_diagram:
-        plan["picture"], plan["diagram"] = rest.split_vertical(split)
+    if is_beside and has_diagram:
+        plan["picture"], plan["diagram"] = rest.split_vertical(picture_width)
     else:
         plan["picture"], plan["diagram"] = rest.split_horizontal(picture_rows)
     return drop_empty(plan)
+
+
+def _fit_picture(full_rows: int, most_rows: int) -> int:
+    """Return the height of a picture: in full, abridged, or 0 if too little of it would be left."""
+    if full_rows <= most_rows:
+        return full_rows
+    return most_rows if most_rows >= MIN_PICTURE_ROWS else 0
 
 
 def _limit_requests(rows: int, needs: Needs) -> int:

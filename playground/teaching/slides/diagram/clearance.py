@@ -140,5 +140,5 @@ def _are_ordered(event: Event, other: Event) -> bool:
         return False
     # An event has a `verb` unless a message or a step of all nodes has set it off.
     are_external = all(each.verb or each.outputs for each in (event, other))
-    has_fault = any(each.is_fault for each in (event, other))
-    return event.pid == other.pid or are_external or has_fault
+    has_turning_point = any(each.is_turning_point for each in (event, other))
+    return event.pid == other.pid or are_external or has_turning_point

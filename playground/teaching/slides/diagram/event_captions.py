@@ -143,7 +143,7 @@ class EventCaptioner:
         """
         cause = self._wording.describe_cause(event, self._max_rows)
         alarm = self._rings[event].caption if event in self._rings else ()
-        if alarm or event.n in self._focus.cited or event.is_fault:
+        if alarm or event.n in self._focus.cited or event.is_turning_point:
             rank = Rank.ESSENTIAL
         elif event.verb is StepVerb.FIRE:
             rank = self._rank_timer(event, is_repeat)

@@ -70,8 +70,8 @@ class Event:
         return self.view.up and any(row.was is not None for row in self.view.rows)
 
     @property
-    def is_fault(self) -> bool:
-        return self.verb is not None and find_look(self.verb).is_fault
+    def is_turning_point(self) -> bool:
+        return self.verb is not None and find_look(self.verb).is_turning_point
 
     def add_output(self, output: ProtocolEvent) -> None:
         self.emitted.append(output)

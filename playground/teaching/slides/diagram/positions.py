@@ -291,7 +291,7 @@ class Positions:
     def _list_real_time_limits(self, event: Event) -> Iterator[float]:
         """Yield the limits that keep a fault after all events, and inputs and outputs in order."""
         order_gap = ORDER_GAP * self.scale
-        if event.is_fault:
+        if event.is_turning_point:
             yield self._rightmost_event + order_gap
         if event.verb not in (None, StepVerb.FIRE):  # an observer outside does not see a timer
             yield self._last_output + order_gap
@@ -381,7 +381,7 @@ class Positions:
         for claim in self._list_claims(event):
             self._take(claim.strip, x + claim.right)
             self._extent = max(self._extent, x + claim.right)
-        if event.is_fault:
+        if event.is_turning_point:
             self._floor = x + EVENT_GAP * self.scale
         if event.verb is StepVerb.ASK:
             self._last_input = max(self._last_input, x)

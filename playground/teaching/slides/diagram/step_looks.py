@@ -16,15 +16,15 @@ MomentVerb = Literal[StepVerb.TICK, StepVerb.ADVANCE, StepVerb.CUT, StepVerb.HEA
 class StepLook(NamedTuple):
     """A step acts on a message, on one node, or on all nodes. Each has its fields here.
 
-    fate      what becomes of its message
-    tag       the colour of the caption at its node
-    is_fault  it is always captioned at its node, and keeps its order with all other events
-    moment    its verb, if it concerns all nodes
+    fate              what becomes of its message
+    tag               the colour of the caption at its node
+    is_turning_point  it is always captioned at its node, and keeps its order with all other events
+    moment            its verb, if it concerns all nodes
     """
 
     fate: Fate = "in flight"
     tag: str = "warn"
-    is_fault: bool = False
+    is_turning_point: bool = False
     moment: MomentVerb | None = None
 
 
@@ -48,9 +48,9 @@ def find_look(verb: StepVerb) -> StepLook:
         case StepVerb.SUSPECT | StepVerb.TRUST | StepVerb.LEADER | StepVerb.CLOCK:
             return StepLook(tag="warn")
         case StepVerb.CRASH | StepVerb.CORRUPT:
-            return StepLook(tag="bad", is_fault=True)
+            return StepLook(tag="bad", is_turning_point=True)
         case StepVerb.RECOVER:
-            return StepLook(tag="warn", is_fault=True)
+            return StepLook(tag="warn", is_turning_point=True)
         case StepVerb.TICK | StepVerb.ADVANCE | StepVerb.CUT | StepVerb.HEAL:
             return StepLook(moment=verb)
         case _:
