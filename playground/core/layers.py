@@ -8,6 +8,11 @@ sublayer, whose *place* is its field name and, for one of many instances, its ke
 the sublayer's effects into its own terms: a message or timer gains the place in its path, and an
 output becomes an indication, which the role handles or else outputs itself.
 
+Take a message with the path ("log", "slots", 3). The node runs it in the place ("log",), and that
+layer in its place ("slots", 3). If the slot outputs Decided, `log` gets an `Indicate` from "slots"
+with the key 3. If it sends a reply, the reply's path grows from () to ("slots", 3), and then to
+("log", "slots", 3). To *route* effects is to run the handlers for such indications and requests.
+
 A role may declare that one layer sends through another, its *transport*, as in `app =
 layer(over="tcp")`; `Role._over` maps "app" to "tcp". A `Send` of `app` then becomes a `Transmit`
 request to `tcp`, and an `Arrived` output of `tcp` becomes a delivery to `app`.
@@ -79,7 +84,7 @@ def call_for(node: Role, event: Event, *src: Pid, path: Path = ()) -> LayerCall 
     message has a sender, `src`.
     """
     kind = type(event)
-    if path and not node.layers:
+    if path and not node.layers:  # the event is for a layer, and this node has none
         return None
     if kind is Tick and node.layers:
         return LayerCall(TICK) if can_handle(node, Tick) else None
@@ -94,6 +99,7 @@ def call_for(node: Role, event: Event, *src: Pid, path: Path = ()) -> LayerCall 
         if src and hasattr(part, "__receive__"):  # its messages are only known at run time
             return LayerCall("__receive__", (*src, event), path)
         return None
+    # A handler gets the sender, if there is one, and then the event's fields.
     original = Signed(event, *src) if kind.signed and src else None
     return LayerCall(name, src + astuple(event), path, original)
 
@@ -101,21 +107,23 @@ def call_for(node: Role, event: Event, *src: Pid, path: Path = ()) -> LayerCall 
 def run_call(node: Role, call: LayerCall, clock: Instant | None) -> tuple[Role, list[Effect]]:
     """Run a call and return the new node and its effects in order. Exceptions propagate."""
     if not node.layers:
-        return _run_in_role(node, call, clock)
+        return _run_own_handler(node, call, clock)
     if call.path:
         place, path = place_of(node, call.path)
-        return _run_below(node, place, replace(call, path=path), clock)
+        return _run_in_sublayer_and_route(node, place, replace(call, path=path), clock)
     done: list[Effect] = []
     if call.handler in FOR_ALL_LAYERS:  # bottom up: layers build on those below
         for place, _ in below(node):
-            node, effects = _run_below(node, place, call, clock)
+            node, effects = _run_in_sublayer_and_route(node, place, call, clock)
             done += effects
-    node, effects = _run_in_role(node, call, clock)
+    node, effects = _run_own_handler(node, call, clock)
     node, effects = route_effects(node, effects, clock)
     return node, done + effects
 
 
-def _run_in_role(node: Role, call: LayerCall, clock: Instant | None) -> tuple[Role, list[Effect]]:
+def _run_own_handler(
+    node: Role, call: LayerCall, clock: Instant | None
+) -> tuple[Role, list[Effect]]:
     """Run the role's own handler, and leave its requests to lower layers among the effects."""
     if call.handler is not TICK:
         return run_handler(node, call.handler, call.args, clock, call.original)
@@ -123,10 +131,10 @@ def _run_in_role(node: Role, call: LayerCall, clock: Instant | None) -> tuple[Ro
     return (node, []) if tick is None else run_handler(node, tick, (), clock)
 
 
-def _run_below(
+def _run_in_sublayer_and_route(
     node: Role, place: Path, call: LayerCall, clock: Instant | None
 ) -> tuple[Role, list[Effect]]:
-    """Run a call in a lower layer, and pass its outputs to the layers above."""
+    """Run a call in a sublayer, and then the handlers that its effects set off in this role."""
     node, effects = _run_in_sublayer(node, place, call, clock)
     return route_effects(node, effects, clock)
 
@@ -136,7 +144,9 @@ def _run_in_sublayer(
 ) -> tuple[Role, list[Effect]]:
     """Run a handler call in the sublayer at `place`, starting that layer first if it is new.
 
-    Return the updated node, and the layer's effects translated by `_lift_effects`.
+    Return the updated node, and the layer's effects, which are lifted but not yet routed.
+    `route_effects` calls this, and routes them in its own loop, so that a long exchange between the
+    layers needs no deep recursion.
     """
     layer = part_of(node, place)
     start_effects: list[Effect] = []
@@ -157,7 +167,9 @@ def route_effects(
     A request or output of a deeper layer, such as "mid.low", has been processed further down.
     """
     done: list[Effect] = []
-    todo = [iter(effects)]  # the effects of each handler in the present chain
+    # A stack with the remaining effects of each handler in the present chain. So all that one
+    # effect sets off comes before the next effect of the same handler.
+    todo = [iter(effects)]
     while todo:
         effect = next(todo[-1], None)
         if effect is None:
@@ -171,7 +183,7 @@ def route_effects(
             if carried := _unwrap_arrival(node, effect):
                 node, more = _deliver_carried(node, *carried, clock)
             elif call := _output_handler(node, effect):
-                node, more = _run_in_role(node, call, clock)
+                node, more = _run_own_handler(node, call, clock)
             else:  # without a handler, the role passes the output on as its own
                 done[-1] = Emit(effect.output, (effect.layer, *effect.key))
         if more:
@@ -261,6 +273,8 @@ def _lift_effects(node: Role, place: Path, effects: Iterable[Effect]) -> Iterato
                 yield Write(values, (*place, *path))
             case Emit(output):
                 yield Indicate(layer, output, tuple(key))
+            # These two have been routed further down. A dotted name, such as "mid.low", is none of
+            # this role's layers, so they are only recorded.
             case Request(sublayer, asked, instance):
                 yield Request(dotted((*place, sublayer, *instance)), asked)
             case Indicate(sublayer, output, instance):

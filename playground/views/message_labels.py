@@ -4,16 +4,19 @@ The label "Prepare view 0 · #2 write A by c1" has a *name*, "Prepare", and two 
 is what the message proposes or writes, here "A". The visible messages of one name are a *family*,
 and the other labels of its family are a label's *siblings*.
 
-A shortened label always keeps its value, and the least text that no sibling has: "Prepare #2 A".
-More is added while it fits. Only if that minimum does not fit is the name cut, and only if that is
-not enough does the label end with "…".
-
 A part is shortened from its end, and never between a number and the words that say what it means,
 nor inside a list. So a shortened label is a length for each part, which this module calls a *cut*.
+The value is shown besides the cut. A sibling *matches* a shortened label if it has all of its text.
 
-The least cut is found greedily: starting from the value alone, add the piece that rules out the
-most siblings, until the text fits none of them. Beside "Prepare view 0 · #3 write A by c1", the
-label above thus needs "#2", but not "view 0".
+The *least cut* is found greedily: starting from the value alone, add the piece that rules out the
+most siblings, until none matches. Beside "Prepare view 0 · #3 write A by c1", the label above needs
+"#2", but not "view 0", so its least cut is (0, 2). `Label.fit` then gives:
+
+    columns  text
+    24       Prepare #2 write A by c1   more is added while it fits
+    12       Prepare #2 A               the *minimum*: the least cut and the value
+    10       Prep… #2 A                 the name is clipped before the minimum is
+     9       Prep… #2…                  a last resort, which may even lack the value
 """
 
 from __future__ import annotations
@@ -51,7 +54,7 @@ MAX_VALUES = 20
 """The most values to look for in one message."""
 
 LOG_ENTRY = "₀"
-"""What `_outline` returns for a log's entry, which ends in its term as a subscript: "A₁"."""
+"""What `_find_pattern` returns for a log's entry, which ends in its term as a subscript: "A₁"."""
 
 _VALUE = re.compile(r"(?:\w+=)?[A-Z](?![a-z])\S*")
 """A word that holds a value, such as ATTACK, C₁ or x=A."""
@@ -196,9 +199,9 @@ def _find_value(message: Event, parts: Parts) -> Value | None:
     for index, part in enumerate(parts):
         words = [*_WORD.finditer(part)]
         values = [word[0] for word in words if _is_value(word[0], fields, carried)]
-        if LOG_ENTRY in map(_outline, values):
+        if LOG_ENTRY in map(_find_pattern, values):
             # Without its other entries, such as no-op₁, a log would read as a different one.
-            values += [word[0] for word in words if _outline(word[0]) == LOG_ENTRY]
+            values += [word[0] for word in words if _find_pattern(word[0]) == LOG_ENTRY]
         found = [word for word in words if word[0] in values]
         if found:
             return Value(index, found[0].start(), found[-1].end())
@@ -239,13 +242,13 @@ def _list_ends(part: str) -> tuple[int, ...]:
         following = words[index + 1][0]
         is_name = word[0].isalpha() and not word[0].isupper()
         is_count = index == 0 and word[0].isdigit()  # as in "2 entries"
-        in_list = word[0].endswith(",") or _outline(word[0]) == _outline(following)
+        in_list = word[0].endswith(",") or _find_pattern(word[0]) == _find_pattern(following)
         if not (is_name or is_count or in_list):
             ends.append(word.end())
     return *ends, len(part)
 
 
-def _outline(word: str) -> str:
+def _find_pattern(word: str) -> str:
     """Return what the items of a list have in common: "p2" and "p10" both give "a0"."""
     if re.search("[₀-₉]$", word):
         return LOG_ENTRY
@@ -254,8 +257,8 @@ def _outline(word: str) -> str:
     return word
 
 
-def _cut_value(text: str, columns: int) -> str:
-    """Cut a long value after a word, or inside its first word if not even that fits."""
+def _clip_value(text: str, columns: int) -> str:
+    """Clip a long value after a word, or inside its first word if not even that fits."""
     words = elide(text, columns)
     return clip(text, columns) if words == "…" else words
 
@@ -277,12 +280,12 @@ class Label:
         self._value = value
         # Spaces at the ends let a search for " word " match only whole words.
         self._siblings = [f" {' '.join(sibling)} " for sibling in siblings]
-        self._least_name = min(max(MIN_NAME_COLUMNS, shared_letters + len("x…")), width(name))
-        """The width to which the name may be cut, and still differ from the other names."""
-        self._least = self._find_least_cut(value)
-        """What must be shown besides the value."""
+        # A clipped name needs one letter more than it shares: "Prep…" beside "PreVote".
+        distinct_name_columns = shared_letters + len("x…")
+        self._least_name_columns = min(max(MIN_NAME_COLUMNS, distinct_name_columns), width(name))
+        self._least_cut = self._find_least_cut(value)
         self._fitted: dict[int, tuple[str, str]] = {}
-        self._identity = name, parts, value, self._least, self._least_name
+        self._identity = name, parts, value, self._least_cut, self._least_name_columns
 
     def __eq__(self, other: object) -> bool:
         """Labels are equal if they must keep the same, so a new sibling seldom redraws a row."""
@@ -298,38 +301,40 @@ class Label:
 
     @cached_property
     def least_columns(self) -> int:
-        """The width of the whole name with the content that must be kept."""
-        return width(f"{self.name} {self._join(self._least, self._value, tight=True)}".rstrip())
+        """The width of the whole name with the minimum of the content."""
+        return width(
+            f"{self.name} {self._format(self._least_cut, self._value, tight=True)}".rstrip()
+        )
 
     @property
     def difference(self) -> str:
         """The least content that no sibling has, whether or not that includes the value."""
         value = self._value
-        if value and not self._list_alike(self._nothing, value, self._siblings):
-            return self._join(self._nothing, value)
-        return self._join(self._find_least_cut(None), None)
+        if value and not self._list_matching(self._empty_cut, value, self._siblings):
+            return self._format(self._empty_cut, value)
+        return self._format(self._find_least_cut(None), None)
 
     def fits(self, columns: int) -> bool:
-        """Check whether the content that must be kept fits on one line, if the name is cut."""
-        return self.least_columns - width(self.name) + self._least_name <= columns
+        """Check whether the minimum fits beside a name that is clipped, but still distinct."""
+        return self.least_columns - width(self.name) + self._least_name_columns <= columns
 
     def fit(self, columns: int) -> tuple[str, str]:
         """Return the name and the content that fit on one line."""
         if columns not in self._fitted:
-            self._fitted[columns] = self._fit(columns)
+            self._fitted[columns] = self._share_columns(columns)
         return self._fitted[columns]
 
-    def _fit(self, columns: int) -> tuple[str, str]:
+    def _share_columns(self, columns: int) -> tuple[str, str]:
         """Reserve the name's columns, fit the content, and give what that leaves to the name."""
         is_roomy = self.least_columns <= columns
         if is_roomy:
             name_columns = width(self.name)
         elif self.fits(columns):
-            name_columns = self._least_name
-        else:
+            name_columns = self._least_name_columns
+        else:  # the content has to lose something, so the name need not stay distinct either
             name_columns = min(MIN_NAME_COLUMNS, width(self.name))
         content = self.fit_content(columns - name_columns - 1, grow=is_roomy)
-        if not content and any(self._least):  # not even an ellipsis has room after the name
+        if not content and any(self._least_cut):  # not even an ellipsis has room after the name
             return clip(f"{self.name}…", columns), ""
         name_room = columns - width(content) - 1 if content else columns
         return clip(self.name, name_room), content
@@ -338,22 +343,22 @@ class Label:
         """Return the content that fits, which with `grow` may be more than the minimum.
 
         If the minimum is too wide, try it without separators, then the forms with an
-        ellipsis, and at last the value alone, cut to size.
+        ellipsis, and at last the value alone, clipped.
         """
-        cut = self._least
+        cut = self._least_cut
         value = self._value
-        if width(self._join(cut, value)) <= columns:
-            return self._join(self._grow(cut, columns) if grow else cut, value)
-        if width(tight := self._join(cut, value, tight=True)) <= columns:
+        if width(self._format(cut, value)) <= columns:
+            return self._format(self._grow(cut, columns) if grow else cut, value)
+        if width(tight := self._format(cut, value, tight=True)) <= columns:
             return tight
         for text in self._list_last_resorts():
             if width(text) <= columns:
                 return text
-        bare_value = self._join(self._nothing, value)
+        bare_value = self._format(self._empty_cut, value)
         if not bare_value:
             return elide(tight, columns)
-        is_ambiguous = self._list_alike(self._nothing, value, self._siblings)
-        return _cut_value(f"{bare_value}…" if is_ambiguous else bare_value, columns)
+        is_ambiguous = self._list_matching(self._empty_cut, value, self._siblings)
+        return _clip_value(f"{bare_value}…" if is_ambiguous else bare_value, columns)
 
     def _list_last_resorts(self) -> Iterator[str]:
         """Yield forms that are shorter than the minimum, best first. An ellipsis marks the loss.
@@ -361,57 +366,61 @@ class Label:
         They are the value with a word that no sibling has ("A …c1"), the least cut without the
         value ("#2…"), such a word alone ("…c1"), and the value alone ("A…").
         """
-        bare_value = self._join(self._nothing, self._value)
-        own = self._list_own_words() if self._siblings else []
+        bare_value = self._format(self._empty_cut, self._value)
+        unique = self._list_unique_words() if self._siblings else []
         if bare_value:
-            yield from (f"{bare_value} …{word}" for word in own if word not in bare_value)
-        if separating := self._join(self._find_least_cut(None), None, tight=True):
+            yield from (f"{bare_value} …{word}" for word in unique if word not in bare_value)
+        if separating := self._format(self._find_least_cut(None), None, tight=True):
             yield f"{separating}…"
-        yield from (f"…{word}" for word in own)
+        yield from (f"…{word}" for word in unique)
         if bare_value:
             yield f"{bare_value}…"
 
-    def _list_own_words(self) -> list[str]:
+    def _list_unique_words(self) -> list[str]:
         """Return the words that no sibling has, except numbers, which mean nothing alone."""
         words = (word for part in self._parts for word in _WORD.findall(part) if not word.isdigit())
         return [word for word in words if all(f" {word} " not in each for each in self._siblings)]
 
     @property
-    def _nothing(self) -> Cut:
+    def _empty_cut(self) -> Cut:
         """The cut that shows no part."""
         return (0,) * len(self._parts)
 
     def _list_pieces(self, cut: Cut, value: Value | None) -> list[list[str]]:
         """Return what is shown of each part: its beginning, and the value if that comes later.
 
-        If "#2 write A by c1" is cut after "#2", its pieces are "#2" and "A". Parts of which nothing
-        is shown are left out.
+            part                the cut ends   pieces
+            #2 write A by c1    at 0           "A"
+            #2 write A by c1    after "#2"     "#2", "A"
+            #2 term 3 write A   after "#2"     "#2 term 3 write A", since no number is skipped
+
+        Parts of which nothing is shown are left out.
         """
         pieces = [[part[:end]] if end else [] for part, end in zip(self._parts, cut, strict=True)]
         if value and cut[value.part] < value.end:
             part = self._parts[value.part]
             skipped = part[cut[value.part] : value.start].split()
-            # Only a word such as "write" may be missing between a beginning and the value.
-            may_skip = not cut[value.part] or all(word.isalpha() for word in skipped)
+            has_beginning = cut[value.part] > 0
+            may_skip = not has_beginning or all(word.isalpha() for word in skipped)
             if skipped and may_skip:
                 pieces[value.part].append(part[value.start : value.end])
             else:
                 pieces[value.part] = [part[: value.end]]
         return [each for each in pieces if each]
 
-    def _join(self, cut: Cut, value: Value | None, tight: bool = False) -> str:
+    def _format(self, cut: Cut, value: Value | None, tight: bool = False) -> str:
         """Return the text of a cut. If `tight`, spaces replace separators where that is clear."""
         texts = [" ".join(pieces) for pieces in self._list_pieces(cut, value)]
         # Without its separator, a number would seem to belong to the part before it.
         is_clear = not any(text[:1].isdigit() for text in texts[1:])
         return (" " if tight and is_clear else SEPARATOR).join(texts)
 
-    def _list_alike(self, cut: Cut, value: Value | None, siblings: list[str]) -> list[str]:
-        """Return the siblings that a shortened label would fit as well."""
+    def _list_matching(self, cut: Cut, value: Value | None, siblings: list[str]) -> list[str]:
+        """Return those of `siblings` that contain every piece of a shortened label."""
         shown = [f" {piece} " for pieces in self._list_pieces(cut, value) for piece in pieces]
         return [sibling for sibling in siblings if all(piece in sibling for piece in shown)]
 
-    def _list_longer(self, cut: Cut) -> Iterator[Cut]:
+    def _list_longer_cuts(self, cut: Cut) -> Iterator[Cut]:
         """Yield the cuts that show more of one part."""
         for index, part in enumerate(self._parts):
             for end in _list_ends(part):
@@ -424,18 +433,18 @@ class Label:
         No text rules out a sibling that contains the whole label, so then nothing is left out.
         """
         whole = tuple(map(len, self._parts))
-        if self._list_alike(whole, value, self._siblings):
+        if self._list_matching(whole, value, self._siblings):
             return whole
-        cut = self._nothing
-        alike = self._list_alike(cut, value, self._siblings)
-        while alike:
+        cut = self._empty_cut
+        matching = self._list_matching(cut, value, self._siblings)
+        while matching:
 
-            def rate(longer: Cut, alike: list[str] = alike) -> tuple[int, int]:
+            def rate(longer: Cut, matching: list[str] = matching) -> tuple[int, int]:
                 """Prefer the cut that leaves the fewest siblings, and then the shortest."""
-                return len(self._list_alike(longer, value, alike)), sum(longer)
+                return len(self._list_matching(longer, value, matching)), sum(longer)
 
-            cut = min(self._list_longer(cut), key=rate)
-            alike = self._list_alike(cut, value, alike)
+            cut = min(self._list_longer_cuts(cut), key=rate)
+            matching = self._list_matching(cut, value, matching)
         return cut
 
     def _grow(self, cut: Cut, columns: int) -> Cut:
@@ -453,6 +462,6 @@ class Label:
         for index in sorted(range(len(parts)), key=rank):
             for end in _list_ends(parts[index]):
                 longer = *cut[:index], end, *cut[index + 1 :]
-                if end > cut[index] and width(self._join(longer, self._value)) <= columns:
+                if end > cut[index] and width(self._format(longer, self._value)) <= columns:
                     cut = longer
         return cut

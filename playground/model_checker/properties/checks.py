@@ -6,8 +6,8 @@ skipped if it equals a checked one in all the *bits* that properties have read. 
 property's `VerdictCache`, which compares only the nodes' *fields* that were read.
 
 The invariant is that the set of checked worlds was built with the current mask: it is emptied
-whenever a property reads a further bit. A `between` property is checked on steps in the same way,
-and only on those that change a bit that it reads.
+whenever a property reads a further bit. `between` properties are checked on steps in the same way.
+The bits that they read are *watched*, and a step that changes none of those is skipped.
 
 For example, if Agreement has read only the nodes' decisions, all worlds with the same decisions
 form one *class*, and only the first of them is checked. Once it also reads a ballot, the classes
@@ -71,23 +71,24 @@ class Checks:
         self._goals = _Group(p for p in properties if p.kind == "eventually")
         self._between = _Group(p for p in properties if p.kind == "between")
         self._verdicts = {id(p): VerdictCache(p, space) for p in properties}  # names may repeat
-        # The steps that have passed, as (the bits read before the step, the delta of those bits).
-        self._done_steps: set[tuple[int, int]] = set()
-        # For each node, its moves that change those bits.
-        self._changes = [StepCache(self._changes_of(i)) for i in range(len(space.pids))]
+        # Each is (the watched bits before the step, the number that the step adds to those bits).
+        self._passed_steps: set[tuple[int, int]] = set()
+        # For each node, its moves that change a watched bit.
+        nodes = range(len(space.pids))
+        self._watched_caches = [StepCache(self._make_step_finder(i)) for i in nodes]
         for p in self._between.members:
             self._evaluate_step(p, space.first, space.first)  # learn what it reads
 
     def check_worlds(self, worlds: Sequence[int]) -> PackedViolation | None:
         """Return the first violation of an invariant in these worlds, and note reached goals."""
-        broken = self._check_group(self._always, worlds)
+        broken = self._check_in_bulk(self._always, worlds)
         if self._goals.members:
-            self._check_group(self._goals, worlds)
+            self._check_in_bulk(self._goals, worlds)
         return broken
 
     def holds(self, p: Property, world: int) -> bool:
         """Return whether the goal holds in this world, and record it if so."""
-        if not self._evaluate(self._goals, p, world):
+        if not self._evaluate_world(self._goals, p, world):
             return False
         self.reached.add(p.name)
         return True
@@ -96,12 +97,12 @@ class Checks:
         """Return the first violation of a `between` property by a step from these worlds."""
         if not self._between.members:
             return None
-        done = self._done_steps
+        done = self._passed_steps
         watched, table = self.watched_steps()
         for world in worlds:
             before = world & watched
-            for mask, changes in table:
-                for delta, move in changes[world & mask]:
+            for mask, cache in table:
+                for delta, move in cache[world & mask]:
                     if (before, delta) not in done:
                         if broken := self._check_step(world, move):
                             return broken
@@ -110,15 +111,15 @@ class Checks:
                         done.add((before, delta))
         return None
 
-    def _check_group(self, group: _Group, worlds: Sequence[int]) -> PackedViolation | None:
+    def _check_in_bulk(self, group: _Group, worlds: Sequence[int]) -> PackedViolation | None:
         """Return the first violation of the group's properties in `worlds`, or None.
 
-        This is a faster `_check_each` for the usual case, in which nothing is found: it filters all
-        worlds at once. At the first violation, reached goal or wider read set, it hands that world
-        and the rest to `_check_each`.
+        This is a shortcut for the usual case, in which nothing is found: it filters all worlds at
+        once. At the first violation, reached goal or wider read set, it hands that world and the
+        rest to `_check_one_by_one`. It knows no images, so it is not used with symmetry reduction.
         """
         if len(worlds) < MIN_BATCH_SIZE or self._images(worlds[0]):
-            return self._check_each(group, worlds)
+            return self._check_one_by_one(group, worlds)
         read = group.read
         done = group.done
         # First filter: keep one world of each class that is not yet checked.
@@ -139,15 +140,15 @@ class Checks:
         for at, k in sorted(todo):  # in the order of the worlds, to find the first violation
             p, verdicts = members[k]
             version = verdicts.version
-            verdict = self._evaluate(group, p, worlds[first_indices[at]])
-            is_violated_or_reached = bool(verdict) == (p.kind == "eventually")
+            verdict = self._evaluate_world(group, p, worlds[first_indices[at]])
+            is_violated_or_reached = verdict if p.kind == "eventually" else not verdict
             has_read_more = verdicts.version != version  # which splits the classes
             if is_violated_or_reached or has_read_more:
-                return self._check_each(group, worlds[first_indices[at] :])
+                return self._check_one_by_one(group, worlds[first_indices[at] :])
         done.update(new)
         return None
 
-    def _check_each(self, group: _Group, worlds: Sequence[int]) -> PackedViolation | None:
+    def _check_one_by_one(self, group: _Group, worlds: Sequence[int]) -> PackedViolation | None:
         """Check each world and its symmetric images in turn. Drop each goal that is reached."""
         done = group.done
         read = group.read
@@ -155,10 +156,14 @@ class Checks:
             if world & read not in done:
                 images = self._images(world)
                 for p in tuple(group.members):
-                    verdict = self._evaluate(group, p, world)
+                    verdict = self._evaluate_world(group, p, world)
                     if p.kind == "always" and not verdict:
                         return PackedViolation(p, verdict, world)
-                    others = [self._evaluate(group, p, other) for other in images] if images else ()
+                    others = (
+                        [self._evaluate_world(group, p, other) for other in images]
+                        if images
+                        else ()
+                    )
                     if p.kind == "always" and not all(others):
                         raise AsymmetricProperty(p.name)
                     if p.kind == "eventually" and (verdict or any(others)):
@@ -168,7 +173,7 @@ class Checks:
                 done.add(world & read)
         return None
 
-    def _evaluate(self, group: _Group, p: Property, world: int) -> Verdict:
+    def _evaluate_world(self, group: _Group, p: Property, world: int) -> Verdict:
         """Return a property's verdict. If it has read further bits, widen the group's mask."""
         verdicts = self._verdicts[id(p)]
         verdict = verdicts.evaluate(world)
@@ -181,27 +186,30 @@ class Checks:
         """Return the bits that step properties read, and a table of the steps that change them.
 
         The table has (mask, cache) entries, as in `Space.table`, but a cache gives the pairs of
-        `_relevant_steps`. A node whose bits no property reads has no entry. The last entry, if
+        `_keep_watched`. A node whose bits no property reads has no entry. The last entry, if
         needed, is for the end of a round and the passing of time.
         """
         space = self.space
         read = self._between.read
         table = []
-        for i, changes in enumerate(self._changes):
+        for i, cache in enumerate(self._watched_caches):
             if read & (space.body_fields[i].mask | space.fact_fields[i].mask):
-                table.append((space.mask(i), changes))
+                table.append((space.mask(i), cache))
         if space.rounds or read & space.now.mask:
             relevant = StepCache(
-                lambda w: self._relevant_steps(w, space.common_moves(w)), remember=False
+                lambda w: self._keep_watched(w, space.common_moves(w)), remember=False
             )
             table.append((ALL_BITS, relevant))
         return read, table
 
-    def _changes_of(self, i: int) -> Callable[[int], Steps]:
-        return lambda bits: self._relevant_steps(bits, self.space.local_moves(i, bits))
+    def _make_step_finder(self, i: int) -> Callable[[int], Steps]:
+        return lambda bits: self._keep_watched(bits, self.space.local_moves(i, bits))
 
-    def _relevant_steps(self, bits: int, moves: Iterable[Move]) -> Steps:
-        """Return (delta, move) for each different change that a move makes to the bits read."""
+    def _keep_watched(self, bits: int, moves: Iterable[Move]) -> Steps:
+        """Return (delta, move) for each different change that a move makes to the watched bits.
+
+        Properties cannot tell two moves with the same change apart, so the first stands for both.
+        """
         read = self._between.read
         found: dict[int, Move] = {}
         for move in moves:
@@ -219,7 +227,9 @@ class Checks:
                 return PackedViolation(p, verdict, world, move)
             if not all(self._evaluate_step(p, *other) for other in images):
                 raise AsymmetricProperty(p.name)
-            self._evaluate_step(p, after, after)  # learn what it will read in the next step
+            # The verdict is not needed. This widens the watched bits to what the property reads in
+            # the new world, or the next step might be skipped although it changes one of those.
+            self._evaluate_step(p, after, after)
         return None
 
     def _evaluate_step(self, p: Property, world: int, after: int) -> Verdict:
@@ -228,16 +238,17 @@ class Checks:
         verdict = verdicts.evaluate(world, after)
         if verdicts.read & ~self._between.read:
             self._between.read |= verdicts.read
-            self._done_steps.clear()
-            for changes in self._changes:
-                changes.clear()
+            self._passed_steps.clear()
+            for cache in self._watched_caches:
+                cache.clear()
         return verdict
 
 
 def find_vacuous(space: Space, properties: Iterable[Property]) -> tuple[str, ...]:
     """Return the safety properties that hold vacuously because their observations stayed empty.
 
-    An observation of wrong results stays empty precisely if its property holds.
+    Two kinds of observation never count as empty. `InFlight` stores nothing. `OfOutputs` may record
+    only wrong results, and then stays empty precisely if its property holds.
     """
     observed = space.start.rules.observed
     empty = {

@@ -3,15 +3,21 @@
 If acceptors a1 and a2 are interchangeable, the world in which only a1 has promised has the same
 future as that in which only a2 has, apart from the names. So each new world is renamed to a
 *canonical* one before it is stored. An *order* is a permutation of the group: the k-th node in it
-gets the group's k-th name.
+gets the group's k-th name. So in the group (a1, a2, a3), the order (a3, a1, a2) renames a3 to a1,
+a1 to a2, and a2 to a3.
 
 The interchangeable nodes are sorted by a signature without names: their state, and the messages
 from and to them. Ties keep their order, so some equivalent worlds stay distinct; that costs a
 little time but misses no violation.
 
 The reduction is sound if renaming commutes with every step, and no property can tell the nodes
-apart. The first is sampled here and verified in `detection.py`. For the second, properties are also
-checked on renamed worlds. Every counterexample is replayed with the real names.
+apart. There is a test for each, and every counterexample is replayed with the real names.
+
+- Steps: for a symmetry that the user declares, `_check_commutation` tries up to MAX_TRIALS worlds,
+  each of which offers a new move. `detection.py` instead verifies every transition.
+- Properties: they are also checked on a world's `images`, which are its other renamings.
+
+Each renaming for either test is a *sample*. In a large group, both tests end after MAX_SAMPLES.
 
 A world is one integer with bit fields for each node. It is renamed in parts: each node's bits are
 looked up in a cache of what they become, and the results are added. A node's bits hold its *body*,
@@ -56,7 +62,7 @@ def symmetric_nodes(start: World, role: str) -> tuple[Pid, ...]:
 
 
 MAX_TRIALS = 1_000
-"""The number of worlds in which the symmetry is tested."""
+"""The most worlds, besides the first, in which renaming is tested to commute with the moves."""
 
 MAX_SMALL_GROUP = 4
 """The largest group for which properties are checked under all permutations, not just swaps."""
@@ -99,34 +105,35 @@ class Symmetry:
         self._network = network
         self._group = tuple(pids)
         self._places = range(len(pids))
+        # For each member, the number of its signature, by the bits that the signature reads.
         self._signature_caches = [Memo(partial(self._signature_index, pid)) for pid in pids]
         self._signature_numbers: dict[str, int] = {}
         # For each order, a cache of the renamed bits for each of `_part_masks`.
         self._renamed_parts: dict[tuple[Pid, ...], list[Memo]] = {}
 
-        # Masks, which `_refresh` computes again whenever the network has a new kind of message.
-        self._known_kinds = -1
+        # Masks, which `_refresh_masks` computes again whenever the network has a new message.
+        self._messages_at_refresh = -1
         self._member_signatures: list[tuple[int, Memo]] = []  # each with the bits that it reads
         self._part_masks: list[int] = []  # the parts that are renamed: each node, then the history
         self._unrenamed_mask = 0
 
-        # What the symmetry has been tested on.
-        self._tried = set[tuple[int, int, tuple[Action, ...]]]()  # (node, state, move)
-        self._situations = set[tuple[int, int]]()  # (node, the bits under its mask)
-        self._tested_orders = self._other_orders()
-        self._samples = 0
+        # What the symmetry has been tested on. `_examined_bits` only saves listing moves again.
+        self._tested_moves = set[tuple[int, int, tuple[Action, ...]]]()  # (node, state, move)
+        self._examined_bits = set[tuple[int, int]]()  # (node, the bits under its mask)
+        self._image_orders = self._list_image_orders()
+        self._sample_count = 0
         self._check_commutation(space.first)
 
     def canonical(self, world: int) -> int:
         """Return the world renamed so that the group is in the order of its signatures."""
-        if self._known_kinds != self._network.kinds:
-            self._refresh()
+        if self._messages_at_refresh != self._network.kinds:
+            self._refresh_masks()
         order = self._canonical_order(world)
         return world if order is None else self._rename(world, order)
 
     def images(self, world: int) -> list[int]:
         """Return the world under the other permutations that are tested."""
-        return [self._rename_sample(world, order) for order in self._tested_orders]
+        return [self._rename_sample(world, order) for order in self._image_orders]
 
     def verify(self) -> Iterator[None]:
         """Verify the symmetry on new transitions, yielding wherever the search may stop.
@@ -138,7 +145,7 @@ class Symmetry:
     def stop_caching(self, node: int) -> None:
         self.space.stop_caching(node)
 
-    def _other_orders(self) -> list[tuple[Pid, ...]]:
+    def _list_image_orders(self) -> list[tuple[Pid, ...]]:
         """Return the orders to test: all but the identity or, in a large group, all swaps."""
         if len(self._group) <= MAX_SMALL_GROUP:
             return list(permutations(self._group))[1:]
@@ -147,11 +154,11 @@ class Symmetry:
     def _swap(self, a: Pid, b: Pid) -> tuple[Pid, ...]:
         return tuple({a: b, b: a}.get(pid, pid) for pid in self._group)
 
-    def _refresh(self) -> None:
+    def _refresh_masks(self) -> None:
         """Recompute each node's bit masks after new messages have appeared."""
         space = self.space
         network = self._network
-        self._known_kinds = network.kinds
+        self._messages_at_refresh = network.kinds
         own = [b.mask | g.mask for b, g in zip(space.body_fields, space.fact_fields, strict=True)]
         self._part_masks = [mask | inbox for mask, inbox in zip(own, network.inbox, strict=True)]
         self._member_signatures = [
@@ -170,15 +177,15 @@ class Symmetry:
         """
         network = self.space.network
         canonical = self.canonical
-        known: set[int] = set()  # successors before canonicalisation
+        known: set[int] = set()  # successors before canonicalisation, so that each has it once
         count = 0
         for world in worlds:
-            if self._samples > MAX_SAMPLES and len(self._group) > MAX_SMALL_GROUP:
+            if self._sample_count > MAX_SAMPLES and len(self._group) > MAX_SMALL_GROUP:
                 self.trials = 0  # a large group has many swaps, so it is trusted from here on
-                self._tested_orders = []
+                self._image_orders = []
             for mask, cache in table:
                 # Test only where a cache misses, since a hit can offer no new move.
-                if self.trials and world & mask not in cache and self._is_novel(world):
+                if self.trials and world & mask not in cache and self._record_new_moves(world):
                     self.trials -= 1
                     self._check_commutation(world)
                 steps = cache[world & mask]
@@ -197,19 +204,21 @@ class Symmetry:
                         new.append(after)
         return count
 
-    def _is_novel(self, world: int) -> bool:
-        """Return whether this world offers a combination of node state and move that is new, and
-        record its combinations.
+    def _record_new_moves(self, world: int) -> bool:
+        """Record each node's state with each of its moves. Return whether any such pair is new,
+        which makes the world worth a trial.
         """
         space = self.space
-        before = len(self._tried)
+        before = len(self._tested_moves)
         for i, body in enumerate(space.body_fields):
             bits = world & space.mask(i)
-            if (i, bits) not in self._situations:
-                self._situations.add((i, bits))
-                self._tried.add((i, body.of(bits), ()))  # for the end of a round
-                self._tried |= {(i, body.of(bits), m.actions) for m in space.local_moves(i, bits)}
-        return len(self._tried) > before
+            if (i, bits) not in self._examined_bits:
+                self._examined_bits.add((i, bits))
+                self._tested_moves.add((i, body.of(bits), ()))  # for the end of a round
+                self._tested_moves |= {
+                    (i, body.of(bits), m.actions) for m in space.local_moves(i, bits)
+                }
+        return len(self._tested_moves) > before
 
     def _check_commutation(self, world: int) -> None:
         """Test the symmetry in one world: swapping two interchangeable nodes must commute with the
@@ -231,13 +240,18 @@ class Symmetry:
 
     def _rename_sample(self, world: int, order: tuple[Pid, ...]) -> int:
         """Rename a world for a test, and count that against MAX_SAMPLES."""
-        self._samples += 1
-        if self._known_kinds != self._network.kinds:
-            self._refresh()
+        self._sample_count += 1
+        if self._messages_at_refresh != self._network.kinds:
+            self._refresh_masks()
         return self._rename(world, order)
 
     def path(self, seen: ParentMap, world: int, last: Move | None) -> tuple[Action, ...]:
-        """Return the actions that lead to a world, with the renamings undone."""
+        """Return the actions that lead to a world, with the renamings undone.
+
+        Say that a2 promises, and the result is stored with a1 and a2 swapped. Then the stored "a1"
+        is the real a2, and a later move of "a1" must be reported as one of a2. `last` is a further
+        move from `world`, if the path is to end with one.
+        """
         worlds = [world]
         while (before := seen[worlds[-1]]) is not None:
             worlds.append(before)
@@ -286,13 +300,13 @@ class Symmetry:
         # The NUL keeps these placeholders apart from any text of the protocol.
         names = dict.fromkeys(self._group, "\x00other") | {pid: "\x00this"}
         body = space.body(i, bits)
-        seen = space.facts(i, bits)
+        observed = space.facts(i, bits)
         envelopes = ((e.src, e.dst, e.message) for e in self._network.contents(bits))
         messages = sorted(text(rename_value(each, names)) for each in envelopes)
         fields = tuple(value for _, value, _ in variables(body.role, hidden=True))
         timers = sorted(map(text, rename_value(body.timers, names)))
         state = text(rename_value(fields, names)), timers
-        facts = [sorted(text(rename_value(f, names)) for f in kind) for kind in seen]
+        facts = [sorted(text(rename_value(f, names)) for f in kind) for kind in observed]
         times = body.clock, sorted(map(text, rename_value(body.due, names)))
         return repr((state, body.down, body.crash_point, times, facts, messages))
 
@@ -316,9 +330,10 @@ class Symmetry:
         j = space.pids.index(names.get(space.pids[i], space.pids[i]))
         # Node `i` becomes node `j`, so its values are numbered anew and put into the fields of `j`.
         body = rename_body(space.body(i, bits), space.behaviour.bodies[j][0].role, names)
-        seen = space.facts(i, bits)
-        facts = tuple(frozenset(rename_value(f, names) for f in kind) for kind in seen)
-        part = space.body_id(space.behaviour.body_id(j, body)) << space.body_fields[j].at
+        observed = space.facts(i, bits)
+        facts = tuple(frozenset(rename_value(f, names) for f in kind) for kind in observed)
+        number = space.behaviour.body_id(j, body)
+        part = space.body_id(number) << space.body_fields[j].at  # which checks that it fits
         part += space.fact_tables[j].number(facts) << space.fact_fields[j].at
         return self._network.put(
             part, [rename_envelope(e, names) for e in self._network.contents(bits)]

@@ -26,23 +26,27 @@ from playground.views.rules import RuleSheet, collect_sheets
 class RulesNarrator(Questions):
     """Adds a page to a script for each protocol that it introduces.
 
-    A page shows a *sheet*, the numbered rules of one protocol. All pages belong to one position in
-    the script, at which they are *due*, and each key press there turns one. With two sheets:
+    A page shows a *sheet*, the numbered rules of one protocol. The key for the rules lists all
+    sheets of the run, but only those that the script *introduces* become pages.
 
-    opens at position 0    sheet 1, sheet 2; the next key takes step 1
-    opens at a later step  sheet 1, sheet 2, the step's narration
-    postponed              the step's narration, its answer, sheet 1, sheet 2
+    A script *postpones* its rules until the position `rules.due` if they would give away an answer.
+    Otherwise, or if the lesson opens after that position, the pages are where it opens. Each key
+    press there turns one. With two sheets, the screen shows:
 
-    A script *postpones* its rules if they would give away an answer.
+    after so many turns      0                         1        2
+    opens at position 0      sheet 1                   sheet 2  (the key takes step 1 instead)
+    opens at a later step    sheet 1                   sheet 2  the step's narration
+    postponed                the step and its answer   sheet 1  sheet 2
     """
 
     def __init__(self, rules: LessonRules | None, opening: int) -> None:
         """`opening` is the position at which the lesson begins."""
         super().__init__()
         self._rules = rules
-        self._due = max(rules.due, opening) if rules else 0  # the position that has the pages
-        self._is_postponed = bool(rules and rules.due and rules.due >= opening)
-        self._turned = 0  # how often `tell_more` has turned a page
+        due = rules.due if rules else 0  # 0 unless the script postpones them
+        self._pages_position = max(due, opening) if rules else 0
+        self._is_postponed = due > 0 and due >= opening
+        self._page_turns = 0  # counted by `tell_more`
 
     @property
     @abstractmethod
@@ -58,8 +62,8 @@ class RulesNarrator(Questions):
         """Return all rules of the run, without what would give away an answer."""
 
     @cached_property
-    def _sheets(self) -> list[RuleSheet]:
-        """The pages. Finding them reads other lessons, so that waits until they are due."""
+    def _introduced_sheets(self) -> list[RuleSheet]:
+        """The pages. Finding them reads other lessons, so that waits until they are needed."""
         return self._rules.list_introduced() if self._rules else []
 
     @cached_property
@@ -68,25 +72,30 @@ class RulesNarrator(Questions):
 
     @property
     def _is_at_rules(self) -> bool:
-        return self._done == self._due and not (self.wave or self.withheld) and bool(self._sheets)
+        """Whether the script is at the pages. They wait while a step is shown in parts (`wave`),
+        and while the narration does not apply to the run (`withheld`).
+        """
+        is_there = self._done == self._pages_position
+        return is_there and not (self.wave or self.withheld) and bool(self._introduced_sheets)
 
     @property
     def sheet(self) -> RuleSheet | None:
         """The rules that replace the narration now, if any."""
         # Postponed pages begin with the first turn, since their step is told before them.
-        index = self._turned - 1 if self._is_postponed else self._turned
-        if self._is_at_rules and 0 <= index < len(self._sheets) and not self.concluded:
-            return self._sheets[index]
+        index = self._page_turns - 1 if self._is_postponed else self._page_turns
+        if self._is_at_rules and 0 <= index < len(self._introduced_sheets) and not self.concluded:
+            return self._introduced_sheets[index]
         return None
 
     @property
     def turns_page(self) -> bool:
         """Whether `tell_more` would show rules, or the step that they precede."""
-        if not self._is_at_rules or self.open:
+        if not self._is_at_rules or self.open:  # an open question gets its answer first
             return False
-        # At position 0 there is no narration, and so one page less.
-        turns = len(self._sheets) if self._due else len(self._sheets) - 1
-        return self._turned < turns
+        pages = len(self._introduced_sheets)
+        if self._pages_position:  # the step's narration is a page too; position 0 has none
+            pages += 1
+        return self._page_turns + 1 < pages
 
     @property
     def upcoming(self) -> Upcoming:
@@ -104,12 +113,12 @@ class RulesNarrator(Questions):
     def tell_more(self) -> bool:
         if not self.turns_page:
             return super().tell_more()
-        self._turned += 1
+        self._page_turns += 1
         return True
 
     def reset_question(self, number: int) -> None:
         super().reset_question(number)
-        self._turned = 0
+        self._page_turns = 0
 
     def sheet_hint(self) -> Line:
         """Return the keys for a page of rules."""
@@ -133,9 +142,9 @@ class RulesNarrator(Questions):
 
     def announce_rules(self) -> list[Line]:
         """Say when the postponed rules of the protocols that the script introduces come, if any."""
-        if self._rules is None or not self.withholds_rules or not self._sheets:
+        if self._rules is None or not self.withholds_rules or not self._introduced_sheets:
             return []
-        titles = make_visible(join_words([sheet.title for sheet in self._sheets]))
+        titles = make_visible(join_words([sheet.title for sheet in self._introduced_sheets]))
         when = f"after step {self._rules.due_step}, because they would give away an answer"
         return [line("New in this lesson: ", (titles, "strong"), f". The rules follow {when}.")]
 
@@ -164,14 +173,18 @@ class RulesNarrator(Questions):
         return [each for name, each in protocols.items() if name not in stated]
 
     def adopt(self, here: LecturePlace) -> None:
-        """Also copy the page of rules, which depends on the lecturer's course."""
-        self._sheets = []  # or a page of rules would hide the question that is being copied
+        """Mirror the lecturer's screen, including the sheet that it shows.
+
+        Which sheets a script introduces depends on the lecturer's course. So the one that `here`
+        names, if any, becomes the only page, at the current position.
+        """
+        self._introduced_sheets = []  # or a page would hide the question that is being copied
         super().adopt(here)
         shown = [sheet for sheet in self._list_sheets() if sheet.protocol == here.rules]
-        self._sheets = shown
-        self._due = self._done
+        self._introduced_sheets = shown
+        self._pages_position = self._done
         self._is_postponed = False
-        self._turned = 0
+        self._page_turns = 0
 
 
 def _note_missing(protocol: ProtocolFile) -> Line:

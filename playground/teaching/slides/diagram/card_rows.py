@@ -35,7 +35,7 @@ from playground.views.node_view import NodeView, node_view
 MAX_ROW_WIDTH = 460
 
 USUAL_FIELDS = 2
-"""The most fields on a card that are neither mentioned nor chosen."""
+"""A card that has so many fields gets further ones only if they are mentioned or chosen."""
 
 STATUS_RANK = VALUE_POINTS + 1
 """A status ranks above a field that only holds a proposed value, below one that a script checks."""
@@ -45,10 +45,14 @@ STEM_LETTERS = 4
 
 
 class Need(IntEnum):
-    """Why a card has a row. If there is no room for all, the first reasons win."""
+    """Why a card has a row. If there is no room for all, the first reasons win.
+
+    The comments give the rule for a field. Other rows get the need that matches their importance:
+    a leader's status, for example, counts as asked for even if nothing mentions it.
+    """
 
     FAULT = 0  # the node is down, or a traitor
-    NEWS = 1  # it has changed, and is mentioned or chosen
+    NEWS = 1  # it has changed, and is mentioned or chosen; or a crash has lost its value
     ASKED = 2  # it is mentioned or chosen
     CHANGED = 3  # it has changed
     CONTEXT = 4  # it only helps to follow the narration
@@ -89,10 +93,10 @@ class RowChooser:
         self._focus = focus
         self._wording = wording
         self._fields = wording.fields
-        # The narration only comments on earlier steps, or on the start.
-        self._is_still = page.is_still or not self._state.step
+        # The slide takes no step: its narration is about earlier ones, or about the start.
+        self._only_comments = page.is_still or not self._state.step
         self._has_violation = any(step.n in focus.violations for step in steps)
-        self._narrated_nodes = page.beat.words.intersection(self._state.world.nodes)
+        self._named_nodes = page.beat.words.intersection(self._state.world.nodes)
         self._events: dict[Pid, list[Event]] = {pid: [] for pid in self._state.world.nodes}
         for step in steps:
             for event in step.events.values():
@@ -104,7 +108,7 @@ class RowChooser:
         view = node_view(pid, self._before, self._state)
         is_overview = self._focus.view == "overview"
         rows = self._list_overview_rows(view) if is_overview else self._list_step_rows(view)
-        marks_changes = self._focus.view == "step" and not self._is_still
+        marks_changes = self._focus.view == "step" and not self._only_comments
         return [
             row._replace(
                 cells=shorten(self._wording.hues.paint(row.cells), SIZE, MAX_ROW_WIDTH),
@@ -149,22 +153,21 @@ class RowChooser:
                 return True
         return False
 
-    def _is_addressed(self, view: NodeView) -> bool:
+    def _is_narration_about(self, view: NodeView) -> bool:
         """Check whether the narration is about a node: by name, by role, or as one of all."""
-        is_general = not self._narrated_nodes or any(
-            map(self._beat.mentions, ("all", "each", "every"))
-        )
-        return is_general or view.pid in self._narrated_nodes or self._beat.mentions(view.role)
+        quantifiers = "all", "each", "every"
+        is_general = not self._named_nodes or any(map(self._beat.mentions, quantifiers))
+        return is_general or view.pid in self._named_nodes or self._beat.mentions(view.role)
 
-    def _has_done(self, pid: Pid, verb: StepVerb) -> bool:
+    def _figure_has_step(self, pid: Pid, verb: StepVerb) -> bool:
         return any(event.verb is verb for event in self._events[pid])
 
-    def _has_output(self, pid: Pid) -> bool:
+    def _figure_has_output(self, pid: Pid) -> bool:
         return any(event.outputs for event in self._events[pid])
 
     def _list_faults(self, view: NodeView) -> Iterator[Row]:
         """Yield a row for a traitor, and for a node whose crash is earlier than the figure."""
-        if not view.up and not self._has_done(view.pid, StepVerb.CRASH):
+        if not view.up and not self._figure_has_step(view.pid, StepVerb.CRASH):
             yield Row("down", line(("✗ down", "bad")), Need.FAULT)
         if view.corrupt:
             yield Row("traitor", line(("☠ traitor", "bad")), Need.FAULT)
@@ -172,8 +175,9 @@ class RowChooser:
     def _list_status(self, view: NodeView) -> Iterator[Row]:
         """Yield the row for a status such as "LEADER · term 2", if there is a need for it."""
         parts = self._list_status_parts(view)
-        is_named = any(self._beat.mentions(part.split()[0]) for part in parts)
-        is_asked = is_named and self._is_addressed(view)
+        first_words = (part.split()[0] for part in parts)  # such as "LEADER" and "term"
+        is_named = any(map(self._beat.mentions, first_words))
+        is_asked = is_named and self._is_narration_about(view)
         if _is_phase(view):  # the arrows show a phase too, so it needs the narration's mention
             parts = [view.status] if is_asked and self._beat.fields is None else []
         need = _find_status_need(view, is_asked)
@@ -188,29 +192,29 @@ class RowChooser:
         A leader keeps all parts if other nodes have its class, since its title then sets it apart.
         """
         parts = view.status.split(SEPARATOR)
-        if view.leads and self._has_peers(view):
+        if view.leads and self._shares_class(view):
             return parts
         evident = "", view.role, *view.full_role.split(), f"round {self._state.ticks}"
         return [part for part in parts if part.lower() not in evident]
 
-    def _has_peers(self, view: NodeView) -> bool:
+    def _shares_class(self, view: NodeView) -> bool:
         others = (node for pid, node in self._state.world.nodes.items() if pid != view.pid)
         return any(type(node) is type(view.node) for node in others)
 
     def _list_request_or_output(self, view: NodeView, fields: Sequence[Row]) -> Iterator[Row]:
         """Yield a client's open request, or else a node's last output.
 
-        Neither is needed if its event is in the figure, and no output if one of the `fields` has
-        it.
+        Neither is needed if the figure has its event, whose caption shows it. Nor is "Decided A" if
+        one of the `fields` is `decision`.
         """
         operation = find_operation(view.pid, self._state)
         if operation is not None:
-            if not self._has_done(view.pid, StepVerb.ASK):
+            if not self._figure_has_step(view.pid, StepVerb.ASK):
                 yield Row("called", line(("called: ", "dim"), event_text(operation)), Need.CONTEXT)
             return
-        output = view.since or view.decision  # the later of the two
+        output = view.since or view.decision  # `since` is an output after the last decision
         wants_no_state = self._beat.fields == []  # the script has chosen to show no field
-        if not output or wants_no_state or self._has_output(view.pid):
+        if not output or wants_no_state or self._figure_has_output(view.pid):
             return
         if not any(row.field and _has_same_stem(output, row.field.name) for row in fields):
             yield from self._recall_output(view, output)
@@ -218,21 +222,23 @@ class RowChooser:
     def _recall_output(self, view: NodeView, output: str) -> Iterator[Row]:
         """Yield a row for an output from before the figure, such as "Decided A".
 
-        It may no longer be true of its node, so it shows only at a violation, or if it is narrated.
+        It may no longer be true of its node, so it shows only at a violation, or if the narration
+        says both "decided" and "A". On a slide that takes no step, "A" alone makes it context.
         """
         kind, *values = output.split()
         [cells] = self._wording.describe_output(output, 1)
         names_value = any(map(self._beat.mentions, values))
         names_output = self._beat.mentions(kind) and (names_value or not values)
-        is_addressed = self._is_addressed(view) and view.up and not view.corrupt
-        if self._has_violation or (is_addressed and names_output):
+        is_correct = view.up and not view.corrupt
+        is_subject = self._is_narration_about(view) and is_correct
+        if self._has_violation or (is_subject and names_output):
             yield Row("output", cells, Need.ASKED)
-        elif is_addressed and self._is_still and names_value:
+        elif is_subject and self._only_comments and names_value:
             yield Row("output", cells, Need.CONTEXT)
 
     def _list_clock_and_timers(self, view: NodeView) -> Iterator[Row]:
         """Yield a narrated node's clock if it drifts or is mentioned, and its mentioned timers."""
-        if not self._is_addressed(view):
+        if not self._is_narration_about(view):
             return
         if view.clock and (self._beat.mentions("clock") or view.drifts):
             yield Row("clock", line((view.clock, "dim")), Need.ASKED)
@@ -273,31 +279,34 @@ class RowChooser:
     ) -> dict[str, Need]:
         """Return the need of each field to show, by name.
 
-        Fields are taken by rank. Beyond `USUAL_FIELDS`, only mentioned or chosen ones are.
+        Fields are taken by rank. Beyond `USUAL_FIELDS`, only those with the need NEWS or ASKED are.
+        A PEER row does not count towards that limit, since it may not stay.
         """
         needs: dict[str, Need] = {}
         for row in sorted(candidates, key=lambda row: -self._fields.rank(view, row)):
-            need = self._find_need(view, row, is_new=row.name in changed)
+            need = self._find_field_need(view, row, is_new=row.name in changed)
             taken = sum(1 for each in needs.values() if each != Need.PEER)
             if need is not None and (need <= Need.ASKED or taken < USUAL_FIELDS):
                 needs[row.name] = need
         return needs
 
-    def _find_need(self, view: NodeView, row: VariableRow, is_new: bool) -> Need | None:
+    def _find_field_need(self, view: NodeView, row: VariableRow, is_new: bool) -> Need | None:
         """Return why a card has a field, or None."""
         if is_blank(row):
             return Need.NEWS if is_new and self._is_notably_emptied(view, row) else None
         is_chosen = self._beat.fields is not None
         is_round = row.name == "round" and self._state.ticks  # the figure labels each round
-        if self._is_output(view, row) or (is_round and not is_chosen):
+        if self._repeats_output(view, row) or (is_round and not is_chosen):
             return None
-        if is_chosen or self._is_mentioned(view, row):
+        if is_chosen or self._is_field_mentioned(view, row):
             return Need.NEWS if is_new else Need.ASKED
         if repeats_events(view, row, self._events[view.pid], self._state):
             return Need.PEER
-        return self._find_optional_need(view, row, is_new)
+        return self._find_unasked_field_need(view, row, is_new)
 
-    def _find_optional_need(self, view: NodeView, row: VariableRow, is_new: bool) -> Need | None:
+    def _find_unasked_field_need(
+        self, view: NodeView, row: VariableRow, is_new: bool
+    ) -> Need | None:
         """Return why a card has a field that is neither chosen nor mentioned for its node."""
         if self._beat.mentions(row.name):  # for another node, so the reader may compare the two
             return Need.CHANGED if is_new else Need.CONTEXT
@@ -305,31 +314,33 @@ class RowChooser:
             return None
         if is_new and view.up:
             return Need.CHANGED
-        is_subject = view.pid in self._narrated_nodes or (
-            self._is_still and self._is_addressed(view)
-        )
+        # An unchanged field is context only if it ranks high, and its node is talked about. Words
+        # about a role or about all nodes count only on a slide that has no steps to show.
+        is_named = view.pid in self._named_nodes
+        is_subject = is_named or (self._only_comments and self._is_narration_about(view))
         return Need.CONTEXT if is_subject and self._fields.rank(view, row) >= VALUE_POINTS else None
 
     def _is_notably_emptied(self, view: NodeView, row: VariableRow) -> bool:
         """Check whether it is news that a field has become blank.
 
-        It is if a recovery has lost the value. It also is if the script chooses or names the field,
-        unless an output shows that the node has simply finished.
+        Only the figure of one step says so. It is news if a recovery has lost the value. It also is
+        if the script chooses or names the field and that is now empty, not just at a value such as
+        the lowest ballot, unless an output shows that the node has simply finished.
         """
         if self._focus.view != "step":
             return False
-        if self._has_done(view.pid, StepVerb.RECOVER):
+        if self._figure_has_step(view.pid, StepVerb.RECOVER):
             return True
         is_named = self._beat.fields is not None or row.name in self._beat.words
-        return is_named and row.is_empty and not self._has_output(view.pid)
+        return is_named and row.is_empty and not self._figure_has_output(view.pid)
 
-    def _is_output(self, view: NodeView, row: VariableRow) -> bool:
+    def _repeats_output(self, view: NodeView, row: VariableRow) -> bool:
         """Check whether a field is an output in other words, as "decision: A" is "Decided A"."""
         outputs = (output for event in self._events[view.pid] for output in event.outputs)
         return repeats(row, (output for output in outputs if _has_same_stem(output, row.name)))
 
-    def _is_mentioned(self, view: NodeView, row: VariableRow) -> bool:
-        return self._beat.mentions(row.name) and self._is_addressed(view)
+    def _is_field_mentioned(self, view: NodeView, row: VariableRow) -> bool:
+        return self._beat.mentions(row.name) and self._is_narration_about(view)
 
 
 def _is_phase(view: NodeView) -> bool:
@@ -339,7 +350,12 @@ def _is_phase(view: NodeView) -> bool:
 
 
 def _find_status_need(view: NodeView, is_asked: bool) -> Need | None:
-    """Return why a card has a status, or None. It `is_asked` if the narration mentions it."""
+    """Return why a card has a status, or None. It `is_asked` if the narration mentions it.
+
+    status       a leader's  asked    neither
+    changed      NEWS        NEWS     CHANGED
+    unchanged    ASKED       CONTEXT  None
+    """
     if view.status_changed:
         return Need.NEWS if is_asked or view.leads else Need.CHANGED
     if view.leads:

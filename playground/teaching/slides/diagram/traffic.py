@@ -2,12 +2,14 @@
 
 Every message is drawn, and a *routine* one is faint. Which are routine depends on the figure:
 
-- In one step of a script, or in a short run, only *idle* messages are: a timer sent them, and
-  neither they nor their replies change anything, as with heartbeats. So are the messages that a
-  round sends to nodes that are down.
-- The overview of a long run would be a tangle, so it is an *outline*. Acknowledgements, repetitions
-  and messages in flight are routine too, and what the narration names is *salient*, drawn thick. If
-  timers start ballot after ballot, or term after term, each is an *attempt*.
+- In any figure but a very sparse one, *idle* messages are: those of a timer of which none leads to
+  a change, as with heartbeats, and the replies to them. So are the messages that a round sends to
+  nodes that are down.
+- The overview of a long run would be a tangle, so it is an *outline*. There, *minor* messages
+  (acknowledgements, and those still in flight) and *repeats* are routine too, unless they are
+  faulty, refusals, cited or *salient*. Salient ones are drawn thick: the narration names them, they
+  end in a violation, or they begin an attempt. If timers start ballot after ballot, or term after
+  term, each is an *attempt*.
 - An outline that explains a failure needs only the faults, and what leads to the *cited* steps,
   which are those that the explanation refers to.
 
@@ -87,17 +89,19 @@ class Traffic:
         messages = self._messages
         if self.focus.view == "step" and len(messages) <= MAX_SPARSE_STEP_ARROWS:
             return set()
+        # If the narration speaks of losses, these are what it means.
         undeliverable = set() if "lost" in self.beat.words else _find_undeliverable(self._steps)
         if self.focus.view == "overview" and len(messages) <= MAX_SPARSE_ARROWS:
             return undeliverable
-        return undeliverable | _find_idle(messages, self.beat, self._find_changing())
+        return undeliverable | _find_idle(messages, self.beat, self._find_changing_events())
 
     def is_straggler(self, message: Message) -> bool:
         """Check whether a message from before the figure arrives in it, to no effect."""
         event = message.target
         if message.n >= self._steps[0].n or event is None or not self.has_ended(message):
             return False
-        return not (event.sent or event.outputs or self._wording.fields.list_changes(event, None))
+        fields = self._wording.fields
+        return not (event.sent or event.outputs or fields.list_changes(event, chosen=None))
 
     def list_news(self, message: Message) -> list[str]:
         """Return the parts of a reply that hold a proposed value, and that its request lacks."""
@@ -109,15 +113,16 @@ class Traffic:
         return [part for part in message.parts if part not in asked and has_value(part)]
 
     def _make_outline(self) -> None:
-        """Find the attempts and the salient messages, and make the background routine."""
+        """Find the attempts and the salient messages, and make minor ones and repeats routine."""
         messages = self._messages
         self.attempts = self._find_attempts()
         # A narrated refusal and the start of an attempt count even if they change nothing.
         self.routine -= {m for m in messages if m.is_refusal and self.beat.mentions(m.kind)}
         self.routine -= {*filter(self._begins_attempt, messages)}
-        self.salient = {*filter(self._is_salient, messages)} - self.routine
-        background = {*filter(self._is_background, messages), *self._find_repeats()}
-        self.routine |= {m for m in background - self.salient if not self._is_notable(m)}
+        # Any other idle message stays routine, and so is not salient.
+        self.salient = {*filter(self._deserves_emphasis, messages)} - self.routine
+        background = {*filter(self._is_minor, messages), *self._find_repeats()}
+        self.routine |= {m for m in background - self.salient if not self._must_stay_visible(m)}
         if self.focus.cited:
             self.routine |= self._find_uncited()
 
@@ -125,44 +130,45 @@ class Traffic:
         """Check whether a message is no longer in flight after the figure's last step."""
         return message.end <= self._steps[-1].n
 
-    def _find_changing(self) -> set[Event]:
+    def _find_changing_events(self) -> set[Event]:
         """Return the events that change something of interest. In a step, a refusal does too."""
-        changing = {*filter(self._is_changing, self._events)}
+        changing = {*filter(self._changes_node, self._events)}
         if self.focus.view == "step":
             changing |= {message.source for message in self._messages if message.is_refusal}
         return changing
 
-    def _is_changing(self, event: Event) -> bool:
+    def _changes_node(self, event: Event) -> bool:
         fields = self._wording.fields
         return bool(event.outputs or event.status or fields.list_changes(event, self.beat.fields))
 
     def _find_attempts(self) -> list[Message]:
         """Return the first message of each attempt, or [] if the run is no series of attempts.
 
-        That takes one kind of message with enough different ballots, and a timer behind one of
-        them.
+        In duelling Paxos, these are the first Prepare of each ballot. A run is such a series if one
+        kind of message has a number of openings in `ATTEMPTS`, and a timer has sent one of them.
         """
         elections = [event for event in self._events if event.status and event.view.leads]
         if len(elections) > 1:
             return []  # their captions already divide the run
-        for openings in self._group_openings():
+        for openings in self._list_openings_by_kind():
             is_retried = any(first.source.verb is StepVerb.FIRE for first in openings)
             if len(openings) in ATTEMPTS and is_retried:
                 return openings
         return []
 
-    def _group_openings(self) -> list[list[Message]]:
-        """Return, for each kind of message, the first one of each ballot or term.
+    def _list_openings_by_kind(self) -> list[list[Message]]:
+        """Return, for each kind of message, its *openings*: the first one of each ballot or term.
 
-        Only those count that an input, a timer or a fault sets off, and idle ones only if they are
-        refused. A message's first part is taken to be its ballot or term.
+        A message's first part is taken to be its ballot or term. A reply opens nothing, and nor
+        does a heartbeat. But a refused request is a failed attempt, although it may be idle.
         """
         refusals = (message for message in self._messages if message.is_refusal)
         refused = {request for refusal in refusals for request in refusal.source.received}
         by_kind: dict[str, dict[str, Message]] = defaultdict(dict)
         for first, *_ in self.batches:
-            counts = first not in self.routine or first in refused
-            if first.source.verb and first.parts and counts:
+            is_spontaneous = first.source.verb is not None  # an input, timer or fault has caused it
+            is_attempt = first not in self.routine or first in refused
+            if is_spontaneous and first.parts and is_attempt:
                 by_kind[first.kind].setdefault(first.parts[0], first)
         return [[*by_part.values()] for by_part in by_kind.values()]
 
@@ -179,17 +185,17 @@ class Traffic:
         openings = {(first.kind, first.parts[:1]) for first in self.attempts}
         return (message.kind, message.parts[:1]) in openings
 
-    def _is_salient(self, message: Message) -> bool:
+    def _deserves_emphasis(self, message: Message) -> bool:
         ends_in_violation = message.end in self.focus.violations
         return (
             self._begins_attempt(message) or ends_in_violation or self.beat.mentions(message.kind)
         )
 
-    def _is_notable(self, message: Message) -> bool:
-        """Check whether a message stays visible even in the background of an outline."""
+    def _must_stay_visible(self, message: Message) -> bool:
+        """Check whether an outline draws a message fully even if it is minor or a repeat."""
         return self._is_faulty(message) or message.is_refusal or message.end in self.focus.cited
 
-    def _is_background(self, message: Message) -> bool:
+    def _is_minor(self, message: Message) -> bool:
         """Check for an acknowledgement, or a message in flight if the words ignore delay."""
         if not self.has_ended(message):
             return not self.beat.is_about_delay
@@ -205,9 +211,9 @@ class Traffic:
         if self.attempts and not has_outcome:
             second_attempt = self.attempts[1].n
             return [message for message in self._messages if message.n >= second_attempt]
-        return self._list_later_phases() if len(self._messages) > MAX_TRACEABLE_ARROWS else []
+        return self._list_later_batches() if len(self._messages) > MAX_TRACEABLE_ARROWS else []
 
-    def _list_later_phases(self) -> list[Message]:
+    def _list_later_batches(self) -> list[Message]:
         """Return the messages after the first batch of their kind. Routine batches do not count."""
         later: list[Message] = []
         kinds: set[str] = set()
@@ -224,13 +230,15 @@ class Traffic:
         return bool(_list_requests(message)) and not self.list_news(message)
 
     def _find_uncited(self) -> set[Message]:
-        """Return the fault-free messages that neither lead to a cited step nor come from one."""
+        """Return the fault-free messages that neither lead to a cited step or to the last one, nor
+        come from a cited step.
+        """
         cited = {*self.focus.cited, self._steps[-1].n}
         # An event with an output is cited for that, and not for what it sends.
         needed = {m for m in self._messages if m.n in self.focus.cited and not m.source.outputs}
         # Walk back through the causal past of the cited events.
         reached: set[Pid] = set()  # the nodes whose earlier events lead to a cited one
-        senders: set[Event] = set()
+        senders: set[Event] = set()  # the events that sent what those nodes have received
         for event in reversed(self._events):
             if event.n in cited or event in senders or event.pid in reached:
                 reached.add(event.pid)
@@ -247,45 +255,46 @@ def _list_requests(reply: Message) -> list[Message]:
 def _find_idle(
     messages: Sequence[Message], beat: Beat, changing: Collection[Event]
 ) -> set[Message]:
-    """Return the idle messages: a timer sent them, and they and their replies change nothing.
+    """Return the idle messages: those of a timer that leads to no change, and their replies.
 
     `changing` has the events that change something of interest.
     """
     in_order = sorted(messages, key=lambda message: message.n)
-    effective = _find_effective(in_order, beat, changing)
+    leading_to_change = _find_leading_to_change(in_order, beat, changing)
     idle: set[Message] = set()
     for message in in_order:
         source = message.source
         if source.verb is StepVerb.FIRE and source not in changing:
-            has_idle_cause = _is_idle_timer(source, beat, effective)
+            has_idle_cause = _is_idle_timer(source, beat, leading_to_change)
         else:  # a reply is idle if all that it answers is
             has_idle_cause = bool(source.received) and idle.issuperset(source.received)
-        is_faulty = message.origin or (message.fate == "lost" and message.end <= beat.last)
-        if has_idle_cause and not is_faulty and message.kind not in beat.words:
+        is_lost = message.fate == "lost" and message.end <= beat.last
+        is_of_interest = message.origin or is_lost or message.kind in beat.words
+        if has_idle_cause and not is_of_interest:
             idle.add(message)
     return idle
 
 
-def _find_effective(
+def _find_leading_to_change(
     in_order: Sequence[Message], beat: Beat, changing: Collection[Event]
 ) -> set[Message]:
     """Return the messages that lead to a `changing` event, directly or through later ones."""
-    effective: set[Message] = set()
+    leading_to_change: set[Message] = set()
     for message in reversed(in_order):
         arrival = message.target if message.end <= beat.last else None
-        if arrival and (arrival in changing or not effective.isdisjoint(arrival.sent)):
-            effective.add(message)
-    return effective
+        if arrival and (arrival in changing or not leading_to_change.isdisjoint(arrival.sent)):
+            leading_to_change.add(message)
+    return leading_to_change
 
 
-def _is_idle_timer(event: Event, beat: Beat, effective: set[Message]) -> bool:
-    """Check whether none of a timer's messages is `effective`, and the narration ignores it.
+def _is_idle_timer(event: Event, beat: Beat, leading_to_change: set[Message]) -> bool:
+    """Check whether none of a timer's messages leads to a change, and the narration ignores it.
 
     That is known only once one of them has arrived or been lost.
     """
     has_ended = any(message.end <= beat.last for message in event.sent)
     is_named = event.cause_kind in beat.words
-    return has_ended and effective.isdisjoint(event.sent) and not is_named
+    return has_ended and leading_to_change.isdisjoint(event.sent) and not is_named
 
 
 def _find_undeliverable(steps: Sequence[Step]) -> set[Message]:
