@@ -177,7 +177,8 @@ def _ask(world: World, ask: Ask) -> Step:
     path = _input_path(world.nodes[pid], ask.input)
     result = _react(record_ask(world, ask), pid, ask.input, path=path)
     if pid in result.world.programs and not result.has_effect(world, pid):
-        # The node has ignored the input, so its client may have no answer to wait for.
+        # The node has ignored the input, so its client may have no answer to wait for. That is
+        # known only now, so the client's queue of inputs is updated again, from the old world.
         programs = record_ask(world, ask, ignored=True).programs
         return replace(result, world=replace(result.world, programs=programs))
     return result
@@ -240,8 +241,8 @@ def _react(world: World, pid: Pid, event: Event, *src: Pid, path: Path = ()) -> 
 def _run(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
     """Run one atomic step of a node: the handler, then its messages to itself.
 
-    `event` is None when the node starts or recovers. A world is `tampered` once a message has been
-    forged or edited, or a node runs a Byzantine strategy.
+    `event` is None when the node starts or recovers. A world is `tampered` once a forged or edited
+    message could pass authentication, or a node runs a Byzantine strategy.
     """
     before = world.nodes[pid]
     if pid in world.crash_points:

@@ -113,7 +113,7 @@ class FuzzResult:
             return "violation"
         if self.complaints:
             return "failed"
-        if self.stopped == "cluster":
+        if self.stopped == "cluster":  # the cluster of workers has failed
             return "inconclusive"
         always_gave_up = any(
             count and name not in self.checked for name, count in self.gave_up.items()
@@ -150,6 +150,7 @@ class FuzzResult:
             notes = [" " * each.indent + each.text for each in describe_notes(self.goal_notes)]
             return "\n".join([f"{head} {self.summary()}", *outside, *notes])
         found = self.violation
+        # If the replayed steps do not end in the violation, the timed run's timeline stands in.
         steps = found.counterexample.format_lines() if found.is_shown else found.timeline
         return "\n".join([found.headline(), found.assessment(), *steps, *found.hints()])
 
@@ -258,7 +259,7 @@ class FuzzResult:
             return
         title = title_counterexample(found.property, self.session.protocol.name)
         lesson = f"Found by fuzzing: {found.headline(name_first=False)}"
-        if found.doubt:
+        if found.doubt:  # a replay of the program has not confirmed the failure
             lesson = "\n".join([f"{lesson} {found.describe_doubt()}", *found.timeline])
         scenario = build_scenario(found.counterexample, title, lesson)
         if not found.is_shown:  # its steps do not end in the violation, but it is still expected

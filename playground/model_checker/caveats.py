@@ -54,11 +54,11 @@ def unchecked_assumptions(result: Result, symmetry: str) -> tuple[str, ...]:
     verified.
     """
     found = []
-    if result.shifted:
+    if result.shifted:  # worlds were skipped as repeats of others with lower ballots
         found.append("ranked numbers are only compared with each other")
     if symmetry not in ("", AUTO_SYMMETRY) and result.is_symmetric:
         found.append(result.symmetry)
-    if result.behaviour is not None and result.behaviour.collisions.merged:
+    if result.behaviour is not None and result.behaviour.collisions.merged:  # as "1 and True"
         found.append(f"{min(result.behaviour.collisions.merged)} mean the same in an event")
     return tuple(found)
 
@@ -92,12 +92,12 @@ def _describe_crash_bounds(start: World, faults: Faults) -> Iterator[str]:
     model = start.rules.model
     crashes = total_crashes(faults.crashes)
     allowed = count_tolerated_down(start)
-    # The model bounds the nodes that are down at once: with recovery, crashes are unlimited.
-    if allowed and not isinstance(faults.crashes, int):
-        # The search had a bound for each role.
+    if allowed and not isinstance(faults.crashes, int):  # the search had a bound for each role
         for role, most in faults.crashes.items():
             yield limit_count(most, "crash", "crashes", f" of {role}")
     elif allowed and (model.recovery or crashes + len(start.down) < allowed):
+        # The model bounds only the nodes that are down at once, so with recovery it allows more
+        # crashes than any search tries.
         yield limit_count(crashes, "crash", "crashes")
     if crashes and faults.crash_points != ALL_CRASH_POINTS:
         yield _format_count(faults.crash_points or 0, "crash point") + " per step"

@@ -66,6 +66,7 @@ def find_violation(
     properties = options.select_properties(session)
     if options.properties and all(p.kind == "eventually" for p in properties):
         _refuse_for_goals(options)
+    # Goals are searched if the user names properties, so this is also `verify`'s `liveness`.
     named = bool(options.properties)
     model = session.world.rules.model
 
@@ -82,7 +83,7 @@ def find_violation(
     outcome = _build_outcome(session, options, found)
     behaviour = found.result.behaviour
     if (missed := found.result.violation) and _is_owed_dead_end(outcome, missed):
-        outcome = replace(outcome, blame=Blame(True, given=session.world.rules.given))
+        outcome = replace(outcome, blame=Blame(bug=True, given=session.world.rules.given))
     unforged = find_unforged_kinds(behaviour) if outcome.forging and behaviour else ()
     return replace(outcome, unforged=unforged)
 
@@ -91,6 +92,7 @@ def _shrink_traitors(start: World, found: Finding) -> Finding:
     """Shrink a walk together with the corruptions that precede it, which it took as given."""
     result, corruptions = found
     broken = result.violation
+    # "1-minimal" says that the walk itself was shrunk to the end, until no step could be removed.
     if broken is None or not corruptions or broken.minimal != "1-minimal":
         return found
     whole = simplest = (*corruptions, *broken.trace)
@@ -118,7 +120,8 @@ def _is_owed_dead_end(found: SearchOutcome, missed: Violation) -> bool:
     violated = {each.breach.assumption for each in found.session.state.outside}
     start = found.result.start
     asks = (*_list_past_asks(found.session, start.corrupt), *found.options.asks)
-    return not violated & missed.property.needs and is_owed(start, missed, asks)
+    is_excused_by_session = bool(violated & missed.property.needs)  # before the search began
+    return not is_excused_by_session and is_owed(start, missed, asks)
 
 
 def find_path(
@@ -157,7 +160,7 @@ def compute_valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
     if session.world.corrupt and are_forgeries_known:
         extra += map(Forge, select_forgeries(session))
     world = session.world
-    if Forge in map(type, extra):
+    if Forge in map(type, extra):  # in a tampered world, a handler may raise on a forged value
         world = replace_record(world, tampered=True)
     bounds = BYZANTINE_BOUNDS if world.corrupt else VALENCE_BOUNDS
     try:
@@ -206,6 +209,8 @@ def _search_within_limits(
     session: Session, driver: Driver, ask: Callable[[Driver], Finding]
 ) -> Finding:
     """Run a search, which has a result even if Ctrl-C or a limit ends it before its first state."""
+    # The alarm enforces the limits within a step, by an interrupt. Its `cause` tells that from
+    # Ctrl-C.
     alarm = Alarm(driver.bounds.seconds, driver.bounds.memory)
     try:
         with alarm.watch(is_large(session)):

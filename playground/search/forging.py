@@ -1,9 +1,9 @@
 """Derives forgeries for a protocol that does not list its own.
 
-The space of all forgeries is too large, so they are derived from honest runs. Each message seen
-there is forged from every Byzantine node, unchanged and with one part replaced: by another observed
-value, by a new value, or by something that a Byzantine node has signed. From Vote(1, "A") come
-Vote(2, "A") and Vote(1, "Z"), for example.
+The space of all forgeries is too large, so they are derived from honest runs. The first few
+messages of each kind seen there are forged from every Byzantine node, unchanged and with one part
+replaced: by another observed value, by a new value, or by something that a Byzantine node has
+signed. From Vote(1, "A") come Vote(2, "A") and Vote(1, "Z"), for example.
 
 The candidates are capped, so their order matters: observed values come first, and the parts of a
 message take turns. The list is finite and the same in every run, but it may miss an attack, so a
@@ -38,13 +38,13 @@ from playground.text.value_types import has_fields, types_in
 from playground.values import naturally, replace
 
 MAX_VALUES = 4
-"""The number of observed values to try for each part of a message."""
+"""The most observed values to try of each type, be it a kind of message or one of its parts."""
 
 MAX_HONEST_STEPS = 100
 """The length of the random run in which every node receives the workload's inputs."""
 
 MAX_CANDIDATES = 60
-"""The maximum number of forgeries per message kind."""
+"""The most candidates of one type. Each message among them is forged on many links."""
 
 MAX_DEPTH = 4
 """The maximum depth at which a part of a message is changed."""
@@ -63,6 +63,7 @@ def derive_forgeries(session: Session, corrupt: Collection[Pid]) -> Iterator[Env
     to_instances = dict.fromkeys(e for e in honest if one_of_many(world.nodes[e.dst], e.path))
     for kind in _list_plain_kinds(world, honest, to_instances):
         usual_senders = {e.src for e in honest if type(e.message) is kind}
+        # An external attacker poses as a node that sends this kind, or as any if none does.
         senders = corrupt or usual_senders or world.nodes
         yield from _forge_kind(world, kind, candidates.messages(kind), senders, corrupt)
     forged = dict.fromkeys(_forge_in_instances(to_instances, corrupt, candidates))
@@ -108,7 +109,7 @@ def _forge_in_instances(
     for e in seen:
         if e.dst in corrupt:
             continue
-        for src in naturally(corrupt or [e.src]):
+        for src in naturally(corrupt or [e.src]):  # an external attacker poses as the real sender
             has_own_message = (src, e.dst, e.path, type(e.message)) in usual
             if src == e.src or not has_own_message:
                 for message in candidates.variants(e.message):
@@ -226,7 +227,11 @@ class Candidates:
                 self._record_value(part.kind, part.value)
 
     def _mutate(self, kind: Any, seen: Iterable[Any], depth: int) -> Iterator[Any]:
-        """Yield values with one part changed, taking the parts in round-robin order."""
+        """Yield values with one part changed, taking the parts in round-robin order.
+
+        For Vote(1, "A"), the first candidate for the term comes first, then the first for the
+        value, then the second for the term. So a cap on the list does not use it up on one part.
+        """
         if depth == 0:
             return
         parts = [part for whole in seen for part in value_parts(kind, whole)]

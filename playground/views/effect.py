@@ -3,6 +3,9 @@
 The step is tried and discarded. Its effects become clauses, the most important first: the changes
 of state, the sent messages, an output and a crash. To fit a line, the sentence first loses detail
 and then whole clauses from its end.
+
+In a `StepRecord`, `told` has the outputs, and `unheard` says that no handler took the message. A
+card's row has changed if it has a previous value, `was`, and it `grew` if only an entry was added.
 """
 
 from __future__ import annotations
@@ -158,7 +161,8 @@ def _list_clauses(trial: TriedStep, step: StepRecord, detail: Detail) -> list[Cl
 def _describe_changes(trial: TriedStep, step: StepRecord, most: int) -> list[Clause]:
     """Name the changes that the card shows, or else the first one that it hides.
 
-    Of the fields, at most `most` are named.
+    Of the fields, at most `most` are named. Those that grew come first, as in "add p2 to votes",
+    and the others share one clause, as in "set term to 2 and leader to p1".
     """
     view = node_view(trial.pid, trial.before, trial.after)
     if not view.up:  # the crash has reset its card

@@ -202,7 +202,7 @@ class EventTrace:
         words = f"{original.name} {_describe_link(step)} is {inflect(step.action).label}"
         if step.action in INJECTING_VERBS and step.sent:
             words += f" as {step.sent[-1].name}"
-        if step.sent or step.action is StepVerb.EDIT:
+        if step.sent or step.action is StepVerb.EDIT:  # show the duplicate or the edited message
             label = self._label_injected(step, after)
         return words, label
 
@@ -250,7 +250,9 @@ class EventTrace:
     def _list_sends(
         self, sent: Sequence[InFlightMessage], after: State, upcoming: set[int]
     ) -> Iterator[tuple[Pid, Line]]:
-        """Yield one fact for each broadcast. It omits the content of `upcoming` messages."""
+        """Yield one fact for each broadcast. If one of its messages is `upcoming`, a later row has
+        the content, and this one only the kind.
+        """
         groups = group_by(lambda f: (f.envelope.src, self._label_message(f, after)), sent)
         for (src, whole), flights in groups.items():
             receivers = make_visible(",".join(flight.envelope.dst for flight in flights))
@@ -264,8 +266,9 @@ class EventTrace:
 
 
 def is_harmful(step: StepRecord) -> bool:
-    """Check whether a step is marked as a fault. So is a recovery that loses the disk, but not a
-    clock that is set right.
+    """Check whether a step gets the mark of a fault.
+
+    Faults do, except a clock that is set right. So does a recovery, if it loses the disk.
     """
     match step.done:
         case Recover(_, amnesia):

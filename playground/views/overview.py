@@ -72,7 +72,7 @@ class Landmark(NamedTuple):
 class Span(Record):
     """A summary of consecutive steps.
 
-    ran     the number of steps that each node took
+    ran     the number of steps that each node took, in the order of the nodes
     marks   the landmarks, in order
     down    the nodes that were down throughout
     cut     whether any link was cut before the steps, and after them
@@ -98,6 +98,7 @@ class Overview:
         self._scanned: dict[Branch, tuple[int, list[Landmark]]] = {}
         """For each branch, how many of its steps were scanned for Byzantine faults, and those."""
         self._tip: tuple[Branch, int, State] | None = None
+        """The cache of `_last_state`: a branch, its last step, and the state after that."""
         self._landmarks_for: object = None
         """What `_landmarks` were computed from."""
         self._taken_back = session.history.taken_back
@@ -132,6 +133,7 @@ class Overview:
         pids = self._session.history.pids
         # The steps by the index of their node. Those in which several nodes ran count for all.
         ran = Counter(history.ran(first - 1, last))
+        # Each set of crashed nodes that held during the steps, back to the one before them.
         downs = []
         for since, down in history.branch.downs_until(last):  # newest first
             downs.append(down)
@@ -149,8 +151,8 @@ class Overview:
 
     def _count_actions(self, first: int, last: int) -> tuple[tuple[str, int], ...]:
         history = self._session.history
-        # The code of an action on a message is not negative, and its remainder gives the verb.
-        # Counting remainders leaves few codes to decode.
+        # An action on a message has the code key * len(VERBS) + the index of its verb, and any
+        # other has a negative one. Dropping the keys leaves few distinct codes to decode.
         verbs = len(VERBS)
         codes = Counter(c % verbs if c >= 0 else c for c in history.codes(first - 1, last))
         counts = {inflect(verb).label: 0 for verb in StepVerb}
@@ -279,16 +281,19 @@ def _draw_gutter(span: Span) -> str:
 def _draw_activity(canvas: Canvas, span: Span, size: int) -> None:
     """Draw a bar beside each lane for the steps that its node took.
 
-    A bar is full at twice a node's even share, so that a busy leader stands out.
+    A bar is full at twice a node's even share, so that a busy leader stands out: in a row of 100
+    steps with 5 nodes, at 40 steps. It ends before its number and the next lane.
     """
     lanes = canvas.lanes
-    full = min(2 * size / max(len(lanes.pids), 1), size)
+    even_share = size / max(len(lanes.pids), 1)
+    full = min(2 * even_share, size)
     for pid, steps in zip(lanes.pids, span.ran, strict=True):
         if not steps:
             continue
         number = "" if lanes.narrow else f" {steps}"
         room = 8 * (lanes.pitch - 2 - len(number))  # in eighths of a column
-        eighths = max(min(round(steps * room / full), room), 1)
+        length = round(steps * room / full)
+        eighths = max(min(length, room), 1)  # even one step shows
         bar = BAR_BLOCKS[8] * (eighths // 8) + BAR_BLOCKS[eighths % 8].strip()
         canvas.put(lanes.x(pid) + 1, bar, "arrow")
         canvas.put(lanes.x(pid) + 1 + len(bar), number, "")

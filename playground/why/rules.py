@@ -107,11 +107,12 @@ def _choose_lines(
 def find_rule(originals: Mapping[type, type[Role]], run: Callable[[], None]) -> Rule | None:
     """Return the member of a bug that takes part in `run`, or None if it has no source.
 
-    That is the first of its methods that is called, or else a field or constant that it redeclares.
+    The candidates are its methods in the order of their calls or, if none is called, the fields and
+    constants that it redeclares. The first that differs from its counterpart wins, else the first.
     `originals` maps each class of the bug to the role whose rules it overrides.
     """
-    # A member is identified by its class and its name, and `part` is its source as a `Version`.
-    members = {(cls, name): part for cls in originals for name, part in _list_members(cls)}
+    # A member is identified by its class and its name.
+    members = {(cls, name): each for cls in originals for name, each in _list_members(cls)}
     codes = {(cls, name): _code_of(vars(cls).get(name)) for cls, name in members}
     methods = {code: key for key, code in codes.items()}  # a field or constant has no code
     called = [methods[code] for code in _record_calls(run) if code in methods]
@@ -120,7 +121,7 @@ def find_rule(originals: Mapping[type, type[Role]], run: Callable[[], None]) -> 
         _pair_versions(members[cls, name], cls, name, originals[cls], is_field=not called)
         for cls, name in dict.fromkeys(called or declared)
     ]
-    # A file may hold a copy of a method that is still unedited, so prefer one that differs.
+    # A file may hold a copy of a method that is still unedited.
     return next(chain(filter(_is_edited, rules), rules), None)
 
 
@@ -129,13 +130,13 @@ def _is_edited(rule: Rule) -> bool:
 
 
 def _pair_versions(
-    part: Version, wrong: type, name: str, right: type[Role], is_field: bool
+    version: Version, wrong: type, name: str, right: type[Role], is_field: bool
 ) -> Rule:
     """Pair a member with the correct role's handler of the same event, or else its namesake."""
     handlers = getattr(wrong, "handlers", {})
     events = [event for event, handler in handlers.items() if handler == name]
     counterpart = right.handlers.get(events[0], name) if events else name
-    return Rule(part, _find_counterpart(part, right, counterpart), is_field)
+    return Rule(version, _find_counterpart(version, right, counterpart), is_field)
 
 
 def _record_calls(run: Callable[[], None]) -> list[CodeType]:
@@ -166,18 +167,18 @@ def _find_counterpart(wrong: Version, role: type[Role], name: str) -> Version | 
     rule is spread over several classes: return the part that the bug resembles most.
     """
     classes = (base for base in role.__mro__ if base not in Role.__mro__)
-    parts: list[Version] = []
-    for own, part in (member for base in classes for member in _list_members(base)):
+    versions: list[Version] = []
+    for own, version in (member for base in classes for member in _list_members(base)):
         if find_current_name(role, own) == find_current_name(role, name):
-            parts.append(part)
-            if not any(f"super().{own}(" in line for line in part.lines):
+            versions.append(version)
+            if not any(f"super().{own}(" in line for line in version.lines):
                 break
     words = "\n".join(wrong.lines).split()
 
-    def measure_likeness(part: Version) -> float:
-        return SequenceMatcher(None, words, "\n".join(part.lines).split()).ratio()
+    def measure_likeness(version: Version) -> float:
+        return SequenceMatcher(None, words, "\n".join(version.lines).split()).ratio()
 
-    return max(parts, key=measure_likeness, default=None)
+    return max(versions, key=measure_likeness, default=None)
 
 
 def _list_members(role: type) -> Iterator[tuple[str, Version]]:

@@ -6,7 +6,8 @@ a known bug matters, the faults that the failure needs, the state that a crash l
 
 `Explanation` describes the findings. Its `stalled` is set if the failure is a goal out of reach, so
 it selects between "reaches the goal" and "avoids the violation". `unit` is the reader's word for a
-step, and `moves` are the steps of the run by number.
+step, and `moves` are the steps of the run by number. `ended` is set if a goal failed only for a
+while, and is the step that put an end to that; the verdict is then in the past tense.
 """
 
 from __future__ import annotations
@@ -69,6 +70,7 @@ def describe_verdict(found: Explanation, style: Style) -> Iterator[Row]:
     has_message = found.message not in ("", found.failed.name)
     message = add_full_stop(f": {found.message}") if has_message else "."
     yield make_row((phrase, "bad"), message, step=found.step)
+    # `blame.lost` says that a goal was reached, and then became false again.
     if found.blame and (not found.blame.bug or found.blame.lost):
         yield make_row((found.blame.sentence(), "dim"))
 
@@ -93,7 +95,7 @@ def describe_causes(found: Explanation, style: Style) -> Iterator[Row]:
         yield from _describe_cycle(found.cycle, found.preemptions, style.unit)
     # `escapes` is the length of a fair continuation that reaches the goal, if one does.
     if found.escapes is None:
-        yield from _describe_replays(found, moves, style)
+        yield from _describe_requirements(found, moves, style)
     else:
         steps = format_count(found.escapes, style.unit)
         yield make_heading(f"The schedule is the cause: a fair one reaches the goal in {steps}.")
@@ -109,7 +111,9 @@ def describe_causes(found: Explanation, style: Style) -> Iterator[Row]:
         yield cite(found.ended.step, phrases.describe_move(found.ended))
 
 
-def _describe_replays(found: Explanation, moves: dict[int, Move], style: Style) -> Iterator[Row]:
+def _describe_requirements(
+    found: Explanation, moves: dict[int, Move], style: Style
+) -> Iterator[Row]:
     """Yield what the failure needs: messages, a bug, stale answers, faults, or lost state."""
     if found.stalled:
         yield from describe_stall(found, style.unit)
@@ -173,6 +177,7 @@ def _describe_cycle(cycle: list[Move], preemptions: list[Preemption], unit: str)
         proof = f"Without the preempting {unit} and later attempts, the preempted node {gain}."
         yield cite(None, (proof, "dim"))
         return
+    # An attempt sends messages without having received one, as on a timeout.
     attempts = [m for m in cycle if m.result.step.sent and not m.delivered]
     rows = [cite(move.step, phrases.describe_attempt(move)) for move in attempts]
     yield from limit_rows(rows, MAX_NODES, unit)
@@ -229,6 +234,8 @@ def _describe_bug(
     found: Explanation, bug: Decisive, moves: dict[int, Move], style: Style
 ) -> Iterator[Row]:
     """Say where the correct code avoids the failure, what it does there, and how its rule reads."""
+    # `bug.steps` are the steps at which the correct code avoids the failure, and `bug.bug` is the
+    # bug's name. The user's own change need not be wrong, so it gets neutral words.
     code = "original" if bug.is_change else "correct"
     noun = "change" if bug.is_change else "bug"
     if bug.error:
@@ -260,7 +267,11 @@ def _describe_bug(
 
 
 def _describe_other_steps(bug: Decisive, last: int, unit: str) -> str:
-    """Name the decisive steps after the first, as in " (or at step 7, or after this run)"."""
+    """Name the decisive steps after the first, as in " (or at step 7, or after this run)".
+
+    `bug.needs` says whether "any" one of them must be corrected, "all" of them, or the first and
+    every "later" step. `last` is the step of the failure.
+    """
     if bug.needs == "later":
         return " (and from then on)"
     conjunction = "and" if bug.needs == "all" else "or"

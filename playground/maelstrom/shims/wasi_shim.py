@@ -1,7 +1,7 @@
 """Runs a compiled WASI module, such as a Go program, with virtual time and seeded randomness.
 
-Usage: python wasi_shim.py MODULE [ARGUMENT...].  The methods of `Wasi` are the system calls of WASI
-preview 1.  The protocol is described in playground/maelstrom/process.py.
+Usage: python wasi_shim.py MODULE [ARGUMENT...].  Each system call of WASI preview 1 goes to the
+method of `Wasi` with its name.  The protocol is described in playground/maelstrom/process.py.
 
 A module has one thread, and can only wait in `poll_oneoff`.  There the shim reports its deadline to
 the playground, and blocks until that sends a new time or more input.  A call gets offsets into the
@@ -66,7 +66,8 @@ NO_TIMER_NANOS = 1e15
 """Go's longest sleep, about 11 days, means that it has no timer."""
 
 FIRST_MILLISECOND = 1000
-"""Until `init` arrives, the clock is ahead by STAGGER."""
+"""Until `init` arrives, the clock is ahead by STAGGER.  That differs between nodes, so that
+programs which seed a generator with the time get different values."""
 
 ROOT = 3
 LOG_FILE = 4
@@ -113,6 +114,7 @@ class Wasi:
         self.write(offset, struct.pack(layout, *values))
 
     def clock_time_get(self, clock, _precision, result):
+        """Store the time in nanoseconds.  The shim counts microseconds, as does EPOCH."""
         lead = STAGGER if self.now <= FIRST_MILLISECOND else 0
         self.last_reading = max(self.last_reading + 1, self.now + lead)
         base = EPOCH if clock == REALTIME else 10**6  # Go rejects a monotonic time of 0

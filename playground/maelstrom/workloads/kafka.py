@@ -137,6 +137,7 @@ def _index_logs(ops: History) -> defaultdict[str, list[tuple[int, Any]]]:
 
 def _entries_between(log: list[tuple[int, Any]], start: int, end: int) -> list[tuple[int, Any]]:
     """Return the entries from offset `start` up to, but not including, `end`."""
+    # (5,) sorts just before every entry (5, message), so no messages are compared.
     return log[bisect_left(log, (start,)) : bisect_left(log, (end,))]
 
 
@@ -156,12 +157,13 @@ def consistent_offsets(ops: History) -> Verdict:
         identity = key, encode(msg)
         places = offsets.setdefault(identity, set())
         places.add(offset)
-        if len(places) > len(sends[identity]):
+        if len(places) > len(sends[identity]):  # each send accounts for at most one offset
             where = " and ".join(map(str, sorted(places)))
             why = "was duplicated" if len(places) > 1 else "was never sent, or definitely refused"
             return Clash(
                 f"{format_briefly(msg)} at offset {where} of log {format_briefly(key)} {why}"
             )
+    # By now, every polled message has a send. The earliest must begin before the poll returns.
     return first_clash(
         f"{op.client} polled {format_briefly(msg)} from log {format_briefly(key)} "
         "before it was sent"
@@ -197,6 +199,7 @@ def monotonic_offsets(ops: History) -> Verdict:
 def _check_poll_order(ops: History) -> Verdict:
     for op, key, log in _polled_logs(ops):
         start = op.request.offsets.get(key, 0)
+        # With `start - 1` in front, one comparison also catches a first offset below `start`.
         for earlier, later in pairwise([start - 1, *(offset for offset, _ in log)]):
             if later <= earlier:
                 how = f"when asked to start at {start}" if later < start else f"after {earlier}"
@@ -209,6 +212,7 @@ def _check_poll_order(ops: History) -> Verdict:
 def _check_send_order(ops: History) -> Verdict:
     # Sends of one client overlap if a reply is late, so requests and replies are replayed in order.
     sends = successful_ops(ops, Send)
+    # Each send is listed twice: at the position of its request, and at that of its reply.
     events = {position: op for op in sends for position in (op.invoked, op.responded or 0)}
     highest: dict[tuple[Pid, str], float] = defaultdict(lambda: -inf)  # of those acknowledged
     for position, op in sorted(events.items()):
@@ -231,6 +235,7 @@ def safe_commits(ops: History) -> Verdict:
         for key, offset in op.request.offsets.items():
             committed[key] = max(committed[key], offset)
     known = _index_logs(ops)
+    # If commits reach offset 3 and 6 is listed, then a known message at 4 or 5 would be skipped.
     return first_clash(
         f"{op.client} was told that offset {listed} of log {format_briefly(key)} is committed, "
         f"but nobody committed offset {offset}"
@@ -265,7 +270,7 @@ def scan(operations: Callable[[], History]) -> Iterator[Request]:
     The caller resumes this generator once a poll has succeeded, so that poll is then the last of
     `operations()`.
     """
-    scanned: dict[str, int] = {}
+    scanned: dict[str, int] = {}  # the `ends` of the previous pass
     while True:
         ends = {KEYS[0]: -1}  # the highest offset of each log; one is polled even if it is empty
         for op in successful_ops(operations(), Send):
@@ -328,7 +333,7 @@ class _Generator:
         positions = self._positions[op.client]
         if op.outcome != "ok":
             if op.outcome == "info" and not isinstance(request, ListCommittedOffsets):
-                positions.clear()  # Jepsen replaces the client
+                positions.clear()  # the outcome is unknown, so Jepsen replaces the client
         elif isinstance(request, Send):
             self._unpolled[request.key] = max(op.result, self._unpolled.get(request.key, 0))
         elif isinstance(request, ListCommittedOffsets):

@@ -55,8 +55,14 @@ class Overflow(Exception):
 
 
 class Widths(NamedTuple):
-    """The bit widths of a node's state, its observed facts, a message's counter, a link's queue,
-    the history and the time.
+    """The bit widths of a world's fields.
+
+    body     a node's state
+    ghost    the facts that observations have recorded at a node
+    copies   a message's counter
+    queue    a link's queue
+    history  the observed traces
+    time     the time
     """
 
     body: int = 8
@@ -205,7 +211,8 @@ class PackedBag:
 
     Sending adds the counter's lowest bit to the world, and delivery subtracts it. A counter of
     width 2 holds up to three copies. A fourth carries into a spare *guard* bit above it, and so
-    does not change the next counter.
+    does not change the next counter. For a counter at offset 4, `one` is 0b001_0000, `mask` is
+    0b011_0000, and the guard bit is 0b100_0000.
     """
 
     def __init__(self, pids: Sequence[Pid], bits: BitAllocator, width: int) -> None:
@@ -237,7 +244,7 @@ class PackedBag:
             slot = self._by_bit[rest.bit_length() - 1]
             found.append(slot.envelope)
             rest &= slot.one - 1  # continue below this counter
-        return reversed(found)
+        return reversed(found)  # in the order in which their counters were allocated
 
     def take(self, envelope: Envelope, world: int) -> int:
         return -self._slot(envelope).one
@@ -276,7 +283,11 @@ class PackedBag:
         return count
 
     def _sum_counters(self, sent: Iterable[Envelope]) -> int:
-        """Return the number to add to a world to send these messages. Raises Overflow."""
+        """Return the number to add to a world to send these messages.
+
+        Raises Overflow if they alone have more copies than a counter holds, since adding those
+        might carry even past the guard bit.
+        """
         total = 0
         copies: dict[Envelope, int] = {}
         for envelope in sent:
@@ -423,8 +434,8 @@ class PackedFifo:
                 count += len(steps)
                 for delta, appends in steps:
                     after = world + delta
-                    for link, append in appends:
-                        after += append[after & link]
+                    for link_mask, append in appends:
+                        after += append[after & link_mask]
                     if after not in seen:
                         seen[after] = world
                         new.append(after)

@@ -6,7 +6,8 @@ This module runs the same handlers and applies the common effects to the node's 
 Anything unusual, including every error, is left to the core, which then runs the handler again.
 
 Throughout, `i` is the index of a node, a `Body` is its state, and `number` is the number of that
-state. `ghosts` has what each observation has recorded.
+state (which `react` calls `body`). `ghosts` has what each observation has recorded. `collisions`
+detects values that are equal and yet differ, such as 1 and True, which the tables would confuse.
 
 A transition is the `Reaction` of one state to one action. `react` tries three sources in turn:
 
@@ -133,7 +134,7 @@ class Transitions(Behaviour):
             return None
         if crash.after is not None:  # it stays up, to crash after that many effects of a step
             after = self.body_id(i, body._replace(crash_point=crash.after))
-            return Reaction(after, None, (), (), 0)
+            return Reaction(after, None, (), (), 0)  # nothing is observed, sent or done
         if body.program:  # a client that has a sequence of inputs to submit
             return None
         try:
@@ -209,7 +210,7 @@ class Transitions(Behaviour):
         new, and holds for every run that takes this transition. (None, ()) means that nothing was
         observed.
         """
-        ghosts = self._unseen
+        ghosts = self._unseen  # every observation's empty value
         for step in steps:
             is_local = _LOCAL_EFFECTS.issuperset(map(type, step.effects))
             observers = self._observers_of(type(step.event)) if is_local else self._observers

@@ -10,6 +10,7 @@ trusted challenge have no limits. So whatever a student's file contains, it cost
 The *par* is the least number of moves that solves a challenge. A submission names its challenge in
 the key `solves`. A challenge is *chosen* if the teacher names it with `--challenge`, *installed* if
 it is in the catalog, and *given* if it is a file among the submissions. The first two are trusted.
+A submission's *candidates* are the challenges that it may be meant for.
 """
 
 from __future__ import annotations
@@ -56,7 +57,7 @@ def grade(
     rows = {file: Row(file, why="grading was interrupted", kind="ungraded") for file in files}
     with suppress(KeyboardInterrupt), closing(Worker()) as worker:
         grader = _Grader(worker, limits, chosen)
-        for challenge in chosen:
+        for challenge in chosen:  # a mistake in one must raise now, and not fail each submission
             worker.run(partial(jobs.prepare, challenge), UNLIMITED)
         graded = grader.grade_each(submissions) if submissions else map(grader.prove, chosen)
         for row in graded:
@@ -110,14 +111,18 @@ class _Grader:
         """
         solutions = []
         for each in submissions:
-            proof = self._as_challenge(each) if each.may_be_challenge and not self._chosen else None
+            proof = (
+                self._verify_if_challenge(each)
+                if each.may_be_challenge and not self._chosen
+                else None
+            )
             if proof:
                 yield proof
             else:
                 solutions.append(each)
         yield from map(self._grade_submission, solutions)
 
-    def _as_challenge(self, submission: Submission) -> Row | None:
+    def _verify_if_challenge(self, submission: Submission) -> Row | None:
         """Verify a file that is a challenge, and let solutions name it. None for another file."""
         try:
             if not self._read(submission).is_challenge:
@@ -137,6 +142,7 @@ class _Grader:
         return self._proofs[challenge]
 
     def _search(self, challenge: ChallengeRef) -> Row:
+        """Run the search behind `prove`, without its cache."""
         seconds, steps, memory = self._limits
         limits = JobLimits(seconds * PROOF_FACTOR, steps, memory * PROOF_FACTOR)
         try:
@@ -156,23 +162,26 @@ class _Grader:
             if not self._chosen and contents.is_challenge:
                 why = "this is a challenge, not a solution; name your own with --challenge"
                 return Row(file, why=why)
-            candidates = self._find_candidates(file, contents.solves)
+            candidates = self._list_candidates(file, contents.solves)
         except BadInput as error:
             return _error_row(file, self._chosen[0] if len(self._chosen) == 1 else None, error)
         row = self._grade_run(file, contents, candidates)
         if row.solved or not contents.claims_impossible:  # a valid run refutes its own claim
             return row
         try:
-            return self._grade_claim(file, self._find_claimed(contents, candidates))
+            return self._grade_claim(file, self._find_subject_of_claim(contents, candidates))
         except BadInput as error:
             return _error_row(file, None, error)._replace(claim="impossible")
 
-    def _find_claimed(self, contents: Contents, candidates: Sequence[ChallengeRef]) -> ChallengeRef:
+    def _find_subject_of_claim(
+        self, contents: Contents, candidates: Sequence[ChallengeRef]
+    ) -> ChallengeRef:
         """Return the challenge that a claim is about. Raises BadInput.
 
         Unlike a run, a claim would fit every impossible challenge, so it can't be tried on each.
         """
         named = [each for each in candidates if _is_named(each, contents.solves)]
+        # A single candidate will do, unless the file says that it solves something else.
         if len(candidates) == 1 and (named or not contents.solves):
             return candidates[0]
         title = contents.title.removesuffix(CONTINUED_SUFFIX)
@@ -223,13 +232,13 @@ class _Grader:
             self.unknown_pars[challenge.name] = proof.why
         return proof.par
 
-    def _find_candidates(self, file: str, solves: str) -> Sequence[ChallengeRef]:
+    def _list_candidates(self, file: str, solves: str) -> Sequence[ChallengeRef]:
         """Return the challenges that a submission may be meant for. Raises BadInput.
 
         Students rename files, so if `solves` names no chosen challenge, it may be any of them.
         """
         if not self._chosen:
-            return [self._find_challenge(file, solves)]
+            return [self._look_up_challenge(file, solves)]
         return [each for each in self._chosen if _is_named(each, solves)] or self._chosen
 
     def _read(self, submission: Submission) -> Contents:
@@ -240,7 +249,7 @@ class _Grader:
         limits = UNLIMITED if challenge.trusted else self._limits
         return self._worker.run(partial(jobs.prepare, challenge), limits)
 
-    def _find_challenge(self, file: str, solves: str) -> ChallengeRef:
+    def _look_up_challenge(self, file: str, solves: str) -> ChallengeRef:
         """Return the installed or given challenge that a submission's `solves` key names.
 
         The name is untrusted, so it is never opened as a path. Raises BadInput.
@@ -264,6 +273,7 @@ def _is_named(challenge: ChallengeRef, solves: str) -> bool:
 
 
 def _submission_path(submission: Submission) -> Path:
+    """Return a submission's file. An argument that is no file may name an installed scenario."""
     name = submission.file
     on_disk = not submission.explicit or os.path.lexists(name)
     return Path(name) if on_disk else scenarios.find(name)

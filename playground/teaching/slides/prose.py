@@ -125,7 +125,8 @@ def _list_advances(cells: Iterable[Cell]) -> Iterator[float]:
 def shorten(cells: Line, size: int, room: float) -> Line:
     """Fit a line into `room` pixels. If it is longer, it ends with an ellipsis."""
     whole = short = tuple((make_visible(text), tag) for text, tag in cells)
-    # Eliding counts columns, so these are cut in proportion until the pixels fit.
+    # Eliding counts columns, so these are cut in proportion until the pixels fit: 40 columns of 500
+    # pixels become 21 for a room of 250. Each pass takes at least one, so that the loop ends.
     columns = line_width(whole)
     while (length := measure(short, size)) > room and columns > 1:
         columns = min(columns - 1, int(columns * room / length) + 1)
@@ -200,7 +201,9 @@ def _find_breaks(cells: Line, size: int, room: int, indent: int) -> Iterator[tup
     for word in _WORD.finditer(whole):  # with the spaces before it
         at = word.start()
         needed = sum(advances[word.start() : word.end()])
-        if at > start and used + needed > room and needed <= room - indent:
+        overflows = used + needed > room
+        fits_next_row = needed <= room - indent  # if not, it is broken anyway, so it starts here
+        if at > start and overflows and fits_next_row:
             yield start, at
             start = at = word.end() - len(word[0].lstrip())
             used = indent
@@ -234,11 +237,12 @@ def split_paragraph(paragraph: Paragraph, size: int, room: int, height: int) -> 
         return [paragraph]
     cells = _clean(paragraph.cells)
     rest = paragraph
-    if paragraph.mark:
+    if paragraph.mark:  # one more level of indent takes the place of the mark
         rest = paragraph._replace(depth=paragraph.depth + 1, mark="", number=None)
     first_indent = measure_indent(paragraph, size) + round(measure(_style_mark(paragraph), size))
     room -= max(first_indent, measure_indent(rest, size)) + 1  # one pixel for errors of rounding
-    starts = [start for start, _ in _find_breaks(cells, size, room, 0)][::most]
+    row_starts = [start for start, _ in _find_breaks(cells, size, room, 0)]
+    starts = row_starts[::most]  # each part has `most` rows
     ends = [*starts[1:], len(plain_text(cells))]
     first, *others = (slice_line(cells, *span) for span in zip(starts, ends, strict=True))
     return [paragraph._replace(cells=first), *(rest._replace(cells=each) for each in others)]

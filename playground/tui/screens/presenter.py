@@ -107,7 +107,10 @@ class Presenter(CommandScreen):
         return DisplaySettings(self.has_class("-blank"), self._large, running=self.running)
 
     def show_heading(self, title: str, place: str, noted: str) -> int:
-        """Show the heading and the notes, and return the number of remaining rows."""
+        """Show the heading and the notes, and return the number of remaining rows.
+
+        `place` is the position in the script as text, and `noted` has the current step's notes.
+        """
         remark = self.running or ("▶ auto" if self._auto else "")
         self.query_one(Heading).show_title(make_visible(title), place, remark, self._name_keys())
         notes_rows = self._show_notes(noted)
@@ -352,7 +355,10 @@ class Presenter(CommandScreen):
             self.redraw()
 
     def _advance(self) -> None:
-        """Take the next step if the current one's result is visible, or else wait again."""
+        """Take the next step if the current one's result is visible, or else wait again.
+
+        It is not under a dialog, on a blank screen, or while the step is shown in parts (`wave`).
+        """
         if self.app.screen is self and not (self.has_class("-blank") or self.narrator.wave):
             self.action_forward()
         else:

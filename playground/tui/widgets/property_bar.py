@@ -6,6 +6,7 @@ assumptions. A bar with nothing to say takes no row.
 
 A row's `word` is its verdict, such as "holds" or "blocked". A *waived* property is violated, but
 that is no failure. The *valence* says which decisions are still possible, as in "bivalent".
+`is_news` is false for a stuck goal that only restates who is cut off.
 """
 
 from __future__ import annotations
@@ -103,7 +104,8 @@ class PropertyBar(Bar):
     def _list_trouble(self) -> list[Cell]:
         """Return what has gone wrong, as far as the lines above do not say so."""
         violated = self.violated
-        trouble = self._list_stuck_goals() if violated or not self._complete else []
+        has_line_of_properties = self._complete and not violated  # which shows the goals
+        trouble = [] if has_line_of_properties else self._list_stuck_goals()
         trouble += [(f" {make_visible(text)} ", tag) for text, tag in self._notes]
         # A violation that is no bug already names the broken assumptions.
         if self._outside and (not violated or violated[0].blame.bug):
@@ -199,6 +201,7 @@ def _fit_safe(rows: Sequence[PropertyRow], columns: int) -> list[Line]:
     for index, row in enumerate(rows):
         entry = CHECK_MARK, (make_visible(row.caption), "")
         later = len(rows) - index - 1
+        # A name is shown only if there is still room to count those after it.
         reserved = len(f"✓ {later} more hold  ") if later else 0
         columns -= _measure([entry])
         if columns < reserved:

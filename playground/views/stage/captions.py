@@ -2,7 +2,8 @@
 
 In a `StepRecord`, `done` is the session action, and `action` its verb. `what` is the message, timer
 or input concerned, and `told` has the outputs. A selection's `due` is the step that must come next
-because no message can arrive, such as a timeout.
+because no message can arrive, such as a timeout. A *wave* is a group of events that a lesson shows
+together, on the way to the result of one of its steps.
 """
 
 from __future__ import annotations

@@ -54,7 +54,8 @@ class Lifelines(NamedTuple):
 
     def fit_name(self, pid: Pid, x: int) -> str:
         """Return what fits of a name that is centred on column `x`."""
-        clear_of_margin = 2 * (x - self.margin) + 1  # the widest name that stays right of it
+        columns_per_side = x - self.margin  # with more, its left half would cover the step numbers
+        clear_of_margin = 2 * columns_per_side + 1
         return clip(pid, max(min(self.names, clear_of_margin), len("p1")))
 
 
@@ -63,8 +64,8 @@ def place_lifelines(
 ) -> Lifelines:
     """Return the lifelines that hang from the cards."""
     margin = _measure_margin(scene)
-    pitches = [right - left - MIN_SHAFT_COLUMNS for left, right in pairwise(places.values())]
-    names = min(pitches, default=columns - 2 * margin)
+    name_rooms = [right - left - MIN_SHAFT_COLUMNS for left, right in pairwise(places.values())]
+    names = min(name_rooms, default=columns - 2 * margin)
     return Lifelines(
         tuple(places.items()), columns, margin, names, tuple(walls), _find_severed(scene)
     )
@@ -75,7 +76,7 @@ def spread_lifelines(scene: Scene, columns: int) -> Lifelines:
     pids = [view.pid for view in scene.views]
     margin = _measure_margin(scene)
     names = min(max(map(width, pids)), MAX_NAME_COLUMNS)
-    first = margin + names // 2 + 1
+    first = margin + names // 2 + 1  # so that a name centred on it clears the margin
     room = max(columns - first - RIGHT_MARGIN, 0)
     gaps = max(len(pids) - 1, 1)
     places = tuple((pid, first + n * room // gaps) for n, pid in enumerate(pids))
@@ -101,7 +102,8 @@ def _find_severed(scene: Scene) -> frozenset[Link]:
 
 def list_walls(lifelines: Lifelines, stroke: Stroke) -> tuple[int, ...]:
     """Return the present walls if they already stood after a step."""
-    return lifelines.walls if lifelines.severed <= stroke.cuts else ()
+    were_all_cut = lifelines.severed <= stroke.cuts
+    return lifelines.walls if were_all_cut else ()
 
 
 def start_row(lifelines: Lifelines, stroke: Stroke) -> Strip:

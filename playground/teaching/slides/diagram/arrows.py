@@ -1,6 +1,7 @@
 """The arrows of a diagram: where each runs, and how it is drawn.
 
-Where directions matter, a point is a complex number, so that a product with `1j` turns it.
+Where directions matter, a point is a complex number, so that a product with `1j` turns it by a
+right angle.
 """
 
 from __future__ import annotations
@@ -75,7 +76,7 @@ def route(message: Message, window: Window, run: Sequence[Step], now: State) -> 
 
     `run` has consecutive steps, so step n is `run[n - run[0].n]`. A message is in flight until its
     step `end`; one that ends without a `target` event is lost. A *wall* is the horizontal line of a
-    partition.
+    partition. `layout.tips` has the x at which an arrow ends if it reaches no event.
     """
     src, dst = message.link
     x = window.locate(message.source)
@@ -98,13 +99,14 @@ def _trace_wait(message: Message, window: Window, run: Sequence[Step]) -> list[P
     if message.healed is None:
         return []
     sent = window.locate(message.source)
-    heal = window.layout.moments.get(message.healed, 0)
+    heal = window.layout.moments.get(message.healed, 0)  # its x, or 0 if the figure lacks it
     if heal <= sent:
         return []
     before_heal = run[message.healed.n - run[0].n - 1].state
     wall = _find_wall(message, window, before_heal)
     if wall is None:
         return []
+    # The arrow slants to the wall, and then follows it up to the moment of healing.
     return [(min(sent + STUB * window.layout.scale, heal), wall), (heal, wall)]
 
 

@@ -4,7 +4,11 @@ The recorder follows each copy of a message from the event that sends it to the 
 After every step, it knows exactly the messages that the session has in flight, under the same keys.
 
 A crash in mid-step is a step of its own, which takes back a part of the step before it. The
-recorder then corrects that step's messages and outputs.
+recorder then corrects that step's messages and outputs. A *crash point* is such a crash that is set
+in advance, and happens within the node's next step.
+
+In a `StepRecord`, `done` is the session action, `action` its verb, and `told` has the outputs.
+`pid` is the node concerned, and `src` the sender if the step is about a message.
 """
 
 from __future__ import annotations
@@ -123,6 +127,7 @@ class _Recorder:
                     event.cause = event_text(node_step.event)
 
     def _note_crash(self, pid: Pid, is_interruption: bool) -> None:
+        """Mark a node's event as a crash. A plain crash between steps keeps its caption."""
         event = self._get_event(pid)
         if event.verb is not StepVerb.CRASH:  # the node has reached its crash point
             event.cause = f"{event.cause}, {MID_STEP_CRASH}" if event.cause else MID_STEP_CRASH
@@ -170,6 +175,7 @@ class _Recorder:
     # ---- messages
 
     def _move_messages(self, record: StepRecord, lost: Sequence[Envelope]) -> None:
+        """End the messages that a step delivers or loses, and start those that it sends."""
         subject = self._apply_to_message(record)
         lost_on_sending = self._lose_flying(lost)
         for flight in record.sent:
