@@ -1,7 +1,9 @@
 """Draws the *stage*, a run's present state: a card for each node, and the messages in flight.
 
 Nodes with equal cards share one. If there are still too many cards, those that the step has changed
-stay, and a last one counts the other nodes.
+are preferred, and a last one counts the other nodes. The cards form a grid, and each has rows of
+text. Distances and font sizes are pixels. A field's `was` is its earlier value if the step has
+changed it, and otherwise None.
 """
 
 from __future__ import annotations
@@ -33,13 +35,19 @@ from playground.views.node_view import NodeView, node_view
 MAX_COLUMNS = 4
 
 MAX_FIELDS = 3
+"""The fields on a card. A script that chooses them may have twice as many."""
+
 MAX_NAMES = 3
+"""The nodes that a card's title lists one by one."""
+
 MAX_KINDS = 3
+"""The kinds of messages in flight that are named."""
 
 VALUE_COLUMNS = 18
 """The characters of a value that fit beside a short name on the narrowest card."""
 
 SIZES = (40, 34, MIN_SIZE)
+"""The font sizes to try. If none fits, the last is used, and long rows are shortened."""
 
 MAX_CARD_WIDTH = 560
 SPACING = 20
@@ -64,12 +72,13 @@ def draw_stage(run: Snapshot, top: int, bottom: int, is_only_figure: bool = True
     """
     cards = _make_cards(run)
     flights = _describe_flights(run) if is_only_figure or _speaks_of_flights(run) else ()
-    height = bottom - top - (2 * MIN_SIZE + SPACING if flights else SPACING)
-    most_rows = max(height // (_measure_card(cards, MIN_SIZE) + SPACING), 1)
-    most = MAX_COLUMNS * most_rows
+    flights_height = 2 * MIN_SIZE if flights else 0
+    height = bottom - top - flights_height - SPACING
+    max_grid_rows = max(height // (_measure_card_height(cards, MIN_SIZE) + SPACING), 1)
+    max_cards = MAX_COLUMNS * max_grid_rows
     remarks = []
-    if len(cards) > most:
-        cards, hidden = _keep_changed(cards, most - 1)
+    if len(cards) > max_cards:
+        cards, hidden = _keep_notable(cards, max_cards - 1)
         cards.append(Card(f"… {hidden} more nodes", hidden, (), "paper"))
         remarks.append(f"without {format_count(hidden, 'node')}")
     elements = [*_draw_cards(cards, top, height)]
@@ -127,8 +136,11 @@ def _is_telling(row: VariableRow) -> bool:
     return row.was is not None or row.now not in EMPTY_VALUES
 
 
-def _keep_changed(cards: Sequence[Card], most: int) -> tuple[list[Card], int]:
-    """Return the cards of changed, special and many nodes, and the number of the other nodes."""
+def _keep_notable(cards: Sequence[Card], most: int) -> tuple[list[Card], int]:
+    """Return `most` cards in their order, and the number of nodes on the others.
+
+    Changed cards are kept first, then those of leaders and faulty nodes, then those of many nodes.
+    """
 
     def rank(card: Card) -> tuple[bool, bool, int]:
         return any(row.is_new for row in card.rows), card.fill != "card", card.nodes
@@ -169,26 +181,29 @@ def _describe_flights(run: Snapshot) -> Line:
     return shorten(cells, MIN_SIZE, TEXT_WIDTH) if parts else ()
 
 
-def _measure_card(cards: Sequence[Card], size: int) -> int:
-    rows = 1 + max(len(card.rows) for card in cards)
+def _measure_card_height(cards: Sequence[Card], size: int) -> int:
+    """Return the height that all cards get at this font size: that of the one with most rows."""
+    rows = 1 + max(len(card.rows) for card in cards)  # with the title
     return round(rows * size * LINE_SPACING) + SPACING
 
 
 def _draw_cards(cards: Sequence[Card], top: int, height: int) -> Iterator[Element]:
     """Draw the cards as a centred grid, in the largest text that fits."""
-    rows = ceil(len(cards) / MAX_COLUMNS)
-    columns = ceil(len(cards) / rows)
+    grid_rows = ceil(len(cards) / MAX_COLUMNS)
+    columns = ceil(len(cards) / grid_rows)  # five cards are 3 + 2, rather than 4 + 1
+    # Here and below, n cards take n * (extent + SPACING) - SPACING: none follows the last.
     width = min((TEXT_WIDTH + SPACING) // columns - SPACING, MAX_CARD_WIDTH)
-    widest = max(measure(row.cells, 1) for card in cards for row in card.rows)
+    widest = max(measure(row.cells, 1) for card in cards for row in card.rows)  # at font size 1
     for size in SIZES:
-        pitch = _measure_card(cards, size) + SPACING
-        if rows * pitch <= height and widest * size <= width - 2 * SPACING:
+        pitch = _measure_card_height(cards, size) + SPACING
+        if grid_rows * pitch <= height and widest * size <= width - 2 * SPACING:
             break
     left = (WIDTH - columns * (width + SPACING) + SPACING) // 2
-    first = top + (height - rows * pitch + SPACING) // 2
+    grid_top = top + (height - grid_rows * pitch + SPACING) // 2
     for n, card in enumerate(cards):
-        x = left + n % columns * (width + SPACING)
-        y = first + n // columns * pitch
+        grid_row, column = divmod(n, columns)
+        x = left + column * (width + SPACING)
+        y = grid_top + grid_row * pitch
         yield Shape("card", trace_box(x, y, width, pitch - SPACING, 12), fill=card.fill)
         yield from _draw_rows(card, x, y + SPACING // 2, width, size)
 

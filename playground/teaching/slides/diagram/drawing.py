@@ -4,9 +4,9 @@ A page shows nothing of what comes later, so that it can pose a question. In par
 in flight looks the same whatever will become of it.
 
 Arrows and events are drawn first, and note in the `Surroundings` what they cover. The labels then
-avoid that. An arrow's *weight* shows how much it matters: it is faint if it is earlier or routine,
-thick if the slide is about it, and otherwise thin. A *break* stands for omitted steps, and a
-*moment* is a step that concerns all nodes, such as a partition.
+avoid that. An arrow's *weight* shows how much it matters: it is faint if it is earlier or routine
+and has no caption, thick if the slide is about it, and otherwise thin. A *break* stands for omitted
+steps, and a *moment* is a step that concerns all nodes, such as a partition.
 
 An `Event` is what happens at one node in step `n`. A `Message` is sent by its `source` event, and
 arrives or is lost in step number `end`. A `Caption` is a text that the layout has chosen for
@@ -70,7 +70,7 @@ from playground.text.english import format_count
 from playground.text.styled_text import line
 
 MAX_THICK_ARROWS = 24
-"""More arrows than this are thin, unless they are cited or forged."""
+"""More salient arrows than this are thin, except captioned ones for which `_is_special` holds."""
 
 MAX_LOSS_LABELS = 3
 """With more lost messages that differ, their crosses speak for themselves."""
@@ -255,6 +255,7 @@ class Drawing:
         drawn = [*list_ended(self._past), *scene.carried, *own]
         weights: dict[Message, Weight] = dict.fromkeys(drawn, "faint")
         weights |= dict.fromkeys(non_routine, "thin")
+        # If an explanation cites steps, only the special messages below are to stand out.
         if len(salient) <= MAX_THICK_ARROWS and not scene.focus.cited:
             weights |= dict.fromkeys(salient, "thick")
         # An arrow with a caption is never faint.
@@ -402,7 +403,8 @@ class Drawing:
         return not any(each and self._has_dot(each) for each in later)
 
     def _list_spots_around(self, event: Event, caption: Caption) -> list[Anchor]:
-        # An output begins with an arrow, which should start at its own dot and at no earlier one.
+        """Return the spots for an event's caption, and decide whether it leans to the right."""
+        # An output begins with "→", which should start at its own dot and at no earlier one.
         is_last_output = bool(event.outputs) and self._is_last(event)
         # A note on a crash in mid-step leaves the other side to the event that is interrupted.
         is_rightward = caption.place == "below" and (is_last_output or event.interrupts is not None)

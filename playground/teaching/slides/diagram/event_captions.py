@@ -1,11 +1,13 @@
 """Lists the captions that the events of a space-time diagram could have, each with a rank.
 
 An event is a dot on a node's lifeline. It has at most two captions. Above it stands its *cause*: an
-input, a timer or a fault. Below it stand its outputs, or else the fields that it changes. A
+input, a timer or a fault. Below it stand its outputs, or else its new status or changed fields. A
 *moment* is a step that concerns all nodes, such as the end of a round, and is a vertical line with
 a caption.
 
-A figure has room for few captions, so `layout` keeps them by `Rank`, from ESSENTIAL down to REPEAT.
+A figure has room for few captions, so `layout` keeps them by `Rank`. Here only the ranks' order
+matters, and not their names: ESSENTIAL, STORY, KIND, VALUE, CHANGE, and last REPEAT.
+
 `beat` has the words of the slide's narration. `focus.cited` are the steps that an explanation
 refers to, and `focus.view` is "step" for one step of a script, "overview" for a whole run, and
 "row" for a part of a figure that labels everything.
@@ -41,13 +43,13 @@ MAX_NAMED_TIMES = 3
 MIN_STAMPS = 4
 MIN_STAMP_PARTS = 3
 """A figure whose outputs are so many, of one kind, and have so many parts, is taken to be about
-timestamps. These are there to be compared, so all are shown."""
+timestamps. These are there to be compared, so all are essential if a caption may have two rows."""
 
 TWO_ROW_GAP = 125
 """If lifelines are further apart than so many pixels, a caption may have two rows."""
 
 MAX_NAMED_INPUTS = 9
-"""With more inputs, the outline of a long run captions only the first and the last."""
+"""In an outline with more inputs, all but the first and the last get the lowest rank."""
 
 
 class _Outputs:
@@ -183,7 +185,10 @@ class EventCaptioner:
         return Caption(rank, "below", [event], rows)
 
     def _caption_changes(self, event: Event) -> Iterator[Caption]:
-        """Caption a new leader or a mishap, such as an ignored message, or else changed fields."""
+        """Caption a new leader or a mishap, such as an ignored message, or else changed fields.
+
+        Fields need a reason: a cited step, a "row", or a narration outside an overview.
+        """
         status = self._describe_status(event)
         if status and (event.view.leads or event.mishap):
             yield Caption(Rank.KIND, "below", [event], status)

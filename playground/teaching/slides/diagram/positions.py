@@ -16,8 +16,9 @@ between lifelines. For each strip, it is enough to know how far it is taken. Thi
 for the captions; `placement` chooses their exact spots.
 
 A *moment* is a step that concerns all nodes, such as the end of a round, and is drawn as a vertical
-line. `n` is the number of a step: an event's own, or the one that sends a message. A message's
-`end` is the step that delivers or loses it.
+line. A *turning point* is an event such as a crash, which keeps its order with all others.
+*Siblings* are the messages that one event sent. `n` is the number of a step: an event's own, or the
+one that sends a message. A message's `end` is the step that delivers or loses it.
 
 Distances are pixels. To fit a figure's width, those of arrows and events are multiplied by a
 *scale*, while captions keep their size.
@@ -61,14 +62,14 @@ BREAK_WIDTH = 60
 """The width of the mark that stands for omitted steps."""
 
 TIGHT_GAP = 72
-"""Lifelines that are closer have no room for a caption between them, so it lies on its own."""
+"""Lifelines that are closer have no room for a caption between them, so it lies on its lifeline."""
 
 COMPRESSED_SCALE = 0.5
 OVERHANG = 0.3
 """Below `COMPRESSED_SCALE`, this share of a caption may reach beyond each end of its arrows."""
 
 ARROW_SHARE = 0.6
-"""An arrow is at least this share as wide as its caption."""
+"""An arrow is at least this share as wide as its caption, less any `OVERHANG`."""
 
 RESERVED_SHARE = 0.9
 """The share of its width that an arrow's caption takes of its strip. Both shares are below 1, which
@@ -148,8 +149,9 @@ class Positions:
         self._last_input = 0.0
         self._last_output = 0.0
         self._moment_captions_end = 0.0
-        self._reserved: dict[Caption, float] = {}  # the earliest end of each caption's arrows
-        self._overhang = OVERHANG if scale < COMPRESSED_SCALE else 0
+        self._caption_ends: dict[Caption, float] = {}  # the earliest end of each caption's arrows
+        self._is_compressed = scale < COMPRESSED_SCALE
+        self._overhang = OVERHANG if self._is_compressed else 0
         self._place_steps(steps, shown)
 
     @property
@@ -161,7 +163,7 @@ class Positions:
         previous = None
         for step in steps:
             if shown is None or step.n in shown:
-                self._place(step, previous, step in moments)
+                self._place_step(step, previous, step in moments)
             else:
                 self._omit(step, is_first=previous is None or previous.n in shown)
             self.extents.append(max(self._extent, self._rightmost_event))
@@ -180,14 +182,14 @@ class Positions:
         self._floor = after_break
         self._arrows_end = after_break
 
-    def _place(self, step: Step, previous: Step | None, is_moment: bool) -> None:
+    def _place_step(self, step: Step, previous: Step | None, is_moment: bool) -> None:
         self._raise_floor(step, previous)
         for event in step.events.values():
             self.events[event] = self._find_position(event)
         if is_moment:
             self._place_moment(step)
         for event in step.events.values():
-            self._occupy(event)
+            self._record_limits(event)
         for message in step.ended:
             if message.fate == "lost":
                 self._place_loss(message, step)
@@ -209,12 +211,12 @@ class Positions:
     def _place_flight(self, message: Message) -> None:
         """Place the tip of a message that is still in flight after the last step."""
         stub = self._find_start(message) + STUB * self.scale
-        self.tips[message] = max(self._find_arrival(message), stub)
+        self.tips[message] = max(self._allot_arrow(message), stub)
         self._extent = max(self._extent, self.tips[message])
 
     def _place_moment(self, step: Step) -> None:
         """Place a step that concerns all nodes, such as the end of a round, at one position."""
-        half_caption = self._measure("moment", step) / 2
+        half_caption = self._measure_caption("moment", step) / 2
         # Before a heal, the messages in flight need room to wait at the partition.
         waiting = STUB if step.verb is StepVerb.HEAL and step.state.flights else 0
         limits = [self._rightmost_event + (ORDER_GAP + waiting) * self.scale]
@@ -228,13 +230,13 @@ class Positions:
         self._arrows_end = x
         self._floor = x + ORDER_GAP * self.scale
         if self.scale > 1:  # there is room for outputs to the right of the line
-            widths = (self._measure("below", event) for event in step.events.values())
+            widths = (self._measure_caption("below", event) for event in step.events.values())
             self._extent = max(self._extent, x + max(widths, default=0))
         if half_caption:
             self._moment_captions_end = x + half_caption + EVENT_GAP
             self._extent = max(self._extent, x + half_caption)
 
-    def _measure(self, place: Place, subject: Subject) -> float:
+    def _measure_caption(self, place: Place, subject: Subject) -> float:
         caption = self._captions.get((place, subject))
         return caption.width if caption else 0
 
@@ -243,10 +245,16 @@ class Positions:
         return self._lanes.get(event.pid, -1)
 
     def _list_claims(self, event: Event) -> Iterator[_Claim]:
-        """Yield the room that each of an event's captions takes."""
+        """Yield the room that each of an event's captions takes.
+
+        Lifelines       The caption "above"            The caption "below"
+        tight           on the line, left of the dot   on the line, right of the dot
+        under 3 rows    below the previous lifeline    below its lifeline
+        further apart   above its lifeline             below its lifeline
+        """
         lane = self._get_lane(event)
-        above = self._measure("above", event)
-        below = self._measure("below", event)
+        above = self._measure_caption("above", event)
+        below = self._measure_caption("below", event)
         if self._gap < TIGHT_GAP:  # the cause stands before the dot, and the effect after it
             if above:
                 yield _Claim(("on", lane), left=above + EVENT_GAP, right=0)
@@ -262,7 +270,7 @@ class Positions:
     def _find_position(self, event: Event) -> float:
         """Return the leftmost position that satisfies all limits on an event."""
         lifeline_end = self._strip_ends["on", self._get_lane(event)]
-        limits = [self._floor, lifeline_end, *map(self._find_arrival, event.received)]
+        limits = [self._floor, lifeline_end, *map(self._allot_arrow, event.received)]
         if not event.is_visible:
             return max(limits)
         event_gap = EVENT_GAP * self.scale
@@ -274,22 +282,23 @@ class Positions:
         limits += (self._strip_ends[claim.strip] + claim.left for claim in self._list_claims(event))
         limits += self._list_real_time_limits(event)
         x = max(limits)
-        if len(self._lanes) > MAX_STAGGERED_LANES or self._overhang:
+        if len(self._lanes) > MAX_STAGGERED_LANES or self._is_compressed:  # no room to dodge
             return x
-        return max((self._miss_siblings(message, x) for message in event.received), default=x)
+        return max((self._dodge_siblings(message, x) for message in event.received), default=x)
 
     def _list_sibling_arrivals(self, event: Event) -> Iterator[float]:
-        """Yield where the earlier *siblings* of an event's messages have arrived.
-
-        Siblings are messages that one event sent. They are drawn to arrive in their real order.
-        """
+        """Yield where siblings of an event's messages arrived earlier, to keep that order."""
         for message in event.received:
             for sibling in message.source.sent:
                 if sibling.target and sibling.target.n < event.n:
                     yield self.events.get(sibling.target, 0)
 
     def _list_real_time_limits(self, event: Event) -> Iterator[float]:
-        """Yield the limits that keep a fault after all events, and inputs and outputs in order."""
+        """Yield the limits that show an event's order in real time.
+
+        A turning point follows all events. An input or a fault follows the last output. An input
+        also follows the last input, and an output follows both.
+        """
         order_gap = ORDER_GAP * self.scale
         if event.is_turning_point:
             yield self._rightmost_event + order_gap
@@ -306,30 +315,33 @@ class Positions:
         sent = self.events.get(message.source, EARLIER_X)
         return max(sent, self.moments.get(message.healed, sent)) if message.healed else sent
 
-    def _find_arrival(self, message: Message) -> float:
-        """Return where an arrow can end, and take room for it.
+    def _allot_arrow(self, message: Message) -> float:
+        """Take room for one more arrow, and return the leftmost position at which it can end.
 
-        Of the arrows that share a caption, the first reserves the room for that.
+        It must slant, keep its distance from the arrows before it, and be long enough for its
+        caption. Of the arrows that share a caption, the first takes the room for that.
         """
         sent = self._find_start(message)
         self._arrows_end += ARROW_PITCH * self.scale
         limits = [sent + SLANT * self.scale, self._arrows_end]
         if caption := self._captions.get(("arrows", message)):
-            if caption not in self._reserved:
-                self._reserved[caption] = self._reserve(message, sent, caption)
-            limits.append(self._reserved[caption])
+            if caption not in self._caption_ends:
+                self._caption_ends[caption] = self._allot_arrow_caption(message, sent, caption)
+            limits.append(self._caption_ends[caption])
             limits.append(sent + (ARROW_SHARE - self._overhang) * caption.width)
         return max(limits)
 
-    def _reserve(self, message: Message, sent: float, caption: Caption) -> float:
+    def _allot_arrow_caption(self, message: Message, sent: float, caption: Caption) -> float:
         """Take room for a caption in the emptiest gap that its message crosses.
 
-        Return the earliest position at which the arrow can end. Gaps that are lower than the
-        caption are joined into one strip.
+        Return the earliest position at which the arrow can end. Say that it is sent at 100, the
+        strip is taken up to 150, and the caption is 200 wide, with no overhang. The caption begins
+        at 150, so the strip is then taken, and the arrow reaches, up to 150 + 0.9 * 200 + 24.
         """
         top, bottom = sorted(self._lanes[pid] for pid in message.link)
-        crossed = range(top, max(bottom, top + 1))
+        crossed = range(top, max(bottom, top + 1))  # a message to itself uses the gap below
         height = len(caption.rows) * ROW_HEIGHT + ARROW_CAPTION_MARGINS
+        # A caption that is two gaps high needs gaps 0 and 1 as one strip, 2 and 3 as the next.
         gaps_per_strip = ceil(height / self._gap)
         strips: list[Strip] = [("gap", n // gaps_per_strip) for n in crossed]
         strip = min(strips, key=self._strip_ends.__getitem__)
@@ -344,19 +356,22 @@ class Positions:
         if has_expired:
             x = self.moments[step]
         else:
-            earliest = max(self._floor, self._find_arrival(message))
-            x = self._miss_siblings(message, earliest, LOSS_GAP)
+            earliest = max(self._floor, self._allot_arrow(message))
+            x = self._dodge_siblings(message, earliest, LOSS_GAP)
         self.tips[message] = x
         # The receiver's next message must miss the cross.
-        self._take(("on", self._lanes[message.envelope.dst]), x - 2 * EVENT_GAP * self.scale)
+        self._extend_strip(
+            ("on", self._lanes[message.envelope.dst]), x - 2 * EVENT_GAP * self.scale
+        )
         self._rightmost_event = max(self._rightmost_event, x)
         self._extent = max(self._extent, x + LOSS_LABEL_WIDTH)
 
-    def _miss_siblings(self, message: Message, x: float, shortfall: float = 0) -> float:
+    def _dodge_siblings(self, message: Message, x: float, shortfall: float = 0) -> float:
         """Move an arrow's end right from `x`, if it would seem to pass through a sibling's arrival.
 
-        It ends `shortfall` gaps before its receiver. An arrow from p1 to p3 crosses p2's lifeline
-        halfway. If a sibling arrives there, the end moves until the crossing is to the right of it.
+        It ends `shortfall` gaps before its receiver. An arrow from p1 at 0 to p3 at 200 crosses
+        p2's lifeline halfway, at 100. If a sibling arrives there at 110, the crossing must move to
+        110 + 24 (EVENT_GAP), and so the end to twice that, 268.
         """
         sent = self.events.get(message.source, EARLIER_X)
         src, dst = (self._lanes[pid] for pid in message.link)
@@ -365,21 +380,22 @@ class Positions:
         arrivals = sorted((self.events[e], self._lanes[e.pid]) for e in earlier if e in self.events)
         clearance = EVENT_GAP * self.scale
         for arrival, lane in arrivals:
-            share = (lane - src) / (rise or 1)  # of the arrow, up to the sibling's lifeline
+            # The part of the arrow up to the sibling's lifeline: between 0 and 1 if it crosses it.
+            share = (lane - src) / (rise or 1)
             crossing = sent + share * (x - sent)
             if 0 < share < 1 and abs(crossing - arrival) < clearance:
                 x = sent + (arrival + clearance - sent) / share
         return x
 
-    def _occupy(self, event: Event) -> None:
+    def _record_limits(self, event: Event) -> None:
         """Note the limits that a placed event sets for later ones."""
         x = self.events[event]
-        self._take(("on", self._get_lane(event)), x)
+        self._extend_strip(("on", self._get_lane(event)), x)
         if not event.is_visible:
             return
         self._rightmost_event = max(self._rightmost_event, x)
         for claim in self._list_claims(event):
-            self._take(claim.strip, x + claim.right)
+            self._extend_strip(claim.strip, x + claim.right)
             self._extent = max(self._extent, x + claim.right)
         if event.is_turning_point:
             self._floor = x + EVENT_GAP * self.scale
@@ -388,7 +404,7 @@ class Positions:
         if event.outputs:
             self._last_output = max(self._last_output, x)
 
-    def _take(self, strip: Strip, end: float) -> None:
+    def _extend_strip(self, strip: Strip, end: float) -> None:
         self._strip_ends[strip] = max(self._strip_ends[strip], end)
 
 
@@ -398,7 +414,11 @@ def _claim_centred(strip: Strip, width: float) -> _Claim:
 
 
 def _begins_exchange(step: Step, previous: Step) -> bool:
-    """Check whether a delivery is followed by another kind of step, or by an overtaken message."""
+    """Check whether a step ends a series of deliveries.
+
+    It does if it is no delivery, or delivers an older message of another kind, as when a delayed
+    Prepare arrives after an Accept.
+    """
     if previous.verb is not StepVerb.DELIVER:
         return False
     if step.verb is not StepVerb.DELIVER:

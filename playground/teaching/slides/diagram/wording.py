@@ -76,7 +76,8 @@ class Wording:
     """Words the moments, messages and events of a run.
 
     `expected` are the fields that the script checks, and `narrated` the words of its narration.
-    Where a method takes `most`, that is the most rows of its result.
+    Where a method takes `most`, that is the most rows for one text. A clock's reading and a second
+    output each add a row.
     """
 
     def __init__(
@@ -119,7 +120,10 @@ class Wording:
                 assert_never(verb)
 
     def _name_round(self, tick: Step) -> str:
-        """Name the round that a tick begins. A final tick, which sends nothing, only ends one."""
+        """Name the round that a tick begins, as "round 3".
+
+        A later tick that sends nothing is "end of round 2" if it is the last, or causes outputs.
+        """
         number = tick.state.ticks
         is_final = tick is self._last_tick or any(event.outputs for event in tick.events.values())
         if number > 1 and is_final and not tick.sent:
@@ -147,7 +151,7 @@ class Wording:
                 *distinctive[message],  # it tells the message from a similar one
                 *list_named_fields(message, beat),  # the narration has its name
                 *_list_refused_fields(message, grounds),  # a refusal objects to it
-                *(part for part in rest if self.hues.find(part) or _is_named(part, beat)),
+                *(part for part in rest if self.hues.find(part) or _is_narrated_part(part, beat)),
                 *(rest if has_room else ()),
             ]
             second = [part for part in candidates if part not in first][:1]
@@ -162,7 +166,8 @@ class Wording:
     def stack(self, message: Message, parts: Sequence[str]) -> Rows:
         """Return the rows of a message's label: its kind, and then these parts.
 
-        A part joins the row before it if both are short.
+        A part joins the row before it if both are short. A sole part may wrap into two rows, and
+        any other is shortened to one.
         """
         tag = "bad" if message.is_refusal else "strong"
         rows = [shorten(line((message.kind, tag)), SIZE, NOTE_WIDTH)]
@@ -292,7 +297,7 @@ def _find_distinctive_parts(messages: Sequence[Message]) -> dict[Message, list[s
 
 
 def _omit_evident_sender(output: str, event: Event) -> str:
-    """Leave out a part such as "from p1", if that is the node itself or the start of its arrow."""
+    """Leave out "from p1" of an event's only output, if p1 is its node or sent it a message."""
     senders = [event.pid, *(message.envelope.src for message in event.received)]
     evident = {f"from {pid}" for pid in senders} if len(event.outputs) == 1 else set()
     return SEPARATOR.join(part for part in output.split(SEPARATOR) if part not in evident)
@@ -324,8 +329,10 @@ def _list_refused_fields(message: Message, grounds: Collection[tuple[str, str]])
     return [part for part in message.fields if (message.kind, find_part_name(part)) in grounds]
 
 
-def _is_named(part: str, beat: Beat) -> bool:
-    """Check whether the narration has a part such as "term 2", or the name of a collection."""
+def _is_narrated_part(part: str, beat: Beat) -> bool:
+    """Check whether the narration has a part. "term 2" needs both words, but if the value is no
+    number, as in "log [A, B]", the name is enough.
+    """
     name, _, value = part.partition(" ")
     return beat.mentions(part) or (not value.isdigit() and beat.mentions(name))
 
@@ -335,4 +342,5 @@ def measure_label(rows: Iterable[Line]) -> float:
 
 
 def wrap_cuts(cuts: str) -> Line:
+    """Return the description of a partition as one row, shortened if it is too wide."""
     return shorten(line((cuts, "bad")), SIZE, MAX_CUTS_WIDTH)
