@@ -182,6 +182,7 @@ class Property:
 
     def run_check(self, *arguments: Any) -> Verdict:
         """Call `check`. Raises TypeError for a result that is not the verdict it seems to be."""
+        # The check is both the owner of the supervised code and the function to call.
         verdict = supervise(self.check, self.check, *arguments)
         if verdict is True or not (what := _describe_non_verdict(verdict)):
             return verdict
@@ -233,11 +234,11 @@ def _describe_non_verdict(result: object) -> str:
     match result:
         case None:
             return "None"
-        case str() if result:
+        case str() if result:  # this spares a Clash, which is a string but false
             return f"the text {result!r}, which counts as true"
         case Iterator():
             return "a generator, which counts as true without all() or any() around it"
-        case [bool() | Clash(), _] | [_, bool() | Clash()]:
+        case [bool() | Clash(), _] | [_, bool() | Clash()]:  # as in `return ok, "reason"`
             return "a pair, which counts as true"
     return ""
 

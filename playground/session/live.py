@@ -86,7 +86,7 @@ def needs_perfect_detector(properties: Iterable[Property]) -> bool:
 class LiveSchedule:
     """A schedule that keeps healthy leaders and replaces missing, crashed or partitioned ones.
 
-    It ends when nothing can happen, or when no message is deliverable and `enough` holds.
+    It ends when nothing can happen, or when `enough` holds and no message or report is due.
     """
 
     def __init__(
@@ -99,7 +99,7 @@ class LiveSchedule:
         self.seed = seed
         self._messages = FairSchedule(seed)
         self._perfect = needs_perfect_detector(properties)
-        self._settled: tuple[object, ...] = ()  # the last situation with no reports due
+        self._all_reported: tuple[object, ...] = ()  # the last situation with no reports due
 
     def next(self, state: State) -> SessionAction | None:
         action = self._messages.pending(state)
@@ -121,7 +121,7 @@ class LiveSchedule:
         """Return the next oracle report that its node has not yet received."""
         world = state.world
         situation = world.down, world.cuts, state.reports
-        if situation == self._settled:
+        if situation == self._all_reported:
             return None
         perfect = self._perfect or "synchrony" in world.rules.model.provides
         # The leader comes first: a node may react to a suspicion by writing to its leader.
@@ -133,7 +133,7 @@ class LiveSchedule:
             about = report_topic(ask)
             if about and state.reports.get(about) != ask.input:
                 return ask
-        self._settled = situation
+        self._all_reported = situation
         return None
 
 
@@ -204,7 +204,8 @@ def _stops_time(state: State, fire: Fire) -> bool:
     A layer written without clocks sets timers that are always due, so a failure detector below it
     would never time out.
     """
-    # Both are step numbers. Allow one step for each node after time has passed.
+    # Both are step numbers. After time has passed, each node may need a step for its own timer. A
+    # timer that has fired later than that, and is due yet again, counts as stuck.
     last_firing = state.fired.get((fire.pid, fire.timer), 0)
     last_elapse = state.clock.elapsed
     return state.world.time is not None and last_firing > last_elapse + len(state.world.nodes)
@@ -213,6 +214,7 @@ def _stops_time(state: State, fire: Fire) -> bool:
 def _is_backlog(state: State, key: int) -> bool:
     """Check whether a message had long been stuck when the last timer fired.
 
+    With five nodes, it was sent over 5 * BACKLOG_PER_TIMEOUT steps before that (`clock.step`).
     A long partition leaves hundreds of stale retransmissions, and the cluster should not stall
     until all have arrived.
     """
@@ -297,12 +299,15 @@ def _suspicion_reports(state: State, perfect: bool) -> Iterator[Ask]:
         for who in world.rules.pids:
             if who in world.down or (fallible and not _are_connected(world, pid, who)):
                 yield Ask(pid, Accuse(who))
-            elif pid in forgiving and (pid, who) in state.reports:
+            elif pid in forgiving and (pid, who) in state.reports:  # only after an earlier report
                 yield Ask(pid, Clear(who))
 
 
 def _membership_reports(state: State) -> Iterator[Ask]:
-    """Yield the reports of a membership service that excludes only crashed nodes."""
+    """Yield the report of a membership service that excludes only crashed nodes.
+
+    It starts a view change, so one member gets it, unless it is already some node's latest report.
+    """
     world = state.world
     members = _accepting_nodes(world, NewView)
     view = NewView(tuple(members))

@@ -104,8 +104,8 @@ def verdicts(
         missed = tuple(p for p in unreached if p.name not in future.goals)
         requests = (yield from unsubmitted_requests(history, workload)) if missed else []
         waiting = yield from _reached_with_inputs(future.state, missed, requests)
-    stuck = (p for p in unreached if p.name not in waiting)
-    return statuses | {p.name: future.goal_status(p, p.name in livelocked) for p in stuck}
+    not_waiting = (p for p in unreached if p.name not in waiting)
+    return statuses | {p.name: future.goal_status(p, p.name in livelocked) for p in not_waiting}
 
 
 def quick_verdicts(state: State, properties: Iterable[Property]) -> dict[str, Status]:
@@ -175,8 +175,11 @@ class FairRun:
     The run repeats itself when some rounds of timers restore an earlier state, comparing ballots by
     rank and ignoring the time. A round ends when a timer is about to fire for the second time.
 
-    period  None while running; 0 if nothing can happen; otherwise the number of distinct states of
-            the nodes in the cycle, sampled once per round
+    period  the number of distinct states of the nodes in the cycle, sampled once per round
+              None  it has found no end and no cycle: it is running, had `enough`, or gave up
+              0     nothing can happen
+              1     timers keep firing but change no node, as with futile retransmissions
+              more  the nodes keep changing and come back to the same states
     storm   it gave up on a protocol that relies on `restart_timer`, which this schedule ignores:
             each election adds to the log, so the run would neither end nor repeat itself
     """
@@ -188,7 +191,7 @@ class FairRun:
         self._fair = FairSchedule(seed)
         self._rounds: list[Any] = []  # the world's key at the start of each round; the nodes first
         self._asks = 0  # the inputs so far
-        self._last_progress = 0  # the last round with a new input, or with a key that has recurred
+        self._last_active_round = 0  # see `_completes_cycle`
         self._cycles = CycleDetector()
         self._fired: set[Fire | Tick | Elapse] = set()  # in this round
         self._discards: int | None = None  # the count before this run
@@ -205,27 +208,36 @@ class FairRun:
         elif is_choice(action):  # the next choice may differ, so this is not a cycle
             self._cycles.clear()
         elif isinstance(action, Fire | Tick | Elapse):
-            failing = state.discards - self._discards >= MAX_DISCARDS
-            if self._enough(state) or self._is_repeating(state, action) or failing:
+            keeps_failing = state.discards - self._discards >= MAX_DISCARDS
+            if self._enough(state) or self._ends_before(state, action) or keeps_failing:
                 return None
             self._fired.add(action)
         return action
 
-    def _is_repeating(self, state: State, timer: Fire | Tick | Elapse) -> bool:
-        """Check, before a timer fires, whether the run has repeated itself or is given up."""
+    def _ends_before(self, state: State, timer: Fire | Tick | Elapse) -> bool:
+        """If this timer begins a round, check whether the run has repeated itself or is futile."""
         if self._fired and timer not in self._fired:  # the round is not over yet
             return False
         self._fired.clear()
+        return self._completes_cycle(state) or self._gives_up(state, timer)
+
+    def _completes_cycle(self, state: State) -> bool:
+        """Record the start of a round. If that completes a cycle, set `period` and return True."""
         visit = self._cycles.visit(len(self._rounds), state.world)
         if visit.since is not None:
             self.period = len({nodes for nodes, *_ in self._rounds[visit.since :]})
             return True
+        # A round is active if it had an input, or if its key recurs without a cycle: one ballot is
+        # then gaining on another, and will overtake it.
         if visit.is_known or state.asks != self._asks:
             self._asks = state.asks
-            self._last_progress = len(self._rounds)
+            self._last_active_round = len(self._rounds)
         self._rounds.append(visit.key)
-        # No state has recurred. After many rounds without progress, the run may be given up.
-        idle_rounds = len(self._rounds) - self._last_progress
+        return False
+
+    def _gives_up(self, state: State, timer: Fire | Tick | Elapse) -> bool:
+        """Check for the two kinds of run that neither end nor repeat, and set `storm`."""
+        idle_rounds = len(self._rounds) - self._last_active_round
         stalled = state.world.time is None and idle_rounds > MAX_TIMEOUT_ROUNDS
         self.storm = stalled and state.clock.hinted  # a handler has called `restart_timer`
         # A forgery can block a slot forever while retries add new slots, so no state repeats.
@@ -250,7 +262,13 @@ class Continuation(NamedTuple):
         return self.state.goals
 
     def goal_status(self, p: Property, cycle: bool) -> Status:
-        """Return the verdict of an unreached goal, given whether the run so far has a cycle."""
+        """Return the verdict of an unreached goal, given whether the run so far has a cycle.
+
+        The continuation                         Verdict
+        misses it, with a period of 0 or 1       blocked
+        misses it, with a longer period          livelock
+        reaches it, or has no period             livelock if `cycle`, and otherwise open
+        """
         is_missed = p.name not in self.goals and self.period is not None
         if is_missed and self.period in (0, 1):  # the nodes no longer change
             return "blocked"
@@ -268,8 +286,8 @@ def look_ahead(
 ) -> Computation[Continuation]:
     """Continue fairly from a state, releasing held messages but keeping crashes and partitions.
 
-    Stop once all goals are reached, because a protocol whose logs keep growing never repeats a
-    state.
+    Once all goals are reached, stop before the next timer, because a protocol whose logs keep
+    growing never repeats a state.
     """
     goals = [p for p in properties if p.kind == "eventually"]
     names = {p.name for p in goals}
@@ -318,7 +336,8 @@ def livelocked_goals(
 ) -> Computation[set[str]]:
     """Return the goals that have not been reached since the run completed a cycle without them.
 
-    `reachable` are the goals that a fair continuation would reach.
+    `reachable` are the goals that a fair continuation would reach. Some cycles do not count against
+    those, such as that of a heartbeat while the message that they need is still in flight.
     """
     # Comparing a state costs time for each message in flight, so with many, fewer are compared.
     steps = min(CYCLE_SEARCH_STEPS, CYCLE_SEARCH_MESSAGES // (len(history.state.flights) + 1))

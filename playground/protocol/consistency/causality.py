@@ -85,7 +85,7 @@ def causal(
                 order.add_reads_from(read, write)
                 for write in _sort_by_likelihood(order, read, candidates[read])
             ]
-    return result
+    return result  # every relation has a violation, and this is that of the last one tried
 
 
 def _sort_by_likelihood(
@@ -107,22 +107,22 @@ def _sort_by_likelihood(
 
 def read_your_writes(history: History, initial: Hashable = None) -> CheckResult:
     """Check that a process reads its own latest write, or a newer one."""
-    return _check_session(history, initial, _own_writes)
+    return _check_session(history, initial, _list_written)
 
 
 def monotonic_reads(history: History, initial: Hashable = None) -> CheckResult:
     """Check that a process never reads an older value than it has read before."""
-    return _check_session(history, initial, _own_reads)
+    return _check_session(history, initial, _list_seen)
 
 
 def monotonic_writes(history: History, initial: Hashable = None) -> CheckResult:
     """Check that a process that sees a write also sees the writer's earlier writes."""
-    return _check_session(history, initial, _writes_before)
+    return _check_session(history, initial, _list_written_by_writers)
 
 
 def writes_follow_reads(history: History, initial: Hashable = None) -> CheckResult:
     """Check that a process that sees a write also sees what the writer had read before."""
-    return _check_session(history, initial, _reads_before)
+    return _check_session(history, initial, _list_seen_by_writers)
 
 
 def convergent(history: History) -> CheckResult:
@@ -205,20 +205,20 @@ class _CausalOrder:
         ]
         return replace(self, sources=sources, pasts=tuple(pasts))
 
-    def has_in_past(self, one: int, other: int) -> bool:
-        """Return whether `other` causally precedes `one`."""
-        return bool(self.pasts[one] >> other & 1)
+    def has_in_past(self, later: int, earlier: int) -> bool:
+        """Return whether `earlier` causally precedes `later`."""
+        return bool(self.pasts[later] >> earlier & 1)
 
-    def is_older(self, one: int | None, other: int) -> bool:
-        """Return whether write `one` (None: the initial value) causally precedes `other`."""
-        return one is None or (one != other and self.has_in_past(other, one))
+    def is_superseded_by(self, write: int | None, newer: int) -> bool:
+        """Return whether `write` (None: the initial value) causally precedes the write `newer`."""
+        return write is None or (write != newer and self.has_in_past(newer, write))
 
     def find_missed_write(self, read: int) -> int | None:
         """Return a write in the read's causal past that supersedes the one it read, or None."""
         write = self.sources[read]
         past = self.pasts[read]
         for newer in self.writes[self.ops[read].key]:
-            if past >> newer & 1 and self.is_older(write, newer):
+            if past >> newer & 1 and self.is_superseded_by(write, newer):
                 return newer
         return None
 
@@ -265,8 +265,13 @@ def _check_causal(order: _CausalOrder) -> CheckResult:
 # ---- session guarantees
 
 Requirement = Callable[[_CausalOrder, list[int]], Iterator[int]]
-"""A function from the order and a process's operations to the writes that its next read must
-reflect.
+"""A function from the order and a process's operations so far to the writes that its next read must
+reflect. A process has *seen* the writes whose values it has read.
+
+read your writes     those that it has written
+monotonic reads      those that it has seen
+monotonic writes     for each that it has seen, those that the writer had written before
+writes follow reads  for each that it has seen, those that the writer had seen before
 """
 
 
@@ -281,7 +286,9 @@ def _check_session(history: History, initial: Hashable, requirement: Requirement
             if read not in order.sources:  # a write, or a read whose write is not certain
                 continue
             for write in requirement(order, completed[:position]):
-                if ops[write].key == ops[read].key and order.is_older(order.sources[read], write):
+                if ops[write].key == ops[read].key and order.is_superseded_by(
+                    order.sources[read], write
+                ):
                     stale = format_operation(ops[read])
                     missed = format_operation(ops[write])
                     clash = f"{stale}, which is stale because {missed}"
@@ -298,30 +305,26 @@ def _match_unambiguous_reads(ops: tuple[Operation, ...], initial: Hashable) -> _
     return order
 
 
-def _own_writes(order: _CausalOrder, before: list[int]) -> Iterator[int]:
+def _list_written(order: _CausalOrder, before: list[int]) -> Iterator[int]:
     """Yield the writes among a process's earlier operations."""
     return (i for i in before if not is_read(order.ops[i]))
 
 
-def _own_reads(order: _CausalOrder, before: list[int]) -> Iterator[int]:
+def _list_seen(order: _CausalOrder, before: list[int]) -> Iterator[int]:
     """Yield the writes whose values a process's earlier operations have read."""
     return (seen for i in before if (seen := order.sources.get(i)) is not None)
 
 
-def _writes_before(order: _CausalOrder, before: list[int]) -> Iterator[int]:
-    """Yield the writes that "monotonic writes" requires a read to reflect: for each write that the
-    process has seen, the earlier writes of the same writer.
-    """
-    for seen in _own_reads(order, before):
-        yield from _own_writes(order, _earlier_ops(order, seen))
+def _list_written_by_writers(order: _CausalOrder, before: list[int]) -> Iterator[int]:
+    """Yield, for each write that a process has seen, the earlier writes of the same writer."""
+    for seen in _list_seen(order, before):
+        yield from _list_written(order, _earlier_ops(order, seen))
 
 
-def _reads_before(order: _CausalOrder, before: list[int]) -> Iterator[int]:
-    """Yield the writes that "writes follow reads" requires a read to reflect: for each write that
-    the process has seen, the writes that its writer had read earlier.
-    """
-    for seen in _own_reads(order, before):
-        yield from _own_reads(order, _earlier_ops(order, seen))
+def _list_seen_by_writers(order: _CausalOrder, before: list[int]) -> Iterator[int]:
+    """Yield, for each write that a process has seen, those that its writer had seen earlier."""
+    for seen in _list_seen(order, before):
+        yield from _list_seen(order, _earlier_ops(order, seen))
 
 
 def _earlier_ops(order: _CausalOrder, write: int) -> list[int]:

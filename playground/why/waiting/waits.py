@@ -7,14 +7,18 @@ cause of the block. A correct node that is up *waits* for some messages if
 2. at the standstill of the blocked run, none of their kind arrives from their senders any more, and
 3. delivering them at the standstill, as sent in the repaired run, lets it go on (see `trial`).
 
+A node *finishes* if it gets out of the goal's way or makes a new output. It *goes on* if it
+finishes, or takes a next step such as sending a new kind of message.
+
 A set of senders is *enough* if its messages alone let the node go on. Each claim is thus a few
 deliveries to one node, which a test can repeat on any run.
 
 For example, a proposer that lacks one Promise waits for Promise from a2 or a3: each is enough.
 
-One wait is reported for each node, unless it is only a bystander of a partition. That is the first
-wait for an *answer* to the node's own message, or else the first of all. The repairs are tried in
-order. A *late* one ends the faults at the standstill, and the others replay the run without them.
+The repairs are tried in order. A *late* one ends the faults at the standstill, and the others are
+*replays* of the run without them. At most one wait is reported for each node, and none for a mere
+bystander of a partition. It is the first that is found, unless a wait for an *answer* to the node's
+own message replaces it (see `find_waits`).
 """
 
 from __future__ import annotations
@@ -81,13 +85,13 @@ def find_waits(
     pids = {*world.nodes} - world.down - world.corrupt - world.rules.memory
     waits: dict[Pid, Wait] = {}
     for repair in repairs:
-        # A wait for an answer is final. Any other wait may give way to one: that of a client in
-        # every repair, and that of another node only in the late ones.
-        may_improve = pids if repair.is_late else standstill.clients
-        settled = {pid for pid, wait in waits.items() if wait.is_answer or pid not in may_improve}
-        found = yield from _find_waits_in(replayer, standstill, repair, pids - settled)
+        # A wait for an answer is final. Any other wait may be replaced by one for an answer: at any
+        # node if this repair is late, and only at a client if it is a replay.
+        replaceable = pids if repair.is_late else standstill.clients
+        settled = {pid for pid, wait in waits.items() if wait.is_answer or pid not in replaceable}
+        found = yield from _find_waits_ended_by(replayer, standstill, repair, pids - settled)
         for pid, wait in found.items():
-            if pid not in waits or _is_preferred(wait, repair):
+            if pid not in waits or _replaces_earlier(wait, repair):
                 waits[pid] = wait
     return _join_equal(_prefer_sources(wait, waits) for wait in waits.values())
 
@@ -101,20 +105,22 @@ def _join_equal(waits: Iterable[Wait]) -> list[Wait]:
     return [*joined.values()]
 
 
-def _is_preferred(wait: Wait, repair: Repair) -> bool:
+def _replaces_earlier(wait: Wait, repair: Repair) -> bool:
     """Check whether a wait replaces one that was found earlier, because it is for an answer.
 
     In a replay, which is further from the standstill than a late repair, the answer must also be
     for this node alone: a peer's broadcast only happens to follow the node's own.
     """
-    if not wait.is_answer or repair.is_late:
-        return wait.is_answer
+    if not wait.is_answer:
+        return False
+    if repair.is_late:
+        return True
     sent = (envelope for taken in repair.steps for envelope in taken.result.step.sent)
     to_others = {(e.src, e.message) for e in sent if e.dst not in wait.pids}
     return to_others.isdisjoint((e.src, e.message) for e in wait.messages)
 
 
-def _find_waits_in(
+def _find_waits_ended_by(
     replayer: Replayer, standstill: Standstill, repair: Repair, pids: Collection[Pid]
 ) -> Slices[dict[Pid, Wait]]:
     """Return the waits of these nodes that one repaired run ends, in the order in which it does."""
@@ -175,7 +181,10 @@ def _find_enough(trial: Trial, wait: Wait) -> Slices[list[Senders]]:
 
 
 def _locate_end(wait: Wait, order: list[Envelope]) -> int:
-    """Return the position in `order` by which messages of enough senders have arrived."""
+    """Return the position in `order` by which messages of enough senders have arrived.
+
+    If a1, a2 and a3 are first heard at 2, 5 and 9, and any two of them are enough, that is 5.
+    """
     # Reversed, so that the first message of each sender counts.
     first_from = {envelope.src: order.index(envelope) for envelope in reversed(wait.messages)}
     sufficient = wait.enough or [wait.senders]
