@@ -60,6 +60,7 @@ class Finding:
     """A counterexample.
 
     kind       a violated safety property, or a stall with or without a proof that it is a dead end
+    why        what is wrong, as a clause; `blame` says whether that is a bug
     first      the step of the session after which the run begins
     minimal    shrinking ran to its end
     session    a copy of the fuzzed session, at the end of the run
@@ -114,7 +115,10 @@ class Finding:
         )
 
     def fold(self, may_pad: bool) -> Counterexample:
-        """Turn the steps into a script. If they do not show the failure, no property is named."""
+        """Turn the steps into a script. If they do not show the failure, no property is named.
+
+        With `may_pad`, a long run may gain steps that it does not need, if its script gets shorter.
+        """
         if not self.is_shown:
             attempt = fold_run(self.session, self.first, None)
             return replace(attempt, script=(*attempt.script, *self.ending), ending=len(self.ending))
@@ -323,9 +327,10 @@ def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Findi
     session = copy_session(session)
     steps = replay_actions(session, stall.faulty)
     after_faults = copy_session(session)
+    # `stall.requests` are rounds of new requests. A trial with all of them rules out that one was
+    # merely lost. The counterexample then keeps only the first round, since it reads better.
     if run_live(copy_session(session), stall) is None:
         return None
-    # The retries have ruled out a lost request; a counterexample reads better without them.
     live = run_live(session, stall._replace(requests=stall.requests[:1]))
     if live is None:
         return None

@@ -4,9 +4,10 @@
 clusters that turn its calls into steps of a world, one for virtual time and one for real time.
 
 A weak store such as seq-kv may answer from an earlier state, and here that choice is made by rule.
-Answers are current, with two exceptions. The first answer of seq-kv in a final read is as old as it
-may be, which exposes a program that trusts it. And a store that was given the input `Lag(n)` gives
-its oldest answer in the first n choices of the stores, which are counted anew in each final read.
+Answers are current, with two exceptions. If the first choice in a final read is seq-kv's, its
+answer is as old as it may be, which exposes a program that trusts it. And a store that was given
+the input `Lag(n)` gives its oldest answer in the first n choices of the stores, which are counted
+anew in each final read.
 
 A *storm* is traffic that goes on without any timeout or request. It ends the run as a violation.
 
@@ -40,7 +41,8 @@ from playground.protocol import Pid
 
 MAX_HOPS = 150
 MAX_PER_LINK = 50
-"""Traffic that outgrows either limit without any timeout or request is a storm."""
+"""The limits of traffic without any timeout or request: generations of messages that cause each
+other, and the average number in flight on a link. Beyond them, `drain` suspects a storm."""
 
 BACKLOG_GROWTH = 3
 """The further messages that may be in flight for each one that was there at the start."""
@@ -99,7 +101,7 @@ class _SteppedCluster:
         return bool(self._run.world.timers)
 
     def list_probing_clients(self) -> list[Pid]:
-        """Return the first client of each node, in the order of how few inputs the node has had."""
+        """Return the first client of each node, beginning with the node that had fewest inputs."""
         nodes = sorted(self._run.nodes, key=lambda node: node.past.length if node.past else 0)
         # Reversed, so that each node's first client overwrites its others.
         clients = {client.node: client.pid for client in reversed(self._run.world.up(Client))}
@@ -109,6 +111,12 @@ class _SteppedCluster:
         return self._run.client(client).waiting
 
     def ask(self, client: Pid, request: Request | GiveUp, staleness: Staleness = "any") -> None:
+        """Give a client an input, and set how the stores answer from now on.
+
+        most  a final read begins: seq-kv is to be stale once, and every `Lag` starts again
+        any   every `Lag` goes on where it was
+        none  all answers are current, until the next "most"
+        """
         self._wants_stale = staleness == "most"
         if staleness == "most":
             self._answers_given = 0
@@ -238,10 +246,10 @@ class _RealTimeCluster(_SteppedCluster):
             if len(run.actions) == steps:
                 run.poll()
                 sleep(IDLE_SECONDS)
-            # In seconds: how long the machine has kept a node from running, and this pass took.
+            # `holdup` is how long the machine has kept a node from running. Both times are seconds.
             holdup = max((node.past.measure_holdup() for node in run.nodes if node.past), default=0)
-            lag = monotonic() - began
-            if holdup * SECOND > MAX_HOLDUP or lag * SECOND > MAX_LAG:
+            pass_duration = monotonic() - began
+            if holdup * SECOND > MAX_HOLDUP or pass_duration * SECOND > MAX_LAG:
                 self._is_delayed = True
 
     def await_answers(self) -> None:

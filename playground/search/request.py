@@ -8,7 +8,8 @@
     show duel                   a short path to one of the protocol's notable situations
     fuzz                        a safety or liveness bug, in random runs with every allowed fault
 
-Each may end with bounds: crashes=1 timers=any time=60. Of a repeated bound, the last counts.
+Each may end with bounds, called `Limits` here: crashes=1 timers=any time=60. Of a repeated bound,
+the last counts.
 
 A *showpiece* is a notable situation that the protocol declares for `show`. Every search reports the
 run that it finds as a `violation`, also a path to a goal. So `find_path` with `depth=0` finds one
@@ -112,7 +113,7 @@ def read(session: Session, line: str, stored: bool = False) -> SearchRequest:
 
 def default_limits(session: Session, request: SearchRequest) -> Limits:
     """Return the default bounds: one crash if the model allows another, and recovery of crashed
-    nodes. Bounds that do not apply are omitted.
+    nodes. A showpiece brings its own. Bounds that do not apply are omitted.
     """
     found = screen_defaults()
     seed = found.pop("seed")
@@ -125,12 +126,13 @@ def default_limits(session: Session, request: SearchRequest) -> Limits:
     crashes = min(found["crashes"] or 0, crashes_left)
     found["crashes"] = crashes
     found["recoveries"] = crashes + len(world.down) if model.recovery else 0
-    if request.verb != "search":
+    if request.verb != "search":  # a path to a target may take any number of timeouts
         found["timers"] = None
     if request.verb == "show":
         piece = session.protocol.showpieces[request.what]
         found |= {"crashes": crashes_left if piece.crashes is None else piece.crashes}
         found |= {"recoveries": piece.recoveries, "drops": piece.drops, "timers": piece.timers}
+    # With clocks, the horizon (a limit on time) takes the place of the bound on timeouts.
     del found["horizon" if world.time is None else "timers"]
     if not model.drift:
         del found["drifts"]
@@ -169,23 +171,30 @@ def _search_with_inputs_first(
     """Search for a showpiece (a notable situation), submitting all inputs before the first round.
 
     In a round-based protocol, a path that omits or delays inputs may be shorter but is less
-    instructive. If this search fails, search again with inputs allowed at any time.
+    instructive. If a complete search finds no such path, search again with inputs at any time.
     """
     wanted = goal(session, request)
     began = monotonic()
-    here = find_path(session, wanted, options.with_bounds(depth=0))
-    if here.result.violation is not None:
-        return here
-    asked = replace(options, first=(*options.first, *_effective_inputs(session, options)), asks=())
-    found = find_path(session, wanted, _via_waypoint(session, request, asked, progress), progress)
+    at_start = find_path(session, wanted, options.with_bounds(depth=0))
+    if at_start.result.violation is not None:
+        return at_start
+
+    def search_with(chosen: SearchOptions) -> SearchOutcome:
+        via = _via_waypoint(session, request, chosen, progress)
+        return find_path(session, wanted, via, progress)
+
+    # A search begins with the actions in `first`, and may submit each of `asks` at any time.
+    opening = (*options.first, *_effective_inputs(session, options))
+    found = search_with(replace(options, first=opening, asks=()))
     if found.result.violation is not None or not found.result.complete:
         return found
-    left = options.deduct_time(monotonic() - began)
-    return find_path(session, wanted, _via_waypoint(session, request, left, progress), progress)
+    return search_with(options.deduct_time(monotonic() - began))
 
 
 def _effective_inputs(session: Session, options: SearchOptions) -> list[Ask]:
-    """Return the inputs that have an effect now, except those for Byzantine or crashed nodes."""
+    """Return the inputs that have an effect when they follow `options.first` one by one, except
+    those for Byzantine or crashed nodes.
+    """
     world = session.world
     effective = []
     with convert_errors(session, ()):
@@ -227,7 +236,10 @@ def _via_waypoint(
 
 
 def goal(session: Session, request: SearchRequest) -> Property:
-    """Return the target of a request as a property. Raises BadInput."""
+    """Return the target of `reach`, `way` or `show` as a property. Raises BadInput.
+
+    `find_path` only calls its check, so the property's kind does not matter.
+    """
     if request.verb == "reach":
         return session.protocol.property(request.what)
     if request.verb == "way":
@@ -239,6 +251,7 @@ def goal(session: Session, request: SearchRequest) -> Property:
 
 
 def goals(session: Session) -> list[str]:
+    """Return the names that `reach` accepts."""
     return [p.name for p in session.properties if p.kind == "eventually"]
 
 
@@ -259,7 +272,9 @@ def make_options(session: Session, request: SearchRequest, asks: Sequence[Ask]) 
     if values.get("horizon") is not None:
         values["horizon"] = Instant(values["horizon"])
     given = frozenset(SCREEN_OPTIONS[name].name for name in request.given)
-    if request.auto:  # the screen's own defaults would hold back or add crashes
+    if request.auto:
+        # Rising bounds choose the crashes and recoveries that were not typed. So those start from
+        # the defaults of `SearchOptions`, and not from the screen's.
         values |= {name: getattr(SearchOptions, name) for name in {"crashes", "recoveries"} - given}
     properties = tuple(request.what.split()) if request.verb == "search" else ()
     asks = tuple(dict.fromkeys(asks))

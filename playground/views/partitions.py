@@ -40,7 +40,7 @@ class LinkCut(Record):
 class Partition(Record):
     """The connectivity of a cluster.
 
-    sides    groups with no link between them; a single group if there is no partition
+    sides    groups whose running servers are cut off from each other; one without a partition
     bridges  the clients and crashed servers that have links to several sides, and join none
     singles  the cuts that are no part of a wall between two sides
     labels   a word or two for each node that is affected
@@ -71,7 +71,7 @@ class Partition(Record):
         )
 
     def name_of(self, side: Sequence[Pid]) -> str:
-        """Return "cut off" or "side 2", or "" for the side with the most servers."""
+        """Return "cut off" or "side 2", or "" for a side with more servers than every other."""
         return self.names.get(side[0], "")
 
 
@@ -137,11 +137,16 @@ def _divide(
     Only a running server passes news on, so the connected groups of those are the cores of the
     sides. Nodes that reach none of them form further cores. Every other node belongs to the one
     core that it reaches, or is a bridge if it reaches several.
+
+    Say s1 and s2 are cut from each other, c1 from s2, c2 from no server, and c3 from all nodes. The
+    cores are s1, s2 and c3. Then c1 joins s1, and c2 is a bridge.
     """
 
     def reaches(pid: Pid, group: Iterable[Pid]) -> bool:
+        """Check for a link that works at least one way. A node reaches its own group."""
         return any((pid, other) not in mutual for other in group)
 
+    # Without a running server, the nodes at the ends of the cuts stand in for them.
     relays = running_servers or {src for src, _ in mutual}
     strays = [pid for pid in pids if not reaches(pid, relays)]
     cores = find_sides([pid for pid in pids if pid in relays or pid in strays], mutual)
@@ -161,7 +166,7 @@ def _divide(
 def _group_cuts(pids: Sequence[Pid], cuts: set[Link]) -> Iterator[LinkCut]:
     """Yield one entry for a node's cuts in both directions, and one for its others."""
     degree = Counter(src for src, _ in cuts)
-    rest = [*pids]
+    rest = [*pids]  # a mutual cut is listed only at the end that comes first
     for src in sorted(pids, key=lambda pid: -degree[pid]):  # most cuts first, for few entries
         rest.remove(src)
         if both := [dst for dst in rest if {(src, dst), (dst, src)} <= cuts]:

@@ -76,7 +76,10 @@ class Search:
         return outcomes
 
     def _explore(self, steps: _Steps) -> Iterator[tuple[tuple[Any, ...], tuple[int, ...]]]:
-        """Yield the results and the order of each state in which all that return are placed."""
+        """Yield the results and the order of each state in which all that return are placed.
+
+        An operation that never returns may never take effect, so an order need not have it.
+        """
         seen = {steps.first}
         stack: list[tuple[_State, tuple[int, ...]]] = [(steps.first, ())]
         while stack:
@@ -125,7 +128,8 @@ class _Steps:
         ]
         # A read that never returns neither has a result nor changes one.
         useful = [i for i, bar in enumerate(bars) if bar.end is not None or bar.call.f != "read"]
-        # The stack tries the last first, so an order follows the drawing where it can.
+        # The stack tries the last candidate first, which is the leftmost of those that return. So
+        # an order follows the drawing where it can, and tries open-ended operations last.
         self.candidates = sorted(useful, key=lambda i: (bars[i].end is not None, -bars[i].start))
         values = tuple(self.obj.initial[key] for key in timeline.keys)
         self.first = _State(0, values, (None,) * len(self.asked))
@@ -165,7 +169,11 @@ class _Steps:
         return _State(state.placed | 1 << index, _replace_item(state.values, slot, value), results)
 
     def _may_be_read(self, key: str | None, value: str) -> bool:
-        """Check whether some read of the key may return this string, or a continuation of it."""
+        """Check whether some read of the key may return this string, or a continuation of it.
+
+        If the only read returns "abc", that holds for "ab". "ba" and "ca" are equally useless, so
+        the states with them can be merged.
+        """
         calls = (bar.call for bar in self.bars if bar.call.f == "read" and bar.call.key == key)
         return any(
             call.asked or (call.result is not UNKNOWN and call.result.startswith(value))

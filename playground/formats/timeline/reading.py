@@ -33,7 +33,7 @@ SAMPLED_LINE_LENGTH = 200
 TAB_WIDTHS = range(2, 9)
 """The widths that a tab may have had in the author's editor."""
 
-_START_OF_BAR = re.compile(r"[|\[<]-++ *+\w")
+_START_OF_BAR = re.compile(r"[|\[<]-++ *+\w")  # as in "|-- w" or "[-r"
 _ENTRY_TYPE = re.compile(r"""(?i)[:"]invoke\b|\btype["':\s]+(?:invoke|ok|fail|info)\b""")
 
 
@@ -42,6 +42,7 @@ def is_timeline(text: str) -> bool:
     if _ENTRY_TYPE.search(text):
         return False
     beginnings = (line[:SAMPLED_LINE_LENGTH] for line in text.split("\n", MAX_LINES)[:MAX_LINES])
+    # A line with a brace is taken for a map of EDN or JSON.
     lines = (make_line("", 0, beginning).text for beginning in beginnings if "{" not in beginning)
     return any(map(resembles_row, lines)) and not is_log(text[:MAX_LINE_LENGTH])
 
@@ -124,6 +125,7 @@ class _Page:
         self.initial_place = place
 
     def _add_row(self, row: Row) -> None:
+        # Text may stand above and below the rows. Between two, it may be a mistyped row.
         if self.rows and self.skipped and self.skipped[-1] > self.rows[-1].line.number:
             raise BadInput(
                 f"this line is between rows, but has no bar as in {EXAMPLE}; put a # before a "
@@ -192,6 +194,7 @@ def _list_relations(rows: Sequence[Row], widths: Widths) -> list[tuple[bool, boo
 
 
 def _choose_model(bars: Sequence[Bar], wanted: str | None) -> str:
+    """Return `wanted`, or else the first model that has all operations. Raises BadInput."""
     fitting = list(MODELS)
     for count, bar in enumerate(bars, 1):
         fitting = [name for name in fitting if bar.call.f in MODELS[name].calls]

@@ -57,7 +57,8 @@ FOCUS_TIMEOUT_RATE = 0.9
 """How often a request or a timeout goes to the focus. Those of other nodes tend to depose it."""
 
 OVERLAP_FACTOR = 0.7
-"""Scales a run's concurrency to the chance of one more overlapping request, so that they end."""
+"""A run's concurrency times this is the chance of one more overlapping request. At a concurrency of
+0.9, that makes about two further requests on average, instead of nine."""
 
 IDLE_TIMEOUT_RATE = 0.2
 """How often a timer fires although no client waits, which lets gossip and retries happen."""
@@ -138,7 +139,7 @@ class ProgramStrategy:
         self._deliver_burst()
 
     def _draw_isolated(self, focus: Pid, previous: Pid) -> set[Pid]:
-        """Return the nodes that a phase cuts off: none, a minority, or its focus."""
+        """Return the nodes to cut off: none, a minority (or one of two nodes), or the focus."""
         random = self._random
         others = [pid for pid in self._nodes if pid != focus]
         if not others or random.random() >= self._partition_rate:
@@ -214,7 +215,7 @@ class ProgramStrategy:
     def _restart(self, node: Pid) -> None:
         if not self._run.world.down:
             self._run.apply(Crash(node))
-            self._run.apply(Recover(node, False))
+            self._run.apply(Recover(node, amnesia=False))
 
     def _resolve_choices(self) -> None:
         while self._run.world.choosing:
@@ -236,7 +237,8 @@ class ProgramStrategy:
             if not ready:
                 return
             envelope = random.choice(ready) if random.random() < self._concurrency else ready[0]
-            if run.world.network.count(envelope) == 1:  # an equal message may be sent again
+            # With its last copy, forget the fate, since an equal message may be sent again.
+            if run.world.network.count(envelope) == 1:
                 self._with_fate.discard(envelope)
             run.apply(Deliver(envelope))
         self._resolve_choices()

@@ -106,7 +106,7 @@ class Adversary:
     policy     the random settings that the run passes on to those that continue it
     fresh      messages that the strategy has neither delivered nor delayed yet
     unasked    what is left of the workload
-    requests   further inputs, of which `quota` may be drawn; `serial` counts those drawn
+    requests   further inputs, drawn while `serial`, the count of new inputs, is below `quota`
     side       the nodes that the last wave (see `waves`) left connected
     strayed    whether it has had an input that may rightly put a goal out of reach
     operation  the only kind of input that the run gets, such as removing a server, if it has one
@@ -138,7 +138,7 @@ class Adversary:
         return not (self.strayed or self.twins)
 
     def fork(self) -> Adversary:
-        """Return a copy that can go on without changing this run."""
+        """Return a copy with a run of its own. It shares `random` and `policy` with this one."""
         other = object.__new__(Adversary)
         other.__dict__.update(self.__dict__)
         other.run = self.run.fork()
@@ -193,6 +193,11 @@ class Adversary:
                 return
 
     # ---- messages
+    #
+    # deliver          delivers a given message
+    # deliver_stale    picks one that is not fresh, perhaps a replay, and changes its receiver
+    # deliver_delayed  picks any in flight, whatever its effect
+    # release          delivers none, but makes them fresh, so that the strategy decides anew
 
     def take_fresh(self) -> Envelope:
         """Remove any fresh message and return it. It is delayed unless the caller delivers it."""
@@ -233,7 +238,7 @@ class Adversary:
             self.deliver(self.random.choice(delayed))
 
     def release(self, side: Sequence[Pid]) -> None:
-        """Give the delayed messages to these nodes another chance, as when a partition heals."""
+        """Make exactly the messages to these nodes fresh, as when a partition heals."""
         self.fresh = [e for e in self.run.network if e.dst in side]
 
     def _deliver_or_lose(self, envelope: Envelope) -> bool:
@@ -344,18 +349,23 @@ class Adversary:
         assert run.now is not None
         if delay is not None:
             side = run.pids
-            self._flush(run.now - delay)
+            self._flush(run.now - delay)  # these have used up the bound, and would stop time
         if not any(map(run.timers, side)) and (duration := self._draw_duration()):
             run.check()  # a violation may expire with a lease
             self.attempt(Elapse(duration))
         timers = [fire for pid in side for fire in run.timers(pid)]
         self.random.shuffle(timers)
+        # If staggered, only one timer fires, and its messages may arrive before the others do.
         is_staggered = self.rates.stagger and self.random.random() < self.rates.stagger
         for fire in timers[:1] if is_staggered else timers:
             self.handle_event(fire)
 
     def _draw_duration(self) -> Instant:
-        """Return how far time advances: mostly to the next deadline, and in a pause to any."""
+        """Return how far time advances: mostly to the next deadline, or by 1 if there is none.
+
+        A *pause* goes on to any deadline, so that the timers before it fire late. Either way, time
+        sometimes goes only a part of the distance.
+        """
         run = self.run
         random = self.random
         assert run.now is not None
@@ -437,6 +447,9 @@ class Adversary:
         return NewView(tuple(self.run.running_nodes()))
 
     # ---- inputs
+    #
+    # An `Ask` is an input for a node, and an `AskTemplate` draws such inputs with new values. `ask`
+    # chooses among all sources, `request` uses one template, and both end in `_submit`.
 
     def ask(
         self,
@@ -451,7 +464,7 @@ class Adversary:
         # Each candidate, with the input or the template that it is from.
         origins: dict[Ask, Ask | AskTemplate] = {}
         for option in self.random.sample(options, min(len(options), candidates)):
-            drawn = self._invent(option) if isinstance(option, AskTemplate) else option
+            drawn = self._draw_accepted(option) if isinstance(option, AskTemplate) else option
             if drawn:
                 origins[drawn] = option
         possible = [ask for ask in origins if self.limits.allows(run, ask)]
@@ -480,7 +493,7 @@ class Adversary:
         if ask in self.unasked:
             self.unasked.remove(ask)
         elif ask != self.run.next_input(ask.pid):
-            self.serial += 1 + len(ask.then)
+            self.serial += 1 + len(ask.then)  # with the inputs that its client submits after it
         self.handle_event(ask)
 
     def ask_workload(self) -> None:
@@ -497,10 +510,10 @@ class Adversary:
 
     def request(self, request: AskTemplate) -> None:
         """Draw an input from this template and submit it, unless its node would not accept it."""
-        if ask := self._invent(request):
+        if ask := self._draw_accepted(request):
             self._submit(ask)
 
-    def _invent(self, request: AskTemplate) -> Ask | None:
+    def _draw_accepted(self, request: AskTemplate) -> Ask | None:
         """Make up an input.  Its class or its handler may refuse it with a ValueError."""
         try:
             ask = request.draw(self.random, self.serial)

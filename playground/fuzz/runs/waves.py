@@ -125,6 +125,7 @@ class _Wave:
         limits = self.adversary.limits
         pids = self.run.pids
         servers = len(limits.counted)  # the nodes whose faults count towards the model's bounds
+        # A quorum can spare as many as may be Byzantine, or otherwise a minority: two of five.
         spare = limits.byzantine or (servers - 1) // 2
         count = self.policy.get("isolated", (0, 1, spare, spare, servers // 2))
         isolated = self.random.sample(sorted(limits.counted), max(0, min(count, servers)))

@@ -83,8 +83,10 @@ def _group_properties(properties: tuple[Property, ...]) -> list[tuple[int, ...]]
 
 
 def _walk_blocks(cluster: Cluster, properties: int, walks: int, seed: int) -> Iterator[Share]:
-    """Yield one block of walks per worker, because each worker must first build its own caches. A
-    walk depends only on the seed and its number, not on the worker.
+    """Yield at most one block of walks per worker, as each must first build its own caches.
+
+    Ten walks on four workers are blocks of 3, 3, 3 and 1. A walk depends only on the seed and its
+    number, not on the worker.
     """
     size = -(-walks // len(cluster.workers))  # rounded up
     for first in range(0, walks, size):
@@ -110,7 +112,8 @@ class DistributedSearch:
         self._unfinished = dict(self._tasks)
         self._reports: dict[Share, Progress] = {}
         self._found: dict[Share, Findings] = {}
-        weakref.finalize(self, _stop, self._tasks.values())  # another search may settle the matter
+        # The caller may drop this object without calling `result`, and its tasks then stop.
+        weakref.finalize(self, _stop, self._tasks.values())
 
     def result(self) -> Result:
         """Wait for all searches that still matter, and return their merged result."""
@@ -121,7 +124,7 @@ class DistributedSearch:
             while self._unfinished and not self._cluster.failure and time.monotonic() < deadline:
                 time.sleep(IDLE_SECONDS)
                 self._collect()
-                self._report_progress(self._progress())
+                self._report_progress(self._sum_progress())
             if self._unfinished:
                 stopped = "cluster" if self._cluster.failure else "seconds"
         except (KeyboardInterrupt, Stopped):
@@ -148,7 +151,7 @@ class DistributedSearch:
                 self._unfinished.pop(share, None)
                 self._cancel_needless(share)
             elif task.report is not None:
-                report = pickle.loads(task.report)
+                report = pickle.loads(task.report)  # a Progress, which compares by states first
                 self._reports[share] = max(report, self._reports.get(share, report))
 
     def _cancel_needless(self, share: Share) -> None:
@@ -159,13 +162,14 @@ class DistributedSearch:
         if broken is None:
             return
         for other, task in list(self._unfinished.items()):
+            # `first` differs only between blocks of walks.
             # An empty trace is a violation in the initial world, which no search can improve on.
             if other.first > share.first or not broken.trace:
                 self._unfinished.pop(other).limit = 0
             elif not share.walks:
                 task.limit = min(task.limit, len(broken.trace))
 
-    def _progress(self) -> Progress:
+    def _sum_progress(self) -> Progress:
         reports = self._reports.values()
         return Progress(
             states=sum(p.states for p in reports),
@@ -181,7 +185,7 @@ class DistributedSearch:
         behaviour = Behaviour(start)
         for found in self._found.values():
             found.add_coverage(behaviour)
-        results = [self._result(share) for share in shares]
+        results = [self._find_share_result(share) for share in shares]
         whole = reduce(merge_results, results)
         if any(share.walks for share in shares):
             initial_worlds = 1 if self._reports else 0  # all walks begin in the same one
@@ -207,7 +211,7 @@ class DistributedSearch:
             behaviour=None if is_coverage_partial else behaviour,
         )
 
-    def _result(self, share: Share) -> Result:
+    def _find_share_result(self, share: Share) -> Result:
         """Return a search's result, or its last progress report if it returned none."""
         if share in self._found:
             return self._found[share].result

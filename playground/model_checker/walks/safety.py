@@ -101,15 +101,17 @@ class Check:
         return verdict
 
     def read_nodes(self, role: type[Role], strategies: Strategies) -> list[int]:
-        """Note that the property reads a role, and return the nodes that may have it. A layer may
-        be created later, and a traitor may take any role.
+        """Note that the property reads a role, and return the indexes of nodes that may have it.
+
+        That includes every node with layers, which may create one of this role later, and each
+        traitor that has taken it.
         """
         nodes = self._nodes_of.get((role, strategies))
         if nodes is None:
-            first = [bodies[0].role for bodies in self.behaviour.bodies]
-            kinds = [*((node.pid, type(node)) for node in first), *strategies]
+            initial = [bodies[0].role for bodies in self.behaviour.bodies]
+            kinds = [*((node.pid, type(node)) for node in initial), *strategies]
             pids = {pid for pid, kind in kinds if issubclass(kind, role) or kind.layers}
-            nodes = [i for i, node in enumerate(first) if node.pid in pids]
+            nodes = [i for i, node in enumerate(initial) if node.pid in pids]
             self._nodes_of[role, strategies] = nodes
             self.roles.add(role)
             self.watch(nodes)
@@ -150,7 +152,7 @@ class Check:
 
 
 class Checker:
-    """The properties of a run, by kind."""
+    """A `Check` for each property of a run: goals, invariants, and `transitions` about steps."""
 
     def __init__(self, behaviour: Behaviour, properties: Iterable[Property]) -> None:
         self._checks = checks = [Check(behaviour, p) for p in properties]
@@ -158,17 +160,18 @@ class Checker:
         self._invariants = [c for c in checks if c.property.kind == "always"]
         self.transitions = [c for c in checks if c.property.kind == "between"]
         # The step properties that are about the whole system, and not about each node alone.
-        self._global = [c for c in self.transitions if c.property.each is None]
+        self._system_wide = [c for c in self.transitions if c.property.each is None]
         # The (node, state before, state after) that have passed the properties about each node.
-        self._local_steps: set[tuple[int, int, int]] = set()
+        self._passed_node_steps: set[tuple[int, int, int]] = set()
 
     @property
     def bytes(self) -> int:
-        cached = sum(len(check.verdicts) for check in self._checks) + len(self._local_steps)
+        cached = sum(len(check.verdicts) for check in self._checks) + len(self._passed_node_steps)
         return VERDICT_BYTES * cached
 
     def check_state(self, state: Snapshot) -> None:
         """Check the invariants on a state. Raises Violated."""
+        # Those without a cached verdict, or with a false one.
         unknown = [c for c in self._invariants if not c.verdicts.get(c.make_key(state))]
 
         def check_all() -> None:
@@ -182,24 +185,29 @@ class Checker:
         if unknown and state.tampered:
             with suppress(Violated, Overrun):
                 return bounded(check_all)
-            # Together they may have exceeded the limit, so check again, each with its own.
+            # A failure may only mean that together they have exceeded the limit. So forget these
+            # verdicts, and check again outside it, where each property sets a limit of its own.
             for check in unknown:
                 check.verdicts.pop(check.make_key(state), None)
         return check_all()
 
     def check_step(self, before: Snapshot, after: Snapshot) -> None:
-        """Check the step properties; per-node ones once per node transition. Raises Violated."""
+        """Check the step properties. Raises Violated.
+
+        A property about each node alone depends only on that node's states before and after. So it
+        is skipped if every node that changes has made the same change in a step that passed.
+        """
         old, new = before.bodies, after.bodies
         changed_nodes = compress(count(), map(ne, old, new))  # with built-ins, for speed
         steps = {(i, old[i], new[i]) for i in changed_nodes}
-        have_passed_before = steps <= self._local_steps
-        checks = self._global if have_passed_before else self.transitions
+        have_passed_before = steps <= self._passed_node_steps
+        checks = self._system_wide if have_passed_before else self.transitions
         for check in checks:
             if not (check.holds(before, after) or check.is_stutter(before, after)):
                 raise Violated(check.property)
-        if len(self._local_steps) >= MAX_CACHED_VERDICTS:
-            self._local_steps.clear()
-        self._local_steps |= steps
+        if len(self._passed_node_steps) >= MAX_CACHED_VERDICTS:
+            self._passed_node_steps.clear()
+        self._passed_node_steps |= steps
 
 
 class _View(SystemView):

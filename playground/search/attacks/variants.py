@@ -54,7 +54,7 @@ Variant = tuple[str, Draft]
 """A title for the user, such as "Claim a later term", and the changed message."""
 
 MAX_ALTERNATIVES = 2
-"""The number of other values to try for one part, and of other nodes to try at each end."""
+"""The most other values to try for a part that is no number, and other nodes at each end."""
 
 MAX_ROWS = 24
 """The number of parts to vary. Certificates have hundreds."""
@@ -223,7 +223,7 @@ def _peers(forger: Forger, pid: Pid) -> list[Pid]:
 
 
 def _with_article(name: str) -> str:
-    """Return "the ballot", but leave a letter, a numbered item or a participle as it is."""
+    """Return "the ballot", but leave a name such as "id", "item 2" or "accepted" as it is."""
     is_noun = len(name) > 2 and not re.search(r"(\d|ed|seen)$", name)
     return f"the {name}" if is_noun else name
 

@@ -27,7 +27,8 @@ def default_node(session: Session, able: Sequence[Pid]) -> Pid:
     """Return the node that the request form proposes, among those `able` to take a request.
 
     In order of preference: one that is waiting for an input, that of the demo's next request, the
-    leader for a command to be replicated, or the next in turn that is not cut off.
+    leader for a command to be replicated, or the next in turn that is not cut off and would act
+    on its request. Failing those, it is the first that is not cut off, or the first of all.
     """
     due = (ask.pid for ask in required_inputs(session.world))
     planned = (pid for pid, *_ in _unused_demo_requests(session))
@@ -112,7 +113,7 @@ def with_default_value(
     own = [each.input for each in requests if each.pid == pid and type(each.input) is kind]
     if own and _is_single_decision(session, kind):
         return replace(field, value=text(getattr(own[-1], field.name)))
-    if not re.fullmatch(r"[A-Za-z]\d*", field.value):
+    if not re.fullmatch(r"[A-Za-z]\d*", field.value):  # a series needs a value like A or v1
         return field
     used = {text(value) for request in requests for value in request.input}
     values = _continue_series(session, field.value)
@@ -120,7 +121,11 @@ def with_default_value(
 
 
 def _continue_series(session: Session, first: str) -> Iterator[str]:
-    """Yield an endless series of values like `first`: A, B, C or v1, v2, v3."""
+    """Yield `first` and endless values like it, of which the caller skips the used ones.
+
+    After C come A to Z, and then C1, C2 and so on. After v7 come v1, v2 and so on. In a long run,
+    only numbered values above the count of requests are yielded.
+    """
     letter = first[0]
     submitted = session.state.asks
     if submitted > len(session.state.requests):

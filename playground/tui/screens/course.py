@@ -96,7 +96,7 @@ class ListScreen(CourseScreen):
 
     @on(Lines.Chosen, "#parts")
     async def _handle_click(self, event: Lines.Chosen) -> None:
-        if event.chain == 2:
+        if event.chain == 2:  # a double click
             await self.run_action("forward")
 
 
@@ -113,7 +113,7 @@ class Contents(ListScreen):
         self._rows = sorted(rows, key=lambda row: row.number)
 
     @property
-    def _is_long(self) -> bool:
+    def _has_description(self) -> bool:
         """Whether this is an index or has weeks, so that its rows get a description."""
         return self.place.file.is_index or bool(self.place.file.course.week)
 
@@ -121,7 +121,7 @@ class Contents(ListScreen):
         yield SplitBar(id="title")
         yield Prose(id="lesson", indent=1)
         yield PartList(id="parts")
-        if self._is_long:
+        if self._has_description:
             yield Prose(id="about", title="")
         yield KeyBar(COURSE_ACTIONS)
 
@@ -140,7 +140,7 @@ class Contents(ListScreen):
         # A score has the number of the part before it.
         rows = [n for n, row in enumerate(self._rows) if row.number == self.place.number]
         parts.cursor = rows[-1] if isinstance(self.place, ScorePage) else rows[0]
-        if self._is_long:  # the list takes the keys that turn its pages
+        if self._has_description:  # the list takes the keys that turn its pages
             parts.can_focus = True
             parts.focus()
         self._describe_highlighted()
@@ -172,7 +172,7 @@ class Contents(ListScreen):
 
     @on(Lines.Moved, "#parts")
     def _describe_highlighted(self) -> None:
-        if self._is_long:
+        if self._has_description:
             place = self._highlighted
             about = self.query_one("#about", Prose)
             columns = self.app.size.width - FRAME_COLUMNS

@@ -60,8 +60,8 @@ def all_entries() -> list[Entry]:
     weeks = [*_list_weeks(packaged)]
     deeper = {entry.name for entry in weeks if entry.is_deeper}
     return [
-        *map(_continue_entry, journals[:1]),
-        *(_next_entry(packaged) if done else ()),
+        *map(_resume_entry, journals[:1]),
+        *(_next_lesson_entry(packaged) if done else ()),
         *_missed_entry(),
         *_local_entries(),
         *(packaged[name]._replace(family=START_FAMILY) for name in FIRST_LESSONS),
@@ -106,7 +106,7 @@ def _missed_entry() -> Iterator[Entry]:
         yield Entry("answers", MISSED_ENTRY, "", title, "", aliases=("review", "wrong answers"))
 
 
-def _next_entry(packaged: dict[str, Entry]) -> Iterator[Entry]:
+def _next_lesson_entry(packaged: dict[str, Entry]) -> Iterator[Entry]:
     """Yield the entry for the semester's next unfinished lesson, if there is one."""
     if place := find_unfinished():
         week = place.part.week
@@ -114,7 +114,7 @@ def _next_entry(packaged: dict[str, Entry]) -> Iterator[Entry]:
         yield entry._replace(family="", title=f"Continue week {week}: {entry.title}", week=week)
 
 
-def _continue_entry(journal: LastSession) -> Entry:
+def _resume_entry(journal: LastSession) -> Entry:
     steps = f"{format_count(journal.steps, 'command')} so far"
     return Entry("continue", RESUME_ENTRY, "", f"Continue: {_title(journal)}", steps)
 
@@ -122,7 +122,7 @@ def _continue_entry(journal: LastSession) -> Entry:
 def _earlier_entry(journal: LastSession) -> Entry:
     name = str(journal.path)
     title = clip(_title(journal), MAX_RUN_TITLE_COLUMNS)
-    entry = _continue_entry(journal)
+    entry = _resume_entry(journal)
     return entry._replace(name=name, family=EARLIER_FAMILY, title=title, more=EARLIER_FAMILY)
 
 
@@ -133,7 +133,9 @@ def _title(journal: LastSession) -> str:
 
 
 def _local_entries() -> list[Entry]:
-    """Return the scenarios in the current folder: the TOML files that name a protocol."""
+    """Return the files that the host offers, or else the scenarios in the current folder: the TOML
+    files that name a protocol.
+    """
     preview.cache_clear()  # they may have changed
     if (offered := host.current.files()) is not None:
         return [entries.describe_file(name, family) for name, family in offered.items()]

@@ -25,8 +25,8 @@ def _name_group(entry: Entry) -> str:
 
 def _collect_groups(entries: list[Entry]) -> dict[str, list[Entry]]:
     """Return the lessons of each protocol and each week, by the name of the group."""
-    # An entry is grouped under its protocol only where it is listed in the family that its name
-    # has.
+    # A lesson may be listed again in another family, such as "start here". Only the entry in its
+    # own family, with which its name begins, goes under its protocol.
     installed = (entry for entry in entries if entry.name.startswith(f"{entry.family}/"))
     groups = group_lessons(installed)
     for entry in entries:
@@ -35,7 +35,7 @@ def _collect_groups(entries: list[Entry]) -> dict[str, list[Entry]]:
     return groups
 
 
-def _is_continuation(entry: Entry) -> bool:
+def _is_next_lesson(entry: Entry) -> bool:
     """Check whether an entry is "Continue week N", which stands above all families."""
     return bool(entry.week) and not entry.family
 
@@ -72,7 +72,7 @@ class EntryList(CursorLines, can_focus=False):
         self._rows = self._list_rows()
         if here in self._rows:
             self.cursor = self._rows.index(here)
-        elif places := self._find_places():
+        elif places := self._list_entry_indexes():
             self.cursor = places[0]
         self.sync()
         self.reveal(self.cursor)
@@ -103,12 +103,12 @@ class EntryList(CursorLines, can_focus=False):
         return len({entry.name for entry in self._entries})
 
     def highlight(self, name: str) -> None:
-        named = (e for e in self._entries if e.name == name and not _is_continuation(e))
+        named = (e for e in self._entries if e.name == name and not _is_next_lesson(e))
         if entry := next(named, None):
             self._show(entry)
 
     def toggle(self) -> None:
-        """Show or hide the lessons of the highlighted protocol or week, or around a lesson."""
+        """Fold or unfold the group of the highlighted head or lesson, and highlight its head."""
         entry = self.entry
         if entry is None:
             return
@@ -124,13 +124,13 @@ class EntryList(CursorLines, can_focus=False):
     def move(self, by: int) -> None:
         """Move the highlight by `by` entries, skipping family names."""
         if by > 0:
-            beyond = [i for i in self._find_places() if i > self.cursor]
+            beyond = [i for i in self._list_entry_indexes() if i > self.cursor]
         else:
-            beyond = [i for i in reversed(self._find_places()) if i < self.cursor]
+            beyond = [i for i in reversed(self._list_entry_indexes()) if i < self.cursor]
         if beyond:
             self.cursor = beyond[min(abs(by), len(beyond)) - 1]
 
-    def _find_places(self) -> list[int]:
+    def _list_entry_indexes(self) -> list[int]:
         """Return the indexes of the rows that can be highlighted."""
         return [i for i, row in enumerate(self._rows) if isinstance(row, Entry)]
 
@@ -154,7 +154,7 @@ class EntryList(CursorLines, can_focus=False):
             return self._describe_head(row, title)
         if row.kind == "course":
             return self._describe_course(row, title)
-        if _is_continuation(row):
+        if _is_next_lesson(row):
             return line((title, "now"))
         return self._describe_lesson(row, title)
 

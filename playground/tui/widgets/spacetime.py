@@ -130,7 +130,7 @@ class SpaceTime(CursorLines):
         return self._exact if first <= self._exact <= last else last
 
     def choose(self, step: int) -> None:
-        """Highlight the row of this step."""
+        """Move the cursor to this step, as if the user had moved it there."""
         self._exact = step
         self.cursor = max((step - 1) // self.size_of_row, 0)
 
@@ -166,7 +166,8 @@ class SpaceTime(CursorLines):
         index = ZOOM_LEVELS.index(self.size_of_row) + by
         if not 0 <= index < len(ZOOM_LEVELS):
             return False
-        if index and ZOOM_LEVELS[index - 1] >= len(self.step_log):  # one row holds the whole run
+        if index and ZOOM_LEVELS[index - 1] >= len(self.step_log):
+            # At the next finer level, one row already holds the whole run.
             return False
         step = self.step
         self.size_of_row = ZOOM_LEVELS[index]
@@ -298,9 +299,14 @@ class SpaceTime(CursorLines):
         return self.rows // 4
 
     def measure(self) -> int:
-        """Return the visible width plus enough whole lanes to leave a third of it for the notes."""
+        """Return the width that can be scrolled through, which grows by whole lanes.
+
+        It holds the lanes, and a third of the visible width for the notes. With 90 visible columns
+        and five lanes of 16, 80 + 30 - 90 are missing, which two more lanes cover: 122.
+        """
         lanes = self.lanes
-        missing = lanes.columns + self.columns // 3 - self.columns
+        notes = self.columns // 3
+        missing = lanes.columns + notes - self.columns
         return self.columns + max(ceil(missing / lanes.pitch), 0) * lanes.pitch
 
     def is_highlighted(self, index: int) -> bool:
@@ -350,7 +356,8 @@ class SpaceTime(CursorLines):
         last = self.lanes.pids[-1]
         hint = " ^→ more lanes "
         corner = "─╮"
-        end_of_last_name = self.lanes.left + self.lanes.x(last) - 1 + max(width(last), 2)
+        start_of_last_lane = self.lanes.left + self.lanes.x(last) - 1  # `x` is one column into it
+        end_of_last_name = start_of_last_lane + max(width(last), 2)
         if end_of_last_name <= self.columns + self.scroll_offset.x:
             return edge
         kept = len(rule) - len(hint) - len(corner)

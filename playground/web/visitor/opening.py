@@ -102,6 +102,7 @@ def open_link(link: Link, host: VisitorHost, journal: str = "") -> FirstScreen:
 
 
 def _open_named(link: Link, host: VisitorHost) -> FirstScreen:
+    """Resolve a link's name and open it, with a notice if the name was inexact."""
     name = _resolve_name(link.open, host)
     is_exact = Path(link.open).stem == Path(name).stem
     first = _open_exact(name, link) if link.part is None else _open_part(name, link, host)
@@ -109,7 +110,9 @@ def _open_named(link: Link, host: VisitorHost) -> FirstScreen:
 
 
 def _open_part(name: str, link: Link, host: VisitorHost) -> FirstScreen:
-    """Open a part of a course, or its lesson alone if that has left the course."""
+    """Open a part of a course. If it has left the course, open its lesson alone; and if that is
+    gone too, the table of contents.
+    """
     wanted, place = _find_part(name, link.part)
     if link.until is None:
         link = replace(link, until=wanted.start)
@@ -200,7 +203,9 @@ def _index_by_stem(files: Sequence[str]) -> dict[str, str]:
 
 
 def _warn_if_ambiguous(name: str, host: VisitorHost) -> str:
-    """Return a warning if a name fits several files of the class, or only a shorter path."""
+    """Return a warning if a name fits several files of the class, or only one with a shorter path,
+    as "week1/duel.toml" fits "duel.toml".
+    """
     if name in (*host.shared, *host.own_files()):
         return ""
     alike = find_moved(name, host.shared)
@@ -276,7 +281,7 @@ def _open_scenario(name: str, link: Link) -> OpenSession:
 
 
 def _open_protocol(name: str, link: Link) -> OpenSession:
-    if link.until:
+    if link.until:  # 0 is allowed, and opens the protocol without its workload
         raise BadInput(f"{name} has no script, so until names no step")
     protocol = catalog.load(name)
     setup = parse_settings([*link.set], "set")
@@ -325,7 +330,7 @@ def _check_length(lines: str, events: int) -> None:
     for line in lines.splitlines():
         try:
             command = parse(line)
-        except BadInput:  # a lane's own word, or an error that running it reports
+        except BadInput:  # such as a comparison's "next"; running a real error reports it
             continue
         if isinstance(command, c.RunCommand) and command.policy == "bivalent":
             raise BadInput("run bivalent searches at every event, which a link may not ask for")
