@@ -63,14 +63,14 @@ class Match(NamedTuple):
 def search(entries: Sequence[Entry], query: str) -> list[Match]:
     """Return the entries that match a query, best first."""
     query = query[: resolver.MAX_NAME_LENGTH]
-    words = _Query(query)
+    patterns = _Patterns(query)
     openable = [entry for entry in entries if entry.kind != "continue"]
     if resolver.is_lacking(query, openable):  # "Fast Paxos" must not find "Faster Paxos Commit"
         return []
     named = resolver.match_whole_name(query, openable)
     by_name = _match_names(query, openable, named)
-    by_slide = _match_slides(query, words, openable)
-    by_text = [Match(entry, rank) for entry in entries if (rank := words.rank(entry))]
+    by_slide = _match_slides(query, patterns, openable)
+    by_text = [Match(entry, rank) for entry in entries if (rank := patterns.rank(entry))]
     best: dict[Entry, Match] = {}
     for match in sorted([*by_slide, *by_name, *by_text], key=_order):
         best.setdefault(match.entry, match)
@@ -104,12 +104,12 @@ def _match_names(query: str, entries: Sequence[Entry], named: Sequence[Entry]) -
     return [Match(entry, rank) for rank, group in ranked.items() for entry in group]
 
 
-def _match_slides(query: str, words: _Query, entries: Sequence[Entry]) -> list[Match]:
+def _match_slides(query: str, patterns: _Patterns, entries: Sequence[Entry]) -> list[Match]:
     """Return the lessons of the slides that the query names, and of those that have its words."""
     lessons = {entry.name: entry for entry in entries}
     exact = resolver.find_slides(query)
     matches = []
-    for slide in (*exact, *filter(words.fits_slide, slides.find_all())):
+    for slide in (*exact, *filter(patterns.fits_slide, slides.find_all())):
         if slide.lesson in lessons:
             rank = Rank.SLIDE if slide in exact else Rank.SLIDE_WORDS
             matches.append(Match(lessons[slide.lesson], rank, slide))
@@ -117,8 +117,11 @@ def _match_slides(query: str, words: _Query, entries: Sequence[Entry]) -> list[M
 
 
 def _order(match: Match) -> tuple[int, ...]:
-    """Return a sort key. Among equal matches, a protocol comes first and homework last; the lessons
-    of slides stay in the order of their index.
+    """Return a sort key. Within a rank, the order is:
+
+    1. the lessons of slides, whose short keys leave them in the order of their index
+    2. protocols, then normal cases, then other scripts, and in each group known bugs last
+    3. challenges, which are homework
     """
     entry = match.entry
     if match.slide is not None:
@@ -126,18 +129,25 @@ def _order(match: Match) -> tuple[int, ...]:
     is_homework = entry.is_challenge and match.rank > Rank.RESOLVED
     if is_homework:  # even if its name fits, it follows the lessons whose titles have the words
         return max(match.rank, Rank.TITLE_PREFIXES), is_homework
-    if match.rank == Rank.CANDIDATE:  # the resolver has ordered these
+    if match.rank == Rank.CANDIDATE:  # keep the resolver's order, apart from known bugs
         return match.rank, entry.has_bug
     is_script = entry.kind != "protocol"
     return match.rank, is_homework, is_script, not entry.is_normal_case, entry.has_bug
 
 
-class _Query:
+class _Patterns:
     """A query as regular expressions. A text matches a list of them if it matches each.
 
     _words     one for each word, with any ending
     _prefixes  the same, but the word may also begin a longer one
     _phrase    one for all words in a row, of which the last may begin a longer one
+
+    For the query "hinted hand":
+
+        text                  _words  _prefixes  _phrase
+        "hints by hand"       yes     yes        no
+        "handoff with hints"  no      yes        no
+        "hinted handoff"      no      yes        yes
     """
 
     def __init__(self, query: str) -> None:

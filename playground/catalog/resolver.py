@@ -1,19 +1,20 @@
 """Finds what a typed name means, for the command line, the menu and links.
 
-An exact name always means itself. Otherwise the first of these that fits decides, regardless of
-case, separators, plurals and words such as "algorithm":
+The exact name of an entry whose kind the caller accepts means that entry. Otherwise the first of
+these that fits decides, regardless of case, separators, plurals and words such as "algorithm":
 
 1. a name, where a protocol's comes before a course's, and a scenario's after a protocol's alias
-2. an alias, or else a topic of scenarios/topics.txt
+2. an alias
 3. a title, or the part of a protocol's title before its colon
-4. the part of any other title after its colon
-5. the title of a slide in an index, or one of its terms
-6. a family, which stands for all its entries
-7. whole words of names, aliases and titles
+4. a topic of scenarios/topics.txt
+5. the part of any other title after its colon
+6. the title of a slide in an index, or one of its terms
+7. a family, which stands for all its entries
+8. whole words of names, aliases and titles
 
 If a name fits only an entry of a kind that the caller does not accept, a related entry stands in:
 a protocol's normal case, a scenario's protocol, or the course that covers it. A typo never matches.
-The name of a protocol that is known to be lacking matches only as a whole, by the rules 1 to 4.
+The name of a protocol that is known to be lacking matches only as a whole, by the rules 1 to 5.
 Files refer to each other by exact names, and never come here.
 
 In the functions, `listed` are the entries to choose from, and `accepted` those of them whose kind
@@ -173,20 +174,21 @@ def find_candidates(
     # A topic yields only to an accepted entry with this very name, alias or title. Otherwise the
     # many lessons of a course of that name would stand in for the course, and be ambiguous.
     if topic := _match_topic(name, accepted):
-        return _match_first(name, accepted, (*NAME_MATCHERS, _match_title)) or topic
+        return _try_matchers(name, accepted, (*NAME_MATCHERS, _match_title)) or topic
     loose_matchers = (match_slide, _match_family, _match_words)
+    # No accepted entry has this topic, so the last round can only find stand-ins.
     for matchers in (NAME_MATCHERS, TITLE_MATCHERS, loose_matchers, (_match_topic,)):
-        if found := _match_first(name, accepted, matchers):
+        if found := _try_matchers(name, accepted, matchers):
             return found
         # What stands in for an entry of another kind is better than a looser match.
-        stand_ins = [_find_related(match(name, others), accepted, listed) for match in matchers]
+        stand_ins = [_merge_stand_ins(match(name, others), accepted, listed) for match in matchers]
         unambiguous_first = sorted(filter(None, stand_ins), key=lambda group: len(group) > 1)
         if unambiguous_first:
             return unambiguous_first[0]
     return []
 
 
-def _match_first(name: str, listed: Sequence[Entry], matchers: Sequence[Matcher]) -> list[Entry]:
+def _try_matchers(name: str, listed: Sequence[Entry], matchers: Sequence[Matcher]) -> list[Entry]:
     """Return the entries of the first matcher that finds any."""
     for match in matchers:
         if found := match(name, listed):
@@ -216,7 +218,7 @@ def suggest(name: str, listed: Sequence[Entry]) -> str | None:
     typed = name[:MAX_NAME_LENGTH]
     if close := get_close_matches(typed.lower(), aliases, 1, ALIAS_SIMILARITY):
         return nearest_name(typed, [aliases[close[0]], *names], NAME_SIMILARITY)
-    if with_all_words := _find_by_words(typed, listed):
+    if with_all_words := _select_with_all_words(typed, listed):
         return with_all_words[0].short_name
     return nearest_name(typed, names, NAME_SIMILARITY)
 
@@ -269,7 +271,7 @@ def describe_candidates(name: str, candidates: Sequence[Entry]) -> str:
 # that ends in `[entry for entry in found if ...] or found` prefers those entries, if there are any.
 
 
-def _match_any(
+def _select_by_spelling(
     name: str, listed: Sequence[Entry], spell: Callable[[Entry], Sequence[str]]
 ) -> list[Entry]:
     """Return the entries for which one of the texts from `spell` is a spelling of `name`."""
@@ -279,7 +281,7 @@ def _match_any(
 
 def _match_name(name: str, listed: Sequence[Entry]) -> list[Entry]:
     installed = [entry for entry in listed if not is_path(entry.name)]
-    found = _match_any(name, installed, lambda entry: (entry.name, entry.short_name))
+    found = _select_by_spelling(name, installed, lambda entry: (entry.name, entry.short_name))
     # The same letters are better than the same words, which ignore plurals and fillers.
     literal = [entry for entry in found if squeeze(name).endswith(squeeze(entry.short_name))]
     found = literal or found
@@ -290,7 +292,7 @@ def _match_name(name: str, listed: Sequence[Entry]) -> list[Entry]:
 
 def _match_alias(name: str, listed: Sequence[Entry]) -> list[Entry]:
     """Match aliases. A file cannot take over an installed alias, since opening it may run code."""
-    found = _match_any(name, listed, lambda entry: entry.aliases)
+    found = _select_by_spelling(name, listed, lambda entry: entry.aliases)
     return [entry for entry in found if not is_path(entry.name)] or found
 
 
@@ -302,18 +304,18 @@ def _match_title(name: str, listed: Sequence[Entry]) -> list[Entry]:
         without_parentheses = re.sub(r" \(.*?\)", "", before_colon)
         return entry.about, before_colon, without_parentheses
 
-    found = _match_any(name, listed, spell)
+    found = _select_by_spelling(name, listed, spell)
     return [entry for entry in found if entry.kind == "protocol"] or found
 
 
 def _match_subtitle(name: str, listed: Sequence[Entry]) -> list[Entry]:
     lessons = [entry for entry in listed if entry.kind != "protocol"]
-    found = _match_any(name, lessons, lambda entry: (entry.title.partition(":")[2],))
+    found = _select_by_spelling(name, lessons, lambda entry: (entry.title.partition(":")[2],))
     return [entry for entry in found if not entry.is_challenge] or found
 
 
 def _match_topic(name: str, listed: Sequence[Entry]) -> list[Entry]:
-    return _match_any(name, listed, lambda entry: entry.topics)
+    return _select_by_spelling(name, listed, lambda entry: entry.topics)
 
 
 NAME_MATCHERS = (_match_name, _match_alias)
@@ -344,15 +346,15 @@ def match_slide(name: str, listed: Sequence[Entry]) -> list[Entry]:
 
 
 def _match_family(name: str, listed: Sequence[Entry]) -> list[Entry]:
-    found = _match_any(name, listed, lambda entry: (entry.family,))
+    found = _select_by_spelling(name, listed, lambda entry: (entry.family,))
     return [entry for entry in found if entry.kind == "protocol"] or found
 
 
 def _match_words(name: str, listed: Sequence[Entry]) -> list[Entry]:
-    """Match entries that have every word. A protocol stands for its lessons, and a lesson about the
-    correct protocol comes before known bugs and challenges.
+    """Match entries that have every word. A protocol that matches replaces its lessons. If all but
+    one of the rest are known bugs or challenges, that one is meant.
     """
-    found = _find_by_words(name, listed)
+    found = _select_with_all_words(name, listed)
     protocols = {entry.name for entry in found if entry.kind == "protocol"}
     found = [e for e in found if e.kind == "protocol" or e.protocol not in protocols]
     plain = [entry for entry in found if not entry.is_challenge and not entry.has_bug]
@@ -360,27 +362,30 @@ def _match_words(name: str, listed: Sequence[Entry]) -> list[Entry]:
     found = plain if len(plain) == 1 else protocols_first
     words = split_words(name)
     is_decided_by_one_word = len(found) == 1 and len(words) == 1
-    if is_decided_by_one_word and words[0] not in _collect_words(found[0], titled=False):
+    if is_decided_by_one_word and words[0] not in _collect_naming_words(found[0]):
         return []  # one word of a title, such as "nothing", is too little to go by
     return found
 
 
-def _find_by_words(name: str, listed: Sequence[Entry]) -> list[Entry]:
+def _select_with_all_words(name: str, listed: Sequence[Entry]) -> list[Entry]:
     words = frozenset(split_words(name))
-    return [entry for entry in listed if words and words <= _collect_words(entry)]
+    return [entry for entry in listed if words and words <= _collect_all_words(entry)]
 
 
 @cache
-def _collect_words(entry: Entry, titled: bool = True) -> frozenset[str]:
-    """Return the words of an entry's aliases and of its name and title.
+def _collect_all_words(entry: Entry) -> frozenset[str]:
+    """Return the words of an entry's aliases, name and title, and of its protocol's name."""
+    protocol_name = entry.protocol.rpartition("/")[2]
+    texts = [*entry.aliases, entry.short_name, protocol_name, entry.headline]
+    return frozenset(word for text in texts for word in split_words(text))
 
-    Without `titled`, only the words that really name it count: its aliases and, for a protocol, its
-    name and the part of its title before the colon.
+
+def _collect_naming_words(entry: Entry) -> frozenset[str]:
+    """Return the words that name an entry rather than describe it: its aliases and, for a protocol,
+    its name and the part of its title before the colon.
     """
     texts = [*entry.aliases]
-    if titled:
-        texts += [entry.short_name, entry.protocol.rpartition("/")[2], entry.headline]
-    elif entry.kind == "protocol":
+    if entry.kind == "protocol":
         texts += [entry.short_name, entry.about.partition(":")[0]]
     return frozenset(word for text in texts for word in split_words(text))
 
@@ -388,23 +393,30 @@ def _collect_words(entry: Entry, titled: bool = True) -> frozenset[str]:
 # ---- entries of other kinds
 
 
-def _find_related(
+def _merge_stand_ins(
     found: Sequence[Entry], accepted: Sequence[Entry], listed: Sequence[Entry]
 ) -> list[Entry]:
-    related = (other for entry in found for other in _relate(entry, accepted, listed))
+    related = (other for entry in found for other in _find_stand_ins(entry, accepted, listed))
     return [*dict.fromkeys(related)]
 
 
-def _relate(entry: Entry, accepted: Sequence[Entry], listed: Sequence[Entry]) -> list[Entry]:
-    """Return the accepted entries that can stand in for one of another kind: a protocol's first
-    lesson, or else what the entry plays, or else what plays the entry.
+def _find_stand_ins(
+    entry: Entry, accepted: Sequence[Entry], listed: Sequence[Entry]
+) -> list[Entry]:
+    """Return the accepted entries that can stand in for one of another kind.
+
+    Courses play scripts, and scripts play protocols. The first of these that exists is taken:
+
+        first lesson  a protocol gives its normal case, if scenarios are accepted
+        parts         a scenario gives its protocol, and a course its scripts
+        containers    a scenario or a protocol gives what plays it, such as a course
     """
     if entry.kind == "protocol" and (lesson := _find_first_lesson(entry, accepted)):
         return [lesson]
-    return _find_played(entry, accepted) or _find_playing(entry, accepted, listed)
+    return _find_parts(entry, accepted) or _find_containers(entry, accepted, listed)
 
 
-def _find_played(entry: Entry, accepted: Sequence[Entry]) -> list[Entry]:
+def _find_parts(entry: Entry, accepted: Sequence[Entry]) -> list[Entry]:
     """Return the protocols that a script plays, or the scripts that a course plays.
 
     Nothing plays a course, so one that merely has such a name counts only if no other entry does.
@@ -414,7 +426,9 @@ def _find_played(entry: Entry, accepted: Sequence[Entry]) -> list[Entry]:
     return [other for other in played if other.kind != "course"] or played
 
 
-def _find_playing(entry: Entry, accepted: Sequence[Entry], listed: Sequence[Entry]) -> list[Entry]:
+def _find_containers(
+    entry: Entry, accepted: Sequence[Entry], listed: Sequence[Entry]
+) -> list[Entry]:
     """Return the entries that name this one or its lessons. If all are courses, return the one
     that does so most often.
     """

@@ -45,14 +45,14 @@ def vary_workload(session: Session, workload: Sequence[Ask], examples: Sequence[
     examples = [ask for ask in examples if _is_request(type(ask.input))]
     domains = _Domains(session, [each for ask in examples for each in (ask.input, *ask.then)])
     repeats = _repeat_examples(examples, domains)
-    others = [*_vary_keys(repeats), *_vary_operations(examples, domains)]
+    others = [*_derive_key_variants(repeats), *_request_unused_operations(examples, domains)]
     for node in session.nodes:
         own = (request for request in repeats if request.pid == node.pid)
         used = {template.kind for request in own for template in request.templates}
         others += _invent_unused_inputs(node, used, domains)
         # A client of a replicated object may also query it, whatever the workload does.
         if Call in used:
-            repeats += [AskTemplate(node.pid, (query,)) for query in _query_operations(node)]
+            repeats += [AskTemplate(node.pid, (query,)) for query in _list_reads(node)]
     return Inputs(tuple(workload), tuple(repeats), tuple(others))
 
 
@@ -68,7 +68,7 @@ def _repeat_examples(examples: Sequence[Ask], domains: _Domains) -> list[AskTemp
     return repeats
 
 
-def _vary_keys(repeats: Sequence[AskTemplate]) -> Iterator[AskTemplate]:
+def _derive_key_variants(repeats: Sequence[AskTemplate]) -> Iterator[AskTemplate]:
     """Yield the requests with more keys, and then the transactions with one kind of access."""
     for request in repeats:
         spread = _spread_over_keys(request)
@@ -78,10 +78,11 @@ def _vary_keys(repeats: Sequence[AskTemplate]) -> Iterator[AskTemplate]:
         yield from _repeat_one_access(request)
 
 
-def _vary_operations(examples: Sequence[Ask], domains: _Domains) -> Iterator[AskTemplate]:
+def _request_unused_operations(examples: Sequence[Ask], domains: _Domains) -> Iterator[AskTemplate]:
+    """Yield each example with its operation swapped, at every node of the same role."""
     first_inputs = [ask.input for ask in examples]
     for ask in examples:
-        for template in _vary_operation(ask.input, first_inputs, domains):
+        for template in _swap_operation(ask.input, first_inputs, domains):
             yield from (AskTemplate(pid, (template,)) for pid in domains.peers(ask.pid))
 
 
@@ -122,18 +123,25 @@ def _repeat_one_access(request: AskTemplate) -> Iterator[AskTemplate]:
             yield AskTemplate(request.pid, templates)
 
 
-def _vary_operation(example: Input, others: list[Input], domains: _Domains) -> Iterator[Template]:
-    """Yield the example with the operations that no example has, such as a `remove` of what it
-    adds. An operation is a value of an enumerated field other than the payload, or a set of nodes
-    that is the only field, as in a change of membership."""
+def _swap_operation(example: Input, examples: list[Input], domains: _Domains) -> Iterator[Template]:
+    """Yield the example with another operation, and all other fields unchanged.
+
+    An operation is one of two things:
+
+    - The value of a Literal or Enum field that is not the payload. It becomes those values that
+      none of the `examples` has, so an `add` of x gives a `remove` of x.
+    - A set of nodes that is the only field, as in a change of membership. It becomes any set of
+      that size and role.
+    """
     unchanged = {name: [getattr(example, name)] for name in example.names()}
-    alike = [each for each in others if type(each) is type(example)]
+    has_one_field = len(unchanged) == 1
+    alike = [each for each in examples if type(each) is type(example)]
     for name, kind in fields_of(type(example)).items():
         used = [getattr(each, name) for each in alike]
         unused = [option for option in _enumerate_values(kind) if option not in used]
         if unused and kind is not bool and name != _payload_name(example):
             yield Template(type(example), {**unchanged, name: unused})
-        elif len(unchanged) == 1 and (sets := domains.list_like_sets(getattr(example, name))):
+        elif has_one_field and (sets := domains.list_similar_sets(getattr(example, name))):
             yield Template(type(example), {name: sets})
 
 
@@ -142,8 +150,8 @@ def _is_request(kind: type[Input]) -> bool:
     return not issubclass(kind, Oracle | NewView) and kind.leaves is None
 
 
-def _query_operations(node: Role) -> Iterator[Template]:
-    """Yield the operations without an argument of a client's object, such as `read` and `pop`."""
+def _list_reads(node: Role) -> Iterator[Template]:
+    """Yield the read-only operations of a client's object that take no argument, such as `read`."""
     if isinstance(node, Client):
         for name in OBJECTS[node.object].calls:
             if understood(node.object, name, None) and reads(node.object, name, None):
@@ -156,7 +164,7 @@ class _Domains:
     def __init__(self, session: Session, examples: Sequence[Input]) -> None:
         self._roles = {node.pid: type(node) for node in session.nodes}
         self._examples = examples
-        self._keys = _collect_keys(examples)
+        self._non_payloads = _collect_non_payloads(examples)
         kinds = types_in(*session.protocol.classes.values())
         self._literals = [get_args(kind) for kind in kinds if get_origin(kind) is Literal]
         earlier = [request.input for request in session.state.requests]
@@ -171,7 +179,7 @@ class _Domains:
         others = (p for p, role in self._roles.items() if role is self._roles[pid] and p != pid)
         return [pid, *others]
 
-    def list_like_sets(self, value: Any) -> list[frozenset[Pid]]:
+    def list_similar_sets(self, value: Any) -> list[frozenset[Pid]]:
         """For a set of nodes of one role, return some sets of as many nodes of that role."""
         if not (isinstance(value, frozenset) and value and value <= self._roles.keys()):
             return []
@@ -180,17 +188,21 @@ class _Domains:
         return [fixed(frozenset(each)) for each in islice(sets, MAX_SETS)]
 
     def vary(self, example: Input, pid: Pid) -> Template:
-        """Vary an example.  Its payload becomes unique, so that lost and reordered requests show;
-        other text, such as a key or the name of an operation, stays."""
+        """Return the template of an example at the node `pid`. The values of a field are:
+
+        a node                 the nodes of its role other than `pid`, if there are any
+        Literal, Enum or bool  all values of the type
+        the payload            usually fresh ones, so that lost and reordered requests show
+        any other, as a key    only the example's
+        """
         fields: dict[str, Sequence[Any]] = {}
         for name, kind in fields_of(type(example)).items():
             value = getattr(example, name)
-            # A field that names a node may name any other node of that role.
             if isinstance(value, str) and value in self._roles:
                 fields[name] = [p for p in self.peers(value) if p != pid] or [value]
             elif options := _enumerate_values(kind):
                 fields[name] = options
-            elif name == _payload_name(example) and name not in self._keys:
+            elif name == _payload_name(example) and name not in self._non_payloads:
                 fields[name] = self._payloads(example, name)
             else:
                 fields[name] = [value]
@@ -216,7 +228,9 @@ class _Domains:
             return
         fields: dict[str, Sequence[Any]] = {}
         for name, field_type in fields_of(kind).items():
-            known_keys = [key for key in self._keys.get(name, ()) if type(key) is field_type]
+            known_keys = [
+                key for key in self._non_payloads.get(name, ()) if type(key) is field_type
+            ]
             fields[name] = known_keys or self._values_of_type(field_type)
         if all(fields.values()):
             yield Template(kind, fields)
@@ -230,8 +244,12 @@ class _Domains:
         return _enumerate_values(kind)
 
 
-def _collect_keys(examples: Sequence[Input]) -> dict[str, list[Any]]:
-    """Return the values of the fields other than payloads, such as the key of a Put, by name."""
+def _collect_non_payloads(examples: Sequence[Input]) -> dict[str, list[Any]]:
+    """Return the values of the fields other than payloads, such as the key of a Put, by name.
+
+    A field named `key` always counts. `_payload_name` may pick it, as the last field of a Get, but
+    a fresh key would never read what was written.
+    """
     keys: dict[str, list[Any]] = {}
     for example in examples:
         for name in example.names():

@@ -90,6 +90,11 @@ class Finding(NamedTuple):
 class _Plan(NamedTuple):
     """The passes that a request needs.
 
+        properties        without `liveness`                with `liveness`
+        no goal           safety                            safety
+        goals and others  safety                            safety, and liveness unless it walks
+        only goals        safety (exceptions) and liveness  liveness
+
     only_goals       there is a goal, and no safety property
     are_goals_named  the user asked for the goals, so livelocks count, and so do failures in runs
                      that the goals' own assumptions exclude
@@ -121,6 +126,15 @@ class Driver:
 
     distribute  starts a search on a cluster with `workers` workers
     review      adds that cluster's problems to the final result
+    walks       if not 0, this many random walks replace the search for safety violations
+
+    `exact`, `copies`, `symmetry` and `proof_work` are passed on to `engine.run`.
+
+    The safety pass has three levels, each of which may repeat the next:
+
+        _check_required_safety         repeats without a property that may break
+        _check_safety_with_time_steps  repeats with time advancing, if it never did
+        check_safety                   searches once from every start
     """
 
     starts: Callable[[], Iterable[Start]]
@@ -211,7 +225,7 @@ class Driver:
         found = None
         if plan.checks_safety:
             driver = self.with_time_share(EXCEPTION_SEARCH_SHARE) if plan.only_goals else self
-            found = driver._check_required(plan.properties, required)
+            found = driver._check_required_safety(plan.properties, required)
             if is_final(found.result):
                 return found
         try:
@@ -229,7 +243,7 @@ class Driver:
 
     def _add_caveats(self, result: Result, plan: _Plan) -> Result:
         """Add what the searches left out, and what they assumed, to a result without violation."""
-        start = next(self._starts())
+        start = next(self._prepare_starts())
         faults = start.faults
         if start.world.corrupt and result.complete:
             # A traitor gets no inputs, but it got them in the searches with other traitors.
@@ -248,7 +262,7 @@ class Driver:
         busy_workers = 0
         result = None
         searches: Iterable[tuple[Start, Callable[[], Result]]]
-        searches = ((start, self._launch(start, properties)) for start in self._starts())
+        searches = ((start, self._launch(start, properties)) for start in self._prepare_starts())
         try:
             if self.distribute:
                 searches = list(searches)  # launch them all before waiting for the first
@@ -267,25 +281,25 @@ class Driver:
             result = replace(result, seconds=monotonic() - began, workers=workers)
         return Finding(result, start.prefix)  # a violation ends the loop at its own start
 
-    def _check_required(
+    def _check_required_safety(
         self, properties: tuple[Property, ...], required: Callable[[Property], bool]
     ) -> Finding:
         """Check safety, and begin again without each property that breaks but is not required."""
         given_up = list[Violation]()
         while True:
-            result, prefix = self._search_with_time(properties)
+            result, prefix = self._check_safety_with_time_steps(properties)
             broken = result.violation
             if broken is None or required(broken.property):
                 return Finding(replace(result, not_promised=tuple(given_up)), prefix)
             given_up.append(broken)
             properties = tuple(p for p in properties if p != broken.property)
 
-    def _search_with_time(self, properties: tuple[Property, ...]) -> Finding:
+    def _check_safety_with_time_steps(self, properties: tuple[Property, ...]) -> Finding:
         """Search for a safety violation. If the model is timed but no timer is ever set, time would
         never advance, so search again with time steps of 1.
         """
         found = self.check_safety(properties)
-        first = next(self._starts())
+        first = next(self._prepare_starts())
         time = first.world.time
         if not time or not found.result.complete:
             return found
@@ -294,7 +308,7 @@ class Driver:
         until = time.now + TIME_HORIZON if first.faults.until is None else first.faults.until
         starts = [
             start._replace(faults=replace(start.faults, grain=Instant(1), until=until))
-            for start in self._starts()
+            for start in self._prepare_starts()
         ]
         finer = replace(self, starts=lambda: starts, bounds=cap_states(self.bounds, UNIT_STEPS))
         again = finer.check_safety(properties)
@@ -307,7 +321,7 @@ class Driver:
         # Each search concerns one goal, so these are united here. The dicts are ordered sets.
         never_reached = dict[str, None]()
         untried = dict[str, None]()
-        for start in self._starts():
+        for start in self._prepare_starts():
             faults = replace(start.faults, timers=None)  # a spent budget would look like a dead end
             for goal in plan.goals:
                 with _prefix_traces(start):
@@ -341,7 +355,7 @@ class Driver:
             return Finding(result)
         notes = dict[str, None]()
         max_states = NAMED_GOAL_STATES if named else UNNAMED_GOAL_STATES
-        for start in self._starts():
+        for start in self._prepare_starts():
             faults = replace(start.faults, timers=None) if named else start.faults
             bounds = cap_states(self._remaining_bounds(), max_states)
             with _prefix_traces(start):
@@ -373,7 +387,7 @@ class Driver:
         options |= {"symmetry": self.symmetry, "proof_work": self.proof_work}
         return partial(run, *arguments, prove=True, **options)
 
-    def _starts(self) -> Iterator[Start]:
+    def _prepare_starts(self) -> Iterator[Start]:
         """Yield the starts. One that does not bound its crash points gets all of them."""
         for start in self.starts():
             points = start.faults.crash_points

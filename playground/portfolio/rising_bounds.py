@@ -42,11 +42,12 @@ from playground.search.outcome import SearchOutcome
 from playground.search.traitors import select_forgeries, traitor_sets
 from playground.session.session import Session
 
-STEP_WEIGHT = 3
-INPUT_WEIGHT = 2
-TIME_WEIGHT = 0.5
-"""The factors that divide a search's share of the time: for a step up a ladder, for a step to fewer
-inputs, and for a step to fewer timeouts or a nearer horizon, which keeps most bugs within reach.
+STEP_UP_WEIGHT = 3
+FEWER_INPUTS_WEIGHT = 2
+LESS_TIME_WEIGHT = 0.5
+"""The factors by which one step on a ladder multiplies a search's cost. The cheapest runs first.
+
+A step to fewer timeouts or a nearer horizon is favoured, since it keeps most bugs within reach.
 """
 
 Point = tuple[int, ...]
@@ -115,10 +116,12 @@ class RisingBounds:
 
     @property
     def is_final(self) -> bool:
+        """Whether a violation or an interrupt has ended the series, whatever is still queued."""
         return self.violation is not None or self.stopped == "interrupt"
 
     @property
     def is_finished(self) -> bool:
+        """Whether the series has run out of searches."""
         return not self.queue
 
     @property
@@ -164,9 +167,9 @@ class RisingBounds:
             return
         self.excused = {each.property.name: each for each in found.given_up} | self.excused
         if found.result.violation is None:
-            stopped = self._record(point, limit, found)
+            stopped = self._record_and_queue_next(point, limit, found)
             is_only_turn_over = stopped == "seconds" and self.watch.remaining
-            if is_only_turn_over and limit:
+            if is_only_turn_over and limit:  # it starts again in a later turn
                 self.queue.setdefault(point, limit)
             else:
                 self.stopped = stopped or self.stopped
@@ -176,13 +179,21 @@ class RisingBounds:
             self.violation = found
 
     def _estimate_cost(self, point: Point) -> float:
-        """Return a queued search's limit on states, weighted by how unpromising the search is."""
-        above_origin = _count_steps(self.origin, point)
-        above_completed = min((_count_steps(done, point) for done in self.completed), default=0)
-        weight = float(STEP_WEIGHT ** (above_origin + above_completed))
+        """Return a queued search's limit on states, weighted by how unpromising the search is.
+
+        If the plain search is (1, 0), with one timeout and no crash, the weights are:
+
+            point   with nothing completed   once (1, 0) is completed
+            (0, 0)  0.5                      0.5
+            (2, 0)  3                        3 * 3
+            (2, 1)  9                        9 * 9
+        """
+        above_origin = _count_steps_up(self.origin, point)
+        above_completed = min((_count_steps_up(done, point) for done in self.completed), default=0)
+        weight = float(STEP_UP_WEIGHT ** (above_origin + above_completed))
         for ladder, position in zip(self.ladders, point, strict=True):
             steps_down = max(0, ladder.start - position)
-            factor = INPUT_WEIGHT if ladder.name == "asks" else TIME_WEIGHT
+            factor = FEWER_INPUTS_WEIGHT if ladder.name == "asks" else LESS_TIME_WEIGHT
             weight *= factor**steps_down
         return self.queue[point] * weight
 
@@ -213,7 +224,9 @@ class RisingBounds:
         new_breaches = set(found.outside).difference(self.session.outside())
         return any(breach.by_crashes and breach.what in new_breaches for breach in found.breaches)
 
-    def _record(self, point: Point, limit: int | None, found: SearchOutcome) -> Bound | None:
+    def _record_and_queue_next(
+        self, point: Point, limit: int | None, found: SearchOutcome
+    ) -> Bound | None:
         """Note a search without a violation, and queue the next ones.
 
         Return None if it is complete, or has only reached the series' own limit. Otherwise return
@@ -225,12 +238,13 @@ class RisingBounds:
         self._update_best(point, found, is_complete)
         if is_complete:
             self.completed[point] = self._summarize(found)
-            limit = max(FIRST_STATES, GROWTH * result.states)  # for its successors
+            limit = max(FIRST_STATES, GROWTH * result.states)
         elif result.stopped == "states" and limit and limit < (self.options.bounds.states or inf):
             self.queue[point] = GROWTH * limit  # the series' own limit has stopped it
         else:
             self.unfinished = self._summarize(found)
             return result.stopped
+        # A successor starts with the limit that this search had, or with one based on its size.
         for other in self._list_successors(point, found):
             if other not in self.known:
                 self.queue.setdefault(other, limit)
@@ -252,16 +266,21 @@ class RisingBounds:
         return not _is_within(self.origin, point)
 
     def _list_successors(self, point: Point, found: SearchOutcome) -> Iterator[Point]:
-        """Yield the points to try after this one, except those that can make no difference."""
+        """Yield the points to try after this one, except those that can make no difference.
+
+        this point                 a step down             a step up
+        complete                   no                      yes
+        incomplete, not reduced    on unraised ladders     yes
+        incomplete and reduced     on unraised ladders     no, since it is there to go deep
+        """
         is_complete = point in self.completed
-        # A point below the plain search is there to go deep, until it is complete.
         may_rise = is_complete or not self._is_reduced(point)
         for axis, ladder in enumerate(self.ladders):
             if ladder.name == "timers" and not sets_timers(found.result):
                 continue
             position = point[axis]
-            # Too large a search steps down, but only into the part below the plain search.
-            if not is_complete and 0 < position <= ladder.start:
+            is_unraised = position <= ladder.start  # so a step down leads below the plain search
+            if not is_complete and is_unraised and position > 0:
                 yield _move(point, axis, -1)
             is_top = position + 1 == len(ladder.values)
             if may_rise and not is_top and self._is_worth_raising(point, axis, found.options):
@@ -355,6 +374,6 @@ def _is_within(point: Point, other: Point) -> bool:
     return all(map(le, point, other))
 
 
-def _count_steps(start: Point, end: Point) -> int:
+def _count_steps_up(start: Point, end: Point) -> int:
     """Count the steps up that lead from `start` to a point that includes `end`."""
     return sum(max(0, b - a) for a, b in zip(start, end, strict=True))

@@ -55,8 +55,9 @@ def _is_refined(fault: Action) -> bool:
 
 
 def remove_fault_groups(actions: Actions) -> Iterator[Actions]:
-    """Yield the trace without all its faults, without each traitor, and without each kind of fault.
-    A traitor that has to stay may at least run the honest code.
+    """Yield the trace without a group of its faults: all of them, those of one traitor, or all its
+    forgeries, crashes, drops, duplicates or clock changes. Last, yield it with each traitor running
+    the honest code, in case that traitor has to stay.
     """
 
     def without(unwanted: Callable[[Action], bool]) -> Actions:
@@ -79,7 +80,12 @@ def _is_treason(action: Action, traitor: Pid) -> bool:
 
 
 def undo_single_faults(actions: Actions) -> Iterator[Actions]:
-    """Yield the trace with a lost message delivered, or with a replaced message left as it was."""
+    """Yield the trace with one fault undone, together with the action that belongs to it.
+
+    a drop                          becomes a delivery
+    a drop and a forgery like it    are both removed, so the real message stays in flight
+    a duplicate and its delivery    are both removed
+    """
     for i, action in enumerate(actions):
         if isinstance(action, Drop):
             yield (*actions[:i], Deliver(action.envelope), *actions[i + 1 :])
@@ -103,7 +109,8 @@ def make_crashes_plain(actions: Actions) -> Iterator[Actions]:
             continue
         rest = (*actions[:i], *actions[i + 1 :])
         plain = Crash(crash.pid)
-        # An event without a handler is no step, so any of the node's next events may be the one.
+        # The crash strikes in the node's next step. An event without a handler is no step, so that
+        # may be any of its events before it recovers.
         for j in range(i, len(rest)):
             event = rest[j]
             if _may_run(event, crash.pid):

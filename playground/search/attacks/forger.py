@@ -262,11 +262,11 @@ class Forger:
         The start of a kind's name is enough, and receivers may be a list, or * for all.
         """
         if row.place == KIND:
-            known = sorted(self.samples, key=len)
-            name = next((n for n in known if n.lower().startswith(typed.lower())), typed)
+            shortest_first = sorted(self.samples, key=len)  # "Accept" must not become "Accepted"
+            name = next((n for n in shortest_first if n.lower().startswith(typed.lower())), typed)
             return self.start(name, draft)
         if row.place[:1] == RECEIVERS and typed == "*":
-            return draft.put(RECEIVERS, BracketedItems("(", self._audience(draft)))
+            return draft.put(RECEIVERS, BracketedItems("(", self._list_audience(draft)))
         may_be_several = row.place[:1] == RECEIVERS or isinstance(row.kind, Pair)
         # In braces, "p1, p2" is read as several items, and "a: 1" as a map's entry.
         items = items_of(read("{" + typed + "}")) if may_be_several else ()
@@ -277,7 +277,7 @@ class Forger:
                 self.session.resolver.node(value)
         return self.change(draft, row.place, *trees)
 
-    def _audience(self, draft: Draft) -> tuple[Tree, ...]:
+    def _list_audience(self, draft: Draft) -> tuple[Tree, ...]:
         """Return the nodes other than the sender that handle a draft's kind, or else all nodes."""
         src, _ = self.endpoints(draft)
         others = [pid for pid in self.receivers_of(draft.kind) if pid != src]
@@ -289,7 +289,7 @@ class Forger:
         `row` is the list's last, empty row, so its place without the last index is the list's.
         """
         held = {_key_of(item) for item in items_of(draft.get(row.place[:-1]))}
-        preferred = self._audience(draft) if row.place[:1] == RECEIVERS else ()
+        preferred = self._list_audience(draft) if row.place[:1] == RECEIVERS else ()
         values = [*preferred, *self.suggest(row)]
         if not values:
             return draft
@@ -303,18 +303,20 @@ class Forger:
         if place == KIND:
             return self.start(self.rows.convert(new[0], str), draft)
         draft = draft.put(place, *new)
-        is_in_field = place[0] >= FIRST_FIELD
-        for depth in range(len(place) - 1, 0, -1):  # from the innermost enclosing part outwards
-            if is_in_field and place[depth] == 0:  # a signature's first item is its body
-                draft = self._sign(draft, place[:depth])
+        if place[0] < FIRST_FIELD:  # nothing depends on the sender or the receivers
+            return draft
+        # The parts that enclose the place (3, 0, 1) are visited in the order (3, 0), (3,).
+        for depth in range(len(place) - 1, 0, -1):
+            if place[depth] == 0:  # the edit is in the first item, which is a signature's body
+                draft = self._repair_signature(draft, place[:depth])
         for name, formula in self.digests(draft.kind).items():
             digest_place = (FIRST_FIELD + draft.kind.names().index(name),)
-            if is_in_field and place != digest_place:  # the user may set a wrong digest on purpose
+            if place != digest_place:  # the user may set a wrong digest on purpose
                 with suppress(Exception):  # the protocol's hash function may reject the value
                     draft = draft.put(digest_place, to_tree(formula(self.build(draft))))
         return draft
 
-    def _sign(self, draft: Draft, place: Place) -> Draft:
+    def _repair_signature(self, draft: Draft, place: Place) -> Draft:
         """Replace a signature that the attacker can't create with one that it can copy: another
         signer's on the same body. Change nothing if there is none, or if the part is no signature.
         """

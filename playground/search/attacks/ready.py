@@ -7,7 +7,8 @@ about the protocol, the search tries many and keeps those that work:
 2. Deliver each in a copy of the state (`trials`). Its *outcome* is the receiver's new state,
    messages and outputs. It is *effective* if it has one, and not that of the selected message.
 3. Rank the effective ones (`_Rank`), and offer the best that differ from each other.
-4. Add a few that are ignored or impossible, which show what the protocol defends against.
+4. Add a few that show what the protocol defends against: *ignored* ones, which can be sent but are
+   not effective, and *impossible* ones, whose `obstacle` says why they cannot be sent.
 
 Every attack on offer has been tried, so what the sheet says about it is what would happen. The
 number of trials is bounded, and falls with their cost, so the list is not exhaustive.
@@ -59,8 +60,8 @@ MIN_TRIALS = 30
 
 SMALL_RUN_ROLES = 16
 SMALL_RUN_LENGTH = 400
-"""The nodes and layers, or the steps and messages in flight, up to which a run gets MAX_TRIALS.
-Beyond that a trial takes longer, so fewer are made to keep the wait about the same.
+"""The nodes and layers, and the steps and messages in flight, that each add 1 to the estimated cost
+of a trial (see `_count_trials`).
 """
 
 SELECTED_SHARE = 0.25
@@ -74,10 +75,11 @@ MAX_OF_SELECTED_KIND = 8
 MAX_PER_KIND = 2
 """The number of effective attacks to offer: in all, of the selected kind, and of any other."""
 
+WANTED_POSSIBLE = 3
+"""If fewer attacks than this are effective, ignored ones make up the difference."""
+
 MAX_IMPOSSIBLE = 3
-"""The number of impossible attacks to offer. If fewer than this are effective, ignored ones make
-up the difference.
-"""
+"""The number of impossible attacks to offer."""
 
 MAX_COMPARED_FLIGHTS = 240
 """How many of the latest messages in flight a forgery is compared with, to notice a duplicate."""
@@ -184,12 +186,15 @@ class _AttackSearch:
         effective = sorted(filter(self._is_effective, self._tried), key=self._rank, reverse=True)
         best = _pick_distinct(effective, self._selected_drafts)
         ignored = [a for a in self._of_selected if not (self._is_effective(a) or a.obstacle)]
+        # The obstacles of other messages are of interest only if no attack is effective.
         impossible = _pick_impossible(self._of_selected if best else self._tried, best)
-        room_for_ignored = max(MAX_IMPOSSIBLE - len(best), 0)
+        room_for_ignored = max(WANTED_POSSIBLE - len(best), 0)
         offered = [*best, *ignored[:room_for_ignored], *impossible]
         if like is None or not offered:
             return offered
-        first = _pick_first(self._forger, like, chain(best, effective, ignored, self._of_selected))
+        first = _pick_on_selected_link(
+            self._forger, like, chain(best, effective, ignored, self._of_selected)
+        )
         return [first, *(attack for attack in offered if attack.draft != first.draft)]
 
     def _rank(self, attack: Attack) -> _Rank:
@@ -210,6 +215,14 @@ class _AttackSearch:
 
 
 def _count_trials(state: State) -> int:
+    """Return the number of forgeries to try. Above a cost of 1, it falls so that the wait stays
+    about the same.
+
+        roles  length  cost  trials
+        8      100     0.5   240
+        16     400     2     120
+        32     400     5     48
+    """
     roles = sum(1 for node in state.world.nodes.values() for _ in stack(node))
     length = len(state.flights) + state.step
     cost = (roles / SMALL_RUN_ROLES) ** 2 + length / SMALL_RUN_LENGTH
@@ -245,12 +258,12 @@ def _make_examples(forger: Forger, name: str) -> list[Envelope]:
 def _pick_per_link(
     forger: Forger, real: list[Envelope], listed: list[Envelope], traitors: Sequence[Pid]
 ) -> list[Envelope]:
-    """Return one real and one listed message for each link on which it can reach a correct node.
-    If there are traitors, the first takes the place of any other sender.
+    """Return one real and one listed message for each link on which it can reach a correct node,
+    up to MAX_LINKS in all. If there are traitors, the first takes the place of any other sender.
     """
     world = forger.world
     traitors_first = sorted(real, key=lambda e: e.src not in traitors)
-    picked: dict[tuple[Pid, Pid, bool], Envelope] = {}
+    picked: dict[tuple[Pid, Pid, bool], Envelope] = {}  # by link, and by whether it is listed
     for e in traitors_first + listed:
         if traitors and e.src not in traitors:
             e = replace(e, src=traitors[0])
@@ -325,7 +338,7 @@ def _pick_impossible(attacks: Iterable[Attack], possible: Iterable[Attack]) -> l
     return list(by_obstacle.values())[:MAX_IMPOSSIBLE]
 
 
-def _pick_first(forger: Forger, like: Envelope, attacks: Iterable[Attack]) -> Attack:
+def _pick_on_selected_link(forger: Forger, like: Envelope, attacks: Iterable[Attack]) -> Attack:
     """Return the first attack of the kind and on the link of `like`, or else a copy of `like`."""
     real = Draft.of(like)
     for attack in attacks:
