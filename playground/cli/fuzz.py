@@ -222,6 +222,8 @@ def _resolve_program(
     name, sets = node.resolve_program(program, workload, nodes, sets, arguments)
     if not given.wants_timed_run:
         return name, sets, None
+    # The timed run lasts for --time-limit, or else --time, or else the default. With --bin that is
+    # Maelstrom's, which `make_load` takes for None.
     default_seconds = None if given.bin else DEFAULT_SECONDS
     seconds = time or default_seconds  # --time 0 only skips the short runs
     return name, sets, given.make_load(node_count, seconds)

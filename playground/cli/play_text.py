@@ -63,7 +63,7 @@ class PlaybackPrinter:
         self._out = StyledPrinter(Hues(do for step in playback.scenario.step for do in step.do))
         self._trace = TracePrinter(playback.session, self._out, verbose, speed)
         self._last = playback.session.state.step  # the event that was printed last
-        self._in_saved_run = False  # whether the last step's heading also covers further ones
+        self._is_heading_shared = False  # whether the last step's heading also covers further ones
         self.compared: list[Expectation] = []
         """The expectations that have been checked so far."""
 
@@ -74,12 +74,12 @@ class PlaybackPrinter:
         """
         playback = self._playback
         numbering = self._playback.numbering
-        # This counts `[[step]]` tables, as `playback.done` does. Step numbers differ; see `parts`.
-        printed = numbering.last if until is None else numbering.count(until)
+        # A step may consist of several `[[step]]` tables. `playback.done` counts tables too.
+        tables_to_print = numbering.last if until is None else numbering.count(until)
         try:
             self._print_opening()
             self._print_rules_if_due()
-            for played in playback.play(numbering.until(printed)):
+            for played in playback.play(numbering.until(tables_to_print)):
                 self._print_step(played)
                 self._print_rules_if_due()
                 self.compared += played.expectations
@@ -88,7 +88,7 @@ class PlaybackPrinter:
             self._print_state()
             # Playing resumes where it stopped, so these are the expectations of the tail, if any.
             unprinted = [e for played in playback.play(until) for e in played.expectations]
-            if playback.done > printed:
+            if playback.done > tables_to_print:
                 self._out.print_sentence(describe_tail(numbering), "dim")
             if playback.done == playback.total:
                 unprinted += playback.end()
@@ -122,9 +122,9 @@ class PlaybackPrinter:
             self._out.print_sentence(text, "warn", indent=2)
         self._last = played.taken.stop - 1
         self._trace.print_steps(played.taken)
-        for compared in played.expectations:
-            if self._verbose or not compared.ok:
-                print_expectation(self._out, compared, self._verbose)
+        for expectation in played.expectations:
+            if self._verbose or not expectation.ok:
+                print_expectation(self._out, expectation, self._verbose)
         if played.step.ask:
             print_question(self._out, played.step.ask, self._playback.proof(played.number))
 
@@ -136,12 +136,12 @@ class PlaybackPrinter:
         is_redundant = not self._verbose and self._only_narrates_event(played)
         # A series of such steps shares one heading, except where an expectation fails.
         shares_heading = is_redundant and all(e.ok for e in played.expectations)
-        if not (shares_heading and self._in_saved_run):
+        if not (shares_heading and self._is_heading_shared):
             print()
             place = self._playback.place
             heading = f"From step {place}:" if shares_heading else f"Step {place}."
             self._out.print_prose("" if is_redundant else played.step.say, heading, "bold")
-        self._in_saved_run = shares_heading
+        self._is_heading_shared = shares_heading
 
     def _only_narrates_event(self, played: PlayedStep) -> bool:
         if len(played.taken) != 1:

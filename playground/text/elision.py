@@ -1,4 +1,4 @@
-"""Shortens text to a width without cutting a word or a value in two.
+"""Shortens text to a width, if possible without cutting a word or a value in two.
 
 A cut value could be read as another one, so whole words or entries are left out, and an ellipsis or
 a count such as "+3" stands for them. Each function tries its forms from the most to the least
@@ -6,6 +6,15 @@ informative, and returns the first that fits.
 
 A *label* is the text of a value, such as "term 2 · commit 5", whose parts are joined by
 `SEPARATOR`. A *listing* is the labels of a collection's entries.
+
+    function     shortens       and keeps         as in
+    elide_line   a styled line  its first words   term 2 …
+    elide        a label        its first parts   term 2, commit 5 …
+    fit_change   a label        what has changed  … commit 5
+    fit_listing  a listing      one of its ends   a:1 b:2 +3
+    fit_entry    a listing      a given entry     +2 c:3 +2
+
+Only the changed word of `fit_change` and `fit_entry` is ever cut, if it alone is too long.
 """
 
 from __future__ import annotations
@@ -56,7 +65,9 @@ def elide_line(cells: Line, columns: int) -> Line:
 
 
 def elide(label: str, columns: int) -> str:
-    """Fit a label into `columns`: first with narrower separators, then without its last words."""
+    """Fit a label into `columns`. Keep as many whole parts as fit, with narrower separators if that
+    helps. If not even the first part fits, keep its first words.
+    """
     if width(label) <= columns:
         return label
     parts = label.split(SEPARATOR)
@@ -94,7 +105,9 @@ def _count_down_entries(listing: Listing, columns: int) -> range:
 
 
 def fit_entry(listing: Listing, index: int, columns: int, was: str = "") -> str:
-    """Format the entries around the one at `index`, and count those on each side: "+3 y:B +2".
+    """Format the entry at `index` with its neighbours, and count the others: "+3 y:B +2".
+
+    Earlier neighbours are shown first, and later ones only once the window reaches the start.
 
     If even that entry is too long, keep the part of it that differs from `was`.
     """
@@ -116,6 +129,7 @@ def fit_entry(listing: Listing, index: int, columns: int, was: str = "") -> str:
 
 def _format_window(listing: Listing, window: list[str], start: int) -> str:
     """Format the entries from `listing.items[start]` on, between the counts of all others."""
+    # `items` may lack some entries: the first ones if it keeps the end, and otherwise the last.
     unlisted = listing.total - len(listing.items)
     before = start + unlisted if listing.keep_end else start
     after = listing.total - before - len(window)
@@ -144,6 +158,7 @@ def fit_change(now: str, was: str, columns: int) -> str:
     changed = next((word for word in words if word.end() > unchanged), None)
     if changed is None:
         return shown
+    # The changed word may also occur earlier, so the old label must look different too.
     shows_change = changed[0] in shown and shown != elide(was, columns)
     if shows_change:
         return shown

@@ -120,7 +120,7 @@ def _tree_text(tree: BareWord | QuotedString) -> str:
 
 
 def _conform_union(tree: Tree, kinds: tuple[Any, ...], known: Classes) -> Any:
-    """Convert to the first type that matches."""
+    """Convert to the first type that matches, trying None first and strings last."""
     mismatches = []
     for kind in sorted(kinds, key=_rank_alternative):
         try:

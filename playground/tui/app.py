@@ -94,6 +94,12 @@ class Playground(BaseApp):
     `opened` is the session of the topmost play screen, which the app must close. A new screen
     usually replaces the old one. But a term's example, or a comparison's lane that is played alone,
     covers the screen that opened it, and the menu covers a comparison outside a course.
+
+        method            the screens so far  the session in `opened`
+        _replace_screens  are removed         is left as it is
+        _begin            are removed         is set; none may be open, as in the menu
+        _close_and_show   are removed         is closed, and then set
+        _cover_with       stay below          stays open in `_covered`, and then is set
     """
 
     TITLE = "Protocol Playground"
@@ -125,14 +131,17 @@ class Playground(BaseApp):
         self._make_first_screen = first
         self._lecturing = False  # whether course parts open in lecture mode
         self._resuming = resuming
-        self._came_from_session = False  # whether the menu was opened from a session
+        self._came_from_session = False  # whether the menu replaced a session that has steps
 
     def on_mount(self) -> None:
         if self._resuming is not None:
-            self._wait_for(self._resuming)
+            self._resume_behind_dialog(self._resuming)
 
     async def on_event(self, event: events.Event) -> None:
-        """End what is moving before a key or a click acts. The footer's keys act on the waves."""
+        """End any animation before a key or a click acts.
+
+        A click in the last row is exempt: it is on the key bar, whose keys control the animation.
+        """
         if isinstance(event, events.Key):  # also as it bubbles back, since keys may be typed ahead
             self.end_motion(event.key)
         elif isinstance(event, events.MouseDown) and event.screen_y < self.size.height - 1:
@@ -180,7 +189,7 @@ class Playground(BaseApp):
         elif entry.kind == "course":
             self._replace_screens(course.Contents(find_start(name, entry.week)))
         elif name == menu_entries.MISSED_ENTRY:
-            self._ask_again(reviews.Review(AnswerRecord().list_missed()))
+            self._show_review(reviews.Review(AnswerRecord().list_missed()))
         elif name == menu_entries.SCORE_ENTRY:
             self._show_score(read_semester().list_week(entry.week)[-1])
         elif name == menu_entries.RESUME_ENTRY:
@@ -222,10 +231,10 @@ class Playground(BaseApp):
         return screen if isinstance(screen, compare.Compare | course.CourseScreen) else None
 
     def on_score_reviewed(self, event: score.Score.Reviewed) -> None:
-        self._ask_again(event.review)
+        self._show_review(event.review)
 
     def on_recap_read(self, event: recap.Recap.Read) -> None:
-        self._ask_again(event.review, is_retold=True)
+        self._show_review(event.review, is_retold=True)
 
     @property
     def _review(self) -> reviews.Review | None:
@@ -237,7 +246,7 @@ class Playground(BaseApp):
             return screen.review
         return None
 
-    def _ask_again(self, review: reviews.Review, is_retold: bool = False) -> None:
+    def _show_review(self, review: reviews.Review, is_retold: bool = False) -> None:
         """Retell the lesson of a review's question, and then open it. Skip a broken lesson.
 
         This takes two calls: the first shows a recap, and `on_recap_read` makes the second.
@@ -248,20 +257,20 @@ class Playground(BaseApp):
         script = str(review.asked.script)
         try:
             if not is_retold and (story := review.retell()):
-                self._switch_to(recap.Recap(review, story))
+                self._close_and_show(recap.Recap(review, story))
             elif comparisons.exists(script):
                 lanes = open_comparison(script, review.until)
-                self._switch_to(compare_review.CompareReview(lanes, review))
+                self._close_and_show(compare_review.CompareReview(lanes, review))
             else:
                 opened = open_session.OpenSession.open_review(review)
-                self._switch_to(play.Play(opened), opened)
+                self._close_and_show(play.Play(opened), opened)
         except BadInput as error:
             self._report_bad_input(error)
             self._continue_review(review)
 
     def _continue_review(self, review: reviews.Review) -> None:
         if following := review.following:
-            self._ask_again(following)
+            self._show_review(following)
         else:
             self._end_review(review)
 
@@ -269,7 +278,7 @@ class Playground(BaseApp):
         """Return to where the review began."""
         if review.origin is None:
             self._came_from_session = False
-            self._switch_to(menu.Menu(menu_entries.MISSED_ENTRY))
+            self._close_and_show(menu.Menu(menu_entries.MISSED_ENTRY))
         else:
             self._show_score(review.origin)
         self.notify(review.summarize(), markup=False)
@@ -277,7 +286,7 @@ class Playground(BaseApp):
     def _show_score(self, place: CoursePlace) -> None:
         """Show the present score of a part's week, or the contents if it has none."""
         page = find_score_page(place.file, place.part.week, AnswerRecord())
-        self._switch_to(score.Score(page) if page else course.Contents(place))
+        self._close_and_show(score.Score(page) if page else course.Contents(place))
 
     def action_following(self) -> None:
         """Open the next question of a review, or else the next lesson."""
@@ -330,11 +339,11 @@ class Playground(BaseApp):
             return
         if not isinstance(self.screen, course.CourseScreen):  # a text page keeps the mode
             self._lecturing = isinstance(self.screen, presenter.Presenter)
-        self._switch_to(screen, opened)
+        self._close_and_show(screen, opened)
         if self._lecturing and isinstance(screen, play.Play | compare.Compare):
             screen.call_later(screen.action_lecture)  # before any key that was typed ahead
 
-    def _switch_to(self, screen: Screen[None], opened: OpenSession | None = None) -> None:
+    def _close_and_show(self, screen: Screen[None], opened: OpenSession | None = None) -> None:
         """Close the current session, and replace all screens with one that may show another."""
         self._close_session()
         self.opened = opened
@@ -363,9 +372,9 @@ class Playground(BaseApp):
         if long_run_screen.run_briefly(resuming):
             self._begin(open_session.OpenSession.from_journal(resuming))
         else:
-            self._wait_for(resuming)
+            self._resume_behind_dialog(resuming)
 
-    def _wait_for(self, resuming: LongTask[ResumedSession]) -> None:
+    def _resume_behind_dialog(self, resuming: LongTask[ResumedSession]) -> None:
         """Resume a session behind a progress dialog."""
 
         def finish(wrong: str | None) -> None:
@@ -454,7 +463,8 @@ class Playground(BaseApp):
 def _choose_start(entry: Entry) -> Until | None:
     """Return where an entry opens, or None to leave that to its script.
 
-    The first lessons and those of the semester open at their beginning.
+    The first lessons and those of the semester, which have a `week`, open at their beginning. That
+    is after the first part of step 1, or before it if a lesson of the semester begins with rules.
     """
     if entry.week and _begins_with_rules(entry):
         return 0

@@ -45,7 +45,7 @@ class RuleSheet(NamedTuple):
     briefly: tuple[str, ...] = ()
 
     def draw(self) -> list[Line]:
-        """Return a line for the heading, for each departure and for each rule."""
+        """Return lines for the heading, the departures and settings, the preamble and the rules."""
         heading = line((make_visible(f"Rules: {self.title}"), "kind"))
         preamble = [style_prose(self.rules.preamble)] if self.rules.preamble else []
         rules = [
@@ -53,8 +53,8 @@ class RuleSheet(NamedTuple):
             for number, rule in enumerate(self.rules.items, 1)
         ]
         remarks = (*self.departures, *self.settings)
-        departures = [line(("! ", "warn"), *style_prose(each)) for each in remarks]
-        return [heading, *departures, *preamble, *rules]
+        warnings = [line(("! ", "warn"), *style_prose(each)) for each in remarks]
+        return [heading, *warnings, *preamble, *rules]
 
 
 def collect_sheets(session: Session, discreet: bool, subject: str = "This run") -> list[RuleSheet]:
@@ -82,7 +82,7 @@ def _make_sheet(
     differences = [] if is_own else [*_describe_subclasses(roles, module, session.bug)]
     announcement = ""
     if session.bug and runs(session.bug.role):
-        differences += _describe_bug(session.bug, discreet)
+        differences += _list_bug_departures(session.bug, discreet)
         announcement = _announce_bug(session.bug, discreet, subject)
     else:  # `session.bug` has the role of only the first of several changes
         differences += [_describe_overrides(c.own) for c in session.changes if runs(c.role)]
@@ -171,17 +171,18 @@ def _describe_subclasses(
         lineage = role.__mro__
         original = next(base for base in lineage if base.__module__ == home.__name__)
         added = [base for base in lineage if base not in original.__mro__]
-        if bug is not None:
+        if bug is not None:  # it is a departure of its own
             added = [base for base in added if base is not bug.role]
         if _list_members(added):
             yield _describe_overrides(added)
 
 
-def _describe_bug(bug: Bug, discreet: bool) -> list[str]:
+def _list_bug_departures(bug: Bug, discreet: bool) -> list[str]:
+    """Return the departure of a known bug, by its name, or one for each of a user's changes."""
     if bug.changes:
         return [_describe_overrides(change.own) for change in bug.changes]
     named = f"its {_name_role(bug)} has the known bug `{bug.name}`"
-    summary = _summarize(bug)
+    summary = _summarize_bug(bug)
     return [f"{named}. {summary}" if summary and not discreet else named]
 
 
@@ -189,7 +190,7 @@ def _announce_bug(bug: Bug, discreet: bool, subject: str) -> str:
     """Say that a run has a known bug, without its name. Return "" for a user's changes."""
     if bug.changes:
         return ""
-    if not discreet and (summary := _summarize(bug)):
+    if not discreet and (summary := _summarize_bug(bug)):
         return f"{subject} has a bug. {add_full_stop(summary)}"
     return f"{subject} has a bug in its {_name_role(bug)}."
 
@@ -199,14 +200,14 @@ def _name_role(bug: Bug) -> str:
     return bug.role.__mro__[1].__name__.lstrip("_")
 
 
-def _summarize(bug: Bug) -> str:
+def _summarize_bug(bug: Bug) -> str:
     return " ".join(bug.doc.split("\n\n")[0].split())
 
 
 def _describe_overrides(classes: Sequence[type]) -> str:
     """Name a subclass, which comes first in `classes`, and what they define."""
     names = [f"`{name}`" for name in _list_members(classes)]
-    if len(names) > MAX_NAMED_MEMBERS + 1:
+    if len(names) > MAX_NAMED_MEMBERS + 1:  # "1 more" would be no shorter than the name
         names[MAX_NAMED_MEMBERS:] = [f"{len(names) - MAX_NAMED_MEMBERS} more members"]
     members = join_words(names)
     subclass = f"it runs the subclass `{classes[0].__name__}`"
@@ -214,7 +215,7 @@ def _describe_overrides(classes: Sequence[type]) -> str:
 
 
 def _list_members(classes: Iterable[type]) -> list[str]:
-    """Return the methods and fields that classes define, except those that only draw a node."""
+    """Return the methods, properties and fields that classes define, except special methods."""
     names: list[str] = []
     for each in classes:
         code = vars(each).items()

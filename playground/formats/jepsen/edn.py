@@ -171,7 +171,7 @@ class _Reader:
         elif kind == "close":
             self._close(found, at)
         elif kind != "blank":
-            self._add(Element(self._parse_atom(kind, found, at), at))
+            self._add(Element(self._parse_literal(kind, found, at), at))
         return token.end()
 
     def _open(self, sign: str, at: int) -> None:
@@ -182,14 +182,14 @@ class _Reader:
     def _close(self, sign: str, at: int) -> None:
         frame = self.frames.pop()
         wanted = _CLOSING_BRACKETS.get(frame.sign)
-        if wanted is None and self.frames:
+        if wanted is None and self.frames:  # the frame is a tag or `#_`
             raise self.error_at(f"{frame.sign} needs a form after it, not {sign}", frame.at)
-        if wanted is None:
+        if wanted is None:  # it is the bottom frame
             raise self.error_at(f"this {sign} has no opening bracket", at)
         if sign != wanted:
             opened = f"the {frame.name} of line {self.source.line(frame.at)}"
             raise self.error_at(f"found {sign}, but {opened} ends with {wanted}", at)
-        parts = tuple(frame.forms) if frame.sign in "[(" else None
+        parts = tuple(frame.forms) if frame.sign in ("[", "(") else None
         self._add(Element(self._build_collection(frame), frame.at, parts))
 
     def _add(self, form: Element) -> None:
@@ -222,6 +222,7 @@ class _Reader:
             seen.add(form.value)
 
     def _apply_tag(self, frame: _Frame, form: Element) -> Hashable:
+        """Return a tagged value, or for `#:a{:b 1}` the map `{:a/b 1}`."""
         name = frame.sign[1:]
         value = form.value
         if not name.startswith(":"):
@@ -230,7 +231,8 @@ class _Reader:
             raise self.error_at(f"#{name} needs a map after it", frame.at)
         return Map((_add_namespace(name[1:], key), held) for key, held in value.items())
 
-    def _parse_atom(self, kind: str, found: str, at: int) -> Hashable:
+    def _parse_literal(self, kind: str, found: str, at: int) -> Hashable:
+        """Parse a token of the kind "text" or "char", or a "special" number such as ##NaN."""
         match kind:
             case "text":
                 return self._parse_string(found, at)
@@ -241,6 +243,7 @@ class _Reader:
         return Symbol(found)
 
     def _parse_word(self, word: str, at: int) -> Hashable:
+        """Parse nil, a number, a keyword or a symbol."""
         if word == "nil":
             return None
         if _NUMBER.match(word):
@@ -308,7 +311,7 @@ def _clip(word: str) -> str:
 
 
 def format_edn(value: Hashable) -> str:
-    """Format a value as EDN; the inverse of `read`."""
+    """Format a value as EDN. A ratio or an exact decimal is not supported, and gets its `repr`."""
     match value:
         case None:
             return "nil"

@@ -32,7 +32,8 @@ POLLS_AFTER_TIME = 4
 in a busy loop.  It is put to sleep, or virtual time would never advance."""
 
 LEAST_IDLE_MICROS = 40_000
-"""A busy loop sleeps for a quarter of its idle time, or of this.  A long wait takes few polls."""
+"""A busy loop sleeps for a quarter of its idle time, or of this if it is more: for 10 ms at first,
+and for 250 ms after a second without input or output.  So a long wait takes few polls."""
 
 FIRST_MILLISECOND = 1000
 """Until `init` arrives, the clock is ahead by STAGGER. That differs between nodes, so that programs
@@ -110,6 +111,7 @@ class Scheduler:
             return True
         deadline = None
         if seconds is not None and seconds < FOREVER_SECONDS:
+            # Readings may be ahead of `now`. Rounding up keeps the wait from seeming too short.
             deadline = max(self.now, self.last_reading) + int(seconds * 1e6) + 1
         gate = self.enqueue(is_ready, deadline)
         self.pass_turn()
@@ -129,9 +131,10 @@ class Scheduler:
     def rest(self):
         """Report that every thread waits, and block until the playground lets time go on."""
         deadline = min((each for _, each, _ in self.waiting if each is not None), default=-1)
-        is_stuck = deadline < 0 and has_unflushed_output()  # no timer will flush it later
+        # Without a deadline, the program has no timer that would flush its output later.
+        was_unflushed = deadline < 0 and flush_stdout()
         # The report is "DEADLINE UNFLUSHED", with -1 for no deadline. The reply is "NOW BYTES".
-        os.write(CONTROL, b"%d %d\n" % (deadline, is_stuck))
+        os.write(CONTROL, b"%d %d\n" % (deadline, was_unflushed))
         reply = real_read(CONTROL, 64)
         if not reply:  # the playground has closed the socket
             os._exit(0)
@@ -189,7 +192,7 @@ else:
     stdout = io.TextIOWrapper(io.BufferedWriter(raw_stdout), "utf-8", sys.stdout.errors)
 
 
-def has_unflushed_output():
+def flush_stdout():
     """Flush stdout, and return whether that wrote anything."""
     before = raw_stdout.written
     try:
@@ -224,7 +227,7 @@ def virtual_select(readers, writers, errors, timeout=None, busy=True):
     errors = list(errors)
     if timeout is not None:
         check_seconds(timeout)
-    if writers:  # the playground is about to empty a full pipe
+    if writers:  # the playground empties a full pipe in real time, so allow that up to a second
         real_select(readers, writers, errors, 1)
     if timeout == 0 and busy and not any(real_select(readers, writers, errors, 0)):
         timeout = scheduler.poll_timeout()
@@ -494,6 +497,6 @@ if __name__ == "__main__":
     patch_threads()
     report_unseen_waits()
     status = run_program(sys.argv[1])
-    has_unflushed_output()  # for its flush, which `os._exit` would skip
+    flush_stdout()  # `os._exit` flushes nothing
     sys.stderr.flush()
     os._exit(status)

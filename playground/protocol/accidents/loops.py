@@ -5,7 +5,8 @@ something that is built from an endless iterator. Any other `for` or comprehensi
 
 The watchdog uses both to tell a slow loop from an endless one. The *distance* of `while i < n` is
 the difference between `i` and `n`, and that of `while queue` is the queue's length. It is read from
-the running function's variables, without executing any of the protocol's code.
+the running function's variables. None of the protocol's code runs for that, except `__len__` if the
+variable holds a collection of its own class.
 """
 
 from __future__ import annotations
@@ -59,10 +60,10 @@ def find_loop(tree: ast.Module, first_line: int, line: int) -> Loop | None:
 
 @lru_cache(maxsize=64)
 def _list_loops(tree: ast.Module) -> list[Loop]:
-    return list(_find_loops(tree, (), _name_endless(tree)))
+    return list(_walk_loops(tree, (), _collect_endless_names(tree)))
 
 
-def _find_loops(node: ast.AST, counters: tuple[str, ...], endless: set[str]) -> Iterator[Loop]:
+def _walk_loops(node: ast.AST, counters: tuple[str, ...], endless: set[str]) -> Iterator[Loop]:
     """Yield the loops in a node, outer ones first. `counters` are the variables of the `for` loops
     around the node, and `endless` the names of endless iterators.
     """
@@ -70,9 +71,9 @@ def _find_loops(node: ast.AST, counters: tuple[str, ...], endless: set[str]) -> 
     if isinstance(node, ast.For):
         inner_counters += tuple(n.id for n in ast.walk(node.target) if isinstance(n, ast.Name))
     children = ast.iter_child_nodes(node)
-    inner = [loop for child in children for loop in _find_loops(child, inner_counters, endless)]
+    inner = [loop for child in children for loop in _walk_loops(child, inner_counters, endless)]
     if isinstance(node, ast.stmt | ast.expr):
-        is_suspect = _may_not_end(node, endless)
+        is_suspect = _is_suspect(node, endless)
         if is_suspect or isinstance(node, (ast.For, *_COMPREHENSIONS)):
             lines = range(node.lineno, (node.end_lineno or node.lineno) + 1)
             condition = node.test if isinstance(node, ast.While) else None
@@ -81,23 +82,25 @@ def _find_loops(node: ast.AST, counters: tuple[str, ...], endless: set[str]) -> 
     yield from inner
 
 
-def _may_not_end(node: ast.AST, endless: set[str]) -> bool:
+def _is_suspect(node: ast.AST, endless: set[str]) -> bool:
     if isinstance(node, _COMPREHENSIONS):
-        return any(_is_endless(each.iter, endless) for each in node.generators)
+        return any(_is_endless_iterator(each.iter, endless) for each in node.generators)
     if isinstance(node, ast.For):
-        return _is_endless(node.iter, endless) or _extends_its_list(node)
+        return _is_endless_iterator(node.iter, endless) or _extends_its_list(node)
     if isinstance(node, ast.Call):
-        return any(_is_endless(argument, endless) for argument in node.args)
+        return any(_is_endless_iterator(argument, endless) for argument in node.args)
     return isinstance(node, ast.While)
 
 
-def _name_endless(tree: ast.Module) -> set[str]:
+def _collect_endless_names(tree: ast.Module) -> set[str]:
     """Return the names in a file that stand for endless iterators, or for functions of them. One
     may be defined by another, so names are added until no more are found.
     """
     endless = set(_name_imported_sources(tree))
     bindings = [binding for node in ast.walk(tree) for binding in _list_bindings(node)]
-    while more := {name for name, value in bindings if _is_endless(value, endless)} - endless:
+    while (
+        more := {name for name, value in bindings if _is_endless_iterator(value, endless)} - endless
+    ):
         endless |= more
     return endless
 
@@ -123,15 +126,15 @@ def _list_bindings(node: ast.AST) -> Iterator[tuple[str, ast.expr]]:
                 yield f"self.{node.name}", part.value
 
 
-def _is_endless(value: ast.expr, endless: set[str]) -> bool:
+def _is_endless_iterator(value: ast.expr, endless: set[str]) -> bool:
     """Return whether an expression may be an endless iterator, given the names of such."""
     if isinstance(value, ast.Name | ast.Attribute):
         return ast.unparse(value) in endless
     if isinstance(value, ast.GeneratorExp):
-        return _may_not_end(value, endless)
+        return _is_suspect(value, endless)
     if not isinstance(value, ast.Call):
         return False
-    endless_arguments = [_is_endless(argument, endless) for argument in value.args]
+    endless_arguments = [_is_endless_iterator(argument, endless) for argument in value.args]
     match name_callee(value), len(value.args):
         case "iter", 2:  # calls a function until it returns a sentinel
             return True
@@ -139,7 +142,7 @@ def _is_endless(value: ast.expr, endless: set[str]) -> bool:
             return False
         case "zip", count if count > 0:  # ends with its shortest argument
             return all(endless_arguments)
-    return _is_endless(value.func, endless) or any(endless_arguments)
+    return _is_endless_iterator(value.func, endless) or any(endless_arguments)
 
 
 def _extends_its_list(loop: ast.For) -> bool:
@@ -164,7 +167,7 @@ def measure_distance(condition: ast.expr | None, names: Mapping[str, Any]) -> in
         match condition:
             case ast.Compare(left=left, ops=[_], comparators=[right]):
                 return abs(_read_number(left, names) - _read_number(right, names))
-            case ast.BoolOp(op=ast.And(), values=parts):
+            case ast.BoolOp(op=ast.And(), values=parts):  # any one false part ends the loop
                 distances = (measure_distance(part, names) for part in parts)
                 return next((found for found in distances if found is not None), None)
             case ast.expr():
@@ -173,7 +176,9 @@ def measure_distance(condition: ast.expr | None, names: Mapping[str, Any]) -> in
 
 
 def _read_number(node: ast.expr, names: Mapping[str, Any]) -> int:
-    """Return an integer, or the size of a collection. Raises TypeError for anything else."""
+    """Return an integer, or the size of a collection. For anything else, raise one of the errors
+    that `measure_distance` suppresses.
+    """
     match node:
         case ast.BinOp(left, op, right):
             return _ARITHMETIC[type(op)](_read_number(left, names), _read_number(right, names))

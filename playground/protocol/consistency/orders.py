@@ -5,8 +5,9 @@ sequential              some such order also respects program order (Lamport 197
 fifo                    for each process, some order of all writes respects program order and
                         explains that process's results (PRAM: Lipton and Sandberg 1988)
 
-None of them is local, so the object is a store of all keys. Deciding them takes exponential time in
-the worst case (Gibbons and Korach 1997); the checkers are meant for the short histories of lessons.
+None of them is *local*: a history may satisfy one for each key and violate it as a whole. So the
+object is a store of all keys. Deciding them takes exponential time in the worst case (Gibbons and
+Korach 1997); the checkers are meant for the short histories of lessons.
 
 All three ask for an interleaving of *chains* of operations: one chain per process, or one per
 operation if program order does not matter. `find_order` builds it depth first, and appends only an
@@ -202,7 +203,10 @@ def find_order(
 
 
 def _order_reads(node: _Node, tasks: Sequence[_Task], steps: StepTable) -> _Node:
-    """Order every read that matches the current state; delaying a read never helps."""
+    """Order every read that matches the current state.
+
+    A read leaves the state as it is and can only let its chain go on, so delaying it never helps.
+    """
     done, state, path = node
     reads = [task for task in tasks if task.pure and steps.take(state, task.kind).after != NO_STATE]
     while ready := [read for read in reads if not done & read.bit and read.needs & ~done == 0]:
@@ -220,7 +224,7 @@ def _build_tasks(chains: Iterable[Chain], steps: StepTable) -> tuple[list[_Task]
         needs = 0  # the chain's last completed operation, which itself needs those before it
         for op in chain:
             pure = steps.obj.pure(op.call, op.result)
-            if pure and op.result is UNKNOWN:
+            if pure and op.result is UNKNOWN:  # it changes nothing, and has nothing to explain
                 continue
             bit = 1 << len(tasks)
             kind, _ = steps.kind(op.call, op.result)

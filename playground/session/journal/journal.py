@@ -77,7 +77,7 @@ class Journal:
         journal._write(json.dumps(_build_header(session, playback)))
         if journal.writing:
             _delete_oldest(where)
-        else:  # it would take the place of an earlier run
+        else:  # an empty file would count among the journals to keep, and displace a real one
             with suppress(OSError):
                 journal.path.unlink()
         for line in past:
@@ -113,9 +113,9 @@ class Journal:
 
     def renew(self) -> None:
         """Make this the newest journal, which `--resume` continues."""
-        others = self.path.parent.glob("*.journal")
+        others = self.path.parent.glob("*.journal")  # their names are times, so they sort by age
         if self._file is not None and any(other > self.path for other in others):
-            self._release()  # Windows does not rename an open file
+            self._close_file()  # Windows does not rename an open file
             with suppress(OSError):
                 self.path = self.path.rename(self.path.with_name(_new_name()))
             self._open()
@@ -130,7 +130,7 @@ class Journal:
     def close(self) -> None:
         """Close the journal, and delete it if it has no commands of its own."""
         if self.writing:
-            self._release()
+            self._close_file()
             with suppress(OSError):  # another process may have deleted it
                 if self.path.read_bytes().count(b"\n") <= self._inherited_lines:
                     self.path.unlink()
@@ -166,13 +166,13 @@ class Journal:
         except OSError as error:
             self._give_up(error)
 
-    def _release(self) -> None:
+    def _close_file(self) -> None:
         if self._file is not None:
             os.close(self._file)
             self._file = None
 
     def _give_up(self, error: OSError) -> None:
-        self._release()
+        self._close_file()
         reason = error.strerror
         self.problem = f"the journal {self.path} can't be written ({reason}); play continues"
 
@@ -218,12 +218,12 @@ def begin_resume(path: Path) -> LongTask[ResumedSession]:
     BadInput if the journal can't be read.
     """
     try:
-        about, lines = read(path)
+        header, lines = read(path)
     except (OSError, ValueError) as error:
         raise BadInput(f"this journal can't be read: {error}", Place(str(path))) from None
-    session, playback = _open_session(about)
+    session, playback = _open_session(header)
     parts = _replay_lines(path, session, playback, lines)
-    return LongTask(str(about.get("title")), sum(map(_estimate_steps, lines)), parts)
+    return LongTask(str(header.get("title")), sum(map(_estimate_steps, lines)), parts)
 
 
 def _replay_lines(
@@ -241,7 +241,7 @@ def _replay_lines(
             if not line.isascii() and DAMAGED_BYTES.search(line):
                 raise BadInput(f"{line!a} is damaged")
             if line.startswith(SCRIPT_PREFIX):
-                _restore_position(playback, line)
+                _restore_script_position(playback, line)
                 replayed.append(line)
             elif joined := re.fullmatch(f"{JOIN_PREFIX}([0-9]{{1,9}})", line):
                 session.history.branch.join(int(joined[1]), session.state.step)
@@ -265,7 +265,7 @@ def _refuse(_: int, error: BadInput) -> None:
     raise error
 
 
-def _restore_position(playback: Playback | None, line: str) -> None:
+def _restore_script_position(playback: Playback | None, line: str) -> None:
     place = re.fullmatch(r"([0-9]{1,9}) ([0-9]{1,9})", line.removeprefix(SCRIPT_PREFIX))
     if place is None:
         raise BadInput(f"{line!r} is not a valid journal line")
@@ -340,18 +340,18 @@ def find_script(header: dict[str, Any]) -> Path:
     return stored_names.locate_script(stored_names.recognize_script(stored) if is_old else stored)
 
 
-def _open_session(about: dict[str, Any]) -> tuple[Session, Playback | None]:
+def _open_session(header: dict[str, Any]) -> tuple[Session, Playback | None]:
     """Create the session for a header. Use its copy of the scenario, as the file may differ."""
     try:
-        if about["scenario"]:
-            file = scenario.parse(about["source"], find_script(about))
+        if header["scenario"]:
+            file = scenario.parse(header["source"], find_script(header))
             if is_program(file.scenario.protocol):  # only the header may name the shims' version
-                file.scenario.setup = restore_setup(file.scenario.protocol, about["setup"])
+                file.scenario.setup = restore_setup(file.scenario.protocol, header["setup"])
             playback = Playback(file)
             return playback.session, playback
-        protocol = catalog.load(stored_names.recognize_protocol(about["protocol"]))
-        setup = restore_setup(protocol.name, about["setup"])
-        model = msgspec.convert(about["model"], Assumptions).over(protocol, protocol.setup(setup))
+        protocol = catalog.load(stored_names.recognize_protocol(header["protocol"]))
+        setup = restore_setup(protocol.name, header["setup"])
+        model = msgspec.convert(header["model"], Assumptions).over(protocol, protocol.setup(setup))
         return Session(protocol, setup, model), None
     except (KeyError, TypeError, AttributeError, msgspec.ValidationError) as error:
         raise BadInput(f"this is not a journal: {error}") from None

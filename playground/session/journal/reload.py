@@ -74,7 +74,7 @@ class _ReplayedMove(NamedTuple):
     """An old move, the new session's step before its replay, and where that replay has led."""
 
     old: PastMove
-    first: int
+    step_before: int
     outcome: MappedPosition
 
 
@@ -203,7 +203,7 @@ class ReloadedSession:
         done = 0  # the progress, in estimated steps
         command_start = 0  # the step after which the user's current command began
         for move in moves:
-            first = self.session.state.step
+            step_before = self.session.state.step
             counterpart = self._map_position(move.end)  # None if the move led to a new position
             if counterpart and not move.scripted and _is_navigation(move):
                 self._go_to(counterpart)
@@ -214,13 +214,13 @@ class ReloadedSession:
                     move.start.step in old_command_ends(move.end.branch)
                 )
                 if begins_command:
-                    command_start = first
-                elif command_start < first:  # the steps of an automatic run count as one command
+                    command_start = step_before
+                elif command_start < step_before:  # it continues a command that has taken steps
                     self.session.history.branch.join(command_start, self.session.state.step)
                     self.lines.append(f"{JOIN_PREFIX}{command_start}")
             # A skipped move is recorded too, so that going back to it stops the replay again.
             if not counterpart or move.scripted:
-                self._record(move, first)
+                self._record(move, step_before)
             done += sum(estimate_steps(entry.command) for entry in move.entries)
             yield done
         self.session.listeners.remove(self.lines.append)
@@ -233,10 +233,10 @@ class ReloadedSession:
             self.stopped = error.brief
             self.problems.append(self.stopped)
 
-    def _record(self, move: PastMove, first: int) -> None:
+    def _record(self, move: PastMove, step_before: int) -> None:
         """Remember where a move has led, for each old branch that it extended.
 
-        `first` is the step of the new session before the move.
+        `step_before` is where the new session was before the move.
         """
         outcome = MappedPosition(Position.of(self.session.history), self.stopped)
         # A script's step may include an undo, and so end its commands on several branches.
@@ -246,13 +246,16 @@ class ReloadedSession:
             replayed = self._replayed[branch]
             # Only a move that got further on the branch is added, which keeps the list sorted.
             if not replayed or replayed[-1].old.end.step < last.end.step:
-                replayed.append(_ReplayedMove(PastMove(move.start, [last]), first, outcome))
+                replayed.append(_ReplayedMove(PastMove(move.start, [last]), step_before, outcome))
 
     def _map_position(self, old: Position) -> MappedPosition | None:
         """Map a position in the old run to the new run. Return None if it is not replayed yet.
 
         A position within a move keeps its distance from the move's start, if the new move is long
-        enough.
+        enough. If a move led from step 2 to 10, and now leads from 4 to 9:
+
+            old step  3  6  8  10
+            new step  5  8  9  9
         """
         if not old.step:
             return MappedPosition(Position(self.session.history.branches[0], 0))
@@ -261,9 +264,9 @@ class ReloadedSession:
         index = bisect_left(replayed, old.step, key=lambda each: each.old.end.step)
         if index == len(replayed):
             return None
-        move, first, outcome = replayed[index]
-        steps_into_move = old.step - move.start.step
-        step = max(first + steps_into_move, 0)
+        move, step_before, outcome = replayed[index]
+        steps_into_move = old.step - move.start.step  # negative if the move began with an undo
+        step = max(step_before + steps_into_move, 0)
         if old == move.end or step > outcome.position.step:
             return outcome
         # The new run did reach this step, so a later failure of the move is no problem here.

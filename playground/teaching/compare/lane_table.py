@@ -1,8 +1,15 @@
 """The verdicts of a comparison in words, with a row for each lane.
 
-The table is built as a list of columns, and has to fit a terminal of any width. If it is too wide,
-it first loses early phases of a partition, then long names are shortened, and last each row is cut.
-Room that is left lets verdicts name their properties, and then goes to a column of outputs.
+The table is built as a list of columns, and has to fit a terminal of any width. Its room is shared
+out in this order:
+
+1. The phases of a partition. Early ones are left out if they do not fit even beside shortened names
+   and verdicts.
+2. The names, which leave room for brief verdicts, but are not shortened below NAME_COLUMNS.
+3. The verdicts, each of which names its properties if that fits.
+4. A column of outputs, if there are no phases.
+
+A row that is still too long is cut at its end.
 """
 
 from __future__ import annotations
@@ -62,9 +69,9 @@ def draw_lane_table(lanes: SideBySide, chosen: int, columns: int) -> list[Line]:
     phases = _tabulate_services(lanes)
     names = _tabulate_names(lanes, chosen, "  available, consistent?" if phases else "")
     # The phases already tell what clients notice, so the worst news is enough beside them.
-    most = 1 if phases else None
-    brief = _tabulate_verdicts(lanes, summaries, most, named=False)
-    full = _tabulate_verdicts(lanes, summaries, most, named=True)
+    max_verdicts = 1 if phases else None
+    brief = _tabulate_verdicts(lanes, summaries, max_verdicts, named=False)
+    full = _tabulate_verdicts(lanes, summaries, max_verdicts, named=True)
 
     room = columns + GAP  # no gap follows the last column
     phases = _keep_last_phases(phases, brief, room - min(_measure(names), NAME_COLUMNS))
@@ -104,13 +111,13 @@ def _tabulate_services(lanes: SideBySide) -> list[Column]:
 
 
 def _tabulate_verdicts(
-    lanes: SideBySide, summaries: Sequence[LaneSummary], most: int | None, named: bool
+    lanes: SideBySide, summaries: Sequence[LaneSummary], max_verdicts: int | None, named: bool
 ) -> Column:
-    """Return a column with the `most` worst verdicts of each lane."""
+    """Return a column with the worst verdicts of each lane, or all if `max_verdicts` is None."""
     column = [line(("properties", "dim"))]
     for summary, session in zip(summaries, lanes.sessions.values(), strict=True):
         verdicts = [*list_verdicts(summary, session, named)]
-        column.append(join_facts(verdicts[:most], "  "))
+        column.append(join_facts(verdicts[:max_verdicts], "  "))
     return column
 
 
@@ -190,14 +197,16 @@ def _qualify_goals(session: Session, state: State) -> dict[str, Cell]:
     It names the nodes whose requests will never be answered, if there are any. This simulates the
     run ahead, and so is cached by `state`.
     """
-    words = session.verdicts()
-    outlook = run_to_end(foresee(state, session.properties, list_cut_off(state), words))
+    verdicts = session.verdicts()
+    outlook = run_to_end(foresee(state, session.properties, list_cut_off(state), verdicts))
     unanswered = dict.fromkeys(request.pid for request in list_unanswerable(state, outlook))
     # A node that is down waits for nothing: it is what the others wait for.
     if waiting := node_list(pid for pid in unanswered if pid not in state.world.down):
-        return {word: (f"{word} for {waiting}", "bad") for word in words.values()}
+        return {word: (f"{word} for {waiting}", "bad") for word in verdicts.values()}
+    # Any request left is at a node that is down. Without it, the verdict names the circumstances.
+    without_requests = outlook._replace(unanswered=())
     qualified: dict[str, Cell] = {}
-    for row in qualify_rows(property_rows(session, words), state, outlook._replace(unanswered=())):
+    for row in qualify_rows(property_rows(session, verdicts), state, without_requests):
         text, tag = row.verdict
         qualified[row.word] = text, "bad" if unanswered else tag
     return qualified

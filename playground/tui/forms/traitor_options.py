@@ -64,7 +64,7 @@ class SendOption(NamedTuple):
 
 
 Options = dict[str, SendOption]
-"""Options by name. The first one changes nothing."""
+"""Options by name. In the result of `receiver_options`, the first one changes nothing."""
 
 
 class SendingState(NamedTuple):
@@ -85,8 +85,9 @@ def find_sending_state(session: Session, traitors: Sequence[Pid], strategy: str)
     state = session.state
     corruptions = list[str]()
     for pid in traitors:
-        is_new = strategy in strategies(session, pid) and strategy != current_strategy(session, pid)
-        new_strategy = strategy if is_new else ""
+        is_available = strategy in strategies(session, pid)
+        is_switch = is_available and strategy != current_strategy(session, pid)
+        new_strategy = strategy if is_switch else ""
         if new_strategy or pid not in state.world.corrupt:
             command = CorruptCommand(pid, new_strategy)
             corruptions.append(str(command))
@@ -119,14 +120,14 @@ def _traitor_options(
     no_more = SendOption((*(f"drop {f.name}" for f in on_link), silence))
     of_kind = [f for f in on_link if type(f.envelope.message) is kind]
     if flight := _most_similar_flight(of_kind, like):
-        return _change_options(forger, flight, no_more)
-    forged = _forge_options(forger, src, dst, kind)
+        return _options_for_flight(forger, flight, no_more)
+    forged = _options_by_forging(forger, src, dst, kind)
     if dst in forger.state.world.nodes[src]._ignores:  # it is already silent towards this node
         return {NO_MORE_LABEL: SendOption(), **forged}
     return {NOTHING_LABEL: SendOption(), **forged, NO_MORE_LABEL: no_more}
 
 
-def _change_options(forger: Forger, flight: InFlightMessage, no_more: SendOption) -> Options:
+def _options_for_flight(forger: Forger, flight: InFlightMessage, no_more: SendOption) -> Options:
     """Return the options for a message in flight: to leave, edit, drop or delay it."""
     envelope = flight.envelope
     lies = suggest_lies(forger, envelope.src, envelope.dst, type(envelope.message), envelope)
@@ -143,7 +144,7 @@ def _change_options(forger: Forger, flight: InFlightMessage, no_more: SendOption
     return options
 
 
-def _forge_options(forger: Forger, src: Pid, dst: Pid, kind: type[Message]) -> Options:
+def _options_by_forging(forger: Forger, src: Pid, dst: Pid, kind: type[Message]) -> Options:
     lies = suggest_lies(forger, src, dst, kind, None)
     names = name_messages([*lies], FIXED_LABELS)
     return {

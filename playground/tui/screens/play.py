@@ -79,6 +79,9 @@ else:
 
 RIGHT_BUTTON = 3
 
+DOUBLE_CLICK = 2
+"""A click's `chain` counts the clicks in quick succession."""
+
 
 class Play(QuizScreen, CommandScreen):
     """Shows the session's current state, and leaves the actions to its gestures."""
@@ -141,7 +144,7 @@ class Play(QuizScreen, CommandScreen):
         self.panes.resize(self.app.size)
         self.sync(self.opened.began)
         self.gestures.commands.report_journal_error()
-        self.gestures.restart.watch_files(self._show_focus)
+        self.gestures.restart.watch_files(self._draw_trace_and_keys)
         self.call_after_refresh(self.mount_inputs)
         self.call_after_refresh(self.narrator.par.begin, self, self._show_par)
         if masked := self.opened.session.mask.describe("screen"):
@@ -268,6 +271,7 @@ class Play(QuizScreen, CommandScreen):
             self.redraw()
 
     def show_story(self) -> None:
+        """Restore all panes, so that the narration is visible."""
         self.panes.alone = ""
         self.show_selection()
 
@@ -316,7 +320,7 @@ class Play(QuizScreen, CommandScreen):
         if (self.verdicts.list_rows(), self.verdicts.list_notes()) != self._verdicts_shown:
             rows = self.panes.verdicts.count()
             self.show_status()
-            self._show_focus()
+            self._draw_trace_and_keys()
             if rows != self.panes.verdicts.count():  # the other panes must move
                 self.redraw()
 
@@ -333,17 +337,20 @@ class Play(QuizScreen, CommandScreen):
         is_free_play = not self.narrator.has_script or bool(self.gestures.auto.running)
         # `opened.left` is the step at which the run diverged from the script, if it has.
         lists_requests = is_free_play or self.opened.left is not None
-        story_rows, prompt_rows = self._show_story()
+        story_rows, prompt_rows = self._fill_story_panes()
         panes.place_panes(
             story_rows, prompt_rows, lists_requests, bare=bool(self.narrator.exercise)
         )
         self.stage_panes.redraw()
         if "queue" in panes.plan:
             panes.queue.show_selection()
-        self._show_focus()
+        self._draw_trace_and_keys()
 
-    def _show_story(self) -> tuple[int, int]:
-        """Show the narration, and return the heights of its two panes."""
+    def _fill_story_panes(self) -> tuple[int, int]:
+        """Put the narration into the story and the prompt, and return the rows to reserve for each.
+
+        A maximised story has the whole narration, and needs none reserved.
+        """
         panes = self.panes
         narrator = self.narrator
         if panes.alone == "story":
@@ -381,7 +388,7 @@ class Play(QuizScreen, CommandScreen):
     @on(Lines.Moved, "#diagram")
     @on(SpaceTime.Zoomed)
     @on(events.DescendantFocus)
-    def _show_focus(self) -> None:
+    def _draw_trace_and_keys(self) -> None:
         """Show what depends on the focused pane: the code trace, and the meaning of `enter`."""
         if self.gone:
             return
@@ -448,7 +455,7 @@ class Play(QuizScreen, CommandScreen):
         self.redraw()
         if event.button == RIGHT_BUTTON:
             self.gestures.dialogs.open_menu("node" if on_node else "message")
-        elif event.chain == 2 and not event.ctrl:
+        elif event.chain == DOUBLE_CLICK and not event.ctrl:
             self.gestures.messages.use_selection()
 
     @on(Stage.Used)
@@ -457,12 +464,12 @@ class Play(QuizScreen, CommandScreen):
 
     @on(Lines.Chosen, "#story, #prompt")
     def _handle_narration_click(self, event: Lines.Chosen) -> None:
-        if event.chain == 2:
+        if event.chain == DOUBLE_CLICK:
             self.action_next()
 
     @on(Lines.Chosen, "#diagram")
     def _handle_step_click(self, event: Lines.Chosen) -> None:
-        if event.chain == 2:
+        if event.chain == DOUBLE_CLICK:
             self.stage_panes.diagram.action_travel()
 
     @on(SpaceTime.Travel)

@@ -68,8 +68,8 @@ class ViewActions:
         self._go_home()
 
     def _go_home(self) -> None:
-        """Return to the pane in which messages are selected. The stage lists all of them."""
-        if not self.play.panes.details:
+        """Return to the pane in which messages are selected: the queue, or else the stage."""
+        if not self.play.panes.details:  # the stage draws every message, so it allows no filter
             self.clear_filter()
         self.play.selection.select(None)
         self.play.go_to(self.play.panes.home)
@@ -114,7 +114,10 @@ class ViewActions:
         """Maximise the focused pane, or restore all panes."""
         panes = self.play.panes
         name = self.play.focused.id if self.play.focused else None
-        panes.alone = name if name and name in panes.plan and not panes.alone else ""
+        if panes.alone:
+            panes.alone = ""
+        elif name and name in panes.plan:
+            panes.alone = name
         self.play.redraw()
 
     def action_whole_queue(self) -> None:
@@ -134,7 +137,7 @@ class ViewActions:
         )
 
     def action_along(self, by: int) -> None:
-        """Follow the arrow of the diagram's selected step."""
+        """Follow the arrow of the diagram's selected step: backwards if `by` is negative."""
         diagram = self._diagram
         if not diagram.has_focus:
             self.action_panel("diagram")
@@ -150,7 +153,9 @@ class ViewActions:
         self._show_diagram()
 
     def _show_diagram(self) -> None:
-        """Lay out the panes for a changed diagram, and bring it into view."""
+        """Lay out the panes for a changed diagram. Bring a hidden one into view if it now has
+        vector clocks, or is zoomed out.
+        """
         self.play.redraw()
         if "diagram" not in self.play.panes.plan and self._diagram.annotated:
             self.action_panel("diagram")
@@ -193,6 +198,7 @@ class ViewActions:
             self.play.notice(f"only the first {MAX_CLOCKED_STEPS:,} events have vector clocks")
 
     def action_log(self) -> None:
+        """Switch between the log and the diagram."""
         self.action_panel("diagram" if "log" in self.play.panes.plan else "log")
 
     def action_lecture(self) -> None:

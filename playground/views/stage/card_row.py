@@ -46,13 +46,21 @@ class CardPlaces(NamedTuple):
 
 
 def arrange_cards(count: int, columns: int, rows: int) -> CardPlaces | None:
-    """Spread cards evenly, or return None if they would be too narrow."""
+    """Spread `count` cards evenly over `columns`, or return None if they would be too narrow.
+
+    The room goes first to the cards' width, then to the gaps, and the rest to the margins:
+
+        cards  columns  width  gap  left edges
+        3      80       26     1    0, 27, 54
+        3      200      56     6    10, 72, 134
+    """
     room = columns - 2 if columns > NARROW_SCREEN_COLUMNS else columns
-    each = min((room - (count - 1)) // count, MAX_CARD_COLUMNS)  # a gap is at least one column
-    gap = min((room - each * count) // max(count - 1, 1), MAX_GAP)
-    left = (columns - each * count - gap * (count - 1)) // 2
-    lefts = [left + n * (each + gap) for n in range(count)]
-    return CardPlaces(lefts, each, rows) if each >= MIN_CARD_COLUMNS else None
+    gaps = count - 1
+    width = min((room - gaps) // count, MAX_CARD_COLUMNS)  # a gap is at least one column
+    gap = min((room - width * count) // max(gaps, 1), MAX_GAP)
+    margin = (columns - width * count - gap * gaps) // 2
+    lefts = [margin + n * (width + gap) for n in range(count)]
+    return CardPlaces(lefts, width, rows) if width >= MIN_CARD_COLUMNS else None
 
 
 class CardRow:
@@ -151,9 +159,10 @@ class CardRow:
         for side in sides.values():
             left, right = self.x[side[0].pid], self.x[side[-1].pid]
             surface.centre((left + right) // 2, 0, line((scene.name_side(side[0].pid), "bad")))
-        # The name of a side with one card is so near the wall that the two words may collide.
-        has_single_card = any(len(side) == 1 for side in sides.values())
-        if self.pitch > len("partition cut off") or not has_single_card:
+        # A lone node's side is named above its lifeline, half a pitch from the wall. Both labels
+        # are centred, so they stay apart if a whole pitch is longer than the two together.
+        has_lone_node = any(len(side) == 1 for side in sides.values())
+        if self.pitch > len("partition cut off") or not has_lone_node:
             for x in self.walls:
                 surface.centre(x, 0, line(("partition", "bad")))
         if note := scene.network_note:

@@ -111,16 +111,20 @@ def _describe_standstill(standstill: Standstill) -> Point:
 def _describe_triggers(found: Explanation, bug_doc: str) -> Iterator[Point]:
     """Yield what sets the failure off: lost state, faults, a race, and the bug's decisive event."""
     needed = found.needed or []
-    lost = found.lost[0] if found.lost else None
-    if lost:
-        yield _describe_loss(lost, found)
-    # The point on lost state already names the crash of its node.
-    if any(not lost or find_victim(fault) != lost.pid for fault in needed):
+    unmentioned = needed
+    if found.lost:
+        lost_state = found.lost[0]
+        yield _describe_lost_state(lost_state, found)
+        # That point already names the crash of its node.
+        unmentioned = [fault for fault in needed if find_victim(fault) != lost_state.pid]
+    if unmentioned:
         yield _describe_needed(found)
-    # A race of a message that is lost only repeats that its loss is needed.
-    # `lost` is the step that drops the late message, or None.
-    if found.race and found.race.late[0].lost not in {fault.move.step for fault in needed}:
-        yield _describe_race(found.race, found)
+    if found.race:
+        dropped_at = found.race.late[0].lost  # None unless the run drops the late message
+        # If that drop is a needed fault, the race would only repeat it.
+        if dropped_at not in {fault.move.step for fault in needed}:
+            yield _describe_race(found.race, found)
+    # Without `bug_doc`, the decisive event has already been given as the mechanism.
     if found.bug and bug_doc and (move := _find_decisive(found)):
         yield describe_decision(found.bug, move)
 
@@ -178,7 +182,7 @@ def _describe_preemptions(preemptions: list[Preemption]) -> Point:
     return make_point("The cycle", clauses, (move.step for move in moves))
 
 
-def _describe_loss(lost: LostState, found: Explanation) -> Point:
+def _describe_lost_state(lost: LostState, found: Explanation) -> Point:
     """Name the fields that had to survive together, or the first of those that suffice alone."""
     fields = lost.fields if lost.together else lost.fields[:1]
     names = join_words([f"“{name}”" for name, _ in fields])

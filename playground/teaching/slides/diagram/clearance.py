@@ -90,7 +90,8 @@ class Clearer:
             for (ax, ay), (bx, by) in pairwise(self._trace(arrow)):
                 for event in events:
                     y = self._window.ys[event.pid]
-                    if not min(ay, by) < y < max(ay, by):
+                    crosses_lifeline = min(ay, by) < y < max(ay, by)
+                    if not crosses_lifeline:
                         continue
                     # The cross product is the distance from the line, times the segment's length.
                     cross = (self._xs[event] - ax) * (by - ay) - (y - ay) * (bx - ax)
@@ -110,6 +111,7 @@ class Clearer:
             return len([*passing, *self._list_touches(own, self._events)])
 
         allowed = [start + shift for shift in SHIFTS if left <= start + shift <= right]
+        # Of equally good positions `min` takes the first, which is the nearest.
         self._xs[event] = min([start, *allowed], key=count_touches)
 
     def _find_range(self, event: Event) -> tuple[float, float]:
