@@ -6,7 +6,11 @@ step costs the same in a long run.
 An output carries no id of its request, so the two are matched by the output's `ReplyRule`: which
 inputs it fits, whether any node may give it, and whether it is final. A final output, such as a
 decision, answers every request that it fits. Any other output confirms the requests that already
-have the same reply, or else answers the oldest pending one, together with its retries.
+have the same reply, or else answers the oldest pending one, together with its retries:
+
+    p1 gets Put x, Put y and Put x again   three pending requests; the third is a retry
+    p1 outputs Done                        answers the first and the third
+    p2 outputs Done, which any node may    confirms these two, and leaves Put y pending
 """
 
 from __future__ import annotations
@@ -29,7 +33,7 @@ from playground.protocol.replies import (
 from playground.values import Record, replace
 
 MAX_REQUESTS = 50
-"""The maximum length of the list. Beyond it, the oldest settled request is dropped."""
+"""The maximum length of the list. The oldest settled request makes room, or else the oldest."""
 
 
 class OutputRecord(Record):
@@ -117,15 +121,19 @@ def _find_earlier_decision(ask: Ask, decisions: dict[Pid, Output]) -> Output | N
 
 
 def can_be_answered(request: ClientRequest, world: World) -> bool:
-    """Return False if the input has no declared reply and its node's files have no Decision."""
+    """Return False if waiting for a reply is pointless, as far as the protocol's source shows.
+
+    An input without a declared reply can only be answered by a Decision, which the modules of its
+    node would have to mention. Those of layers are not examined, so a node with layers may answer.
+    """
     node = world.nodes[request.pid]
     if declared_reply(request.input) or node.layers:
         return True
-    return _knows_decisions(type(node).__mro__)
+    return _mentions_decision(type(node).__mro__)
 
 
 @lru_cache(maxsize=64)
-def _knows_decisions(bases: tuple[type, ...]) -> bool:
+def _mentions_decision(bases: tuple[type, ...]) -> bool:
     """Check whether the module of one of these classes names a kind of Decision, or is unknown."""
     modules = [sys.modules.get(base.__module__) for base in bases]
     named = (value for module in modules if module for value in vars(module).values())
@@ -157,12 +165,12 @@ def record_output(requests: Requests, pid: Pid, record: OutputRecord) -> Request
     if not found:
         return requests
     updated = [*requests]
-    # Only a request with a value of its own, such as a command, may be executed once for each copy.
-    # `rule.same` names the field that has this value in both the request and its reply.
-    shared = bool(rule and rule.same and not rule.final) and len(found) > 1
+    # A command that was submitted twice may be executed twice, so this reply may be meant for
+    # either request. Such requests carry a value that the reply repeats, in the field `rule.same`.
+    is_ambiguous = bool(rule and rule.same and not rule.final) and len(found) > 1
     for index in found:
         request = requests[index]
-        if shared and request.pending:
+        if is_ambiguous and request.pending:
             request = replace(request, shared=True)
         first = output if request.reply is None else request.reply
         updated[index] = replace(request, reply=first, replies=request.replies.set(pid, record))
@@ -197,7 +205,7 @@ def record_crash(requests: Requests, crashed: Collection[Pid]) -> Requests:
 
 def _match_by_rule(requests: Requests, pid: Pid, output: Output, rule: ReplyRule) -> list[int]:
     """Return the indices of the requests that an output answers."""
-    fitting = [i for i, request in enumerate(requests) if _matches(request, pid, output, rule)]
+    fitting = [i for i, request in enumerate(requests) if _may_answer(request, pid, output, rule)]
     if rule.final:
         return fitting
     # A replica that catches up confirms an old reply; it does not answer a repeated request.
@@ -207,10 +215,12 @@ def _match_by_rule(requests: Requests, pid: Pid, output: Output, rule: ReplyRule
     return confirmed or [i for i in pending if requests[i].input == requests[pending[0]].input]
 
 
-def _matches(request: ClientRequest, pid: Pid, output: Output, rule: ReplyRule) -> bool:
+def _may_answer(request: ClientRequest, pid: Pid, output: Output, rule: ReplyRule) -> bool:
     """Check whether an output of node `pid` can answer a request, even one that has a reply."""
-    # Nodes that repeat an earlier decision are still answering the request that led to it.
-    anywhere = rule.anywhere and (output != request.decided or request.reply is not None)
+    # If A was decided before this request, another node that outputs A is only catching up. That
+    # counts as an answer to this request only once it has a reply, such as A from its own node.
+    is_unanswered_latecomer = request.decided is not None and request.reply is None
+    anywhere = rule.anywhere and not (is_unanswered_latecomer and output == request.decided)
     node_may_answer = request.pid == pid or (anywhere and pid not in request.apart)
     if not node_may_answer or pid in request.replies:
         return False
@@ -222,15 +232,16 @@ def _matches(request: ClientRequest, pid: Pid, output: Output, rule: ReplyRule) 
 def _match_by_default(requests: Requests, pid: Pid, output: Output) -> list[int]:
     """Guess which request a decision answers, for outputs that declare no reply rule.
 
-    Choose the node's pending request with the most equal field values; on a tie, prefer the oldest.
+    Choose the node's pending request with the most equal field values. On a tie, prefer one that
+    no crash has interrupted, and then the oldest.
     """
     if not isinstance(output, Decision):
         return []
 
     def likelihood(index: int) -> tuple[int, bool]:
         asked = requests[index].input
-        shared = set(asked.names()).intersection(output.names())
-        equal = sum(1 for name in shared if getattr(asked, name) == getattr(output, name))
+        common = set(asked.names()).intersection(output.names())
+        equal = sum(1 for name in common if getattr(asked, name) == getattr(output, name))
         return equal, not requests[index].crashed
 
     waiting = [i for i, request in enumerate(requests) if request.pid == pid and request.pending]

@@ -59,16 +59,18 @@ class Resolver:
             raise BadInput(describe_unknown("node", name, self.pids))
         return name
 
-    def _sender(self, name: str) -> str:
-        """Return the sender of a link. In n->a, the hyphen may be the end of a node's name."""
+    def _restore_hyphen(self, name: str) -> str:
+        """Return the sender of a link. `n->a` is parsed as from "n", but may mean a node "n-"."""
         return f"{name}-" if name not in self.pids and f"{name}-" in self.pids else name
 
-    def _links(self, srcs: Iterable[str], dsts: Iterable[str]) -> list[Link]:
-        return [(self.node(self._sender(src)), self.node(dst)) for src in srcs for dst in dsts]
+    def _pair_up(self, srcs: Iterable[str], dsts: Iterable[str]) -> list[Link]:
+        return [
+            (self.node(self._restore_hyphen(src)), self.node(dst)) for src in srcs for dst in dsts
+        ]
 
-    def _network_links(self, named: c.Links) -> list[Link]:
+    def _list_cuttable_links(self, named: c.Links) -> list[Link]:
         """Return each link once, except those from a node to itself, which can't be cut."""
-        links = self._links(*named)
+        links = self._pair_up(*named)
         if between := [(src, dst) for src, dst in dict.fromkeys(links) if src != dst]:
             return between
         link = link_text(*links[0])
@@ -94,7 +96,7 @@ class Resolver:
                 self.cut(command)
             case c.HealCommand(links):
                 if links:
-                    self._links(*links)
+                    self._pair_up(*links)
             case c.CrashCommand(pid) | c.RecoverCommand(pid) | c.ClockCommand(pid):
                 self._check_nodes(pid)
             case c.CorruptCommand(pid, to=to):
@@ -117,13 +119,16 @@ class Resolver:
             return None
         any_kind = selector.kind == "*"
         wanted = None if any_kind else self.event_patterns(Message, selector.kind, selector.fields)
-        self._check_nodes(*map(self._sender, selector.srcs), *selector.dsts)
+        self._check_nodes(*map(self._restore_hyphen, selector.srcs), *selector.dsts)
         if selector.fields and any_kind:
             raise BadInput("selecting by fields needs one kind of message, not *")
         return wanted
 
     def event_patterns(self, base: type[Event], name: str, fields: c.Fields) -> EventPatterns:
-        """Return the event classes with this name and these fields. Each layer may have its own."""
+        """Return the event classes with this name and these fields. Each layer may have its own.
+
+        Raises BadInput only if the values fit none of them, with the error of the first.
+        """
         found: EventPatterns = {}
         wrong: list[BadInput] = []
         for kind in self._protocol.namesakes(base, name, [field for field, _ in fields]):
@@ -150,7 +155,10 @@ class Resolver:
         found = [f for f in state.in_flight() if self._matches(f.envelope, selector, wanted)]
         if not found:
             raise BadInput(f"no {selector} is in flight; {_list_flights(state)}")
-        if not selector.wild and len({_identify(f.envelope, wanted) for f in found}) > 1:
+        if (
+            not selector.wild
+            and len({_identify_up_to_copies(f.envelope, wanted) for f in found}) > 1
+        ):
             raise BadInput(f"{selector} matches {_join_flights(found, ' or ')}; name one by its id")
         return found if selector.wild else found[:1]
 
@@ -162,7 +170,7 @@ class Resolver:
         self, envelope: Envelope, selector: c.Selector, wanted: EventPatterns | None
     ) -> bool:
         return (
-            (selector.src == ANY_NODE or envelope.src in map(self._sender, selector.srcs))
+            (selector.src == ANY_NODE or envelope.src in map(self._restore_hyphen, selector.srcs))
             and (ANY_NODE in selector.dsts or envelope.dst in selector.dsts)
             and (wanted is None or _matches_fields(envelope.message, wanted))
         )
@@ -176,7 +184,7 @@ class Resolver:
     def forge(self, command: c.ForgeCommand) -> list[Forge]:
         """Return one forgery for each link."""
         message = self.build(Message, command.kind, command.fields)
-        links = self._links(command.srcs, command.dsts)
+        links = self._pair_up(command.srcs, command.dsts)
         classes = self._protocol.classes
         path = tuple(notation.parse_value(step, Any, classes) for step in command.layer)
         for dst in command.dsts:
@@ -233,7 +241,9 @@ class Resolver:
     def cut(self, command: c.CutCommand) -> list[CutLinks]:
         """Return one action for a partition, or one for each link that the command names."""
         if command.links:
-            return [CutLinks(frozenset({link})) for link in self._network_links(command.links)]
+            return [
+                CutLinks(frozenset({link})) for link in self._list_cuttable_links(command.links)
+            ]
         members = [self.node(name) for group in command.groups for name in group]
         twice = sorted({name for name in members if members.count(name) > 1})
         if twice:
@@ -244,7 +254,7 @@ class Resolver:
     def heal(self, state: State, command: c.HealCommand) -> list[Heal]:
         if command.links is None:
             return [Heal()]
-        links = self._network_links(command.links)
+        links = self._list_cuttable_links(command.links)
         for link in links:
             if link not in state.world.cuts:
                 raise NothingMatches(f"the link {link_text(*link)} is not cut")
@@ -257,16 +267,18 @@ class Resolver:
 
     def corrupt(self, state: State, command: c.CorruptCommand) -> list[Corrupt]:
         if command.alike is None:
-            return [self._corrupt(state, self.node(command.pid), command.strategy, command.to)]
-        name, value = command.alike  # all nodes whose constant `name` has this value
+            return [self._corrupt_node(state, self.node(command.pid), command.strategy, command.to)]
+        name, value = command.alike  # it names all nodes whose attribute `name` prints as `value`
         values = {pid: text(getattr(node, name, None)) for pid, node in state.world.nodes.items()}
         found = [pid for pid in self.pids if values[pid] == value]
         if not found:
             known = set(values.values()) - {text(None)}
             raise BadInput(describe_unknown(name, value, sorted(known)))
-        return [self._corrupt(state, pid, command.strategy) for pid in found]
+        return [self._corrupt_node(state, pid, command.strategy) for pid in found]
 
-    def _corrupt(self, state: State, pid: Pid, strategy: str, to: Sequence[Pid] = ()) -> Corrupt:
+    def _corrupt_node(
+        self, state: State, pid: Pid, strategy: str, to: Sequence[Pid] = ()
+    ) -> Corrupt:
         """Give a node a strategy. It stays silent towards the nodes that it already ignores."""
         if not strategy:
             return Corrupt(pid)
@@ -310,7 +322,7 @@ def _find_original(kind: type[Event]) -> type[Event]:
     return base if kind.label == getattr(base, "label", None) else kind
 
 
-def _identify(envelope: Envelope, wanted: EventPatterns | None) -> object:
+def _identify_up_to_copies(envelope: Envelope, wanted: EventPatterns | None) -> object:
     """Return what tells an envelope from the other matches of a selector. A variant that is
     selected by the name of its original counts as a copy of that message.
     """
@@ -341,7 +353,7 @@ def _join_flights(flights: Sequence[InFlightMessage], separator: str) -> str:
 
 
 def _ends_with_layers(path: Path, typed: str) -> bool:
-    """Check whether the user's dotted name, which may be "", gives the last layers of a path."""
+    """Check whether a typed name ends a path: "omega" and "" end "log.omega"; "mega" does not."""
     return not typed or f".{dotted(path)}".endswith(f".{typed}")
 
 

@@ -76,9 +76,9 @@ class FairSchedule:
 
     def __init__(self, seed: int = 0) -> None:
         self.seed = seed
-        self._stuck: list[int] = []  # keys of older messages that could not be delivered
-        self._next: int | None = None  # the first key that has not been examined
-        self._obstacles: object = None  # the crashes and cuts when `_stuck` was last examined
+        self._stuck_keys: list[int] = []  # keys of older messages that could not be delivered
+        self._first_unseen: int | None = None  # the first key that has not been examined
+        self._obstacles: object = None  # the crashes and cuts with which all of those were stuck
 
     def next(self, state: State) -> SessionAction | None:
         action = self.pending(state)
@@ -91,8 +91,8 @@ class FairSchedule:
         if state.world.programs and (asks := next_inputs(state.world)):
             return asks[0]
         flights = state.flights
-        if self._next is None:
-            self._next = min((f.key for f in state.in_flight()), default=state.keys)
+        if self._first_unseen is None:
+            self._first_unseen = min((f.key for f in state.in_flight()), default=state.keys)
         world = state.world
         model = world.rules.model
         # The stuck messages are the oldest. They need another look only if the obstacles have
@@ -100,21 +100,21 @@ class FairSchedule:
         # may unblock a message, so there the step number is part of what is compared.
         step = state.step if model.capacity or model.fifo else 0
         obstacles = world.down, world.cuts, step
-        if self._stuck and obstacles != self._obstacles:
-            self._stuck = [key for key in self._stuck if key in flights]
-            for key in self._stuck:
+        if self._stuck_keys and obstacles != self._obstacles:
+            self._stuck_keys = [key for key in self._stuck_keys if key in flights]
+            for key in self._stuck_keys:
                 if why_not_deliverable(state, flights[key]) is None:
                     return MessageAction("deliver", key)
-        self._obstacles = obstacles
+        self._obstacles = obstacles  # not before, since one change may unblock several messages
         # Then come the messages that have not been examined yet.
         unobstructed = is_unobstructed(world)
-        while self._next < state.keys:
-            flight = flights.get(self._next)
+        while self._first_unseen < state.keys:
+            flight = flights.get(self._first_unseen)
             if flight is not None:
                 if (unobstructed and not flight.held) or why_not_deliverable(state, flight) is None:
-                    return MessageAction("deliver", self._next)
-                self._stuck.append(self._next)
-            self._next += 1
+                    return MessageAction("deliver", self._first_unseen)
+                self._stuck_keys.append(self._first_unseen)
+            self._first_unseen += 1
         return None
 
 
@@ -156,7 +156,13 @@ def idle_action(state: State) -> SessionAction | None:
 
 
 class Odds(Record):
-    """The probability of each fault per random step, and the crash budget in total or per role."""
+    """How likely the faults of a random run are.
+
+    loss       the probability that a message is dropped instead of delivered
+    duplicate  the probability that one that is not dropped is duplicated instead
+    crashes    the most crashes in the run, in total or per role
+    recover    the share of node faults that are recoveries, while some node can recover
+    """
 
     loss: float = 0.0
     duplicate: float = 0.0
@@ -225,7 +231,7 @@ class FaultSource:
 
     def draw_message_fate(self, state: State, key: int) -> SessionAction:
         """Draw whether a deliverable message is delivered, dropped or duplicated."""
-        if state.world.rules.accesses(state.flights[key].envelope):
+        if state.world.rules.accesses(state.flights[key].envelope):  # shared memory is reliable
             return MessageAction("deliver", key)
         loss = self.odds.loss
         if state.world.down and may_be_unsent(state.world, state.flights[key].envelope):
@@ -252,25 +258,33 @@ class FaultySchedule(Record):
         return action
 
 
-STUCK_KEY = -1
-"""The placeholder for a message that stays undeliverable for the rest of this run."""
+PLACEHOLDER = -1
+"""Replaces the key of a message that stays undeliverable for the rest of this run."""
 
 
 class RandomSchedule:
-    """Picks uniformly among deliverable messages and timers, and injects faults by their odds.
+    """Picks a deliverable message, a timer or an input at random, and injects faults by their odds.
 
     With clocks, time also advances at random while messages are in flight.
 
-    The schedule draws until it finds a deliverable message, and puts the others back. Nothing heals
-    or releases during a run, so the many messages that stay stuck are kept only as placeholders.
+    Messages are drawn from an *urn*, a list of keys, until one is deliverable. The entry drawn is:
+
+        a deliverable message       returned; it goes back in if the step leaves it in flight
+        one that is gone            thrown away
+        one that is stuck for now   put back
+        one that is stuck for good  put back as PLACEHOLDER, so that it is not examined again
+
+    The schedule never heals a link or releases a message. So a message is stuck for good if the
+    odds allow no crashes, and thus no recoveries, and `is_blocking_stable` holds. It still has an
+    entry, because the size of the urn affects the later draws, and so the run that a seed gives.
     """
 
     def __init__(self, seed: int, odds: Odds = Odds()) -> None:
         self._source = FaultSource(seed, odds)
-        self._keys: list[int] = []  # keys of messages in flight, stale keys, and STUCK_KEY
-        self._known = 0  # the first key that has not been added to the list
-        self._drawn = -1  # the key that was drawn last; no other is missing from the list
-        self._candidates = 0  # the number of entries that are not STUCK_KEY
+        self._urn: list[int] = []
+        self._first_unseen = 0  # the first key that has never been in the urn
+        self._last_drawn = PLACEHOLDER  # the key that the last draw took out of the urn, if any
+        self._key_count = 0  # the number of entries that are not PLACEHOLDER
 
     def next(self, state: State) -> SessionAction | None:
         source = self._source
@@ -281,15 +295,15 @@ class RandomSchedule:
             return action
         if world.time is not None and (action := source.draw_time_fault(state)):
             return action
-        key = self._draw(state)
+        key = self._draw_message(state)
         local: list[SessionAction] = []  # what nodes can do without a message
         if world.timers:
             local += [Fire(*timer) for timer in enabled_timers(state)]
         if world.programs:
             local += next_inputs(world)
         if local:
-            # Each is as likely as a message: one of those in the list, or the drawn one.
-            choices = len(local) + len(self._keys) + 1
+            # Each weighs as much as the drawn message, or an entry of the urn, even a stuck one.
+            choices = len(local) + len(self._urn) + 1
             if key is None or source.draw_below(choices) < len(local):
                 return local[source.draw_below(len(local))]
         if key is None:
@@ -298,60 +312,60 @@ class RandomSchedule:
             return source.draw_message_fate(state, key)
         return MessageAction("deliver", key)
 
-    def _draw(self, state: State) -> int | None:
+    def _draw_message(self, state: State) -> int | None:
         """Draw the key of a deliverable message, or None if there is none."""
-        keys = self._keys
+        urn = self._urn
         flights = state.flights
         draw = self._source.draw
         world = state.world
         unobstructed = is_unobstructed(world)
-        stays_stuck = not self._source.odds.crashes and is_blocking_stable(world)
-        self._add_new_messages(state, stays_stuck and not unobstructed)
+        is_stuck_for_good = not self._source.odds.crashes and is_blocking_stable(world)
+        self._refill_urn(state, sort_out_stuck=is_stuck_for_good and not unobstructed)
         put_back: list[int] = []
-        while self._candidates:
+        while self._key_count:
             # Remove a random entry, by moving the last one into its place.
-            i = int(draw() * len(keys))
-            key, keys[i] = keys[i], keys[-1]
-            keys.pop()
-            if key == STUCK_KEY:
+            i = int(draw() * len(urn))
+            key, urn[i] = urn[i], urn[-1]
+            urn.pop()
+            if key == PLACEHOLDER:
                 put_back.append(key)
                 continue
-            self._candidates -= 1
+            self._key_count -= 1
             flight = flights.get(key)
-            if flight is None:  # it is no longer in flight, and leaves the list
+            if flight is None:  # it is gone
                 continue
             if (unobstructed and not flight.held) or why_not_deliverable(state, flight) is None:
                 break
-            put_back.append(STUCK_KEY if stays_stuck else key)
+            put_back.append(PLACEHOLDER if is_stuck_for_good else key)
         else:
-            # Only placeholders are left. Drawing them one by one would take a number each.
-            self._source.skip_draws(len(keys))
-            key = STUCK_KEY
-        keys += put_back
-        if not stays_stuck:  # else all that were put back are placeholders
-            self._candidates += len(put_back)
-        self._drawn = key
-        return None if key == STUCK_KEY else key
+            # Only placeholders are left. Skip the numbers that drawing each of them would use.
+            self._source.skip_draws(len(urn))
+            key = PLACEHOLDER
+        urn += put_back
+        if not is_stuck_for_good:  # else all that were put back are placeholders
+            self._key_count += len(put_back)
+        self._last_drawn = key
+        return None if key == PLACEHOLDER else key
 
-    def _add_new_messages(self, state: State, stays_stuck: bool) -> None:
-        """Add newly sent messages to the list from which deliveries are drawn.
+    def _refill_urn(self, state: State, sort_out_stuck: bool) -> None:
+        """Add the newly sent messages to the urn, and the last drawn one if it is still in flight.
 
-        If `stays_stuck` is set, undeliverable messages will stay so, and are listed as STUCK_KEY.
+        With `sort_out_stuck`, those that are undeliverable go in as PLACEHOLDER right away.
         """
         flights = state.flights
-        known = self._known
+        first = self._first_unseen
         # The first call may come late in a run, when most earlier keys are no longer in flight.
-        new = [*range(known, state.keys)] if known else [f.key for f in state.in_flight()]
-        self._known = state.keys
-        if self._drawn in flights:  # it was drawn but is still in flight
-            new.insert(0, self._drawn)
-        if stays_stuck:
+        new = [*range(first, state.keys)] if first else [f.key for f in state.in_flight()]
+        self._first_unseen = state.keys
+        if self._last_drawn in flights:  # the step duplicated it, or was a timer or an input
+            new.insert(0, self._last_drawn)
+        if sort_out_stuck:
             for i, key in enumerate(new):
                 flight = flights.get(key)
                 if flight is not None and why_not_deliverable(state, flight) is not None:
-                    new[i] = STUCK_KEY
-        self._keys += new
-        self._candidates += len(new) - new.count(STUCK_KEY)
+                    new[i] = PLACEHOLDER
+        self._urn += new
+        self._key_count += len(new) - new.count(PLACEHOLDER)
 
 
 def is_blocking_stable(world: World) -> bool:

@@ -249,7 +249,7 @@ class Run:
         if type(action) is Ask:
             return self._accepts_input(action)
         match action:
-            case Drop(e) | Duplicate(e):
+            case Drop(e) | Duplicate(e):  # not possible for an access to shared memory
                 return e in self.network and not self.runner.start.rules.accesses(e)
             case Forge(e):
                 return self.runner.forgery(e, self.corrupt).needs <= self.spoken
@@ -293,19 +293,22 @@ class Run:
         try:
             return self.runner.behaviour.react(i, self.bodies[i], action, self.now)
         except Raised as raised:
-            if self.tampered or Forge in map(type, before):
+            if self.tampered or Forge in map(type, before):  # the forgery would be tampering
                 return self.runner.behaviour.discard(i, self.bodies[i], action, self.now)
             raised.actions = (*self.log, *before, action)
             raise
 
     def has_effect(self, action: Action, *before: Action) -> bool:
-        """Return whether an action would change, send or record anything, without taking it."""
+        """Return whether an action would change, send or record anything, without taking it.
+
+        The end of a round also counts while messages are in flight, since it may discard some.
+        """
         if isinstance(action, Tick):
             up = (pid for pid in self.pids if pid not in self.down)
-            return bool(self.network) or any(self._affects(pid, action) for pid in up)
-        return self._affects(node_of(action), action, *before)
+            return bool(self.network) or any(self._has_effect_at(pid, action) for pid in up)
+        return self._has_effect_at(node_of(action), action, *before)
 
-    def _affects(self, pid: Pid, action: Action, *before: Action) -> bool:
+    def _has_effect_at(self, pid: Pid, action: Action, *before: Action) -> bool:
         done = self.reaction(pid, action, *before)
         changed = done.body != self.bodies[self.runner.index[pid]]
         return bool(changed or done.effects or done.facts or done.traced)
@@ -339,7 +342,7 @@ class Run:
             runner.poll()
         runner.steps += 1
         before = self.snapshot() if self.checker.transitions else None
-        self._changed = runner.observes_network
+        self._changed = runner.observes_network  # then every step is taken to change something
         sent = self._perform(action)
         self.network += sent
         self.log.append(action)
@@ -422,7 +425,7 @@ class Run:
         """Add a reaction's facts, signatures and events to what the run has recorded."""
         ghosts = list(self.ghosts)
         if done.facts:
-            *sets, signatures = done.facts
+            *sets, signatures = done.facts  # the new facts for each of `Runner.sets` come first
             if signatures:
                 self.spoken |= signatures
             for k, facts in zip(self.runner.sets, sets, strict=True):

@@ -86,7 +86,7 @@ class UniformStrategy:
         while moves:
             move = moves.pop(int(self._random.random() * len(moves)))
             action, budget = move
-            if self._run.is_enabled(action) and self._take(action, budget):
+            if self._run.is_enabled(action) and self._try_taking(action, budget):
                 self._left[budget] -= 1
                 if budget == EXTRA_BUDGET:
                     self._extra.remove(move)
@@ -147,26 +147,26 @@ class UniformStrategy:
             for rate in (1 - run.model.drift, 1 + run.model.drift):
                 yield SetClock(pid, rate), "drifts"
 
-    def _take(self, action: Action, budget: str) -> bool:
+    def _try_taking(self, action: Action, budget: str) -> bool:
         """Take an action, or return False if it would spend its budget without any effect."""
         run = self._run
-        if isinstance(action, Forge):
+        if isinstance(action, Forge):  # for the report on coverage
             run.runner.behaviour.forged.add(type(action.envelope.message))
         # Unlimited forgeries or duplicates would pile up in flight. And if the network does not
         # matter, making one before it arrives changes nothing.
         arrives_at_once = self._left[budget] == inf or not self._network_matters
         if isinstance(action, Forge | Duplicate) and budget != EXTRA_BUDGET and arrives_at_once:
-            return self._inject(action)
+            return self._try_injecting(action)
         # Skip a timeout that has no effect, but only in a model without clocks (`now` is None).
         if budget == "timers" and run.now is None and not (self._exact or run.has_effect(action)):
             return False
         if isinstance(action, Tick) and not run.has_effect(action):
             return False  # else a finished run would spend all its steps on empty rounds
-        self._apply(action)
+        self._apply_and_maybe_crash(action)
         return True
 
-    def _inject(self, action: Forge | Duplicate) -> bool:
-        """Make a forgery or a duplicate, and deliver it in the same step."""
+    def _try_injecting(self, action: Forge | Duplicate) -> bool:
+        """Make a forgery or a duplicate and deliver it in the same step, if that has an effect."""
         run = self._run
         envelope = action.envelope
         if isinstance(action, Forge):
@@ -175,11 +175,15 @@ class UniformStrategy:
         if not (ready and run.has_effect(Deliver(envelope), action)):
             return False
         run.apply(action)
-        self._apply(Deliver(envelope))
+        self._apply_and_maybe_crash(Deliver(envelope))
         return True
 
-    def _apply(self, action: Action) -> None:
-        """Apply an action; its node may crash after some of the effects."""
+    def _apply_and_maybe_crash(self, action: Action) -> None:
+        """Apply an action; its node may crash after some of the effects.
+
+        Of three effects, one or two then happen. `Crash(pid, n)` only sets that crash point, so it
+        is applied before the action.
+        """
         run = self._run
         random = self._random
         if self._faults.crash_points and isinstance(action, Deliver | Fire | Ask | Tick):
