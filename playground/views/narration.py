@@ -192,7 +192,10 @@ _EMPTY_VALUE_WORDS = {"-": "nothing", "{}": "empty", "()": "empty", '""': "empty
 
 
 def spell_out(value: str) -> str:
-    """Spell out an empty value, and any dash within a value, for screen readers."""
+    """Spell out empty values for screen readers: "(1, -)" becomes "(1, nothing)".
+
+    A value with a quoted string keeps its dashes, since they may be part of that string.
+    """
     if '"' not in value:
         value = re.sub(r"(?<=[ ({])-(?=[,)}])", "nothing", value)
     return _EMPTY_VALUE_WORDS.get(value, value)

@@ -51,7 +51,7 @@ class VariableRow(Record):
 
     @property
     def whole(self) -> str:
-        """The value with every entry that has been formatted."""
+        """The value, with up to `MAX_ITEMS` entries of a collection."""
         return make_visible(self.listing.shortened(MAX_ITEMS)) if self.listing else self.now
 
     @property
@@ -74,6 +74,7 @@ def fit_value(row: VariableRow, columns: int) -> str:
     usual = fit_listing(row.listing, columns)
     entry = row.listing.items[index]
     # The usual form shows entries from one end. It will do if they reach the changed one.
+    # For B in A B C D, that takes two entries from the start, or three from the end.
     needed = len(row.listing.items) - index if row.listing.keep_end else index + 1
     if width(row.listing.shortened(needed)) <= columns and make_visible(entry) in usual:
         return usual
@@ -100,7 +101,7 @@ def _mark_change(row: VariableRow, previous: VariableRow) -> VariableRow:
     grew = False
     if entry and listing:
         _, replaced = entry
-        was_collection = previous.listing is not None or previous.is_empty
+        was_collection = previous.listing is not None or previous.is_empty  # None counts as empty
         old_size = previous.listing.total if previous.listing else 0
         grew = was_collection and not replaced and listing.total == old_size + 1
     return replace(row, was=previous.now, listing=listing, entry=entry, grew=grew)
@@ -202,7 +203,7 @@ def field_rows(node: Role, before: Role | None = None) -> list[VariableRow]:
 
 
 def constant_rows(node: Role) -> list[VariableRow]:
-    """Return a row for every constant field except the node's name."""
+    """Return a row for every constant field except the node's name and the hidden ones."""
     others = {"pid", *node.variables(), *node.layers, *node.__hidden__}
     names = [f.name for f in fields(node) if f.name not in others]
     return [VariableRow(name, format_short(getattr(node, name)), False) for name in names]

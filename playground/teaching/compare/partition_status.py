@@ -15,7 +15,7 @@ from typing import Any
 
 from playground.core import Crash, Cut, Heal, Recover, World
 from playground.protocol import Crashed, Event, Input, Pid, registers, services
-from playground.protocol.consistency import registers as kinds
+from playground.protocol.consistency import registers as semantics
 from playground.protocol.consistency.causality import convergent
 from playground.protocol.consistency.history import UNKNOWN, History, Operation, format_value
 from playground.protocol.labels import describe_in_full
@@ -39,7 +39,8 @@ class ClientStatus:
     asked       its last request
     answer      its last reply (for a read, the value); "" while it waits
     notation    the same reply in the notation, for programs
-    available   None for a client that is down, or a side without requests
+    available   None for a client that is down or has crashed since its request, and for a side
+                that has no other clients
     consistent  None if it has completed no read
     stale       its last request is a read whose result is not linearizable
     """
@@ -101,7 +102,7 @@ class PartitionStatus:
             has_read = any(isinstance(reply, registers.Returned) for reply in replies)
             if total.available is False or has_read:
                 yield total
-            else:
+            else:  # withdraw the good verdicts that rest only on earlier events
                 available = total.available if replies else None
                 consistent = False if total.consistent is False else None
                 yield replace(total, available=available, consistent=consistent)
@@ -115,8 +116,9 @@ class PartitionStatus:
 def phases(statuses: Iterable[PartitionStatus]) -> list[tuple[str, ClientStatus]]:
     """Return a name and the last status for each phase of a partition.
 
-    The phases are the time before it, each of its sides, and the time after it. A phase without any
-    request or reply is omitted.
+    The phases are the time before it, each of its sides, and the time after it: "before",
+    "side 1", "side 2", "after". Without a partition, there is one, "overall". Except at the start,
+    a period without any request or reply is omitted.
     """
     ends = _list_phase_ends(statuses)
     first_name = "before" if len(ends) > 1 else "overall"
@@ -137,7 +139,7 @@ def _list_phase_ends(statuses: Iterable[PartitionStatus]) -> list[PartitionStatu
     for now in statuses:
         if ends and ends[-1].sides == now.sides:
             ends[-1] = replace(now, earlier=ends[-1].earlier)
-        elif not ends or len(ends[-1].events) != len(now.events):
+        elif not ends or len(ends[-1].events) != len(now.events):  # a new phase begins
             ends.append(now)
     return ends
 
@@ -151,12 +153,12 @@ def partition_status(session: Session, last: PartitionStatus | None = None) -> P
         return PartitionStatus(sides)
     history = build_history(session, events)
     clients = tuple(_judge_clients(session, events, history))
-    totals = tuple(_judge_groups(world, clients, history))
+    totals = tuple(_sum_up_sides(world, clients, history))
     # Count the events from before the present sides formed.
     if last and last.sides == sides:
-        earlier = min(last.earlier, len(events))
+        earlier = min(last.earlier, len(events))  # fewer if the session has gone back
     elif len(sides) > 1:
-        earlier = len(read_register_events(session, _find_last_split(session)) or ())
+        earlier = len(read_register_events(session, _find_world_before_sides(session)) or ())
     else:
         earlier = 0
     return PartitionStatus(sides, clients, totals, convergent(history).holds, events, earlier)
@@ -180,9 +182,9 @@ def build_history(session: Session, events: Events) -> History:
     history = registers.history_of(events)
     nodes = session.history.at(0).world.nodes.values()
     initial = [value for node in nodes for _, value, _ in variables(node) if isinstance(value, str)]
-    written = [(op.key, op.value) for op in history if not kinds.is_read(op)]
+    written = [(op.key, op.value) for op in history if not semantics.is_read(op)]
     initial_writes: dict[Hashable, Operation] = {}  # by key
-    for read in filter(kinds.is_read, history):
+    for read in filter(semantics.is_read, history):
         if read.result in initial and (read.key, read.result) not in written:
             # A history's times count from 0, so this write precedes every operation.
             write = Operation(None, "write", read.result, invoked=-2, responded=-1, key=read.key)
@@ -206,7 +208,7 @@ def _judge_clients(session: Session, events: Events, history: History) -> Iterat
         busy = registers.waiting(world)
     else:
         busy = [client.pid for client in world.up(services.Client) if client.asked]
-    latest = dict(events)
+    latest = dict(events)  # the last event of each client
     asked = {pid: event for pid, event in events if isinstance(event, Input)}
     last_operations = {op.process: op for op in sorted(history, key=lambda op: op.invoked)}
     stale = find_stale_reads(history)
@@ -224,7 +226,7 @@ def _judge_clients(session: Session, events: Events, history: History) -> Iterat
             )
 
 
-def _find_last_split(session: Session) -> World:
+def _find_world_before_sides(session: Session) -> World:
     """Return the last world before the present sides formed."""
     history = session.history
     sides = partition_of(session.world).sides
@@ -278,11 +280,11 @@ def _format_answer(last: Event, show: Callable[[Any], str]) -> str:
 
 def is_consistent(history: History, readers: Collection[Pid]) -> bool | None:
     """Check that all writes and these clients' reads are linearizable; None without any reads."""
-    reads = {op for op in history if kinds.is_read(op)}
+    reads = {op for op in history if semantics.is_read(op)}
     own = {op for op in reads if op.process in readers and op.result is not UNKNOWN}
     if not any(op.responded is not None for op in own):
         return None
-    return kinds.atomic([op for op in history if op in own or op not in reads]).holds
+    return semantics.atomic([op for op in history if op in own or op not in reads]).holds
 
 
 def find_stale_reads(history: History) -> set[Operation]:
@@ -290,21 +292,21 @@ def find_stale_reads(history: History) -> set[Operation]:
 
     An earlier stale read does not count against a later one, so equal results get equal marks.
     """
-    if kinds.atomic(history).holds:
+    if semantics.atomic(history).holds:
         return set()
-    kept = [op for op in history if not kinds.is_read(op)]
-    answered = (op for op in history if kinds.is_read(op) and op.responded is not None)
+    kept = [op for op in history if not semantics.is_read(op)]
+    answered = (op for op in history if semantics.is_read(op) and op.responded is not None)
     stale = set()
     for read in sorted(answered, key=lambda op: op.responded or 0):
         tried = sorted([*kept, read], key=lambda op: op.invoked)
-        if kinds.atomic(tried).holds is False:
+        if semantics.atomic(tried).holds is False:
             stale.add(read)
         else:
             kept = tried
     return stale
 
 
-def _judge_groups(
+def _sum_up_sides(
     world: World, clients: Sequence[ClientStatus], history: History
 ) -> Iterator[ClientStatus]:
     """Yield the status of each side as a whole, and of the clients between the sides if any."""

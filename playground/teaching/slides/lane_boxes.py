@@ -111,21 +111,26 @@ def _lay_out_beside(box: SideBox, size: int, room: float, height: float) -> _Lay
     """The nodes get the width that the answers leave, and at least a third."""
     for_lines = max((measure(cells, size) + 2 * PADDING for cells in box.lines), default=0)
     chips, chip_loss = _wrap_chips(box.chips, size, max(room - for_lines, room / 3), height)
-    indent = max((_measure_chips(row, size) + PADDING for row in chips), default=0)
+    indent = max((_measure_row_width(row, size) + PADDING for row in chips), default=0)
     lines, line_loss = _wrap_lines(box.lines, size, room - indent, height)
     return _Layout(chips, lines, indent, is_stacked=False, loss=chip_loss + line_loss)
 
 
 def _lay_out_stacked(box: SideBox, size: int, room: float, height: float) -> _Layout:
     chips, chip_loss = _wrap_chips(box.chips, size, room, height)
-    lines, line_loss = _wrap_lines(box.lines, size, room, height - _measure_height(chips, size))
+    lines, line_loss = _wrap_lines(
+        box.lines, size, room, height - _measure_total_height(chips, size)
+    )
     return _Layout(chips, lines, indent=0, is_stacked=True, loss=chip_loss + line_loss)
 
 
 def _wrap_lines(
     lines: Sequence[Line], size: int, room: float, height: float
 ) -> tuple[list[Line], int]:
-    """Return the rows of the last lines that fit, and the loss."""
+    """Return the rows of the last lines that fit, and the loss.
+
+    A line takes at most two rows. One that is cut after them counts only as broken.
+    """
     most = int(height // (size * LINE_SPACING))
     rows: list[Line] = []
     loss = 0
@@ -148,28 +153,28 @@ def _wrap_chips(
     rows: list[list[Chip]] = []
     loss = 0
     for chip in chips:
-        if _measure_chip(chip, size) > room:
+        if _measure_chip_width(chip, size) > room:
             chip = chip._replace(cells=shorten(chip.cells, size, room - size))
             loss += OMISSION_LOSS
-        if rows and _measure_chips([*rows[-1], chip], size) <= room:
+        if rows and _measure_row_width([*rows[-1], chip], size) <= room:
             rows[-1].append(chip)
         else:
             rows.append([chip])
-    while len(rows) > 1 and _measure_height(rows, size) > height:
+    while len(rows) > 1 and _measure_total_height(rows, size) > height:
         loss += OMISSION_LOSS * len(rows.pop())
-        rows[-1][-1] = Chip(line(("…", "dim")))
-    if _measure_height(rows, size) > height:
+        rows[-1][-1] = Chip(line(("…", "dim")))  # the last chip gives way to the ellipsis
+    if _measure_total_height(rows, size) > height:
         loss += AWKWARD_LOSS
     return rows, loss
 
 
-def _measure_chip(chip: Chip, size: int) -> float:
+def _measure_chip_width(chip: Chip, size: int) -> float:
     return max(measure(chip.cells, size) + size * CHIP_PADDING, size * CHIP_HEIGHT)
 
 
-def _measure_flagged(chips: Sequence[Chip], size: int) -> float:
+def _measure_group_width(chips: Sequence[Chip], size: int) -> float:
     """Return the width of neighbours that share a flag, with the gap after them."""
-    own = sum(_measure_chip(chip, size) + CHIP_GAP for chip in chips)
+    own = sum(_measure_chip_width(chip, size) + CHIP_GAP for chip in chips)
     return max(own, measure(chips[0].flag, MIN_SIZE) + 2 * CHIP_GAP)
 
 
@@ -177,8 +182,8 @@ def _group_by_flag(chips: Sequence[Chip]) -> list[list[Chip]]:
     return [[*group] for _, group in groupby(chips, lambda chip: chip.flag)]
 
 
-def _measure_chips(chips: Sequence[Chip], size: int) -> float:
-    return sum(_measure_flagged(group, size) for group in _group_by_flag(chips))
+def _measure_row_width(chips: Sequence[Chip], size: int) -> float:
+    return sum(_measure_group_width(group, size) for group in _group_by_flag(chips))
 
 
 def _measure_row_height(chips: Sequence[Chip], size: int) -> float:
@@ -186,7 +191,7 @@ def _measure_row_height(chips: Sequence[Chip], size: int) -> float:
     return size * CHIP_HEIGHT + CHIP_GAP + flag
 
 
-def _measure_height(rows: Sequence[Sequence[Chip]], size: int) -> float:
+def _measure_total_height(rows: Sequence[Sequence[Chip]], size: int) -> float:
     return sum(_measure_row_height(row, size) for row in rows)
 
 
@@ -195,9 +200,10 @@ def _measure_height(rows: Sequence[Sequence[Chip]], size: int) -> float:
 
 def _draw_box(box: SideBox, area: Area, layout: _Layout, size: int) -> Iterator[Element]:
     yield Shape("side", trace_box(*area, radius=16), fill=box.fill)
-    chips_height = _measure_height(layout.chips, size)
+    chips_height = _measure_total_height(layout.chips, size)
     lines_height = len(layout.lines) * size * LINE_SPACING
     below = lines_height if layout.is_stacked else 0
+    # Centre the chips with any lines below them. The gap after their last row does not count.
     y = area.y + (area.height - chips_height - below + CHIP_GAP) / 2
     for row in layout.chips:
         yield from _draw_chips(row, area.x + PADDING, y, size)
@@ -213,15 +219,18 @@ def _draw_chips(chips: Sequence[Chip], x: float, y: float, size: int) -> Iterato
     """Draw a row of nodes. Neighbours with equal flags share one, and are centred above it."""
     diameter = size * CHIP_HEIGHT
     for group in _group_by_flag(chips):
-        whole = _measure_flagged(group, size) - CHIP_GAP
-        own = sum(_measure_chip(chip, size) + CHIP_GAP for chip in group) - CHIP_GAP
-        left = x + (whole - own) / 2
+        # A group is wider than its chips if it has a long flag.
+        group_width = _measure_group_width(group, size) - CHIP_GAP
+        chips_width = sum(_measure_chip_width(chip, size) + CHIP_GAP for chip in group) - CHIP_GAP
+        left = x + (group_width - chips_width) / 2
         if flag := group[0].flag:
-            yield from _draw_flag(flag, left, own, y + diameter, len(group) > 1)
+            yield from _draw_flag(flag, left, chips_width, y + diameter, len(group) > 1)
         for chip in group:
-            yield from _draw_chip(chip, Area(left, y, _measure_chip(chip, size), diameter), size)
-            left += _measure_chip(chip, size) + CHIP_GAP
-        x += whole + CHIP_GAP
+            yield from _draw_chip(
+                chip, Area(left, y, _measure_chip_width(chip, size), diameter), size
+            )
+            left += _measure_chip_width(chip, size) + CHIP_GAP
+        x += group_width + CHIP_GAP
 
 
 def _draw_chip(chip: Chip, area: Area, size: int) -> Iterator[Element]:

@@ -51,6 +51,7 @@ class Chip(NamedTuple):
 def list_chips(standing: Standing, lane: LaneStanding, pids: Sequence[Pid]) -> list[Chip]:
     """Return the chips of the nodes on one side."""
     servers = [pid for pid in pids if pid in list_servers(lane.run.state.world)]
+    # A store's servers show their values, unless the script has chosen fields to show instead.
     if standing.fields or not lane.whole.store:
         chips = {pid: _describe_fields(lane, pid, standing.shown_fields) for pid in pids}
     else:
@@ -91,7 +92,7 @@ def _has_short_values(lane: LaneStanding) -> bool:
         return False
     copies = [store.read(world.nodes[pid]) for pid in servers]
     return all(
-        copy is not None and len(_word_contents(copy, False)) <= MAX_CIRCLE_LETTERS
+        copy is not None and len(_word_contents(copy, has_keys=False)) <= MAX_CIRCLE_LETTERS
         for copy in copies
     )
 
@@ -100,9 +101,9 @@ def _describe_server(lane: LaneStanding, view: NodeView) -> Chip:
     """Return the chip of a store's server, with the value that it holds."""
     store = lane.whole.store
     assert store and view.node and view.before
-    flag = _find_fault(view) or _find_true_variable(lane, view)
+    flag = _flag_fault(view) or _flag_true_variable(lane, view)
     if lane.whole.has_partition:  # it matters on which side the leader is
-        flag = flag or _name_leader(view)
+        flag = flag or _flag_leader(view)
     contents = store.read(view.node)
     if not view.up or contents is None:
         return Chip((), flag, not view.up)
@@ -128,14 +129,14 @@ def choose_rows(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> list[Vari
 def _describe_fields(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> Chip:
     """Return the chip of a node with the named fields, except those that have stayed empty."""
     view = _view(lane, pid)
-    flag = _find_fault(view)
+    flag = _flag_fault(view)
     if not view.up:
         return Chip((), flag, is_down=True)
     chosen = choose_rows(lane, pid, names)
     # `was` is the earlier value of a field that has changed, and otherwise None.
     rows = [row for row in chosen if not row.is_empty or row.was is not None]
     if not flag and _is_notable_leader(lane, view, has_fields=bool(rows)):
-        flag = _name_leader(view)
+        flag = _flag_leader(view)
     if not rows:
         return Chip((), flag)
     is_changed = any(row.was is not None for row in rows)
@@ -149,21 +150,21 @@ def _word_fields(rows: Sequence[VariableRow], is_only_field: bool) -> Line:
 
 
 def _is_notable_leader(lane: LaneStanding, view: NodeView, has_fields: bool) -> bool:
-    """Check for one of two leaders, or for a new one of which nothing else is shown."""
+    """Check for a leader with a loyal rival, or a new one of which nothing else is shown."""
     if not view.leads:
         return False
     return _has_rival(lane, view) or (not has_fields and _has_begun_to_lead(lane, view))
 
 
-def _find_fault(view: NodeView) -> Line:
+def _flag_fault(view: NodeView) -> Line:
     """Return the flag "down" or "traitor", or no flag."""
     if not view.up:
         return line(("down", "dim"))
     return line(("traitor", "bad")) if view.corrupt else ()
 
 
-def _find_true_variable(lane: LaneStanding, view: NodeView) -> Line:
-    """Return a Boolean variable that is true, if the node's status or the script names it."""
+def _flag_true_variable(lane: LaneStanding, view: NodeView) -> Line:
+    """Return a flag with the name of a true variable that the status or the script mentions."""
     named = {*view.status.split(), *lane.run.track.expected}
     for name, value, _ in variables(view.node) if view.node else ():
         if value is True and name in named:
@@ -171,7 +172,7 @@ def _find_true_variable(lane: LaneStanding, view: NodeView) -> Line:
     return ()
 
 
-def _name_leader(view: NodeView) -> Line:
+def _flag_leader(view: NodeView) -> Line:
     """Return what a node calls itself if it leads: it may be a primary, or hold a lock."""
     return line((view.status.partition(SEPARATOR)[0].lower(), "good")) if view.leads else ()
 

@@ -35,7 +35,7 @@ def describe_alarms(run: Snapshot | None, unmet: Sequence[str]) -> list[Line]:
         alarms.append(line(("✗ This run contradicts its script: ", "bad"), "; ".join(unmet)))
     if run is None:
         return alarms
-    explained = None if run.violation in run.known else run.violation
+    explained = None if run.violation in run.known else run.violation  # the new one, if any
     if explained:
         headline = f"✗ {quote_title(explained.caption)} is violated"
         account = quote_values(line(f": {explained.why}"), run.track.hues)
@@ -70,7 +70,11 @@ def _name_other_failures(run: Snapshot, explained: PropertyRow | None) -> list[L
 
 
 def keep_news(run: Snapshot) -> Snapshot:
-    """Leave out goals that only wait, and what is not promised unless the narration names it."""
+    """Return the run without the verdicts that would be false alarms.
+
+    Those are the goals that only wait, and the properties that are not promised, unless the
+    narration of this slide (its `beat`) names them.
+    """
     waiting = _find_waiting_goals(run)
     beat = run.track.beats[run.beat]
     rows = [row for row in run.verdicts if _is_promised(row) or beat.mentions(row.caption)]
@@ -83,14 +87,14 @@ def _find_waiting_goals(run: Snapshot) -> Collection[str]:
     Either the run has not begun, or its failure detector has yet to report.
     """
     state = run.state
-    words = {row.name: row.word for row in run.verdicts if row.word == "blocked"}
+    blocked = {row.name: row.word for row in run.verdicts if row.word == "blocked"}
     has_faults = state.faults or state.outside or state.world.down or state.world.cuts
-    if not words or has_faults:
+    if not blocked or has_faults:
         return ()
     has_begun = state.asks or state.numbers  # any input, or any message
     if not has_begun:
-        return words
-    outlook = run_to_end(foresee(state, run.session.properties, (), words))
+        return blocked
+    outlook = run_to_end(foresee(state, run.session.properties, (), blocked))
     return outlook.detected  # the goals that reports of the failure detector would unblock
 
 

@@ -120,10 +120,10 @@ class FormScreen(Modal[None]):
         self.query_one("#spelled", Lines).can_focus = False
         self.query_one("#notes", Prose).can_focus = False
         self._focus_first()
-        self._check()
+        self._update_feedback()
 
     def on_resize(self) -> None:
-        self._check()
+        self._update_feedback()
 
     def on_descendant_focus(self) -> None:
         entry = self.focused
@@ -156,7 +156,7 @@ class FormScreen(Modal[None]):
         self.filled[row.field.key] = entry.value
         if row.field.steers:
             await self._rebuild(row.field.key)
-        self._check()
+        self._update_feedback()
 
     async def _rebuild(self, steering: str) -> None:
         """Rebuild the form after a change to a field on which others depend."""
@@ -164,7 +164,7 @@ class FormScreen(Modal[None]):
         try:
             self.form = self._make(self.filled)
         except BadInput as error:
-            self._show_problem(error.sentence)
+            self._show_error_note(error.sentence)
             return
         self.filled |= self.form.values()  # keep values whose fields may return
         self.query_one("#form").border_title = Content(make_visible(self.form.title))
@@ -176,7 +176,7 @@ class FormScreen(Modal[None]):
             if row.field.key == steering:
                 row.entry.focus()
 
-    def _check(self) -> None:
+    def _update_feedback(self) -> None:
         """Show each field's problem, the resulting command, and the notes about it."""
         problems = self.form.problems(self.filled)
         for row in self.query(FieldRow):
@@ -188,11 +188,11 @@ class FormScreen(Modal[None]):
         except IncompleteForm as error:
             notes.append(line((make_visible(error.sentence), "dim")))
         except BadInput as error:
-            self._show_commands([], [_draw_problem(error.sentence)])
+            self._show_commands_and_notes([], [_draw_problem(error.sentence)])
             return
         if not problems:
             notes = self._add_preview(notes, spelled)
-        self._show_commands(spelled.splitlines(), notes)
+        self._show_commands_and_notes(spelled.splitlines(), notes)
 
     def _add_preview(self, notes: list[Line], spelled: str) -> list[Line]:
         """Put a challenge's objection before the notes, and the command's effect after them."""
@@ -206,19 +206,20 @@ class FormScreen(Modal[None]):
             return [_draw_problem(error.sentence)]
         return notes
 
-    def _show_commands(self, commands: Sequence[str], notes: Sequence[Line]) -> None:
+    def _show_commands_and_notes(self, commands: Sequence[str], notes: Sequence[Line]) -> None:
         pane = self.query_one("#spelled", Lines)
         pane.styles.height = min(max(len(commands), 1), MAX_COMMAND_ROWS)
         pane.show([line((":", "dim"), (make_visible(each), "code")) for each in commands])
         self._show_notes(notes, len(commands))
 
-    def _show_problem(self, sentence: str) -> None:
+    def _show_error_note(self, sentence: str) -> None:
         self._show_notes([_draw_problem(sentence)])
 
     def _show_notes(self, notes: Sequence[Line], command_rows: int = 1) -> None:
         """Show as many notes as fit beside the fields and the command.
 
-        The notes area never shrinks, or the form would jump on each key press.
+        The fields get their rows first, but leave `MIN_NOTE_ROWS`. Until the form is rebuilt,
+        shorter notes do not shrink their area, or the form would jump on each key press.
         """
         shared_rows = self.app.size.height - min(command_rows, MAX_COMMAND_ROWS) - OVERHEAD_ROWS
         field_limit = max(shared_rows - MIN_NOTE_ROWS, MIN_FIELD_ROWS)
@@ -242,7 +243,7 @@ class FormScreen(Modal[None]):
         problems = self.form.problems(self.filled)
         if problems:
             key, sentence = next(iter(problems.items()))
-            self._show_problem(sentence)
+            self._show_error_note(sentence)
             next(r for r in self.query(FieldRow) if r.field.key == key).entry.focus()
             return
         try:
@@ -250,7 +251,7 @@ class FormScreen(Modal[None]):
         except BadInput as error:
             wrong = error.sentence
         if wrong:
-            self._show_problem(wrong)
+            self._show_error_note(wrong)
         else:
             self._remember_values()
             self.dismiss()

@@ -71,14 +71,14 @@ class TutorialNarrator(ScriptNarrator):
         super().__init__(opened)
         self._exercises = self._playback.scenario.exercise
         # How many of the session's commands have been examined. Those of the script are skipped.
-        self._read = sum(len(step.do) for step in self._playback.scenario.step)
+        self._commands_read = sum(len(step.do) for step in self._playback.scenario.step)
         self._completed = 0
         # The session step at which the current exercise began, or 0 if that is not known yet. The
         # user's steps after it are a *detour*.
-        self._home = 0
+        self._exercise_start = 0
 
     @property
-    def _waiting(self) -> Exercise | None:
+    def _next_exercise(self) -> Exercise | None:
         """The next exercise that the user has not done, or None once all are done."""
         self._read_new_commands()
         return self._exercises[self._completed] if self._completed < len(self._exercises) else None
@@ -86,29 +86,32 @@ class TutorialNarrator(ScriptNarrator):
     def _read_new_commands(self) -> None:
         """Count the exercises that the user has completed since the last call."""
         entries = self._opened.session.transcript
-        while self._read < len(entries) and self._completed < len(self._exercises):
-            entry = entries[self._read]
-            start = entries[self._read - 1].end.step if self._read else 0
+        while self._commands_read < len(entries) and self._completed < len(self._exercises):
+            entry = entries[self._commands_read]
+            start = entries[self._commands_read - 1].end.step if self._commands_read else 0
             end = entry.end.step
-            self._read += 1
+            self._commands_read += 1
             # Any command that goes back in the history, such as `goto`, counts as an undo.
             action = "undo" if end < start else _find_exercised_action(entry.command)
             if action == self._exercises[self._completed].action:
                 self._completed += 1
-                self._home = end
-            else:  # a detour, which may also have led to an earlier step
-                self._home = min(self._home or start, end)
+                self._exercise_start = end
+            else:  # a detour; if it goes back beyond the exercise's start, that start moves too
+                self._exercise_start = min(self._exercise_start or start, end)
             if self._completed == len(self._exercises):
                 record_completed(self._playback.file.path)
 
     @property
     def _active(self) -> bool:
-        """Whether the exercises have taken over from the script."""
+        """Whether the exercises have taken over from the script and its questions.
+
+        They pause while the user walks along the trace of a search.
+        """
         return self.walked is None and not self._opened.scripted and not self.open
 
     @property
     def exercise(self) -> list[Line]:
-        waiting = self._waiting if self._active else None
+        waiting = self._next_exercise if self._active else None
         return [*map(brighten, parse_paragraphs(waiting.say))] if waiting else []
 
     @property
@@ -120,7 +123,7 @@ class TutorialNarrator(ScriptNarrator):
     def heading(self) -> str:
         if not self._active:
             return super().heading
-        if self._waiting is None:
+        if self._next_exercise is None:
             return "✓ tutorial complete"
         return f"exercise {self._completed + 1} of {len(self._exercises)}"
 
@@ -128,7 +131,7 @@ class TutorialNarrator(ScriptNarrator):
     def taught_actions(self) -> tuple[ActionId, ...] | None:
         if not self._active:
             return None
-        waiting = self._waiting  # first, since it brings the count up to date
+        waiting = self._next_exercise  # first, since it brings the count up to date
         shown = self._exercises[: self._completed + 1]
         newest_first: list[ActionId] = [exercise.action for exercise in reversed(shown)]
         if waiting:
@@ -137,7 +140,7 @@ class TutorialNarrator(ScriptNarrator):
 
     @property
     def form_values(self) -> dict[str, str]:
-        waiting = self._waiting if self._active else None
+        waiting = self._next_exercise if self._active else None
         given = {"pid": waiting.node, "input": waiting.input} if waiting else {}
         return {key: value for key, value in given.items() if value}
 
@@ -148,7 +151,7 @@ class TutorialNarrator(ScriptNarrator):
     def current_text(self) -> list[Line]:
         if not self._active:
             return super().current_text()
-        if (exercise := self._waiting) is None:
+        if (exercise := self._next_exercise) is None:
             return self._closing_lines
         return [*self.exercise, self._instruction(exercise)]
 
@@ -182,8 +185,8 @@ class TutorialNarrator(ScriptNarrator):
 
     def _describe_way_back(self) -> str:
         """Name the key that undoes the steps taken since the exercise began, if there are any."""
-        detour = self._opened.session.state.step - self._home
-        if not self._home or detour <= 0:
+        detour = self._opened.session.state.step - self._exercise_start
+        if not self._exercise_start or detour <= 0:
             return ""
         undo = key_of("undo") if detour == 1 else key_of("undo_all")
         return f" ({undo} undoes your detour)"

@@ -11,7 +11,11 @@ widget is idle they are built again, and a row that equals the old one keeps tha
 comparing identities finds the rows to refresh.
 
 A line is a tuple of *cells*, each a text and a *tag*. A tag names a style, such as "dim". It may
-add a background after a slash, and a prefix that makes it a link or a tint.
+add a background after a slash, and a prefix that makes it a link or a tint:
+
+    dim/card   dim text on the background of a card
+    link key   text in the style "key", underlined
+    on bad     a background that is tinted with the colour of "bad"
 """
 
 from __future__ import annotations
@@ -105,13 +109,13 @@ class Lines(InstantScrollView):
         self._remark = ""
         self._lines: Sequence[Line] = ()
         self._strips: dict[object, Strip] = {}  # rendered rows, by their content and the viewport
-        self._looks: dict[tuple[str, bool], Style] = {}  # by tag, and whether under the cursor
-        self._plain: tuple[Style, Color] | None = None  # text without a tag, and its background
+        self._tag_styles: dict[tuple[str, bool], Style] = {}  # by tag, and whether under the cursor
+        self._untagged: tuple[Style, Color] | None = None  # text without a tag, and its background
         self._known: dict[int, Line] = {}  # lines computed since the last change
-        self._current: list[_Row] = []  # the rows to show, unless stale
+        self._built_rows: list[_Row] = []  # the rows to show, unless stale
         self._viewport: object = ()  # scroll_x, size and focus; a change invalidates all rows
-        self._room = Size()  # the size for which the rows were built
-        self._drawn: tuple[object, list[_Row]] = ((), [])  # the viewport and rows on screen
+        self._built_size = Size()  # the size for which the rows were built
+        self._painted: tuple[object, list[_Row]] = ((), [])  # the viewport and rows on screen
         self._stale = True
         self.hidden = True  # until a layout gives it a place; updates are skipped meanwhile
 
@@ -178,7 +182,8 @@ class Lines(InstantScrollView):
     @property
     def corner(self) -> tuple[int, int]:
         """The column and row within the widget at which the first visible line begins."""
-        return 2 if self.framed else 0, self._above
+        left = FRAME_COLUMNS // 2 if self.framed else 0
+        return left, self._above
 
     def handle_move(self) -> None:
         self._known.clear()  # a line may say that it is highlighted
@@ -213,8 +218,8 @@ class Lines(InstantScrollView):
         if self.hidden:
             return
         rows = self._current_rows()
-        old_viewport, old_rows = self._drawn
-        self._drawn = self._viewport, rows
+        old_viewport, old_rows = self._painted
+        self._painted = self._viewport, rows
         if self._viewport != old_viewport:
             self.refresh()
         elif rows is not old_rows:
@@ -224,18 +229,18 @@ class Lines(InstantScrollView):
 
     def _current_rows(self) -> list[_Row]:
         """Return the rows to show. Unchanged rows keep their identity."""
-        if not self._stale and self._room == self.outer_size:
-            return self._current
-        self._room = self.outer_size
+        if not self._stale and self._built_size == self.outer_size:
+            return self._built_rows
+        self._built_size = self.outer_size
         self._stale = False
-        view = self.scroll_x, self._room, self.has_focus
+        view = self.scroll_x, self._built_size, self.has_focus
         if view != self._viewport:
-            self._current = list(self._build_rows())
+            self._built_rows = list(self._build_rows())
             self._viewport = view
         else:
-            pairs = zip(self._current, self._build_rows(), strict=True)
-            self._current = [was if was.is_same(now) else now for was, now in pairs]
-        return self._current
+            pairs = zip(self._built_rows, self._build_rows(), strict=True)
+            self._built_rows = [was if was.is_same(now) else now for was, now in pairs]
+        return self._built_rows
 
     def _build_rows(self) -> Iterator[_Row]:
         if self._edge_rows:
@@ -298,6 +303,7 @@ class Lines(InstantScrollView):
         self.fit_to_size()
 
     def on_hide(self) -> None:
+        """Count as hidden only if the widget or one of its containers is switched off."""
         widgets = [node for node in self.ancestors_with_self if isinstance(node, Widget)]
         self.hidden = not all(widget.display and widget.visible for widget in widgets)
 
@@ -317,9 +323,9 @@ class Lines(InstantScrollView):
 
     def notify_style_update(self) -> None:
         self._strips.clear()
-        self._looks.clear()
-        self._plain = None
-        self._viewport = ()
+        self._tag_styles.clear()
+        self._untagged = None
+        self._viewport = ()  # equal to no real one, so no row keeps its old rendering
         self._stale = True
         super().notify_style_update()
 
@@ -386,10 +392,10 @@ class Lines(InstantScrollView):
         """Return the style of a tag on this terminal, on or off the cursor line."""
         if tag.startswith(LINK_PREFIX):
             return self._tag_style(tag.removeprefix(LINK_PREFIX), cursor) + Style(underline=True)
-        look = self._looks.get((tag, cursor))
+        look = self._tag_styles.get((tag, cursor))
         if look is None:
-            self._plain = self._plain or (self.rich_style, self.background_colors[1])
-            look, background = self._plain
+            self._untagged = self._untagged or (self.rich_style, self.background_colors[1])
+            look, background = self._untagged
             # The background's style is applied first, since the text's colour blends with it.
             ink, _, fill = tag.partition(FILL_SEPARATOR)
             for part in filter(None, (fill, ink)):
@@ -398,9 +404,9 @@ class Lines(InstantScrollView):
                 over = self.get_component_rich_style("lines--cursor")
                 look += Style(bgcolor=over.bgcolor)
             for line_filter in self.get_line_filters():  # NO_COLOR, ANSI colours
-                [segment] = line_filter.apply([Segment(" ", look)], self._plain[1])
+                [segment] = line_filter.apply([Segment(" ", look)], self._untagged[1])
                 look = segment.style or look
-            self._looks[tag, cursor] = look
+            self._tag_styles[tag, cursor] = look
         return look
 
     def _apply_tag(self, tag: str, look: Style, background: Color) -> tuple[Style, Color]:

@@ -4,6 +4,8 @@ A *layout* is a list of blocks, one for each paragraph, question or group of cho
 proposes layouts in order of preference, beginning with everything in the largest font. The first
 that fits with blank lines between its blocks is taken, or else the last that fits without them. If
 none fits, all is set in normal letters, and only that result may be taller than the limit.
+
+To *set* is to typeset, and *small* letters are the terminal's normal ones.
 """
 
 from __future__ import annotations
@@ -87,10 +89,10 @@ def arrange(content: NarrationText, columns: int, most: int, enlarge: bool) -> B
     """Return the largest layout within `most` rows, or else one in normal letters."""
     if enlarge and most >= MEDIUM_FONT.rows and (large := _arrange_large(content, columns, most)):
         return large
-    roomy = _stack_with_gaps(_set_plain(content, columns, TEXT_COLUMNS))
+    roomy = _stack_with_gaps(_set_all_small(content, columns, TEXT_COLUMNS))
     if len(roomy.lines) <= most:
         return roomy
-    return _stack(_set_plain(content, columns, WIDE_TEXT_COLUMNS))
+    return _stack(_set_all_small(content, columns, WIDE_TEXT_COLUMNS))
 
 
 def _arrange_large(content: NarrationText, columns: int, most: int) -> Block | None:
@@ -111,7 +113,7 @@ def _arrange_large(content: NarrationText, columns: int, most: int) -> Block | N
     return last_tight
 
 
-def _set_plain(content: NarrationText, columns: int, measure: int) -> list[Block]:
+def _set_all_small(content: NarrationText, columns: int, measure: int) -> list[Block]:
     setter = _Typesetter(columns, max((columns - measure) // 2, MIN_MARGIN), measure)
     blocks = [*map(setter.set_small, content.paragraphs), *setter.set_small_page(content.page)]
     if content.choices:
@@ -155,7 +157,10 @@ class _Typesetter(NamedTuple):
             yield [*paragraphs, question, self.list_choices(content.choices)]
 
     def set_choices(self, content: NarrationText, font: Font) -> Block | None:
-        """Set the choices side by side, without their vote bars if necessary, or else stacked."""
+        """Set the choices side by side, or else stacked.
+
+        To fit one line, they first give up this font for the medium one, and then their vote bars.
+        """
         for choices, letters in product(
             (content.choices, content.barless_choices), (font, MEDIUM_FONT)
         ):
@@ -222,7 +227,8 @@ class _Typesetter(NamedTuple):
     def _narrow(self, indent: int) -> _Typesetter:
         """Return a typesetter whose left margin is wider, and whose right edge stays.
 
-        The text ends at `columns - margin`, so `columns` grows with the margin.
+        The text ends at `columns - margin`, so `columns` grows with the margin: with an indent of
+        6, text from 4 to 96 of 100 columns becomes text from 10 to 96 of 106.
         """
         return _Typesetter(self.columns + indent, self.margin + indent, self.measure - indent)
 

@@ -107,7 +107,15 @@ class ChipMaker:
         columns: int,
         sender: bool,
     ) -> Line:
-        """Draw the signs before the name, with the senders or the number of messages."""
+        """Draw the signs before the name, with the senders or the number of messages.
+
+        the messages                    with `sender`   without
+        one from p1                     p1:
+        three from p1                   p1: 3×          3×
+        one each from p1 and p2         p1,p2:          2×
+        from several, with repeats,
+        or too many senders to list     5×              5×
+        """
         sources = naturally({each.envelope.src for each in flights})
         senders = node_list(sources)
         room = columns // 3  # the rest is for the label
@@ -149,7 +157,9 @@ def merge_equal(flights: Iterable[InFlightMessage]) -> list[list[InFlightMessage
 
 
 def stack_messages(inbox: Sequence[InFlightMessage], room: int) -> list[list[InFlightMessage]]:
-    """Give repeats one chip and, if that leaves more than `room`, equal messages of all senders."""
+    """Group an inbox into chips: one for each message with its repeats or, if those are more than
+    `room`, one for the equal messages of all senders.
+    """
     piles = [*group_by(identify_pile, inbox).values()]
     return piles if len(piles) <= room else merge_equal(inbox)
 

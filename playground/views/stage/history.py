@@ -2,7 +2,8 @@
 
 An arrow begins at its sender's name and ends in a dot. A row is drawn in order of importance: first
 the symbols on the lifelines, then the label, then the outputs. Each text goes where the earlier
-ones have left room, and covers only bare lines. A text that finds no room gets another line.
+ones have left room, and covers only bare lines. A label or an output that finds no room, other
+than on a rule, gets another line.
 
 A *strip* is one line that knows which of its columns are taken, and a *slot* is a free stretch of
 it. The three shapes of a row are an arrow, a mark on a lifeline, and a rule across all of them:
@@ -12,7 +13,8 @@ it. The three shapes of a row are an arrow, a mark on a lifeline, and a rule acr
     9  ┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄ round 2
 
 A row's `stroke` has its steps, nodes and outputs, and the stroke's `pattern` has its shape, symbol
-and message (see `past`). A `label` is the text of that message, which can be shortened.
+and message (see `past`). A `label` is the text of that message, which can be shortened. The
+`mark` of a row is not its shape, but a *citation*: a note on why its step is pointed out.
 """
 
 from __future__ import annotations
@@ -39,11 +41,11 @@ from playground.views.step_log import Tampering
 def draw_row(row: Row, lifelines: Lifelines, labels: Labels) -> tuple[Line, ...]:
     """Return the line of a row, and any that its texts need."""
     payload = row.stroke.pattern.payload
-    return _draw_row(row, lifelines, labels[payload] if payload else None)
+    return _draw_cached(row, lifelines, labels[payload] if payload else None)
 
 
 @lru_cache(maxsize=512)
-def _draw_row(row: Row, lifelines: Lifelines, label: Label | None) -> tuple[Line, ...]:
+def _draw_cached(row: Row, lifelines: Lifelines, label: Label | None) -> tuple[Line, ...]:
     return _RowPainter(row, lifelines, label).draw()
 
 
@@ -75,7 +77,7 @@ class _RowPainter:
     def draw(self) -> tuple[Line, ...]:
         self._draw_number()
         unplaced = self._draw_stroke(merge_outputs(self._stroke.outputs))
-        self._explain_mark()
+        self._write_citation()
         if unplaced:
             write_on_lifelines(self._add_line(), self._lifelines, unplaced)
         return tuple(strip.finish() for strip in self._strips)
@@ -91,16 +93,17 @@ class _RowPainter:
         if self._pattern.shape == "rule":
             self._draw_rule()
             write_on_lifelines(self._strip, self._lifelines, outputs)
-            self._write_caption()
+            self._write_rule_caption()
             return []
+        # A message from a node to itself has no length, and so is drawn like a mark.
         if self._pattern.shape == "mark" or stroke.senders == stroke.receivers:
             self._draw_marks()
         else:
             self._draw_arrow()
         return write_beside(self._strip, self._lifelines, outputs)
 
-    def _explain_mark(self) -> None:
-        """Say why the step is pointed out, in the last room of its row that is wide enough."""
+    def _write_citation(self) -> None:
+        """Say why the step is pointed out, in the rightmost slot that is wide enough, if any."""
         if self._row.mark is None:
             return
         text, tag = self._row.mark
@@ -136,7 +139,7 @@ class _RowPainter:
         for x in list_walls(self._lifelines, self._stroke):
             self._strip.draw_line(x, x + 1, wall, "bad")
 
-    def _write_caption(self) -> None:
+    def _write_rule_caption(self) -> None:
         """Write what a rule stands for after its end, or else on it."""
         strip = self._strip
         caption = self._stroke.caption
@@ -206,8 +209,15 @@ class _RowPainter:
     # ---- the text of a mark or an arrow
 
     @cached_property
-    def _frame(self) -> tuple[Line, Line]:
-        """The text before and after the label, with a space on the outside."""
+    def _affixes(self) -> tuple[Line, Line]:
+        """The text before the label, which begins with a space, and the text after it.
+
+                      before             label      after
+            an arrow  "p1 → a1: ☠ "      Prepare 1
+            a mark    "p1: held "        Prepare 1  " to a1"
+
+        The part up to the colon is there only if the lifelines are too crowded for names.
+        """
         pattern = self._pattern
         senders = node_list(naturally(self._stroke.senders))
         receivers = node_list(naturally(self._stroke.receivers))
@@ -234,12 +244,13 @@ class _RowPainter:
             remarks.append(_describe_tampering(pattern.payload, pattern.tampering))
         if pattern.shape == "arrow" and pattern.text:
             remarks.append(pattern.text)
+        # A mark has its words before the label already, so "forged" is not said twice.
         is_repeated = pattern.shape == "mark" and remarks == [pattern.text]
         return f" ({', '.join(remarks)})" if remarks and not is_repeated else ""
 
     def _measure_text(self) -> int:
         """Return the least width of the text, with a space on each side."""
-        before, after = self._frame
+        before, after = self._affixes
         least = self._label.least_columns if self._label else width(self._pattern.text)
         return line_width(before) + least + line_width(after) + 1
 
@@ -248,7 +259,7 @@ class _RowPainter:
 
         There, a hook points to the sender's lifeline. The remark is added only if it fits whole.
         """
-        before, after = self._frame
+        before, after = self._affixes
         remark = self._format_remark()
         least = self._measure_text()
         strip = self._strip

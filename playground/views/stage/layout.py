@@ -1,7 +1,7 @@
 """Chooses the stage's layout for a screen, measures it and draws it.
 
-The layout and the places of the cards depend only on the screen and the nodes. A change in the
-number of messages therefore never moves a card: at most, the cards give up their last rows.
+The layout and the places of the cards depend on the screen, the nodes and the partition. A change
+in the number of messages never moves a card: at most, the cards give up their last rows.
 
 The first of these arrangements that fits is taken:
 
@@ -14,7 +14,15 @@ flight. The now line starts below the cards and descends as the past grows, unti
 rows for messages remain. More sends push it up again. Where the nodes have no lifelines of their
 own, because each is one line or several share a card, the past is drawn below them instead.
 
-A *deck* is the nodes that share a card, and a *wall* the line between two sides of a partition.
+    no history   history, arrangement 1   history, arrangements 2 and 3
+    ----------   ----------------------   -----------------------------
+    nodes        cards                    nodes and messages
+    messages     the past                 the nodes' names
+                 the now line             the past
+                 messages
+
+A *deck* is the nodes that share a card, and a *wall* the line between two sides of a partition. The
+nodes are a *crowd* in arrangements 2 and 3. A `detailed` look has neither wires nor a history.
 
 The screen first asks for the stage's `needs`, divides its rows among its panes, and then calls
 `draw` with the stage's share.
@@ -135,18 +143,19 @@ class StageLayout:
         self._present_limit = limit - NAMES_ROW - MIN_PAST_ROWS if self._has_history else limit
         """The most rows for the present, which is the nodes and the messages in flight."""
         walls = len(scene.partition.sides) - 1
-        self._fixed_rows = TOP_ROW + walls
+        self._top_and_wall_rows = TOP_ROW + walls
         """The rows that one-line cards need besides their own."""
         rows = max(min(card_rows, _limit_card_rows(scene.look, limit)), 1)
         self._decks: list[Deck] = scene.make_decks(shared=False)
         self._cards: CardPlaces | None = arrange_cards(len(self._decks), columns, rows)
         """The places of the cards, or None if each is a line."""
-        self._has_lifelines = self._cards is not None
-        """Whether each node has a card of its own, and so a lifeline below it."""
-        if self._cards is None and self._fixed_rows + len(self._decks) > self._present_limit:
+        self._cards_above_past = self._cards if self._has_history else None
+        """The same if the past runs down from the cards, which needs one for each node."""
+        if self._cards is None and self._top_and_wall_rows + len(self._decks) > self._present_limit:
             self._decks = scene.make_decks(shared=True)
             self._cards = arrange_cards(len(self._decks), columns, rows)
         self._inbox_rows = 1
+        """The height of each node in arrangement 2."""
         if not (scene.look.detailed or self._has_history):
             rows_each = floor(limit * INBOX_SHARE) // len(scene.views)
             self._inbox_rows = max(min(rows_each, MAX_INBOX_ROWS), 1)
@@ -154,8 +163,8 @@ class StageLayout:
     @cached_property
     def needs(self) -> Needs:
         """With a history, the needs do not depend on the messages, which push the now line up."""
-        if self._has_history and self._cards and self._has_lifelines:
-            top = TOP_ROW + self._cards.rows
+        if self._cards_above_past:
+            top = TOP_ROW + self._cards_above_past.rows
             return Needs(top + MIN_LIFELINE_ROWS, top + LIFELINE_ROWS, top + LIFELINE_ROWS)
         if self._has_history:
             rows = self._count_crowd_rows() + NAMES_ROW + MIN_PAST_ROWS
@@ -177,19 +186,20 @@ class StageLayout:
     def _count_crowd_rows(self) -> int:
         """Return the height of the nodes if they are too many for a card each."""
         limit = self._present_limit
-        rows = self._fixed_rows + len(self._scene.views) * self._inbox_rows
+        rows = self._top_and_wall_rows + len(self._scene.views) * self._inbox_rows
         if rows > limit:  # the nodes share cards or scroll, whatever the height
+            # A limit of 10 gives all 10 rows, one of 18 gives 13, and one of 30 gives 20.
             return max(floor(limit * CROWD_SHARE), min(limit, MIN_CROWD_ROWS))
         return rows
 
     def draw(self, rows: int) -> StageDrawing:
         """Draw the stage into `rows`. If they are too few for the past, it is left out."""
         surface = Surface(self._columns, rows, self._scene.look.plain)
-        if self._has_history and self._cards and self._has_lifelines:
-            if rows > TOP_ROW + self._cards.rows + MIN_PAST_ROWS + NAMES_ROW:
-                return self._draw_one_picture(self._cards, surface)
+        if cards := self._cards_above_past:
+            if rows > TOP_ROW + cards.rows + MIN_PAST_ROWS + NAMES_ROW:
+                return self._draw_cards_above_past(cards, surface)
         elif self._has_history and rows > self._count_crowd_rows() + NAMES_ROW:
-            return self._draw_past_below(surface)
+            return self._draw_crowd_above_past(surface)
         return self._draw_present(self._scene, surface, rows)
 
     def _draw_present(self, scene: Scene, surface: Surface, rows: int) -> StageDrawing:
@@ -199,7 +209,9 @@ class StageLayout:
             return InboxLayout(scene, self._decks, inbox_rows, surface).draw(rows)
         room = rows - TOP_ROW
         stacked = 0 if scene.look.detailed else self._count_message_rows(scene)[0]
-        shortened = min(self._cards.rows, room, max(room - stacked, MIN_CARD_ROWS))
+        # The cards shrink for the messages only down to their minimum, and further for the screen.
+        beside_messages = max(room - stacked, MIN_CARD_ROWS)
+        shortened = min(self._cards.rows, beside_messages, room)
         drawing = StageDrawing(surface)
         cards = CardRow(scene, self._decks, self._cards._replace(rows=max(shortened, 1)), drawing)
         cards.draw(rows)
@@ -207,25 +219,27 @@ class StageLayout:
             Wires(scene, cards, drawing).draw(below, roomy=True)
         return drawing
 
-    def _draw_one_picture(self, places: CardPlaces, surface: Surface) -> StageDrawing:
+    def _draw_cards_above_past(self, places: CardPlaces, surface: Surface) -> StageDrawing:
         """Draw the cards, and on their lifelines the past, the now line and the messages."""
         drawing = StageDrawing(surface)
         cards = CardRow(self._scene, self._decks, places, drawing)
         cards.draw(surface.rows)
-        room = surface.rows - cards.top - NAMES_ROW
-        # The labels depend on the past in view, and the rows of the messages on their labels.
+        first_row = cards.top  # the first one below the cards
+        room = surface.rows - first_row - NAMES_ROW  # shared by the past and the messages
+        # The labels depend on the past in view, and the rows of the messages on their labels. So
+        # the past is listed for its greatest height, and then gets what the messages leave.
         past = self._scene.list_past(max(room - FLIGHT_ROWS, MIN_PAST_ROWS))
         scene = self._scene.with_past(past)
         wires = Wires(scene, cards, drawing)
         flight_rows = max(wires.count_rows(room), FLIGHT_ROWS)
-        past_rows = range(cards.top, cards.top + max(room - flight_rows, MIN_PAST_ROWS))
+        past_rows = range(first_row, first_row + max(room - flight_rows, MIN_PAST_ROWS))
         lifelines = place_lifelines(scene, cards.x, cards.walls, self._columns)
         now = _draw_past(scene, past, lifelines, drawing, past_rows)
         surface.put(0, now, draw_names(scene, lifelines, is_now=True))
         wires.draw(range(now + NAMES_ROW, surface.rows), roomy=False)
         return drawing
 
-    def _draw_past_below(self, surface: Surface) -> StageDrawing:
+    def _draw_crowd_above_past(self, surface: Surface) -> StageDrawing:
         top = self._count_crowd_rows()
         rows = range(top + NAMES_ROW, surface.rows)
         past = self._scene.list_past(len(rows))
@@ -238,24 +252,29 @@ class StageLayout:
 
 
 def _draw_past(
-    scene: Scene, past: list[Row], lifelines: Lifelines, drawing: StageDrawing, rows: range
+    scene: Scene, past: list[Row], lifelines: Lifelines, drawing: StageDrawing, ys: range
 ) -> int:
-    """Draw the newest lines of the past that fit into `rows`, and return the row after them."""
-    # If the user has scrolled back, the last row counts the later steps.
+    """Draw the newest part of the past that fits at these heights, and return the one after it.
+
+    A `Row` of the past may take several lines. A short past begins at the top. One that overflows
+    ends at the bottom, so that the now line below it stays in place.
+    """
+    # If the user has scrolled back, the last line counts the later steps.
     later = scene.state.step - past[-1].stroke.steps[-1] if past else 0
-    room = len(rows) - 1 if later else len(rows)
+    room = len(ys) - 1 if later else len(ys)
     lines: list[tuple[Row, Line]] = []
     for row in past[::-1]:
         own = draw_row(row, lifelines, scene.labels)
-        if lines and len(lines) + len(own) > room:  # no row is shown in part
-            rows = rows[room - len(lines) :]  # the unused rows are at the top
+        if lines and len(lines) + len(own) > room:  # only the newest row may be shown in part
+            unused = room - len(lines)
+            ys = ys[unused:]
             break
         lines[:0] = [(row, cells) for cells in own[:room]]
-    for y, (row, cells) in zip(rows, lines, strict=False):
+    for y, (row, cells) in zip(ys, lines, strict=False):
         drawing.surface.put(0, y, scene.hues.paint(cells))
         drawing.past.append(PastLine(y, row.stroke.steps, draw_empty_row(lifelines, row.stroke)))
     drawing.lifelines = dict(lifelines.places)
-    end = rows.start + len(lines)
+    end = ys.start + len(lines)
     if later:
         drawing.surface.put(0, end, draw_gap(lifelines, later))
         return end + 1

@@ -3,15 +3,18 @@
 Every message is drawn, and it is the captions that give way:
 
 1. The steps are placed without any caption, at a *scale* at which they take only a part of the
-   width. The scale shortens or lengthens arrows, and leaves the room of captions as it is.
+   width.
 2. Each caption is added, in the order of its rank, if the figure still fits and is not too wordy.
 3. The scale grows as far as the room allows.
-4. What room is left goes to the *past*: a few earlier steps, drawn faintly at the left.
-5. All positions are multiplied by one *zoom*. It stretches a sparse figure, and squeezes one that
-   needed captions have made too wide.
+4. The *past*, a few earlier steps drawn faintly at the left, gets a part of the room that is left.
+5. The positions are multiplied by a *zoom*, so that they fill the rest of the width.
 
-So a figure never exceeds its width, and its events keep the order that `positions` gives them. Only
-when even the bare arrows do not fit are steps in the middle omitted.
+    factor  multiplies                        so a small one
+    scale   the width of arrows               makes room for captions
+    zoom    that, and the room for captions   *squeezes* them: they must find room above each other
+
+So a figure never exceeds its width, and its events keep the order that `positions` gives them.
+Steps in the middle are omitted only if even the bare arrows do not fit, or beyond `MAX_STEPS`.
 
 A figure's *own steps* are those that its slide is about. `Positions` places steps from 0 at a
 scale, and a `Layout` has their final pixels. A smaller `Rank` marks a more important caption.
@@ -34,7 +37,7 @@ MAX_STEPS = 240
 """The most steps in a figure. PBFT's normal case with ten replicas has 191."""
 
 MIN_SCALE = 0.09
-"""At this scale, an arrow ends up 10 to 16 pixels wide, and its slant can just be seen."""
+"""At this scale, an arrow is 10 pixels wide before the zoom, and its slant can just be seen."""
 
 BARE_SHARE = 0.6
 """The share of the width that the steps may take before any caption is added."""
@@ -42,17 +45,17 @@ BARE_SHARE = 0.6
 SCALE_STEP = 1.2
 """The factor by which a scale grows. A smaller one would fit better, and try more layouts."""
 
-MAX_STRETCH = 3.4
-"""Arrows that are stretched further get too flat to follow."""
+MAX_ZOOM = 3.4
+"""Arrows that are zoomed further get too flat to follow."""
 
-MAX_SCALE = 2.5
+WIDE_SCALE = 2.5
 ARROWS_SHARE = 0.88
-"""How far arrows alone are widened, and up to which share of the width. The rest of the width keeps
-the captions apart."""
+"""Without earlier steps, the scale grows until it has passed this value, or would fill more than
+this share of the width. The zoom fills the rest, which keeps the captions apart."""
 
 MAX_CAPTIONS = 22
 MAX_TRIED = 48
-"""The most captions in a figure, and the most that are tried."""
+"""The most captions that are chosen for a figure's own steps, and the most that are tried."""
 
 WORD_LIMITS = {
     Rank.STORY: 48,
@@ -80,9 +83,9 @@ USUAL_PAST_SHARE = 0.36
 MIN_OWN_WIDTH = 560
 """The past's share of a figure, unless its own steps need little; and the least that those get."""
 
-MIN_PAST_SCALE = 0.45
-PAST_STRETCH = 2
-"""A past that would have to be squeezed more is not drawn, and one with room is stretched."""
+MIN_PAST_ZOOM = 0.45
+WANTED_PAST_ZOOM = 2
+"""Earlier steps that need a smaller zoom are not drawn. If there is room, they get the larger."""
 
 
 @dataclass
@@ -90,6 +93,7 @@ class Layout:
     """The horizontal positions in pixels of what a figure shows, and its captions.
 
     start, end  the two ends of its own steps; its past lies left of `start`
+    scale       the scale of its own steps, times their zoom
     events      an event without a position lies before the figure
     moments     the steps that concern all nodes, each of which is a vertical line
     tips        where each message ends that is lost or still in flight
@@ -114,7 +118,10 @@ class Layout:
         self.breaks += [Break(origin + x * zoom, omitted) for x, omitted in positions.breaks]
 
     def keep_order(self, flying: Sequence[Message]) -> None:
-        """Shorten messages in flight, so that none seems to overtake another on its link."""
+        """Shorten messages in flight, so that none seems to overtake another on its link.
+
+        From the newest back, each ends before the next one's tip, but keeps a visible length.
+        """
         limits: dict[tuple[Pid, Pid], float] = {}  # just before the tip of the next message
         in_order = sorted(flying, key=lambda message: message.source.n)
         for message in reversed(in_order):
@@ -183,30 +190,33 @@ class Fitter:
         def place(chosen: Sequence[Caption], scale: float) -> Positions:
             return Positions(steps, self._lanes, self._gap, chosen, scale, numbers)
 
-        scale = min(self._find_scale(shown, room), 1)  # 1 is the usual length of an arrow
+        # The numbers refer to the stages in the module's docstring.
+        scale = min(self._estimate_scale(shown, room), 1)  # (1); no arrow is longer than usual yet
         chosen = [*captions]
-        if not is_complete:
+        if not is_complete:  # (2)
             chosen = _choose_captions(captions, partial(place, scale=scale), room)
         place_chosen = partial(place, chosen)
-        # Up to the usual scale, this evens out the arrows with captions and those without.
-        positions = _widen(place_chosen(scale), place_chosen, 1, room)
+        # (3) Up to the usual scale, this evens out the arrows with captions and those without.
+        positions = _raise_scale(place_chosen(scale), place_chosen, 1, room)
         if not (past.steps or is_complete):
             # Spare room goes to the arrows first, since a zoom also widens the gaps of captions.
-            positions = _widen(positions, place_chosen, MAX_SCALE, ARROWS_SHARE * room)
-        layout = self._lay_out_past(past, positions.width)
+            positions = _raise_scale(positions, place_chosen, WIDE_SCALE, ARROWS_SHARE * room)
+        layout = self._lay_out_past(past, positions.width)  # (4)
         if past.steps and not layout.shows_past:  # start again, without reserving room for them
             return self.fit(steps, shown, past.drop_steps(), captions, is_complete)
-        self._fill(layout, positions)
+        self._add_own_steps(layout, positions)  # (5)
         layout.tips |= dict.fromkeys(past.overtaken, layout.end)
         # A message that ends after the last step is still in flight.
         layout.keep_order([message for message in layout.tips if message.end > steps[-1].n])
         layout.captions += chosen
         return layout
 
-    def _fill(self, layout: Layout, positions: Positions) -> None:
+    def _add_own_steps(self, layout: Layout, positions: Positions) -> None:
         """Add a figure's own steps, zoomed to the room that its past has left."""
-        most_zoom = MAX_STRETCH / sqrt(max(positions.scale, 1))  # wide arrows flatten sooner
-        zoom = min((self._left + self._room - layout.start) / positions.width, most_zoom)
+        # Arrows that are already wide get too flat sooner: at scale 2, the limit is 2.4, not 3.4.
+        most_zoom = MAX_ZOOM / sqrt(max(positions.scale, 1))
+        own_room = self._left + self._room - layout.start
+        zoom = min(own_room / positions.width, most_zoom)
         layout.add(positions, layout.start, zoom)
         layout.end = layout.start + positions.width * zoom
         layout.scale = positions.scale * zoom
@@ -227,28 +237,36 @@ class Fitter:
             shown = [step for step in steps if step.n in numbers]
             # Once steps are omitted anyway, those that stay may as well be legible.
             least = MIN_SCALE if len(shown) == len(steps) else 2 * MIN_SCALE
-            if most == 1 or self._find_scale(shown, self._room - past.least_width) >= least:
+            if most == 1 or self._estimate_scale(shown, self._room - past.least_width) >= least:
                 return shown
             most = max(min(most, len(steps)) * 2 // 3, 1)  # try again with a third fewer
 
-    def _find_scale(self, steps: Sequence[Step], room: float) -> float:
+    def _estimate_scale(self, steps: Sequence[Step], room: float) -> float:
         """Return the scale at which steps without captions take their share of the room."""
         return BARE_SHARE * room / Positions(steps, self._lanes, self._gap).width
 
-    def _find_spare(self, own_width: float) -> float:
+    def _find_past_room(self, own_width: float) -> float:
         """Return the room for the past, beside own steps of this width.
 
         It gets half of what is left, up to its usual share. It gets more if the own steps could not
-        fill the rest even when they are stretched.
+        fill the rest even at the greatest zoom. In a room of 1500:
+
+            own width  past
+                 1000   250  half of what is left
+                  400   540  its usual share
+                  250   650  all but the 850 to which the own steps can be zoomed
+                  100   940  all but `MIN_OWN_WIDTH`
         """
         half = min((self._room - own_width) / 2, USUAL_PAST_SHARE * self._room)
-        widest_own = max(MAX_STRETCH * own_width, MIN_OWN_WIDTH)
+        widest_own = max(MAX_ZOOM * own_width, MIN_OWN_WIDTH)
         return max(half, self._room - widest_own)
 
     def _lay_out_past(self, past: Past, own_width: float) -> Layout:
         """Return a layout of the past alone. Its `start` is where the figure's own steps begin.
 
-        From the left, it has the senders of earlier messages, and then the last steps if they fit.
+        left             senders_end                        start
+         │ senders of earlier │ the last earlier steps, if   │ the own steps
+         │ messages           │ they fit                     │
         """
         layout = Layout(self._left + past.least_width)
         senders_end = self._left + PAST_WIDTH / 2
@@ -266,13 +284,14 @@ class Fitter:
     def _place_past_steps(self, layout: Layout, past: Past, own_width: float, left: float) -> None:
         """Add the earlier steps from `left` on, unless they would have to be squeezed too much."""
         positions = Positions(past.steps, self._lanes, self._gap, past.captions)
-        wanted = PAST_STRETCH * positions.width + PAST_WIDTH
-        width = max(min(wanted, self._find_spare(own_width)), past.least_width)
-        zoom = (self._left + width - left) / positions.width
-        if zoom >= MIN_PAST_SCALE:
+        wanted = WANTED_PAST_ZOOM * positions.width + PAST_WIDTH
+        width = max(min(wanted, self._find_past_room(own_width)), past.least_width)
+        steps_room = self._left + width - left  # `width` includes the room of the senders
+        zoom = steps_room / positions.width
+        if zoom >= MIN_PAST_ZOOM:
             layout.start = self._left + width
             layout.shows_past = True
-            layout.add(positions, left, min(zoom, MAX_STRETCH))
+            layout.add(positions, left, min(zoom, MAX_ZOOM))
 
     def _place_senders(self, layout: Layout, past: Past, right: float) -> None:
         """Spread the events that only start an arrow evenly up to `right`, in their order."""
@@ -282,7 +301,7 @@ class Fitter:
             layout.events[event] = self._left + n * (right - self._left) / len(senders)
 
 
-def _widen(
+def _raise_scale(
     positions: Positions, place: Callable[[float], Positions], goal: float, room: float
 ) -> Positions:
     """Raise the scale step by step until it has reached the `goal`, while the steps fit."""
