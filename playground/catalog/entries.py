@@ -180,7 +180,7 @@ def _arrange_family(family: str, protocols: list[Entry], lessons: list[Entry]) -
 
 
 def list_local(suffix: str) -> list[Entry]:
-    """Return the files in the current folder that have this suffix, whatever they contain."""
+    """Return the first files in the current folder with this suffix, whatever they contain."""
     files = [path for path in sorted(Path().glob("*.*")) if path.suffix.lower() == suffix]
     return [describe_file(p.name, LOCAL_FAMILY) for p in files[:MAX_LOCAL_FILES] if p.is_file()]
 
@@ -214,8 +214,8 @@ def _plays_other_family(entry: Entry) -> bool:
 
 
 def rank_lesson(lesson: Entry) -> tuple[bool, ...]:
-    """Return a sort key that puts the normal case first, then the lessons that are known by an
-    alias, and violations and known bugs last.
+    """Return a sort key that puts the normal case first, and known bugs and violations last.
+    Among otherwise equal lessons, those that are known by an alias come first.
     """
     expects_violation = "violated" in lesson.more  # as a verdict in the file's [end] table
     return (  # False comes first
@@ -284,7 +284,10 @@ def _describe_script(kind: str, name: str, path: Path, family: str) -> tuple[Ent
 
 
 def read_values(source: str, keys: str) -> list[str]:
-    """Return the strings that a TOML text assigns to the keys that match a pattern."""
+    """Return the strings that a TOML text assigns to the keys that match a pattern.
+
+    A key must follow a line break, so one in the first line is not found.
+    """
     return [*map(_unquote, re.findall(rf"\n(?:{keys})\s*=\s*({TEXT})", source))]
 
 
@@ -294,6 +297,7 @@ def _read_value(top: str, key: str) -> str:
 
 def _read_list(top: str, key: str) -> tuple[str, ...]:
     """Return the strings of the array under a key, skipping the comments between them."""
+    # From the opening bracket, take strings, comments and commas; a string may contain "]".
     array = re.search(rf"\n{key}\s*=\s*\[((?:{STRING}|#.*\n|[\s,])*)", top)
     # A comment is matched outside the group, so it gives "" even if it contains quotes.
     items = re.findall(rf"({STRING})|#.*", array[1]) if array else ()

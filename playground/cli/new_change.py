@@ -1,7 +1,7 @@
 """playground new change: lists the methods of a protocol, and copies some into subclasses.
 
 A *change* is a subclass of a protocol's role, which nodes run in its place with `--set bug=NAME`.
-The new file starts as an exact copy of the chosen methods, for the user to edit.
+The new file starts with copies of the chosen methods that behave alike, for the user to edit.
 """
 
 from __future__ import annotations
@@ -151,7 +151,7 @@ def _is_inherited_by(method: Method, role: str) -> bool:
 
 
 class Draft:
-    """The source of a file with a subclass for each role of the chosen methods.
+    """The source of a file with a subclass of each class that defines a chosen method.
 
     The file begins with `from PROTOCOL import *`. Whatever else the copied methods use is imported
     by name, under an alias if that name is taken. `_names` holds the file's globals so far.

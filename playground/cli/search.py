@@ -2,7 +2,7 @@
 
 Most flags come from `search.option_table`, and reach `command` in `given`. The check may run
 several searches and the fuzzer. Its outcome has the reported `search`, and a `finding` if the
-violation is the fuzzer's. For --auto, `_spell_command` writes a command that repeats just that.
+violation is the fuzzer's. For --auto, the report ends with a command that repeats just that part.
 """
 
 from __future__ import annotations
@@ -70,7 +70,7 @@ def command(
     options = _read_options(ctx, given, tuple(property_ or ()), has_inputs=bool(ask))
     if do and way is None:
         raise BadInput("--do needs --way; otherwise put the commands in a scenario")
-    # A search begins before the script by default, and --way after it.
+    # Without --until, a search begins before the script (0), and --way after it (None).
     start = until if way is None or _is_typed(ctx, "until") else None
     # `spent` is the seconds of the time limit that the set-up has used.
     session, asked, spent = shared.starting_point(
@@ -105,38 +105,38 @@ def _read_options(
 
 
 def _report(
-    ctx: typer.Context, found: PortfolioOutcome, save: Path | None, verbose: bool, as_json: bool
+    ctx: typer.Context, outcome: PortfolioOutcome, save: Path | None, verbose: bool, as_json: bool
 ) -> int:
     """Save and print the outcome, and return the exit status."""
-    session = found.search.session
-    has_violation = found.result.violation is not None
-    saving_failed = has_violation and not shared.try_saving(found.save, save)
+    session = outcome.search.session
+    has_violation = outcome.result.violation is not None
+    saving_failed = has_violation and not shared.try_saving(outcome.save, save)
     shared.warn_if_unsaved(save, ctx.params["force"], has_run=has_violation)
-    repeating_command = _spell_command(ctx, found)
+    repeating_command = _write_repeating_command(ctx, outcome)
     if as_json:
-        report = found.report()
+        report = outcome.report()
         if repeating_command:
             report["auto"]["command"] = repeating_command
         if ctx.params["fast"]:  # scripts that pass it may read this key
             report["odds_of_a_miss"] = 0.0
         print_json(report)
     else:
-        _print_result(found, None if saving_failed else save, _spell_fuzz(ctx), verbose)
+        _print_result(outcome, None if saving_failed else save, _write_fuzz_command(ctx), verbose)
         if repeating_command and has_violation:
             print_text()
             print_text("To repeat this search:")
             print(f"  {repeating_command}")  # unwrapped, so that it can be pasted
         shared.print_given(session, is_clean=not has_violation)
         shared.print_mask(session, ctx.params["target"])
-    return _choose_status(found, saving_failed)
+    return _choose_status(outcome, saving_failed)
 
 
-def _choose_status(found: PortfolioOutcome, saving_failed: bool) -> int:
-    if found.is_interrupted:
+def _choose_status(outcome: PortfolioOutcome, saving_failed: bool) -> int:
+    if outcome.is_interrupted:
         return EXIT_INTERRUPTED
-    if saving_failed or found.result.stopped == "cluster":
+    if saving_failed or outcome.result.stopped == "cluster":
         return EXIT_BAD_INPUT
-    return EXIT_OK if found.result.violation is None else EXIT_FAILED
+    return EXIT_OK if outcome.result.violation is None else EXIT_FAILED
 
 
 def _is_typed(ctx: typer.Context, name: str) -> bool:
@@ -144,7 +144,7 @@ def _is_typed(ctx: typer.Context, name: str) -> bool:
     return source is not None and source.name == "COMMANDLINE"
 
 
-def _spell_typed(ctx: typer.Context, names: Collection[str]) -> list[str]:
+def _list_typed_flags(ctx: typer.Context, names: Collection[str]) -> list[str]:
     """Return those of these flags that the user has typed, with their values."""
     words = []
     for flag in ctx.command.params:
@@ -152,59 +152,63 @@ def _spell_typed(ctx: typer.Context, names: Collection[str]) -> list[str]:
             value = ctx.params[flag.name]
             repetitions = value if isinstance(value, list | tuple) else [value]
             for each in repetitions:
-                words += _spell_flag(flag.opts[0], each)
+                words += _list_flag_words(flag.opts[0], each)
     return words
 
 
-def _spell_flag(flag: str, value: object) -> list[str]:
+def _list_flag_words(flag: str, value: object) -> list[str]:
     if value is True:
         return [flag]
     return [flag, f"{value:g}" if isinstance(value, float) else str(value)]
 
 
-def _spell_fuzz(ctx: typer.Context, *further: str) -> str:
+def _write_fuzz_command(ctx: typer.Context, *further: str) -> str:
     """Return the command that fuzzes from the same state, with some further flags if typed."""
-    typed = _spell_typed(ctx, ("set_", "until", *further))
+    typed = _list_typed_flags(ctx, ("set_", "until", *further))
     return " ".join(map(quote, ["playground", "fuzz", ctx.params["target"], *typed]))
 
 
-def _spell_command(ctx: typer.Context, outcome: PortfolioOutcome) -> str:
+def _write_repeating_command(ctx: typer.Context, outcome: PortfolioOutcome) -> str:
     """Return the command that repeats the search that --auto reports, or "" without --auto.
 
-    Where no other command can do the same, it is the one that the user has typed.
+    what is reported                  the command
+    a finding of the fuzzer           `fuzz`, with the typed flags that it shares
+    the same, with --auth             `search --auto` as typed, since `fuzz` has no --auth
+    a search that omits all inputs    `search --auto` as typed, since no flag asks for that
+    any other search                  `search` with its bounds and inputs in place of --auto
     """
-    found = outcome.search
-    if found.auto is None:
+    search = outcome.search
+    if search.auto is None:
         return ""
-    if outcome.finding and not ctx.params["auth"]:  # fuzz has no such flag
-        fuzz = _spell_fuzz(ctx, "ask", "property_", "time", "seed", "verbose")
-        chosen = () if ctx.params["property_"] else found.options.properties
+    if outcome.finding and not ctx.params["auth"]:
+        fuzz = _write_fuzz_command(ctx, "ask", "property_", "time", "seed", "verbose")
+        chosen = () if ctx.params["property_"] else search.options.properties
         return " ".join([fuzz, *(f"--property {name}" for name in chosen)])
     repeated = ctx.params.keys() - {"target", "save", "force", "as_json"}
-    # No flag asks for a search without inputs, if the protocol has some.
-    omits_all_inputs = found.options.asks == () and found.auto.inputs > 0
+    omits_all_inputs = search.options.asks == () and search.auto.inputs > 0
     if outcome.finding or omits_all_inputs:
-        options = _spell_typed(ctx, repeated)
+        options = _list_typed_flags(ctx, repeated)
     else:
-        options = _spell_reported_search(ctx, found, repeated - {"auto"})
+        options = _list_reported_flags(ctx, search, repeated - {"auto"})
     return " ".join(map(quote, ["playground", "search", ctx.params["target"], *options]))
 
 
-def _spell_reported_search(ctx: typer.Context, found: SearchOutcome, kept: set[str]) -> list[str]:
+def _list_reported_flags(ctx: typer.Context, search: SearchOutcome, kept: set[str]) -> list[str]:
     """Return the `kept` flags as they were typed, and flags for what --auto has chosen."""
     from playground.search.counterexample import spell_input
 
-    assert found.auto is not None
-    reported = found.auto.reported
+    assert search.auto is not None
+    reported = search.auto.reported
     # That search may have had other inputs than the user's, or only the first few.
-    has_own_inputs = bool(reported.asks) or reported.inputs < found.auto.inputs
-    words = _spell_typed(ctx, kept - {"ask"} if has_own_inputs else kept)
+    has_own_inputs = bool(reported.asks) or reported.inputs < search.auto.inputs
+    words = _list_typed_flags(ctx, kept - {"ask"} if has_own_inputs else kept)
     for name, value in reported.list_options():
         words += [f"--{name}", value]
-    if found.options.only_owed and (broken := found.result.violation):
+    # `only_owed` marks the search for dead ends that --auto adds, which needs its goal named.
+    if search.options.only_owed and (broken := search.result.violation):
         words += ["--property", broken.property.name]
     if has_own_inputs:
-        for ask in found.options.asks:
+        for ask in search.options.asks:
             words += ["--ask", spell_input(ask)]
     return words
 
@@ -216,19 +220,19 @@ def _print_result(outcome: PortfolioOutcome, save: Path | None, fuzz: str, verbo
     from playground.search.change_verdict import name_subject
     from playground.search.syntax import Syntax
 
-    found = outcome.search
-    scope = sentences.describe_scope(found)
+    search = outcome.search
+    scope = sentences.describe_scope(search)
     if outcome.finding:
         scope += ", then random runs"
-    print_text(f"{name_subject(found.session)}, {scope}.", "bold")
-    shared.print_sentences(sentences.describe_effort(found))
+    print_text(f"{name_subject(search.session)}, {scope}.", "bold")
+    shared.print_sentences(sentences.describe_effort(search))
     print_text()
     with redirect_stdout(sys.stderr):  # tracing the lines that never ran calls handlers
         verdict = describe_verdict(outcome, Syntax(is_shell=True, fuzz=fuzz))
     shared.print_sentences(verdict)
     if broken := outcome.result.violation:
         with redirect_stdout(sys.stderr):
-            run = (outcome.finding or found).counterexample
+            run = (outcome.finding or search).counterexample
         # A padded run has had steps added so that it folds better, and is no longer the shortest.
         is_shrunk = outcome.finding.minimal if outcome.finding else run.padded
         heading = "Shrunk counterexample" if is_shrunk else broken.heading()

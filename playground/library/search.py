@@ -180,7 +180,10 @@ def _read_searchable(given: ProtocolLike) -> ProtocolFile:
 def _describe_vacuity(
     protocol: ProtocolFile, selected: tuple[Property, ...] | None, auto: bool
 ) -> str:
-    """Return the warning for a search that checks no property, or ""."""
+    """Return the warning for a search that checks no property, or "".
+
+    With `auto`, an empty selection means all properties, as None does.
+    """
     if selected:
         return ""
     if not protocol.properties:
@@ -205,7 +208,8 @@ def _search_protocol(protocol: ProtocolFile, request: _Request) -> Result:
     else:
         checked = request.selected
         # Goals are searched for dead ends and livelocks if only goals are selected, or if the
-        # selection has a property that the protocol does not define.
+        # selection has a property that the protocol does not define. A mix of its own goals and
+        # safety properties is treated like the default selection, which is such a mix too.
         has_only_goals = all(p.kind == "eventually" for p in checked)
         has_foreign_property = any(p not in protocol.properties for p in checked)
         liveness = has_only_goals or has_foreign_property

@@ -6,6 +6,9 @@ next timer, and 1 if output is stuck in a buffer.  It continues when it reads "N
 virtual time, and the length of stdin so far.  Times are in microseconds, and a deadline of -1 means
 none.  A shim logs UNSEEN when the program starts something whose end it cannot report.
 
+Each program has a clock of its own, which its reactions advance. Only in a *timed run*, under a
+request rate, does the caller keep one clock for all, and pass its time to `react_at`.
+
 A shim is configured by variables whose names begin with PLAYGROUND_:
 
 FD       the socket
@@ -265,7 +268,8 @@ class VirtualProcess(Process):
     """A program with a shim.  It only runs during `react`.
 
     notice   is given each way of waiting that the shim cannot see
-    threads  with more than these, a loop may be waiting for a thread that the shim holds back
+    threads  the most threads with which a busy loop is the program's own bug; with more, the
+             loop may be waiting for a thread that the shim holds back
     """
 
     def __init__(
@@ -276,7 +280,7 @@ class VirtualProcess(Process):
         threads: float,
     ) -> None:
         self._notice = notice
-        self._threads = threads
+        self._own_threads = threads
         self._control, theirs = socket.socketpair()
         with theirs:
             fd = theirs.fileno()
@@ -304,18 +308,25 @@ class VirtualProcess(Process):
     def _deliver(self) -> None:
         if not self._started:
             self._started = True
-            self._await_rest(LIMITS.start_cpu_seconds)  # the runtime has yet to start
+            self._await_report(LIMITS.start_cpu_seconds)  # the runtime has yet to start
         self._write()
-        self._run_until(self._now or self._clock + DELIVERY_MICROS)
+        self._run_at(self._now or self._clock + DELIVERY_MICROS)
         while self._unsent and self._write():  # the rest of a long line takes no further time
-            self._run_until(self._clock)
+            self._run_at(self._clock)
 
     def _wait(self, how: Wait) -> None:
-        """Run the clock from one deadline to the next, until there is output or a limit."""
+        """Run the clock from one deadline to the next, until there is a line of output.
+
+        The last deadline that is served is:
+
+            Wait.OUTPUT                     at most WAKE_LIMIT after the next one
+            Wait.DEADLINE, if it polls      at most POLLING_SLICE from now
+            Wait.DEADLINE, otherwise        the next one
+        """
         if self._now is not None:  # in a timed run, the caller has chosen the time
             if self._unsent:
                 self._write()
-            self._run_until(self._now)
+            self._run_at(self._now)
             return
         if self._deadline is None:
             return
@@ -328,21 +339,21 @@ class VirtualProcess(Process):
         while (deadline := self._deadline_until(limit)) is not None:
             if self._unsent:
                 self._write()
-            self._run_until(max(deadline, self._clock + DELIVERY_MICROS))
+            self._run_at(max(deadline, self._clock + DELIVERY_MICROS))
             if b"\n" in self._output or usage.update().computed > LIMITS.cpu_seconds:
                 return
 
     def _deadline_until(self, limit: int) -> int | None:
         return self._deadline if self._deadline is not None and self._deadline <= limit else None
 
-    def _run_until(self, time: int) -> None:
+    def _run_at(self, time: int) -> None:
         """Set the program's clock to this time, and let it run until every thread waits again."""
         self._clock = time
         with suppress(OSError):  # the process has exited, which the next read reports
             self._control.send(b"%d %d\n" % (time, self._written))
-        self._await_rest(LIMITS.cpu_seconds)
+        self._await_report(LIMITS.cpu_seconds)
 
-    def _await_rest(self, cpu_seconds: float) -> None:
+    def _await_report(self, cpu_seconds: float) -> None:
         """Wait for the shim's report that every thread waits. Raises ProcessFailed."""
         # Most reactions are short and fit into the pipes. Longer ones are watched and read.
         if not self._reports.poll(QUICK_REACTION_MS):
@@ -361,7 +372,7 @@ class VirtualProcess(Process):
     def _check_usage(self, usage: Usage, cpu_seconds: float) -> None:
         """Stop a reaction that never ends.  This goes by processor time, for a busy machine."""
         if usage.computed > cpu_seconds:
-            if usage.threads > self._threads:
+            if usage.threads > self._own_threads:
                 self._notice("a busy loop beside other threads")
             raise ProcessFailed(
                 f"computed for {cpu_seconds:g} s without waiting (an endless loop?) and was stopped"

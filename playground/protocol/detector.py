@@ -120,6 +120,7 @@ def accuracy(before: System, after: System) -> Verdict:
     up = {q.pid for q in after.up(Detector)}
     for old, new in zip(before.all(Detector), after.all(Detector), strict=True):
         for who in sorted(new.suspected - old.suspected):
+            # A restart that the observer has not heard of shows that `who` did crash meanwhile.
             if who in up and restarts[who] <= new.known(who):
                 return Clash(f"{new.pid} suspects {who}, which is up")
         for who in new.last:
@@ -301,7 +302,8 @@ class Opinions:
         self.leaders: dict[Pid, Pid] = {}
         self.wronged: set[Pid] = set()  # suspected without having crashed
         self._clients: frozenset[Pid] = frozenset()
-        self._crashed: dict[Pid, set[Pid]] = {}  # by observer: down since it last trusted them
+        # For each observer, the processes that have been down since it last output trust in them.
+        self._crashed: dict[Pid, set[Pid]] = {}
 
     def copy(self) -> Opinions:
         """Return an independent copy."""
@@ -341,11 +343,13 @@ class Opinions:
 
     def claims(self) -> frozenset[Claim]:
         down = self.all - self.up
+        # These are wrongly suspected now, while `wronged` has all that ever were.
         mistaken = {q for p, q in self.suspected if p in self.up} & self.up
         leaders = {self.leaders.get(pid) for pid in self.up - self._clients}
         claims: dict[Claim, bool] = {
             "complete": all((p, q) in self.suspected for p in self.up for q in down),
             "accurate": not self.wronged,
+            # The weak claims need only one running process that is not wrongly suspected.
             "weakly accurate": bool(self.up - self.wronged) or not self.up,
             "eventually accurate": not mistaken,
             "eventually weakly accurate": bool(self.up - mistaken) or not self.up,

@@ -27,7 +27,7 @@ def complete(pids: Sequence[Pid]) -> Graph:
 def ring(pids: Sequence[Pid], both_ways: bool = True) -> Graph:
     """Return a ring, which links each node to the next and the last to the first."""
     n = len(pids)
-    steps = (1, -1) if both_ways and n > 2 else (1,)
+    steps = (1, -1) if both_ways and n > 2 else (1,)  # of two nodes, each has one neighbour
     return Map((p, tuple(pids[(i + step) % n] for step in steps)) for i, p in enumerate(pids))
 
 
@@ -55,12 +55,12 @@ def hypercube(pids: Sequence[Pid]) -> Graph:
 def mesh(pids: Sequence[Pid], wraps: bool = False) -> Graph:
     """Return a grid that is as square as possible, or a torus if `wraps` is true."""
     n = len(pids)
-    rows = max(k for k in range(1, isqrt(n) + 1) if n % k == 0)
+    rows = max(k for k in range(1, isqrt(n) + 1) if n % k == 0)  # 3 for 12 nodes, 1 for 7
     width = n // rows
     nodes = list(pids)
     across = [nodes[start : start + width] for start in range(0, n, width)]
     down = [nodes[start::width] for start in range(width)]
-    shape = ring if wraps else line
+    shape = ring if wraps else line  # the grid is the union of one for each row and each column
     graphs = [shape(members) for members in across + down if len(members) > 1]
 
     def list_neighbours(pid: Pid) -> tuple[Pid, ...]:

@@ -3,7 +3,7 @@
 The anomalies are named as in Adya, "Weak Consistency" (1999). A transaction is a list of steps
 (f, key, value), where f is "r" or "w". The weak levels are checked by looking for their anomalies.
 Serializability is checked exactly, by a search for a serial order, while the history is short. A
-long one fails only if its dependency graph proves an anomaly, so there a pass is no proof.
+long one fails only if a read or its dependency graph proves an anomaly, so a pass is no proof.
 
 A failed check returns a `Clash`, which is false. So `first and second` is the first failure, and
 `not cycle or Clash(...)` is True if there is no cycle. A `Version` is a key with a value.
@@ -98,7 +98,7 @@ def _describe_read(op: Operation, version: Version) -> str:
 
 def _describe_cycle(cycle: list[Operation], joint: str = " and ") -> str:
     shown = [f"{op.client}'s {format_briefly(op.result or op.request.txn)}" for op in cycle]
-    if len(shown) > MAX_SHOWN_TXNS + 1:
+    if len(shown) > MAX_SHOWN_TXNS + 1:  # "1 more" would save nothing
         shown[MAX_SHOWN_TXNS:] = [f"{len(shown) - MAX_SHOWN_TXNS} more"]
     return joint.join(shown)
 
@@ -140,6 +140,10 @@ def well_formed(ops: History) -> Verdict:
 
 
 def _dirty_reads(ops: History) -> Iterator[str]:
+    """Describe the reads of values that were never committed.
+
+    If several transactions write the same version, one that could have committed it is enough.
+    """
     writers = _index_writers(ops)
     for op, (key, value) in _reads(ops):
         sources = writers.get((key, value), [])
@@ -198,7 +202,7 @@ def _search_for_order(ops: History, real_time: bool) -> Verdict | None:
 def check_dependencies(ops: History, real_time: bool) -> Verdict:
     """Look for a proof that no serial order exists, in near-linear time."""
     for op in successful_ops(ops, Txn):
-        latest: dict[Any, Any] = {}
+        latest: dict[Any, Any] = {}  # what it last read or wrote, which a read must repeat
         for f, key, value in op.result:
             if f == "r" and latest.get(key, value) != value:
                 before = f"it held {format_briefly(latest[key])} earlier in that transaction"
@@ -246,6 +250,7 @@ LEVELS: dict[Consistency, tuple[Property, ...]] = {
 
 
 def generate(random: Random, number: int, _: History) -> Request:
+    """Draw a transaction for a short run. No other request has this `number`."""
     steps: list[tuple[Literal["r", "w"], Any, Any]] = []
     for index in range(random.randint(1, MAX_TXN_STEPS)):
         key = random.randrange(SHORT_RUN_KEYS)
@@ -255,6 +260,7 @@ def generate(random: Random, number: int, _: History) -> Request:
 
 
 def make_generator(random: Random) -> RequestGenerator:
+    """Return the source of a long run's transactions, whose keys come from a changing pool."""
     keys = KeyPool(random)
 
     def draw_step() -> tuple[Literal["r", "w"], Any, Any]:

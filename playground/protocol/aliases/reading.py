@@ -7,9 +7,18 @@ gained has a new name and no twin. The first of three steps that gives a verdict
 
 1. The member alone may show it, by `@override`, a call of `super()`, or parameters that do not fit.
 2. The other names in the class show which releases its author knew. One who knew a name means the
-   inherited member by it, and one who did not, and calls the member, means a helper.
-3. Otherwise the class keeps the reading of the last release that accepted it, and gets a warning
-   unless the member can hardly be anything but an override.
+   inherited member by it, and one who did not, and calls the member, means a helper. With
+   `campaign`, which became `start_election` in the same release as `win` was renamed:
+
+       the class defines and calls   and also calls   so its member is
+       win                           campaign         an override
+       win                           start_election   its own
+       become_leader                 campaign         its own
+       become_leader                 start_election   an override
+
+3. Otherwise the member overrides, except in the two cases of `_guess_new_name`. So the class means
+   what it did in the last release that accepted it. It gets a warning unless the member can hardly
+   be anything but an override.
 
 docs/compatibility.md states the same rules for users.
 """
@@ -36,6 +45,10 @@ from playground.protocol.aliases.inspection import (
     list_parameters,
 )
 from playground.protocol.fields import assigned_in
+
+_OWN = True
+_OVERRIDE = False
+"""The two verdicts on a member. A step that leaves it open gives None."""
 
 _RENAMING_RELEASE = 3
 """The number of the release that renamed methods. It refused to load a class that defines and calls
@@ -66,6 +79,8 @@ class Reading:
         self._members = list_defined(cls)
         all_members = [*self._members.values(), *vars(role).values()]
         self._used = {use.name for member in all_members for use in find_uses(member)}
+        """The names that the code of the class or of the role refers to."""
+
         self.evident = {name: self._judge_alone(name) for name in self._members if name in names}
         """The verdicts of step 1."""
 
@@ -73,14 +88,14 @@ class Reading:
         """The inherited names that the class uses without defining them."""
 
         # The author knew the inherited members that the class uses, or evidently overrides.
-        known = self._borrowed | self._select_evident(False)
+        known = self._borrowed | self._select_by_verdict(_OVERRIDE)
         self._latest_release = self._find_latest_release(known, first)
         # A member that the class never calls would be pointless unless it overrides.
-        uncalled = self._select_evident(None) - self._used
+        uncalled = self._select_by_verdict(None) - self._used
         self._known_former = {name for name in known | uncalled if names[name].is_former}
         """The former names that the author knew, which suggest an early release."""
 
-    def _select_evident(self, verdict: bool | None) -> set[str]:
+    def _select_by_verdict(self, verdict: bool | None) -> set[str]:
         return {name for name, each in self.evident.items() if each is verdict}
 
     def _find_latest_release(self, known: set[str], first: int) -> int:
@@ -98,7 +113,7 @@ class Reading:
         verdict = self._judge_former_name(name) if is_former else self._judge_new_name(name)
         if verdict is not None:
             return verdict
-        guess = False if is_former else self._guess_new_name(name)
+        guess = _OVERRIDE if is_former else self._guess_new_name(name)
         if self._needs_warning(name):
             self._warn(name, guess)
         return guess
@@ -109,18 +124,18 @@ class Reading:
         member = self._members[name]
         uses = set(find_uses(member))
         if self._is_marked_as_override(name) or Use(name, is_through_base=True) in uses:
-            return False
+            return _OVERRIDE
         if Use(self._names[name].twin) in uses:  # as an override, it would call itself
-            return True
+            return _OWN
         events = set(getattr(member, "__upon__", ()))  # those that `@upon` declares it to handle
         if events and events.isdisjoint(self._list_inherited_events(name)):
-            return True
-        return None if can_replace(member, self._get_inherited(name)) else True
+            return _OWN
+        return None if can_replace(member, self._get_inherited(name)) else _OWN
 
     def _is_marked_as_override(self, name: str) -> bool:
         """Check for `@override` on a method, or `Annotated[..., override]` on a field."""
         if getattr(get_function(self._members[name]), "__override__", False):
-            return True
+            return _OWN
         annotation = vars(self._cls).get("__annotations__", {}).get(name, "")
         return re.search(r"\boverride\b", str(annotation)) is not None
 
@@ -128,35 +143,38 @@ class Reading:
 
     def _judge_former_name(self, name: str) -> bool | None:
         """Judge a member such as `win`, which an author of a later release may have made up."""
-        if self.evident.get(self._names[name].twin) is False:  # the class has its override already
-            return True
-        if self._seems_older(name) or self._is_handler(name):
-            return False
-        if name in self._used and (self._seems_newer(name) or not self._has_same_parameters(name)):
-            return True
-        return None
+        if self.evident.get(self._names[name].twin) is _OVERRIDE:  # one override is enough
+            return _OWN
+        # A handler that step 1 has left open takes the place of the inherited one for its event.
+        if self._uses_outdated_name(name) or self._is_handler(name):
+            return _OVERRIDE
+        if name not in self._used:
+            return None
+        is_helper = self._has_seen_release_of(name) or not self._has_same_parameters(name)
+        return _OWN if is_helper else None
 
     def _judge_new_name(self, name: str) -> bool | None:
         """Judge a member such as `become_leader`, which an earlier author may have made up."""
         twin = self._names[name].twin
         # An author who calls or overrides the method by its former name means another by this one.
         if twin in self._borrowed or (twin in self.evident and not self.is_own(twin)):
-            return True
-        if self._seems_newer(name):
-            return False
-        if self._is_handler(name):
-            return self._seems_older(name)
-        if name in self._used and (self._seems_older(name) or not self._has_same_parameters(name)):
-            return True
-        return None
+            return _OWN
+        if self._has_seen_release_of(name):
+            return _OVERRIDE
+        if self._is_handler(name):  # events call it, so it has a purpose even if it is not used
+            return _OWN if self._uses_outdated_name(name) else _OVERRIDE
+        if name not in self._used:
+            return None
+        is_helper = self._uses_outdated_name(name) or not self._has_same_parameters(name)
+        return _OWN if is_helper else None
 
-    def _seems_newer(self, name: str) -> bool:
+    def _has_seen_release_of(self, name: str) -> bool:
         """Return whether the author has seen the release that introduced or replaced this name."""
         return self._latest_release >= self._names[name].since
 
-    def _seems_older(self, name: str) -> bool:
+    def _uses_outdated_name(self, name: str) -> bool:
         """Return whether the author knows another former name, which was already outdated in the
-        release that introduced or replaced this name.
+        release that introduced or replaced this name. Then the class predates that release.
         """
         release = self._names[name].since
         return any(self._names[other].since <= release for other in self._known_former - {name})
@@ -169,7 +187,7 @@ class Reading:
         """
         inherited = self._get_inherited(name)
         if isinstance(inherited, Field):
-            # To declare an inherited field again with the same storage would be pointless.
+            # An override with the same storage would be pointless, so such a field is the user's.
             # The keys of a field's metadata say how it is stored, such as "stable".
             metadata = getattr(self._members[name], "metadata", {})
             has_same_storage = metadata.keys() == inherited.metadata.keys()
@@ -181,7 +199,8 @@ class Reading:
     def _needs_warning(self, name: str) -> bool:
         if name in self._used:  # it may be a helper of the user's own
             return True
-        # A known bug exists to override, and only a handler takes a message's fields.
+        # A known bug exists to override. And a method hardly has the several parameters of an
+        # inherited handler by chance.
         is_known_bug = self._cls.__module__.endswith(("_wrong", "_traitor"))
         repeats_handler = (
             self._has_same_parameters(name)

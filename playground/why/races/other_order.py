@@ -115,7 +115,14 @@ class OtherOrder(NamedTuple):
         """Return the difference that is nearest to the race, or None if the node shows none.
 
         `arrival` is the move that delivers the late message. Those from `end` on only continue the
-        run, so they cannot be cited.
+        run, so they cannot be cited. The first of these that differs is taken:
+
+        1. the effects of the rival
+        2. the effects of the arrival, and then the fields after it
+        3. the order of the effects of these two
+        4. the effects of each later move
+        5. the fields after the rival
+        6. the effects of any step of the replay, also one that repeats no move
         """
         rival = self.flip.before
         node = _NodeComparison(moves, self._list_shown(end), self.outcome.steps, rival, pid)
@@ -186,11 +193,13 @@ class _NodeComparison:
         self._in_replay = {*_list_effects([t for t in steps if t.move >= rival], pid)}
 
     def compare_effects(
-        self, old: Sequence[Move], new: Sequence[ReplayedStep]
+        self, moves: Sequence[Move], steps: Sequence[ReplayedStep]
     ) -> Difference | None:
-        """Find the effects of some moves of the run, or steps of the replay, that only one has."""
-        gained = dict.fromkeys(e for e in _list_effects(new, self._pid) if e not in self._in_run)
-        spared = dict.fromkeys(e for e in _list_effects(old, self._pid) if e not in self._in_replay)
+        """Find the effects of `moves` that the replay lacks, and of `steps` that the run lacks."""
+        replayed = _list_effects(steps, self._pid)
+        actual = _list_effects(moves, self._pid)
+        gained = dict.fromkeys(effect for effect in replayed if effect not in self._in_run)
+        spared = dict.fromkeys(effect for effect in actual if effect not in self._in_replay)
         return Difference(self._pid, (*gained,), (*spared,)) if gained or spared else None
 
     def compare_move(self, index: int) -> Difference | None:
