@@ -6,12 +6,24 @@ position in the script is not stored. Instead, each executed script step leaves 
 branch and session step where it ended. The script has come as far as the last mark on the path to
 the current state. Later marks are kept, so that a redo finds them again.
 
-For example, if script step 1 takes the session steps 1-3, and script step 2 takes 4-6:
+`Playback` describes the position in several ways. The *current* script step is the last executed.
 
-    the run is at                    done  first  passed  left
-    session step 6                   2     3      False   None
-    step 5, after an undo            1     0      True    None  (script step 2 is partly undone)
-    a step 7 of the user's own       2     3      True    6
+    done    the number of executed script steps
+    first   the session step after which the current script step began
+    began   the latest end of a script step that lies before the current session step
+    before  the session step to which going back in the script returns
+    passed  whether the run has gone beyond the end of the current script step
+    left    the session step after which the run diverged from the script
+
+For example, if script step 1 takes the session steps 1-3, step 2 takes 4-6, and step 3 takes none:
+
+    the run is at                              done  first  began  before  passed  left
+    session step 6, after script step 2        2     3      3      3       False   None
+    5, so script step 2 is partly undone       1     0      3      3       True    None
+    7, the user's own, after script step 2     2     3      6      6       True    6
+    6, after script step 3                     3     6      3      6       False   None
+
+A script step's `index` counts from 0.
 """
 
 from __future__ import annotations
@@ -78,7 +90,7 @@ class _Mark(NamedTuple):
 
     branch: Branch
     step: int
-    first: int
+    began_after: int
 
 
 class Playback:
@@ -114,7 +126,7 @@ class Playback:
         self._commands = [self._parse_step(i, step) for i, step in enumerate(self.scenario.step)]
         # The script may name nodes that only join later, so check it in a session that has them.
         complete = protocol.include_standby(setup)
-        self._check_names(Session(protocol, complete, model) if complete else self.session)
+        self._validate_names(Session(protocol, complete, model) if complete else self.session)
 
     @property
     def total(self) -> int:
@@ -123,8 +135,8 @@ class Playback:
 
     @property
     def done(self) -> int:
-        """The number of script steps executed on the current branch, including any that later ones
-        undid.
+        """The number of script steps executed on the current branch. If the script itself has an
+        `undo` or a `goto`, the script steps that this reverts still count.
         """
         history = self.session.history
         for number in range(len(self._marks), 0, -1):
@@ -179,14 +191,14 @@ class Playback:
         return [mark.step for mark in self._marks[: self.done]]
 
     @property
-    def _undone(self) -> _Mark | None:
+    def _partly_undone(self) -> _Mark | None:
         """The mark of the next script step, if that step was partly undone."""
         history = self.session.history
         done = self.done
         if done == len(self._marks):
             return None
         mark = self._marks[done]
-        if mark.first < history.step and history.branch.owner(mark.step) is mark.branch:
+        if mark.began_after < history.step and history.branch.owner(mark.step) is mark.branch:
             return mark
         return None
 
@@ -195,10 +207,10 @@ class Playback:
         """The session step after which the run diverged from the script, or None if it has not."""
         end = 0
         for mark in self._marks[: self.done]:
-            if mark.first != end:  # it did not begin where the previous script step ended
+            if mark.began_after != end:  # it did not begin where the previous script step ended
                 return end
             end = mark.step
-        return end if end < self.session.history.step and self._undone is None else None
+        return end if end < self.session.history.step and self._partly_undone is None else None
 
     @property
     def passed(self) -> bool:
@@ -211,7 +223,7 @@ class Playback:
     def executed(self) -> list[tuple[range, ScenarioStep]]:
         """The executed script steps, each with the session steps that it took."""
         done = zip(self._marks[: self.done], self.scenario.step, strict=False)
-        return [(range(mark.first + 1, mark.step + 1), step) for mark, step in done]
+        return [(range(mark.began_after + 1, mark.step + 1), step) for mark, step in done]
 
     def next(self) -> PlayedStep:
         """Execute the next script step. Raises BadInput with the location in the file; the step's
@@ -226,51 +238,51 @@ class Playback:
         return self.begin_until(self.done + 1, lambda _done, _first: None)
 
     def begin_until(
-        self, end: int, passed: Callable[[int, int], None]
+        self, end: int, report: Callable[[int, int], None]
     ) -> LongTask[ExecutedCommands]:
         """Like `begin`, but go on to step `end`, or to an earlier one that fails an expectation.
 
-        The callback `passed` gets the values of `done` and `first` after each earlier step.
+        The callback `report` gets the values of `done` and `first` after each earlier step.
         """
         if self.done >= self.total:
             raise BadInput("the script is over")
         later = (command for step in self._commands[self.done + 1 : end] for command in step)
         total = sum(map(estimate_steps, [*self._list_next_commands(), *later]))
         heading = f"step {self.numbering.label(end)} of the script"
-        return LongTask(heading, total, self._execute_until(end, passed))
+        return LongTask(heading, total, self._execute_until(end, report))
 
     def _list_next_commands(self) -> Sequence[c.Command]:
         """Return the next script step's commands, or a goto to its end if it is partly undone."""
-        undone = self._undone
+        undone = self._partly_undone
         return [c.GoToCommand(str(undone.step))] if undone else self._commands[self.done]
 
     def _execute_until(
-        self, end: int, passed: Callable[[int, int], None]
+        self, end: int, report: Callable[[int, int], None]
     ) -> Slices[ExecutedCommands]:
         """Execute script steps as `begin_until` describes, yielding the progress.
 
         All but the last one are marked as executed here. The last is returned, for `finish`.
         """
         progress = 0
-        number = self.done
+        index = self.done
         commands = self._list_next_commands()
         while True:
-            taken = yield from self._execute_step(number, commands, progress)
-            if number + 1 >= end or not all(each.ok for each in self._check_step(number)):
+            taken = yield from self._execute_step(index, commands, progress)
+            if index + 1 >= end or not all(each.ok for each in self._check_step(index)):
                 return taken
-            self._complete(taken)
+            self._mark_executed(taken)
             progress += sum(map(estimate_steps, commands))
-            number += 1
-            passed(number, self._marks[number - 1].first)
-            commands = self._commands[number]
+            index += 1
+            report(index, self._marks[index - 1].began_after)
+            commands = self._commands[index]
 
     def _execute_step(
-        self, number: int, commands: Sequence[c.Command], progress: int
+        self, index: int, commands: Sequence[c.Command], progress: int
     ) -> Slices[ExecutedCommands]:
         """Execute a script step's commands. If one fails, the earlier ones stay executed."""
 
         def refused(i: int, error: BadInput) -> None:
-            raise error.at(self.file.place("step", number, "do", i)) from error
+            raise error.at(self.file.place("step", index, "do", i)) from error
 
         first = self.session.state.step + 1
         earliest = first
@@ -281,34 +293,34 @@ class Playback:
                 yield done
             except Cancelled as stop:  # a long run records how far it got
                 parts.throw(stop)
-        return ExecutedCommands(number, first, earliest)
+        return ExecutedCommands(index, first, earliest)
 
     def finish(self, begun: LongTask[ExecutedCommands]) -> PlayedStep:
         """Complete a task from `begin` and check the step's expectations. Raises BadInput."""
-        number, steps = self._complete(begun.finish())
-        return PlayedStep(number + 1, self.scenario.step[number], steps, self._check_step(number))
+        index, steps = self._mark_executed(begun.finish())
+        return PlayedStep(index + 1, self.scenario.step[index], steps, self._check_step(index))
 
-    def _check_step(self, number: int) -> list[Expectation]:
-        expected = self.scenario.step[number].expect
-        return self._compare_table(number + 1, expected, "step", number, "expect")
+    def _check_step(self, index: int) -> list[Expectation]:
+        expected = self.scenario.step[index].expect
+        return self._compare_table(index + 1, expected, "step", index, "expect")
 
     def skip(self) -> None:
         """Execute the next script step without checking its expectations. Raises BadInput."""
-        self._complete(self.begin().finish())
+        self._mark_executed(self.begin().finish())
 
-    def _complete(self, taken: ExecutedCommands | None) -> tuple[int, range]:
+    def _mark_executed(self, taken: ExecutedCommands | None) -> tuple[int, range]:
         """Mark a script step as executed, and return its index and its session steps."""
         assert taken is not None, "a step that was stopped is not done"
-        number = taken.number
-        self._record_end(number, self._make_mark(taken.first - 1))
-        self.proof(number + 1)  # raises if the question's proof matches nothing
+        index = taken.number
+        self._record_end(index, self._make_mark(taken.first - 1))
+        self.proof(index + 1)  # raises if the question's proof matches nothing
         steps = range(taken.earliest, self.session.history.step + 1)
-        self._warn_if_nondeterministic(number, steps)
-        return number, steps
+        self._warn_if_nondeterministic(index, steps)
+        return index, steps
 
-    def _warn_if_nondeterministic(self, number: int, taken: range) -> None:
+    def _warn_if_nondeterministic(self, index: int, taken: range) -> None:
         if culprit := find_nondeterministic_handler(self.session.history, taken):
-            place = self.file.place("step", number, "do")
+            place = self.file.place("step", index, "do")
             message = nondeterminism_message(culprit.pid, culprit.before, culprit.event)
             warn_explicit(message, UserWarning, place.file, place.line or 1)
 
@@ -329,7 +341,7 @@ class Playback:
     @property
     def first(self) -> int:
         """The session step after which the current script step began."""
-        return self._marks[self.done - 1].first if self.done else 0
+        return self._marks[self.done - 1].began_after if self.done else 0
 
     def mark(self, done: int, first: int) -> None:
         """Record that exactly `done` script steps lead to the current state, and that the last of
@@ -341,19 +353,19 @@ class Playback:
         """Mark the current script step as not executed."""
         del self._marks[self.done - 1 :]
 
-    def _record_end(self, number: int, here: _Mark) -> None:
-        """Record the end of the script step with the index `number`, counted from 0.
+    def _record_end(self, index: int, here: _Mark) -> None:
+        """Record the end of the script step with this index.
 
         If it ended here before, this is a redo. It keeps its old mark, which knows where it began,
         and later steps can be redone too. But a later mark at this same session step would count as
         executed at once, so it is dropped with all that follow.
         """
-        old = self._marks[number] if number < len(self._marks) else None
+        old = self._marks[index] if index < len(self._marks) else None
         if old and old.branch is here.branch and old.step == here.step:
-            later = self._marks[number + 1 :]
-            self._marks[number + 1 :] = takewhile(lambda mark: mark.step > here.step, later)
+            later = self._marks[index + 1 :]
+            self._marks[index + 1 :] = takewhile(lambda mark: mark.step > here.step, later)
         else:
-            self._marks[number:] = [here]
+            self._marks[index:] = [here]
 
     def _make_mark(self, first: int) -> _Mark:
         """Return a mark for a script step that began after step `first` and ends here."""
@@ -405,11 +417,11 @@ class Playback:
         is_quoted = place != self.file.place(*keys)
         return place if is_quoted else self.file.place(*keys, *what.split("."))
 
-    def _parse_step(self, number: int, step: ScenarioStep) -> list[c.Command]:
+    def _parse_step(self, index: int, step: ScenarioStep) -> list[c.Command]:
         """Parse a script step's commands. The playback's seed replaces those of random runs."""
         parsed = []
         for i, line in enumerate(step.do):
-            with self._locate_errors("step", number, "do", i):
+            with self._locate_errors("step", index, "do", i):
                 command = parse(line)
             is_random = isinstance(command, c.RunCommand) and command.policy == "random"
             if is_random and self.seed is not None:
@@ -417,20 +429,20 @@ class Playback:
             parsed.append(command)
         return parsed
 
-    def _check_names(self, session: Session) -> None:
+    def _validate_names(self, session: Session) -> None:
         """Validate every name in the script, including steps that a run will not reach."""
-        for number, step in enumerate(self.scenario.step):
-            for i, command in enumerate(self._commands[number]):
-                with self._locate_errors("step", number, "do", i):
+        for index, step in enumerate(self.scenario.step):
+            for i, command in enumerate(self._commands[index]):
+                with self._locate_errors("step", index, "do", i):
                     session.resolver.check(command)
-            self._check_expected(session, step.expect, "step", number, "expect")
+            self._validate_expectations(session, step.expect, "step", index, "expect")
             if step.ask and step.ask.answer not in step.ask.choices:
-                place = self.file.place("step", number, "ask", "answer")
+                place = self.file.place("step", index, "ask", "answer")
                 raise BadInput(f"the answer {step.ask.answer!r} is not one of the choices", place)
             if step.ask and step.ask.proof:
-                with self._locate_errors("step", number, "ask", "proof"):
+                with self._locate_errors("step", index, "ask", "proof"):
                     session.resolver.check(parse(step.ask.proof))
-        self._check_expected(session, self.scenario.end, "end")
+        self._validate_expectations(session, self.scenario.end, "end")
 
     @contextmanager
     def _locate_errors(self, *keys: str | int) -> Iterator[None]:
@@ -446,7 +458,9 @@ class Playback:
         commands = (each for step in self._commands for each in step)
         return {e.pid for e in commands if isinstance(e, c.CorruptCommand) and e.strategy}
 
-    def _check_expected(self, session: Session, table: dict[str, Any], *keys: str | int) -> None:
+    def _validate_expectations(
+        self, session: Session, table: dict[str, Any], *keys: str | int
+    ) -> None:
         """Validate expectations, except on Byzantine nodes, whose strategies may add fields."""
         for what, expected in flatten(session, table):
             about = split_field_name(session, what)

@@ -152,9 +152,9 @@ class Task:
     def list_budgets(self) -> list[str]:
         """Return the names of the limits that allow something."""
         names = (option.screen_name for option in BUDGETS)
-        known = [name for name in names if self.limits.get(name, 0) != 0]
+        nonzero = [name for name in names if self.limits.get(name, 0) != 0]  # None is unlimited
         can_recover = self.limits["crashes"] or self.start.world.down
-        return [name for name in known if can_recover or name != "recoveries"]
+        return [name for name in nonzero if can_recover or name != "recoveries"]
 
     def _describe_limit(self, name: str) -> str:
         limit = self.limits[name]
@@ -200,7 +200,7 @@ class Task:
         last = self.start.step + max_steps
         try:
             for line in lines:
-                if self._reaches_goal(session, line, last) or session.state.step > last:
+                if self._execute_until_goal(session, line, last) or session.state.step > last:
                     break
         except BadInput as error:
             return Grade(0, self.challenge.par, f"it can't be replayed: {error.sentence}")
@@ -208,16 +208,17 @@ class Task:
             raise BadInput(f"over the limit of {max_steps:,} steps (--steps)")
         return self.grade_session(session)
 
-    def _reaches_goal(self, session: Session, line: str, last: int) -> bool:
-        """Execute a line. If it reaches the goal, leave the session at the step that did.
+    def _execute_until_goal(self, session: Session, line: str, last: int) -> bool:
+        """Execute a line, and return whether it has reached the goal. If so, leave the session at
+        the step that did.
 
         A `run` stops one step after `last`, so that the caller sees that it took too many.
         """
         checked = session.state.step  # the goal has been looked for up to this step
         for _ in _execute_in_slices(session, parse(line), most_steps=last + 1 - checked):
             since = max(checked, self.start.step)
-            if session.state.step > since:
-                reached = self._first_goal_step(session, since)
+            if session.state.step > since:  # false within the challenge's script, and after an undo
+                reached = self._scan_states(session, since)
                 if reached is not None:
                     session.history.go(max(reached, self.start.step))
                     return True
@@ -277,12 +278,17 @@ class Task:
         return not list_gaps(self._begun, self.challenge, self.request, self.limits)
 
     def _find_goal_step(self, session: Session) -> int | None:
-        """Return the step that reached the goal, if one did."""
-        reached = self._first_goal_step(session, self.start.step)
+        """Return the step at which the run reached the goal, or None: the first whose state meets
+        it, or else the current one if the goal is to get stuck and the run is.
+        """
+        reached = self._scan_states(session, self.start.step)
         return session.state.step if reached is None and self._is_stuck(session) else reached
 
-    def _first_goal_step(self, session: Session, since: int) -> int | None:
-        """Return the first step from `since` on whose state meets the challenge's goal, or None.
+    def _scan_states(self, session: Session, since: int) -> int | None:
+        """Return the first step whose state meets the challenge's goal, or None.
+
+        For `way` and `reach`, the states from `since` on are tested. The session has recorded the
+        step of each violation, so for `search` the result may lie before `since`.
 
         Dead ends and livelocks can't be seen in a single state; `_is_stuck` checks those.
         """
@@ -349,8 +355,8 @@ class Task:
     def _check_rules(self, session: Session, last: int) -> Iterator[str]:
         """Yield an error for each step that the rules of a challenge forbid.
 
-        A solution may take only steps that the search could take. For example, it may not end a
-        round before its messages arrive, and if there are Byzantine nodes, only they may forge.
+        A solution may violate only the assumptions for which there are budgets. For example, it may
+        not end a round before its messages arrive, and if there are traitors, only they may forge.
         """
         traitors = self.limits["traitors"] or self.start.world.corrupt
         # Without traitors, only an external attacker can forge, so a breach of "auth" is allowed.
