@@ -35,7 +35,9 @@ Rename = Callable[[Any, Any], Any]
 
 @lru_cache(maxsize=4096)  # a run is scanned again after each step
 def canonical_key(world: World) -> tuple[Any, ...]:
-    """Return a key that ignores ballot numbers beyond their rank, and undeliverable messages."""
+    """Return a key in which ballot numbers are ranks and times are offsets. Of the network it has
+    only the set of messages that may arrive next.
+    """
     messages = _list_reachable(world)
     ranks = {number: rank for rank, number in enumerate(_numbers_in_use(world), start=1)}
 
@@ -58,7 +60,8 @@ def canonical_key(world: World) -> tuple[Any, ...]:
 
 def shift_invariant_key(world: World, period: int) -> tuple[Any, ...]:
     """Return a key for an untimed world that ignores a shift of all ranked numbers by a multiple of
-    `period`. Unlike ranks, this preserves the gaps between them.
+    `period`. Unlike ranks, this preserves the gaps between them: with a period of 3, the numbers 7
+    and 9 become 1 and 3, as do 4 and 6, but 8 and 10 become 2 and 4.
     """
     flying = sorted(world.network, key=lambda e: (e.src, e.dst))
     parts = [*world.nodes.values(), *(e.message for e in flying), *(t for _, t in world.timers)]
@@ -115,16 +118,19 @@ def _ranked_numbers(part: Any) -> frozenset[int]:
 
 
 @lru_cache(maxsize=4096)
-def _normalise(now: Instant, ranks: tuple[tuple[int, int], ...], part: Any) -> Any:
-    """Replace the numbers in a node, message or timer by ranks, and its times by offsets."""
-    rank_of = dict(ranks)
+def _normalise(now: Instant, renumbering: tuple[tuple[int, int], ...], part: Any) -> Any:
+    """Replace the ranked numbers in a node, message or timer, and its times by offsets from `now`.
+
+    `renumbering` pairs each number with its replacement: its rank, or its shifted value.
+    """
+    new_numbers = dict(renumbering)
 
     def rename(value: Any, kind: Any) -> Any:
         if _has_mark(deadline, kind):
             return max(value - now, 0)
         if _has_mark(moment, kind):
             return value - now
-        return rank_of.get(value, value)
+        return new_numbers.get(value, value)
 
     return _rename_value(part, type(part), rename)
 

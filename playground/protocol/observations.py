@@ -189,6 +189,8 @@ class _Ever(Observation[F]):
 
     @_accepts_happening
     def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, F]]:
+        # Only the states before and after a step are compared, so a value that a handler overwrites
+        # again is not seen, nor is an initial value.
         read: Any = attrgetter(*self.fields)
         return [
             (node_step.pid, read(now))

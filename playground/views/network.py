@@ -50,8 +50,11 @@ Place = tuple[int, int]
 
 
 class Scale(NamedTuple):
-    """The size of a drawing. Nodes are boxed if `frame` is 1; `across` and `down` are the minimum
-    lengths of links.
+    """The size of a drawing.
+
+    frame   the thickness of a node's box: 1, or 0 for no box. A node takes `1 + 2 * frame` rows
+    across  the fewest columns between two neighbours in a grid; a tree's links get half
+    down    the fewest rows of a vertical link
     """
 
     frame: int
@@ -65,6 +68,9 @@ SMALL_SCALES = (Scale(0, 12, 2), Scale(0, 5, 2), Scale(0, 5, 1))
 
 BOX_COLUMNS = len("│  │")
 """The columns that a box adds to a node's label."""
+
+LINK_MARGINS = 2
+"""The blank columns that a grid reserves beside a straight link."""
 
 
 def network_lines(
@@ -91,7 +97,10 @@ class Connector(NamedTuple):
     tag: str
 
     def draw_across(self, columns: int = 0, heads: bool = True) -> str:
-        """Draw the link horizontally, exceeding `columns` if its labels require it."""
+        """Draw the link horizontally, as in "◀─ back ─ forth ─▶". Equal labels are shown once.
+
+        It exceeds `columns` if its labels require that, so the default gives its least width.
+        """
         stroke = self.strokes.across
         labels = dict.fromkeys(f" {text} " for text in (self.back, self.forth) if text)
         middle = stroke.join(labels)
@@ -247,13 +256,19 @@ def _children(graph: _Graph) -> dict[str, list[str]]:
 def _draw_tree(
     canvas: _Canvas, graph: _Graph, children: dict[str, list[str]], name: str, at: Place
 ) -> int:
-    """Draw a subtree from left to right, and return the next free row."""
+    """Draw a subtree from left to right, and return the next free row.
+
+    A node shares its row with its first child. A dash, a fork and a link lie between them:
+
+        p1 ─┬──▶ p2
+            └──▶ p3
+    """
     x, y = at
     label = graph.label(name)
     canvas.draw_node(x, y, label)
     if not children[name]:
         return y + 1 + 2 * canvas.scale.frame
-    x += canvas.node_width(label) + 2
+    x += canvas.node_width(label) + len(" ─")  # the column of the forks
     canvas.put(x - 1, y, "─")
     links = [graph.link(name, child) for child in children[name]]
     columns = max(canvas.scale.across // 2, *(width(link.draw_across()) for link in links))
@@ -278,7 +293,9 @@ def _candidate_grids(names: list[str]) -> Iterator[Grid]:
     if n > 3:
         yield from (_ring_grid(names, columns) for columns in range((n + 1) // 2, 1, -1))
     meshes = [_mesh_grid(names, n // rows) for rows in range(2, n) if n % rows == 0]
-    if n in (8, 16):  # in the order of a Gray code, hypercubes are meshes that wrap
+    # A hypercube links the nodes whose indexes differ in one bit. So do neighbours in a Gray code,
+    # and its two ends, so in that order a cube is a mesh that wraps: [[0, 1, 3, 2], [4, 5, 7, 6]].
+    if n in (8, 16):
         gray = (0, 1, 3, 2)
         meshes.append([[names[4 * y + x] for x in gray] for y in gray[: n // 4]])
     yield from meshes
@@ -297,7 +314,13 @@ def _torus_grid(mesh: Grid) -> Grid:
 
 
 def _ring_grid(names: list[str], columns: int) -> Grid:
-    """Arrange the nodes clockwise around a rectangle."""
+    """Arrange the nodes clockwise around a rectangle. Seven nodes in 4, 3 and 2 columns give:
+
+    p1 p2 p3 p4      p1 p2 p3      p1 p2
+    p7    p6 p5      p7    p4         p3
+                     p6    p5      p7 p4
+                                   p6 p5
+    """
     right = columns - 1
     # `right` and `bottom` are the last column and row. The border has 2 * (right + bottom) places,
     # which is the number of nodes, rounded up to an even one.
@@ -387,12 +410,14 @@ class _GridCanvas(_Canvas):
         for (x, _), label in self._labels.items():
             widths[x] = max(widths[x], self.node_width(label) + self.scale.across)
         for start, end, link, arc in routes:
-            if arc:  # it spans the whole row, and widens only the first column
-                needed = width(link.draw_across()) + 1 - sum(widths[1 : end[0]])
+            if arc:  # it spans the row, so the first column supplies what the inner ones do not
+                inner_columns = sum(widths[1 : end[0]])
+                needed = len("└") + width(link.draw_across()) - inner_columns
             elif start[0] == end[0]:  # a vertical link has its labels on its right
-                needed = max(map(width, link.draw_down(self.scale.down))) + 2
+                needed = max(map(width, link.draw_down(self.scale.down))) + LINK_MARGINS
             else:
-                needed = self.node_width(self._labels[start]) + width(link.draw_across()) + 2
+                node = self.node_width(self._labels[start])
+                needed = node + width(link.draw_across()) + LINK_MARGINS
             widths[start[0]] = max(widths[start[0]], needed)
         return [0, *accumulate(widths)]
 
@@ -452,7 +477,10 @@ def _list_nodes(graph: _Graph, columns: int) -> Iterator[FigureRow]:
 
 
 def _make_listed_row(cells: Line, arrows: Line) -> FigureRow:
-    """Only `arrows`, the cells after a node's label, show violations. A bad node may be down."""
+    """Return a row of the list. `arrows` are those of its `cells` that follow the node's label.
+
+    The tag "bad" shows a violation only on an arrow: on a label it may just mean a crashed node.
+    """
     tags = [tag for text, tag in cells if text.strip()]
     return FigureRow(
         cells,

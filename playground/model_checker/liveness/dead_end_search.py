@@ -2,7 +2,11 @@
 
 The search has two phases. It first explores forwards, with faults, and marks as *viable* each world
 in which the goal holds. It then works backwards: a world is viable if a fault-free step leads to a
-viable one. What remains at the fixed point are the dead ends, nearest first.
+viable one. What remains at the fixed point are the dead ends, nearest first. In this example, b is
+the dead end to report, and c is another:
+
+    start ──deliver──▶ a ──deliver──▶ the goal holds
+      └─────drop─────▶ b ──timer────▶ c, which has no step
 
 The invariant is that a reported dead end is real, whatever the bounds. So a world whose future is
 unknown counts as viable: one that is not expanded yet, whose time limit cuts off a step, or in
@@ -52,6 +56,7 @@ BLOCKED_VERDICT = Clash("blocked: it is unreachable from here")
 class DeadEndQuery:
     """The input of a search for a dead end.
 
+    copies     links duplicate: any message that was sent may arrive any number of times
     clock      the monotonic time from which the time limit counts
     only_owed  report only a dead end within the goal's own assumptions
     single     skip the worlds with two equal messages in flight
@@ -79,7 +84,8 @@ def search_dead_end(query: DeadEndQuery, most_down: int) -> Result:
         try:
             space = GoalSpace(behaviour, later_faults, query.copies, widths, most_down)
             result = _Search(space, query, initial, merges_shifts=True).run()
-            if not (result.complete and result.shifted):
+            rests_on_merging = result.complete and result.shifted
+            if not rests_on_merging:
                 return result
             # Merging shifted worlds is wrong if a round is compared with a limit. So search about
             # twice as far without merging, and prefer that result if it is conclusive.
@@ -148,7 +154,7 @@ class _Search(Search):
             self.untried = ("1 copy of a message in flight",)
             candidates = self._select_suspects(dead_ends)
         else:
-            dead_ends = self._select_entries(dead_ends)
+            dead_ends = self._select_first_on_path(dead_ends)
             candidates = dead_ends[:MAX_CERTAIN]
         self.broken = self._choose_dead_end(candidates)
         if self.broken is None and len(candidates) < len(dead_ends):
@@ -163,8 +169,11 @@ class _Search(Search):
         others.sort(key=lambda world: (world & self.space.traffic).bit_count())
         return nearest + others[:MAX_SUSPECTS]
 
-    def _select_entries(self, dead_ends: list[int]) -> list[int]:
-        """Return the dead ends in which a run has just lost the goal: the parent is no dead end."""
+    def _select_first_on_path(self, dead_ends: list[int]) -> list[int]:
+        """Return the dead ends in which a run has just lost the goal: the parent is no dead end.
+
+        The trace to any other dead end only continues that to one of these.
+        """
         is_dead = set(dead_ends)
         return [world for world in dead_ends if self.seen[world] not in is_dead]
 
@@ -191,7 +200,7 @@ class _Search(Search):
 
     def _expand(self, level: list[int]) -> int:
         """Expand a level. After the first, add the initial worlds with a crash during an input."""
-        count = super()._expand(self._select_unsettled(level))
+        count = super()._expand(self._select_to_expand(level))
         if self.depth == 0:
             crashed = [world for world in self.initial if world not in self.seen]
             self.seen |= dict.fromkeys(crashed)
@@ -199,19 +208,28 @@ class _Search(Search):
             count += len(crashed)
         return count
 
-    def _select_unsettled(self, level: list[int]) -> list[int]:
-        """Mark the worlds of a level that are viable or skipped, and return those to expand."""
-        settled = {world for world in level if self._is_settled(world)}
-        self.viable |= settled
+    def _select_to_expand(self, level: list[int]) -> list[int]:
+        """Mark the worlds of a level that are viable or skipped, and return those to expand.
+
+        a world in which                       is marked  is expanded
+        a lasting goal holds                   viable     no
+        a goal holds that may be lost          viable     yes
+        too many nodes are down                viable     no
+        the time limit cuts off a step         viable     yes
+        equal messages fly, if `single`        skipped    no
+        an earlier one repeats, if it merges   shifted    no
+        """
+        irrelevant = {world for world in level if self._is_future_irrelevant(world)}
+        self.viable |= irrelevant
         if (time_steps := self.space.time_steps) is not None:
             self.viable.update(filter(time_steps.is_cut_off, level))
-        unsettled = [world for world in level if world not in settled]
+        to_expand = [world for world in level if world not in irrelevant]
         if self.query.single and self.depth > 0:
-            self.skipped.update(filter(self.space.network.has_equal_messages, unsettled))
-            unsettled = [world for world in unsettled if world not in self.skipped]
-        return self.shifts.drop_repeats(unsettled, self.depth) if self.merges_shifts else unsettled
+            self.skipped.update(filter(self.space.network.has_equal_messages, to_expand))
+            to_expand = [world for world in to_expand if world not in self.skipped]
+        return self.shifts.drop_repeats(to_expand, self.depth) if self.merges_shifts else to_expand
 
-    def _is_settled(self, world: int) -> bool:
+    def _is_future_irrelevant(self, world: int) -> bool:
         """Return whether a world's future does not matter: a lasting goal holds, or too many nodes
         are down. Any world in which the goal holds is marked as viable.
 
@@ -224,7 +242,9 @@ class _Search(Search):
 
     @pause_alarms()
     def _find_dead_ends(self) -> list[int]:
-        """Propagate viability backwards to a fixed point, and return the other worlds."""
+        """Propagate viability backwards to a fixed point. Return the worlds that are then neither
+        viable nor skipped, nearest first.
+        """
         viable = self.viable
         space = self.space
         unknown = [

@@ -63,11 +63,11 @@ _stopped: dict[tuple[CodeType, int], str] = {}
 
 
 class _Interrupt(BaseException):
-    """Unwinds the stack to `caller`, a frame of `call_watched`, which then raises `error`. It is no
-    Exception, which the loop might catch.
+    """Unwinds the stack to `watched_call`, a frame of `call_watched`, which then raises `error`.
+    It is no Exception, which the loop might catch.
     """
 
-    caller: FrameType
+    watched_call: FrameType
     error: Exception
 
 
@@ -106,7 +106,7 @@ def call_watched(share: float, function: Callable[..., T], arguments: tuple[Any,
     try:
         return function(*arguments)
     except _Interrupt as interrupt:
-        if interrupt.caller is not sys._getframe():
+        if interrupt.watched_call is not sys._getframe():
             raise
         error = interrupt.error
         if sys.gettrace() is _trace_nothing:
@@ -124,7 +124,7 @@ class _Running(NamedTuple):
     """A running function of a protocol."""
 
     frame: FrameType
-    caller: FrameType | None  # the nearest call of `call_watched` that it runs in, if any
+    watched_call: FrameType | None  # the nearest call of `call_watched` around it, if any
     callee: FrameType | None  # the function that it is calling just now, if any
 
 
@@ -145,7 +145,7 @@ class _Watch:
 
     def __init__(self, thread: int, outermost: FrameType) -> None:
         self.outermost = outermost
-        self.is_suspect = False  # whether the last look has charged a suspect loop
+        self.has_suspect_loop = False  # whether the last look has charged one
         self.began = monotonic()
         self.place: Place | None = None
         self._thread = thread
@@ -159,7 +159,7 @@ class _Watch:
         used = process_time() - self._used
         self._looked += waited
         self._used += used
-        self.is_suspect = False
+        self.has_suspect_loop = False
         self.place = _locate(stack[-1].frame)
         is_asleep = "sleep(" in linecache.getline(self.place.file, self.place.line)
         seconds = waited if is_asleep else min(used, waited)  # a sleep uses no processor time
@@ -189,7 +189,7 @@ class _Watch:
         elif running.callee is None or running.callee is not account.callee:
             account.callee = running.callee
             account.seconds += seconds
-            self.is_suspect |= loop.is_suspect
+            self.has_suspect_loop |= loop.is_suspect
         return account
 
     def _stop(self, running: _Running, error: Exception, account: _Account) -> bool:
@@ -198,9 +198,13 @@ class _Watch:
         Another thread can only be sent a class, so a new class carries the particulars.
         """
         interrupt: type[BaseException]
-        if running.caller:
+        if running.watched_call:
             kind = _FirmInterrupt if account.was_interrupted else _Interrupt
-            members = {"caller": running.caller, "error": error, "target": running.frame}
+            members = {
+                "watched_call": running.watched_call,
+                "error": error,
+                "target": running.frame,
+            }
             interrupt = type("Interrupt", (kind,), members)
         else:  # the engines report an ordinary exception from any function of a protocol
             # Python instantiates the class in the other thread, and gets the prepared error.
@@ -226,8 +230,17 @@ def _has_grown(account: _Account) -> bool:
 
 
 def _check_limits(running: _Running, loop: Loop, account: _Account) -> Exception | None:
-    """Return the error with which to stop a loop, if it has reached a limit."""
-    share = running.caller.f_locals["share"] if running.caller else 1  # see `call_watched`
+    """Return the error with which to stop a loop, if it has reached a limit.
+
+    `share` is the argument of `call_watched`. The first of these rules that applies decides:
+
+        the share is above 1                 the loop is never stopped
+        it has been stopped before           EndlessLoop after REPEAT_SECONDS
+        it is suspect, and has grown memory  EndlessLoop at once (see LOOP_BYTES)
+        the share is below 1                 ShareUsed after that share of the limit
+        otherwise                            EndlessLoop at the limit
+    """
+    share = running.watched_call.f_locals["share"] if running.watched_call else 1
     if share > 1:
         return None
     code = running.frame.f_code
@@ -264,17 +277,18 @@ def _list_running(top: FrameType | None) -> list[_Running]:
     """Return the functions of a protocol that the playground has called, outermost first."""
     frames = list(_walk_stack(top))[::-1]
     found: list[_Running] = []
-    caller = None
+    watched_call = None
     is_inside_playground = False  # frames outside it are the user's own program or tests
     for frame, callee in zip(frames, [*frames[1:], None], strict=False):
         module = str(frame.f_globals.get("__name__"))
         if frame.f_code is call_watched.__code__:
-            caller = frame
+            watched_call = frame
         if module.startswith("playground."):
             is_inside_playground = True
-        is_known = caller or frame.f_code.co_filename in sources.texts
+        # Outside `call_watched`, only a file whose source the playground has kept is watched.
+        is_known = watched_call or frame.f_code.co_filename in sources.texts
         if is_inside_playground and is_known and is_protocol_module(module):
-            found.append(_Running(frame, caller, callee))
+            found.append(_Running(frame, watched_call, callee))
     return found
 
 
@@ -336,8 +350,8 @@ class _Watchdog:
 
     def _is_busy(self) -> bool:
         """Return whether a loop calls for close looks."""
-        is_suspect = any(watch.is_suspect for watch in self._watches.values())
-        return is_suspect or monotonic() < self._alert_until
+        has_suspect_loop = any(watch.has_suspect_loop for watch in self._watches.values())
+        return has_suspect_loop or monotonic() < self._alert_until
 
     def _look(self) -> None:
         """Look at each thread that runs protocol code. A new call is only noted, not charged."""

@@ -163,7 +163,7 @@ class Rows:
             label = self._names.of_field(draft.kind, name)
             kind = fields_of(draft.kind)[name]
             row = Row((at,), label, kind, tree)
-            rows += [row, *self._split(row, draft.kind)]
+            rows += [row, *self._walk_nested_parts(row, draft.kind)]
         return rows
 
     def convert(self, tree: Tree, kind: Any) -> Any:
@@ -176,33 +176,39 @@ class Rows:
             self._values[tree, kind] = conform(tree, kind, self._classes)
         return self._values[tree, kind]
 
-    def _split(self, row: Row, owner: type[Any]) -> Iterator[Row]:
-        """Yield the rows of all parts nested in a row, depth first."""
+    def _walk_nested_parts(self, row: Row, owner: type[Any]) -> Iterator[Row]:
+        """Yield the rows of all parts nested in a row, depth first.
+
+        A signed record takes one level instead of two. A field `proof: Signed[Vote]` has the rows
+        of the vote's fields and "signed by" directly below "proof", and no row "content".
+        """
         if not isinstance(row.tree, BracketedItems):
             return
         owner = self._classes.get(row.tree.kind, owner)  # a record owns its parts; a tuple does not
-        for at, part in enumerate(self._list_parts(row, row.tree, owner)):
+        for at, part in enumerate(self._walk_direct_parts(row, row.tree, owner)):
             is_signed_body = issubclass(owner, Signed) and at == 0
             if is_signed_body and _is_record(part.tree) and part.kind is not Any:
                 # Its fields appear right below the signature. It needs a row of its own only if
                 # there is a choice between kinds of record.
                 if _is_union(part.kind):
                     yield part
-                yield from self._split(part._replace(name=row.name, depth=row.depth), owner)
+                yield from self._walk_nested_parts(
+                    part._replace(name=row.name, depth=row.depth), owner
+                )
             else:
                 yield part
-                yield from self._split(part, owner)
+                yield from self._walk_nested_parts(part, owner)
 
-    def _list_parts(self, row: Row, tree: BracketedItems, owner: type[Any]) -> Iterator[Row]:
+    def _walk_direct_parts(self, row: Row, tree: BracketedItems, owner: type[Any]) -> Iterator[Row]:
         """Yield the rows of the direct parts of a row; none if they do not fit its type."""
 
         def make_row(at: int, name: str, kind: Any, value: Tree | None, item: Place) -> Row:
             return Row((*row.place, at), name, kind, value, row.depth + 1, item, row.name)
 
         kind = self._narrow(row.kind, tree)
-        fixed = self._fixed_parts(kind, tree, owner)
+        fixed = self._find_fixed_types(kind, tree, owner)
         if fixed is None:  # a list
-            noun, member = self._list_member(kind, row, owner)
+            noun, member = self._find_item_type(kind, row, owner)
             for at, value in enumerate(tree.items):
                 yield make_row(at, f"{noun} {at + 1}", member, value, item=(*row.place, at))
             yield make_row(len(tree.items), noun, member, None, row.item)
@@ -214,7 +220,7 @@ class Rows:
         """Return the plain type that a part has, of those that its annotation allows.
 
         `Annotated` and `NewType` are unwrapped. Of a union, the first arm other than None to which
-        the tree converts is taken, so `Ballot | None` gives `Ballot`.
+        the tree converts is taken, or else the last such arm. So `Ballot | None` gives `Ballot`.
         """
         if get_origin(kind) is Annotated:
             return self._narrow(get_args(kind)[0], tree)
@@ -228,12 +234,12 @@ class Rows:
                 return self._narrow(arm, tree)
         return kind
 
-    def _fixed_parts(
+    def _find_fixed_types(
         self, kind: Any, tree: BracketedItems, owner: type[Any]
     ) -> list[PartType] | None:
         """Return the names and types of the parts of a record or a pair; None for a list."""
         if tree.kind:  # a record, such as Ballot(1, p1)
-            return self._record_parts(kind, tree, owner)
+            return self._find_record_types(kind, tree, owner)
         if tree.bracket == ":":  # an entry of a map
             key, value = kind if isinstance(kind, Pair) else (Any, Any)
             return [("node" if key == Pid else KEY_NAME, key), ("value", value)]
@@ -247,7 +253,9 @@ class Rows:
         unique = [f"{n} {at + 1}" if names.count(n) > 1 else n for at, n in enumerate(names)]
         return list(zip(unique, args, strict=True))
 
-    def _record_parts(self, kind: Any, tree: BracketedItems, record: type[Any]) -> list[PartType]:
+    def _find_record_types(
+        self, kind: Any, tree: BracketedItems, record: type[Any]
+    ) -> list[PartType]:
         """Return the names and types of the parts of a record or a signature; [] if unknown."""
         if issubclass(record, Signed):
             args = get_args(kind)
@@ -259,8 +267,8 @@ class Rows:
         fields = fields_of(record).items()
         return [(self._names.of_field(record, name), part) for name, part in fields]
 
-    def _list_member(self, kind: Any, row: Row, owner: type[Any]) -> PartType:
-        """Return the name and the type of a list's items."""
+    def _find_item_type(self, kind: Any, row: Row, owner: type[Any]) -> PartType:
+        """Return the name and the type of a list's items, such as ("voter", Pid) for `voters`."""
         args = get_args(kind)
         items = items_of(row.tree)
         has_entries = any(isinstance(i, BracketedItems) and i.bracket == ":" for i in items)

@@ -84,15 +84,20 @@ def list_answers(lane: LaneStanding, asking: bool) -> list[Answer]:
         return [*_list_operations(lane, since, asking)]
     requests = [each for each in run.state.requests if _is_current(each, run, since)]
     # Beside requests, outputs are shown only if one is recent. Alone, any of this phase will do.
-    outputs = _list_outputs(lane, phase_start, since if requests else phase_start)
-    return [*_merge([_describe_request(each, lane, asking) for each in requests]), *outputs]
+    outputs = _list_outputs(lane, phase_start, recent_after=since if requests else phase_start)
+    return [
+        *_merge_equal_nodes([_describe_request(each, lane, asking) for each in requests]),
+        *outputs,
+    ]
 
 
 # ---- reads and writes
 
 
 def list_stale_reads(lane: LaneStanding, asking: bool) -> set[Operation]:
-    """Return a store's stale reads. A question may be about those of its own step."""
+    """Return a store's stale reads. While `asking`, those of the current step are left out, since
+    the question may be about them.
+    """
     state = lane.run.before if asking else lane.run.state
     return find_stale_reads(lane.whole.read_history(state.world))
 
@@ -103,7 +108,7 @@ def _list_operations(lane: LaneStanding, since: int, asking: bool) -> Iterator[A
     # An operation that has been answered since then differs from its earlier, pending form.
     earlier = set(lane.whole.read_history(lane.run.track.get_state(since).world))
     waiting = _find_waiting(lane.run, history)
-    stale = _find_outdated(lane, history, asking)
+    stale = _select_single_valued(list_stale_reads(lane, asking), history)
     held_up = _list_waiting_at_heal(lane)
     has_keys = bool(lane.whole.store and lane.whole.store.has_keys)
     for op in sorted(history, key=_get_response_time):
@@ -131,14 +136,14 @@ def _find_waiting(run: Snapshot, history: History) -> set[Operation]:
     return {op for op in latest.values() if op.responded is None and op.process in clients}
 
 
-def _find_outdated(lane: LaneStanding, history: History, asking: bool) -> set[Operation]:
-    """Return the stale reads whose result is a written value, or the initial None.
+def _select_single_valued(stale: set[Operation], history: History) -> set[Operation]:
+    """Return those stale reads whose result is a written value, or the initial None.
 
     A store may also return a set of conflicting values. That is not linearizable, but it is not out
     of date either.
     """
     written = {None, *(op.value for op in history)}
-    return {op for op in list_stale_reads(lane, asking) if op.result in written}
+    return {op for op in stale if op.result in written}
 
 
 def _list_waiting_at_heal(lane: LaneStanding) -> set[int]:
@@ -155,8 +160,11 @@ def _list_waiting_at_heal(lane: LaneStanding) -> set[int]:
 # ---- other requests
 
 
-def _merge(requests: Sequence[Answer]) -> Sequence[Answer]:
-    """Let nodes share their lines if they have made the same requests, with the same outcomes."""
+def _merge_equal_nodes(requests: Sequence[Answer]) -> Sequence[Answer]:
+    """Let nodes share their lines if they have made the same requests, with the same outcomes.
+
+    If p1 and p2 each have only the line "Acquire → waits", the result has it once, with both pids.
+    """
     by_node = group_by(lambda each: each.pids[0], requests)
     groups = group_by(lambda pid: tuple(each.cells for each in by_node[pid]), naturally(by_node))
     if len(groups) == len(by_node):  # no two nodes are alike, so keep the order of the requests
@@ -174,7 +182,9 @@ def _describe_wait(lane: LaneStanding, asking: bool) -> Cell:
 
 
 def _is_current(request: ClientRequest, run: Snapshot, since: int) -> bool:
-    """Check whether a request was made or answered after step `since`, or still waits."""
+    """Check whether a request gets a line: it was made or answered after step `since`, or still
+    waits. Announced replies make the two exceptions below.
+    """
     rule = reply_rule(request.reply) if request.reply is not None else None
     if rule and rule.anywhere and not rule.final:  # a broadcast: the deliveries get lines instead
         return False
@@ -223,20 +233,20 @@ def _describe_request(request: ClientRequest, lane: LaneStanding, asking: bool) 
 # ---- other outputs
 
 
-def _list_outputs(lane: LaneStanding, first: int, since: int) -> Iterator[Answer]:
-    """Yield the nodes' latest outputs after step `first`, other than replies.
+def _list_outputs(lane: LaneStanding, phase_start: int, recent_after: int) -> Iterator[Answer]:
+    """Yield the nodes' latest outputs in this phase, other than those on a request's line.
 
     The reader compares them, so either all are shown or none: all if any has come after step
-    `since`. Nodes with equal outputs share a line.
+    `recent_after`. Nodes with equal outputs share a line.
     """
     run = lane.run
     world = run.state.world
-    outputs = _collect_outputs(run, first)
+    outputs = _collect_outputs(run, phase_start)
     # A node that is down is left out, unless its output may be part of a violation.
     ignored = () if lane.summary.alarms else world.down
     pids = [pid for pid in world.rules.pids if pid in outputs and pid not in ignored]
     last_outputs = run.state.told
-    if any(last_outputs[pid].step > since for pid in pids if pid in last_outputs):
+    if any(last_outputs[pid].step > recent_after for pid in pids if pid in last_outputs):
         by_text = group_by(lambda pid: _join_outputs(outputs[pid], run.track.hues), pids)
         for text, group in by_text.items():
             yield Answer(group, line((text, "strong")), is_request=False)

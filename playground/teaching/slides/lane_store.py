@@ -9,8 +9,19 @@ No protocol declares this. A variable is a copy of the store if it behaves like 
 - some server has had in it whatever a read returned, and each number whose write was acknowledged,
   which rules out terms and counters that equal a written number by chance.
 
-The first two rules judge each role apart. Of such variables, those whose name the most servers use
-are kept. Where they disagree, as a tentative and a committed value do, the value is unknown.
+The first three rules judge each role apart, and pass a variable that has held no written value, as
+at a backup that no write has reached. The last judges all variables of one name together. Of the
+names that remain, those with the most *holders* (see `_Evidence`) are kept. Where a server's copies
+disagree, as a tentative and a committed value do, its value is unknown.
+
+For example, if A and then B are written to a register, and a read returns B:
+
+    variable  its values at a server       verdict
+    value     None, A, B                   a copy
+    stamped   (0, None), (1, A), (2, B)    a copy: a written value may be part of another
+    log       (), (A,), (A, B)             refuted: it holds two values at once
+    pending   None, A, None, B, None       refuted: it loses its value
+    first     None, A                      no copy: it never holds B, which was read
 """
 
 from __future__ import annotations
@@ -49,6 +60,7 @@ class _Evidence:
 
     @property
     def may_be_copy(self) -> bool:
+        """Whether it passes the first three rules."""
         has_only_requests = bool(self.held) and not self.holders
         return not (self.is_refuted or has_only_requests)
 
@@ -81,7 +93,7 @@ class Store:
         """
         if isinstance(variable, str | int | float) and variable != "":
             return frozenset({(None, variable)})
-        return self._extract(variable)
+        return self._read_written_contents(variable)
 
     def _gather_evidence(self, worlds: Iterable[World]) -> dict[_Variable, _Evidence]:
         """Observe each server's variables in every state. Losing a value in a crash is allowed."""
@@ -105,17 +117,21 @@ class Store:
             evidence = found[type(node), name]
             if evidence.is_refuted:
                 continue
-            contents = self._extract(value)
+            contents = self._read_written_contents(value)
             if contents:
                 filled.add(name)
                 evidence.held |= contents
                 if any((pid, pair) not in self._unanswered for pair in contents):
                     evidence.holders.add(pid)
-            elif contents is None or name in filled:
+            elif contents is None or name in filled:  # it holds too much, or has lost its value
                 evidence.is_refuted = True
 
-    def _extract(self, variable: Any) -> Contents | None:
-        """Return the written values in a variable, or None if it has more than a copy could."""
+    def _read_written_contents(self, variable: Any) -> Contents | None:
+        """Return the written values in a variable, or None if it has more than a copy could.
+
+        A register's value is the variable itself, and a key's is its entry in a map. Only an entry
+        may be a set of *siblings*, which are concurrent versions with one value each.
+        """
         contents: set[tuple[Hashable, Any]] = set()
         for key in self._keys:
             if key is None:
@@ -126,7 +142,7 @@ class Store:
                 continue
             is_siblings = key is not None and isinstance(entry, frozenset)
             for version in entry if is_siblings else [entry]:
-                pairs = set(_find_written(key, version, self._written))
+                pairs = set(_walk_written_parts(key, version, self._written))
                 if len(pairs) > 1:
                     return None
                 contents |= pairs
@@ -144,17 +160,17 @@ def _find_required(history: History, written: Contents) -> Contents:
 def _choose_copies(found: Mapping[_Variable, _Evidence], required: Contents) -> set[_Variable]:
     """Return the variables whose name most servers use, among those that have held these values."""
     possible = [variable for variable, evidence in found.items() if evidence.may_be_copy]
-    users: dict[str, int] = {}
+    holders_by_name: dict[str, int] = {}
     for name, namesakes in group_by(lambda variable: variable[1], possible).items():
         held = {pair for variable in namesakes for pair in found[variable].held}
         count = sum(len(found[variable].holders) for variable in namesakes)
         if count and required <= held:
-            users[name] = count
-    most = max(users.values(), default=0)
-    return {(role, name) for role, name in possible if users.get(name) == most}
+            holders_by_name[name] = count
+    most = max(holders_by_name.values(), default=0)
+    return {(role, name) for role, name in possible if holders_by_name.get(name) == most}
 
 
-def _find_written(
+def _walk_written_parts(
     key: Hashable, value: Any, written: Collection[tuple[Hashable, Any]]
 ) -> Iterator[tuple[Hashable, Any]]:
     """Yield the written values that a value is, or has as parts, as beside a timestamp."""
@@ -164,7 +180,7 @@ def _find_written(
         yield key, value
     elif (fields := parts_of(value)) is not None:
         for part in fields.values():
-            yield from _find_written(key, part, written)
+            yield from _walk_written_parts(key, part, written)
     elif isinstance(value, tuple):
         for part in value:
-            yield from _find_written(key, part, written)
+            yield from _walk_written_parts(key, part, written)

@@ -75,25 +75,29 @@ def choose_grid(nodes: Sequence[int], columns: int, rows: int) -> LaneGrid:
     for across in range(1, len(nodes) + 1):
         grid = LaneGrid(across, ceil(len(nodes) / across))
         lane_columns = _lane_columns(columns, across)
-        lined = _list_lined(nodes, lane_columns)
-        is_wide_enough = lane_columns >= LINE_LANE_COLUMNS or not lined
-        if is_wide_enough and _count_lane_rows(lined, CARD_LANE_ROWS) * grid.down <= rows:
-            with_cards = len(nodes) - len(lined)
+        without_cards = _list_too_narrow(nodes, lane_columns)
+        is_wide_enough = lane_columns >= LINE_LANE_COLUMNS or not without_cards
+        if is_wide_enough and _count_lane_rows(without_cards, CARD_LANE_ROWS) * grid.down <= rows:
+            with_cards = len(nodes) - len(without_cards)
             ranks[grid] = with_cards, -grid.down
     return max(ranks, key=lambda grid: ranks[grid], default=SINGLE_LANE)
 
 
-def _list_lined(nodes: Iterable[int], columns: int) -> list[int]:
-    """Return those numbers of nodes whose lanes are too narrow for cards."""
+def _list_too_narrow(nodes: Iterable[int], columns: int) -> list[int]:
+    """Given each lane's number of nodes, return those for which `columns` can't hold cards."""
     return [count for count in nodes if not _has_cards(count, columns)]
 
 
-def _count_lane_rows(lined: Sequence[int], card_rows: int) -> int:
-    """Return the height that suits a lane with cards, and the `lined` lanes of so many nodes."""
-    return max(card_rows, max(lined, default=0) + LINE_LANE_MARGIN)
+def _count_lane_rows(without_cards: Sequence[int], card_rows: int) -> int:
+    """Return a height for all lanes: `card_rows`, or more if a lane without cards needs more.
+
+    `without_cards` has the number of nodes in each such lane, which takes a line for each node.
+    """
+    return max(card_rows, max(without_cards, default=0) + LINE_LANE_MARGIN)
 
 
 def _lane_columns(columns: int, across: int) -> int:
+    """Return the width of a lane if `across` lanes and the gaps between them share `columns`."""
     return (columns + LANE_GAP) // across - LANE_GAP
 
 
@@ -147,7 +151,9 @@ class LanePane(Tiles):
         return f"{violation.caption}: {violation.explain()}" if violation else ""
 
     def place_panes(self, columns: int, rows: int, limit: int, pictured: bool) -> None:
-        """Fill an area that has `limit` rows unless a question takes some."""
+        """Fill `rows` rows. The stage is laid out for the usual `limit`, which is more while a
+        question takes some, so that its cards stay in place.
+        """
         heading, area = Region(0, 0, columns, rows).split_horizontal(1)
         if not _has_cards(self.node_count, columns):
             limit = min(limit, rows)  # equal nodes share a line rather than being cut off
@@ -163,8 +169,8 @@ class LanePane(Tiles):
 
 
 class Board(Tiles):
-    """Shows every lane's stage if all fit, else those that the step is about if they fit, and
-    otherwise that of the selected lane.
+    """Shows every lane's stage if all fit. Otherwise it shows the lanes that the step is about, if
+    they fit and include the selected lane, and failing that the selected lane alone.
     """
 
     def __init__(self, side_by_side: SideBySide, hues: Hues) -> None:
@@ -238,8 +244,8 @@ class Board(Tiles):
         rows = limit - self.table_rows
         grid, _ = self._arrange(columns, rows)
         nodes = (lane.node_count for lane in self.lanes)
-        lined = _list_lined(nodes, _lane_columns(columns, grid.across))
-        needed = _count_lane_rows(lined, ROOMY_LANE_ROWS) * grid.down + TABLE_GAP
+        without_cards = _list_too_narrow(nodes, _lane_columns(columns, grid.across))
+        needed = _count_lane_rows(without_cards, ROOMY_LANE_ROWS) * grid.down + TABLE_GAP
         return max(rows - needed, 0)
 
     def _arrange(self, columns: int, rows: int) -> tuple[LaneGrid, list[int]]:
@@ -303,7 +309,7 @@ def _list_cells(grid: LaneGrid, area: Region, usual_rows: int) -> list[Region]:
         rows_left = area.bottom - y
         height = rows_left if row == grid.down - 1 else min(pitch, rows_left)
         for column in range(grid.across):
-            has_rule = column < grid.across - 1
+            has_rule = column < grid.across - 1  # the cell then includes the gap up to the rule
             width = lane_columns + LANE_GAP - 1 if has_rule else lane_columns
             cells.append(Region(column * (lane_columns + LANE_GAP), y, width, height))
     return cells

@@ -37,7 +37,9 @@ RIGHT_ARROW = " > "
 """The arrows around the highlighted value, which can be clicked."""
 
 VALUE_MARGINS = 4
-"""The columns beside a value that are kept for its arrows."""
+"""The columns beside a value that are kept for its arrows. They take one more than this, so the
+right arrow is cut off beside a value of the full width.
+"""
 
 
 class AttackList(CursorLines):
@@ -100,7 +102,7 @@ class AttackList(CursorLines):
         return index // ATTACK_ROWS == self.cursor // ATTACK_ROWS
 
     def action_move(self, by: int) -> None:
-        """Move by one attack, around the ends, or by more lines."""
+        """An arrow key (`by` is 1 or -1) moves one attack, and wraps; a page moves `by` lines."""
         if abs(by) == 1:
             self.cursor = (self.cursor + ATTACK_ROWS * by) % self.count()
         else:
@@ -109,7 +111,8 @@ class AttackList(CursorLines):
     def reveal(self, index: int) -> None:
         """Scroll as little as it takes to show both lines of an attack."""
         first = index - index % ATTACK_ROWS
-        least_top = first + ATTACK_ROWS - (self.rows - self.below)
+        usable_rows = self.rows - self.below
+        least_top = first + ATTACK_ROWS - usable_rows  # the attack is then at the bottom
         self.jump(min(max(self.scroll_offset.y, least_top), first))
 
 
@@ -139,7 +142,7 @@ class DraftRows(CursorLines):
         return self.parts[self.cursor]
 
     def load(self, draft: Draft) -> None:
-        """Show a draft, and highlight the first value in which it differs from the original."""
+        """Show a draft. Highlight its first change from the original, or else its first field."""
         self._show_draft(draft)
         leaves = [at for at, row in enumerate(self.parts) if row.tree and not items_of(row.tree)]
         # A place begins with the index of a top-level row: the kind, sender, receivers or a field.

@@ -1,7 +1,7 @@
 """Arranges the nodes of a graph as a row, a tree, a ring, a mesh or a cube.
 
 A network lists its nodes in ring order, row by row, or root first, but does not say which. So each
-arrangement is tried, and the one with the fewest crossings wins. Only those count in which no two
+arrangement is tried, and the first with the fewest crossings wins. Only those count in which no two
 nodes touch, and no link runs through a node.
 
 Points and sizes are complex numbers: the real part goes right, and the imaginary part down.
@@ -49,6 +49,8 @@ def _list_arrangements(names: Sequence[str], links: Collection[Link]) -> Iterato
     elif tree := _arrange_tree(names, pairs):
         yield tree
     meshes = [_arrange_mesh(names, columns) for columns in range(len(names) - 1, 1, -1)]
+    # A mesh that the links fit exactly is preferred to the ring, unless a link from the last node
+    # to the first suggests a ring. Any other mesh is the last resort.
     is_closed = frozenset((names[0], names[-1])) in pairs
     if links and not is_closed:
         yield from (mesh for mesh in meshes if _links_only_neighbours(mesh, links))
