@@ -186,16 +186,17 @@ def load(path: Path) -> CourseFile:
     return file
 
 
-def _check_week(file: CourseFile, earlier_weeks: int) -> None:
+def _check_week(file: CourseFile, index: int) -> None:
     """Raise BadInput if a week refers to a week that is not earlier, or to a missing course."""
-    week = file.course.week[earlier_weeks]
-    if not all(0 < needed <= earlier_weeks for needed in week.needs):
-        place = file.place("week", earlier_weeks, "needs")
+    week = file.course.week[index]
+    previous_week = index  # `needs` counts weeks from 1, and `index` from 0
+    if not all(0 < needed <= previous_week for needed in week.needs):
+        place = file.place("week", index, "needs")
         raise BadInput("needs may list only earlier weeks", place)
     for name in week.deeper:
         is_known = courses.exists(courses.NAME_PREFIX + name) or courses.exists(name)
         if not (is_known or (file.path.parent / name).is_file()):
-            place = file.place("week", earlier_weeks, "deeper")
+            place = file.place("week", index, "deeper")
             raise BadInput(f"there is no course {name}", place)
 
 

@@ -1,7 +1,8 @@
 """Detects which assumptions of the model an action violates.
 
 `step` takes any action that is possible, and `find_breaches` judges it afterwards in three ways: by
-the messages that it lost, by its kind, and by the number of faulty nodes that it left.
+the messages that it lost, by its kind, and by the number of faulty nodes that it left. A fault of
+shared memory is reported alone, since memory is neither a link nor a node that may fail.
 """
 
 from __future__ import annotations
@@ -114,7 +115,7 @@ def _check_action(before: World, action: Action, after: World) -> list[Breach]:
             what = "reordering on a FIFO link"
             return [Breach("fifo", what, what)]
         case Elapse() | Fire() | SetClock():
-            return _timing_breaches(before, action, after)
+            return _check_timing(before, action, after)
         case Ask():
             return _check_input(before, action)
         case Tick():
@@ -234,7 +235,10 @@ def _check_fault_bounds(before: World, after: World, rebooted: frozenset[Pid]) -
 
 def find_excess_faults(world: World, rebooted: frozenset[Pid] = frozenset()) -> Breach | None:
     """Return the fault bound that this world exceeds, if any. Each crash beyond the crash bound
-    counts as a silent Byzantine node, and so does each node in `rebooted`.
+    counts as a silent Byzantine node. A node in `rebooted` counts as if it were still down.
+
+    For example, a model with 1 crash and 1 Byzantine node tolerates 2 crashes, but not 2 crashes
+    and a traitor.
     """
     traitors = world.corrupt | world.rules.traitors
     if not (traitors or world.down or rebooted):
@@ -339,13 +343,14 @@ def may_be_unsent(world: World, envelope: Envelope) -> bool:
     return world.rules.model.timing == "rounds" and envelope.src in world.down
 
 
-def _timing_breaches(before: World, action: Elapse | Fire | SetClock, after: World) -> list[Breach]:
+def _check_timing(before: World, action: Elapse | Fire | SetClock, after: World) -> list[Breach]:
     """Return the violations of the model's bounds on message delay and clock drift."""
     match action:
         case Elapse():
-            late = _find_late(before, after) if before.rules.model.delay is not None else []
+            late = _check_deadlines(before, after) if before.rules.model.delay is not None else []
             return late + _check_clocks(before, after)
         case SetClock() if before.rules.model.clock_error is not None:
+            # This bound replaces the one on drift: any rate or jump is allowed within it.
             return _check_clocks(before, after)
         case Fire(pid, timer):
             if before.time is None or before.time.is_due(pid, timer):
@@ -372,7 +377,7 @@ def _check_adjustment(before: World, after: World, pid: Pid, rate: Fraction | No
 
 
 def _check_clocks(before: World, after: World) -> list[Breach]:
-    """Report the clocks that the step has taken beyond the model's bound on their error."""
+    """Report the clocks whose error the step has taken beyond the model's bound, or further."""
     bound = before.rules.model.clock_error
     old = before.time
     new = after.time
@@ -389,7 +394,7 @@ def _check_clocks(before: World, after: World) -> list[Breach]:
     return found
 
 
-def _find_late(before: World, after: World) -> list[Breach]:
+def _check_deadlines(before: World, after: World) -> list[Breach]:
     """Report the messages and timers that became late as time passed. With bounded delays, a
     due timer must fire immediately.
     """
@@ -415,8 +420,10 @@ def _find_late(before: World, after: World) -> list[Breach]:
 
 
 def _describe_loss(before: World, action: Action, after: Step) -> str | None:
-    """Describe a message loss, if any. A message is not lost if its receiver is down, or if its
-    sender need not have sent it, being Byzantine or having crashed in this round.
+    """Describe a message loss, if any: one at a partition, or a `Drop`.
+
+    A `Drop` is no loss if the receiver is down, or if the sender need not have sent the message,
+    being Byzantine or having crashed in this round.
     """
     if after.lost and _is_loss_at_partition(before, action, after):
         return "loss on reliable links across a partition"

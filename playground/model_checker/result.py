@@ -122,11 +122,13 @@ class Violation:
         property is nondeterministic.
         """
         found = cls._replay(start, broken, trace, minimal)
+        # The last steps of a "circle" are its cycle, so they must stay in place.
         readable_trace = trace if minimal == "circle" else reorder(start, trace)
         if readable_trace != trace:
             with suppress(CoreMismatch, NotEnabled):
                 reordered = cls._replay(start, broken, readable_trace, minimal)
-                if set(reordered.outside) <= set(found.outside):
+                adds_no_breach = set(reordered.outside) <= set(found.outside)
+                if adds_no_breach:
                     return reordered
         return found
 
@@ -322,8 +324,9 @@ def mark_interrupted(result: Result | None) -> Result:
 def merge_results(before: Result | None, result: Result) -> Result:
     """Merge the results of two searches for one request, such as with different traitors.
 
-    The counts add up. The whole is bounded if either part is, unless the later one found a
-    violation. A goal counts as never reached, and a property as unseen, only if it is so in both.
+    The counts add up, except `depth` and `workers`, of which the larger is kept. The whole is
+    bounded if either part is, unless the later one found a violation. A goal counts as never
+    reached, and a property as unseen, only if it is so in both.
     """
     if before is None:
         return result

@@ -6,7 +6,9 @@ outputs are found by experiment: one is *evidence* if the property's verdict wou
 it not been observed. When in doubt, an output is not marked.
 
 A *dispute* is a verdict that itself names the nodes whose decisions conflict. An *observation* is a
-record of past events that a property `sees`; a world keeps these records in its `ghosts`.
+record of past events that a property `sees`; a world keeps these records in its `ghosts`. A state
+remembers each node's first decision (`decisions`), last decision (`latest`) and last output
+(`told`). A violation's `results` are its wrong outputs.
 """
 
 from __future__ import annotations
@@ -84,7 +86,7 @@ def _find_wrong_results(
     if violated.kind != "always":
         return ()
     if not violated.sees:
-        return _find_conflicting_results(state, broken.nodes)
+        return _find_equal_last_outputs(state, broken.nodes)
     evidence = [
         (pid, record)
         for pid, record in _list_candidates(state, violated, broken.nodes)
@@ -100,8 +102,11 @@ def _find_wrong_results(
 
 
 def _list_candidates(state: State, violated: Property, named: frozenset[Pid]) -> Iterator[_Result]:
-    """Yield the outputs that may be wrong: those of the named nodes, or else of the last step."""
-    # In an ordered history, all was well until the last output.
+    """Yield the outputs that may be wrong: those of the named nodes, or of all if none is named.
+
+    Only the last step's count if no node is named, or if the property sees an ordered history, in
+    which all was well until the last output.
+    """
     is_ordered = any(isinstance(observation, Trace) for observation in violated.sees)
     since = state.step if is_ordered or not named else 0
     for pid in state.world.rules.pids:
@@ -112,7 +117,7 @@ def _list_candidates(state: State, violated: Property, named: frozenset[Pid]) ->
                 yield pid, record
 
 
-def _find_conflicting_results(state: State, nodes: frozenset[Pid]) -> tuple[_Result, ...]:
+def _find_equal_last_outputs(state: State, nodes: frozenset[Pid]) -> tuple[_Result, ...]:
     """Return the last outputs of the named nodes if they conflict, as two grants of a lock do.
 
     A property of the nodes' variables has no outputs as evidence. But equal outputs from all the

@@ -44,7 +44,7 @@ MAX_CACHED_STATES = 4096
 """The number of recent states that are kept. More take memory, and fewer make seeks replay."""
 
 RESTORED_STATES = 128
-"""The minimum number of states cached after a seek, so that undo is immediate."""
+"""How many of the states that a seek replays before its target are cached, for a quick undo."""
 
 CHECKPOINT_SPACING = 1024
 """The minimum number of steps between two checkpoints."""
@@ -271,7 +271,8 @@ class History:
             return advance(state, action, self._monitor)
         if step == 1:
             raise NotEnabled("there is no event yet for the crash to interrupt")
-        # Go back one step, set the crash point, and take that step again.
+        # A crash at step 5 interrupts step 4: set the crash point in the state after step 3, and
+        # take the action of step 4 again.
         armed = advance(before or self.at(step - 2), Crash(action.pid, action.after), self._monitor)
         return advance(replace(armed.state, redone=step), self.action(step - 1), self._monitor)
 
@@ -362,7 +363,9 @@ class History:
         return code // len(VERBS)
 
     def _switch_to(self, branch: Branch) -> None:
-        """Switch to a branch that shares all steps up to the current one."""
+        """Make a branch current. The cached states up to the current step are kept, so the caller
+        must clear the cache unless the branch shares those steps.
+        """
         self._cache = _entries_until(self.step, self._cache)
         self.branch = branch
         self._last_checkpoint = max(branch.checkpoints, default=branch.fork)
@@ -376,7 +379,11 @@ class History:
         self._cache.pop(step - self._recent, None)
 
     def _is_checkpoint_due(self, step: int, flights: Sized) -> bool:
-        """Check whether to take a checkpoint now, or else put it off if it would be large."""
+        """Check whether to take a checkpoint now, or else put it off if it would be large.
+
+        With the last checkpoint at step 10,000, the next is at 11,024 if few messages are in
+        flight, at 14,000 if there are 2,000, and at 15,000 at the latest.
+        """
         if step >= self._next_checkpoint:
             # A gap of half the steps before it is a third of the run; see SPACING_PER_MESSAGE.
             for_size = min(SPACING_PER_MESSAGE * len(flights), self._last_checkpoint // 2)

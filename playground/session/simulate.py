@@ -233,7 +233,8 @@ def _spell_ask(pid: Pid, *inputs: Input) -> str:
 def repeat_workload(session: Session) -> list[str]:
     """Return the workload for another run, with the last request first if it came too late.
 
-    That request replaces the one of its kind that the workload gives to its node.
+    It came too late if it changed nothing, or if a final decision had been made before it. It then
+    replaces the one of its kind that the workload gives to its node.
     """
     requests = session.state.requests
     last = requests[-1] if requests else None

@@ -181,7 +181,7 @@ def _parse_recover(rest: str) -> Command:
 
 
 def _parse_corrupt(rest: str) -> Command:
-    """Parse `corrupt` for one node, or for all nodes with a given constant, such as a version."""
+    """Parse "a3 silent to=p1" for one node, or "version=2 silent" for all with that constant."""
     if by_constant := re.fullmatch(r"(\w+)=(\S+)(?:\s+(\w+))?", rest):
         constant, value, strategy = by_constant.groups()
         return c.CorruptCommand(ANY_NODE, strategy or "", alike=(constant, value))

@@ -121,7 +121,8 @@ def describe_service(state: State, unanswerable: Sequence[ClientRequest] = ()) -
     """Say which sides have answered a request during the partition, and who is behind; or "".
 
     This needs no lookahead, so it reads the same while the cluster runs and while it is paused.
-    Only a side that can no longer answer the request that it once did is left out.
+    The exception is `unanswerable`: a side is left out if it has such a request of the kind that it
+    once answered.
     """
     partition = partition_of(state.world)
     if not partition.split:

@@ -54,7 +54,7 @@ class Selection:
         self._skip_to_deliverable()
 
     def follow(self, state: State) -> None:
-        """Move to another state, and to the nearest message that can be delivered in it."""
+        """Move to another state, and from the current message on to one that can be delivered."""
         # If all messages were blocked, none is worth staying at, so start again from the first.
         here = self.key if self.passable else None
         if not self.passable:
@@ -235,7 +235,8 @@ def _update_keys(keys: list[int], before: State, now: State) -> list[int]:
     flights = now.flights
     if now.world.rules.model.fifo:  # an edited message has a new key, but keeps its place
         return [flight.key for flight in now.in_flight()]
-    # Keys are given out in order. After an undo or a long jump, little of the old list is of use.
+    # Keys are given out in order, so the difference counts the new messages. The old list is of use
+    # only if they are few, at most a quarter of the queue, and no undo has taken keys back.
     is_adjacent = 0 <= now.keys - before.keys <= len(flights) // 4
     if len(flights) < MAX_SORTED_MESSAGES or not is_adjacent:
         return sorted(flights)

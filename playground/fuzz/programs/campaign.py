@@ -136,7 +136,7 @@ class _ProgramCampaign:
         else:
             with subject.program.prefetch_processes():
                 sampler = ProgramSampler(subject, self._budget.clock)
-                self._conclude(Campaign(sampler, self._budget, self._progress))
+                self._run_campaign(Campaign(sampler, self._budget, self._progress))
         # Maelstrom's full test follows only if the short runs have found nothing.
         if load and not self._result.violation and self._result.stopped != "interrupt":
             complaints = self._run_full_test(load)
@@ -191,15 +191,15 @@ class _ProgramCampaign:
     def _sample_timed(self, schedules: Iterable[Schedule], budget: Budget) -> TimedSampler:
         """Do timed runs. The sampler keeps to the budget itself, so the campaign has no limits."""
         sampler = TimedSampler(self._subject, schedules, budget)
-        earlier = self._result.stopped
+        stopped_before = self._result.stopped  # what ended the short runs, if this is the full test
         campaign = Campaign(sampler, replace(budget, seconds=inf, steps=inf), self._progress)
-        self._conclude(campaign)
+        self._run_campaign(campaign)
         if not self._result.violation:
-            stopped = campaign.stopped or sampler.stopped or earlier
+            stopped = campaign.stopped or sampler.stopped or stopped_before
             self._result = replace(self._result, stopped=stopped)
         return sampler
 
-    def _conclude(self, campaign: Campaign[Finding]) -> None:
+    def _run_campaign(self, campaign: Campaign[Finding]) -> None:
         """Run a campaign, shrink its failure, and add both to the result."""
         campaign.sample()
         failure = campaign.tally.failure

@@ -63,7 +63,8 @@ class TrialResult:
     """What a timed run has shown.
 
     schedule    has the requests that were really sent
-    operations  with `times`, which has the time of each of their positions
+    operations  the history, in which an operation's `invoked` and `responded` are positions
+    times       the time of each of those positions
     requested   how many of the operations came before the final ones
     actions     the run before its end as steps of a session, without the timers
     abandoned   why the run did not reach its final checks, if it did not
@@ -220,7 +221,9 @@ class Trial:
             cluster.pass_time(TIMEOUT, until=lambda: not any(map(self._is_busy, self._asked)))
 
     def _run_until(self, at: int) -> None:
-        """Let time pass. Meanwhile, a client whose operation has a second request sends that."""
+        """Let time pass until `at`. In a full run, a client whose operation has a second request
+        sends that as soon as the first is answered, so time then passes from one entry to the next.
+        """
         cluster = self._cluster
         continues = self._workload.continues
         end = self._began + at

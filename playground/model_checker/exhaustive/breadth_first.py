@@ -56,6 +56,7 @@ class _BoundReached(Exception):
 
 
 def _choose_chunk_size(nodes: int) -> int:
+    """Return CHUNK_SIZE for up to LARGE_CLUSTER nodes, and a quarter for each doubling beyond."""
     scaled = CHUNK_SIZE * LARGE_CLUSTER**2 // nodes**2
     return max(1, min(scaled, CHUNK_SIZE))
 
@@ -226,10 +227,10 @@ class Search:
 
     def do_housekeeping(self) -> None:
         """Do the work between chunks: check bounds and symmetry, run the prover, trim caches."""
-        self._check_bounds()
+        self._check_bounds_and_report()
         # The verification is slow, and yields wherever the search may stop.
         for _ in self.symmetry.verify() if self.symmetry else ():
-            self._check_bounds()
+            self._check_bounds_and_report()
             if self.stopped:
                 return
         if self.prover and self.states >= PROOF_THRESHOLD and self.frontier and not self.stopped:
@@ -242,19 +243,20 @@ class Search:
     def _poll(self) -> None:
         """Raise _BoundReached if a slow chunk has used up the time or the memory."""
         if time.monotonic() >= self._next_poll:
-            self._check_resources()
+            self._check_time_and_memory()
             if self.stopped:
                 raise _BoundReached
 
-    def _check_bounds(self) -> None:
-        self._check_resources()
+    def _check_bounds_and_report(self) -> None:
+        """Set `stopped` at the limit on time, memory or states, and report the progress."""
+        self._check_time_and_memory()
         if self.bounds.states is not None and self.states >= self.bounds.states and self.frontier:
             self.stopped = "states"
         states = self.states + (self.prover.states if self.prover else 0)
         now = time.monotonic() - self.clock
         self.report_progress(Progress(states, self.transitions, self.depth, self.frontier, now))
 
-    def _check_resources(self) -> None:
+    def _check_time_and_memory(self) -> None:
         """Set `stopped` if time or memory is used up. With an empty frontier the search is
         complete, so no limit applies.
         """
@@ -276,7 +278,7 @@ class Search:
             return memory is not None and prover.bytes > max(0, memory - self.estimate_bytes())
 
         def must_stop() -> bool:
-            self._check_bounds()
+            self._check_bounds_and_report()
             return self.stopped is not None or crowded()
 
         prover.take_turn(self.space, self.transitions, must_stop)

@@ -144,7 +144,7 @@ class SideBySide:
         A stopped step of the script keeps its effects but does not count as done. Raises BadInput
         if every lane refuses a typed command.
         """
-        number = self.done
+        done = self.done
         turn = turning.finish()
         assert turn is not None, "even a stopped task has a result"
         self.turns.append(turn)
@@ -157,21 +157,24 @@ class SideBySide:
             name: summarize(session, refused[name], earlier.get(name))
             for name, session in self.sessions.items()
         }
-        self.rows.append(self._row_for(number, turn, views))
+        self.rows.append(self._row_for(done, turn, views))
         return self.rows[-1]
 
-    def _row_for(self, number: int, turn: Turn, views: dict[str, LaneSummary]) -> ComparisonRow:
-        """Build a turn's row, checking the expectations if it completed a step of the script."""
+    def _row_for(self, done: int, turn: Turn, views: dict[str, LaneSummary]) -> ComparisonRow:
+        """Build a turn's row, checking the expectations if it completed a step of the script.
+
+        `done` is the number of steps that were complete before the turn.
+        """
         if not turn.complete:
-            return ComparisonRow(number, turn.heading, views, [])
-        step = self.comparison.step[number]
-        shown_number = self.numbering.number(number + 1)  # which the parts of a step share
+            return ComparisonRow(done, turn.heading, views, [])
+        step = self.comparison.step[done]
+        shown_number = self.numbering.number(done + 1)  # which the parts of a step share
         compared: list[tuple[str, Expectation]] = []
         for name in self.sessions:
             compared += self._compare(name, step.expect.get(name, {}), shown_number)
         for name, why in turn.raised:
             compared.append((name, Expectation(shown_number, "exception", "none", why, False)))
-        return ComparisonRow(number + 1, step.say, views, compared)
+        return ComparisonRow(done + 1, step.say, views, compared)
 
     def _compare(
         self, name: str, table: dict[str, Any], number: int
@@ -227,9 +230,9 @@ class SideBySide:
         return [lane.end, *(step.expect.get(lane.name, {}) for step in self.file.comparison.step)]
 
     def _expand_line(self, lane: Lane, line: str, *keys: str | int) -> list[str]:
-        """Return the commands that a script line stands for in a lane, expanding `$variables`.
+        """Return the commands that a script line stands for in a lane, expanding its `$words`.
 
-        A line that is a single variable may expand to any number of commands. `keys` locate the
+        A line that is a single `$word` may expand to any number of commands. `keys` locate the
         line in the file, for errors.
         """
         for word in re.findall(r"\$(\w+)", line):
@@ -261,7 +264,7 @@ class SideBySide:
             raise error.at(where) from None
 
     def _check_script(self) -> None:
-        """Validate every command and expectation of the script in every lane."""
+        """Validate the script's questions, and its expectations and syntax in every lane."""
         for number, step in enumerate(self.comparison.step):
             if step.ask and step.ask.answer not in step.ask.choices:
                 where = self.file.place("step", number, "ask", "answer")

@@ -145,7 +145,7 @@ def offer_actions(situation: Situation) -> list[UserAction]:
             label = labels.get(action.id, action.label)
             id = action.id
         priority = priorities.get(action.id, action.footer)
-        if label and priority:
+        if label and priority:  # `enter` has no label if it does nothing; priority 0 hides a key
             offers.append(replace(action, id=id, label=label, footer=priority))
     return offers
 

@@ -135,7 +135,7 @@ def build_page(protocol: ProtocolFile) -> ProtocolPage:
     session = Session(protocol)
     module = protocol.module
     roles = [r for r in protocol.roles if _is_on_page(r, module.__name__)]
-    senders = {role: _called_names(role) for role in roles}
+    called_by_role = {role: _called_names(role) for role in roles}
     rules = read_rules(protocol.doc)
     return ProtocolPage(
         name=protocol.name,
@@ -143,7 +143,7 @@ def build_page(protocol: ProtocolFile) -> ProtocolPage:
         doc=protocol.doc,
         rules=list(rules.items) if rules else [],
         model=session.world.rules.model,
-        events=[_event_page(e, senders) for e in _ordered_events(protocol, senders)],
+        events=[_event_page(e, called_by_role) for e in _ordered_events(protocol, called_by_role)],
         roles=[_role_page(protocol, role) for role in roles],
         properties=[
             PropertyPage(p.name, list(p.ids), p.kind, p.doc, sorted(p.needs), p.label)
@@ -168,13 +168,14 @@ def build_page(protocol: ProtocolFile) -> ProtocolPage:
 
 
 def _list_known_bugs(protocol: ProtocolFile) -> list[Bug]:
+    """Return the bugs, without those that consist of the changes in the protocol's own file."""
     return [bug for bug in protocol.bugs.values() if not bug.changes]
 
 
 def _describe_bug(protocol: ProtocolFile, bug: Bug) -> dict[str, Any]:
     return {
         "name": bug.name,
-        "role": bug.role.__mro__[1].__name__,
+        "role": bug.role.__mro__[1].__name__,  # a bug is a subclass of the role that it replaces
         "breaks": list(bug.breaks),
         "labels": list(short_titles(map(protocol.property, bug.breaks)).values()),
         "doc": bug.doc,
@@ -204,15 +205,18 @@ def _is_on_page(role: type[Role], module: str) -> bool:
 
 
 def _strategies(protocol: ProtocolFile, roles: list[type[Role]]) -> Iterator[dict[str, Any]]:
-    """Yield each role's Byzantine strategies, except "silent", which every role has."""
+    """Yield the Byzantine strategies that subclass each role directly, except "silent", which every
+    role has.
+    """
     for role in roles:
         for name, strategy in protocol.strategies(role).items():
-            if name != "silent" and strategy.__mro__[1] is role:
+            is_direct_subclass = strategy.__mro__[1] is role
+            if name != "silent" and is_direct_subclass:
                 yield {"name": name, "role": role.__name__, "doc": _doc_of(strategy)}
 
 
 def _ordered_events(
-    protocol: ProtocolFile, senders: Mapping[type[Role], set[str]]
+    protocol: ProtocolFile, called_by_role: Mapping[type[Role], set[str]]
 ) -> list[type[Event]]:
     """Return the events in the file's order, followed by those that it uses without naming them."""
     named = list(vars(protocol.module).values())
@@ -220,21 +224,23 @@ def _ordered_events(
     vocabulary = Event.__module__  # the base classes, unless a role handles one
     events = [e for e in protocol.events.values() if e.__module__ != vocabulary or e in handled]
     events = [e for e in events if e not in (Signed, Tagged)]  # wrappers, not events of their own
-    for output in _list_created_outputs(senders):  # the file need not import a shared module's
+    # The file need not import the outputs that a role of a shared module creates.
+    for output in _list_created_outputs(called_by_role):
         if output not in events:
             events.append(output)
     return sorted(events, key=lambda e: named.index(e) if e in named else len(named))
 
 
-def _list_created_outputs(senders: Mapping[type[Role], set[str]]) -> Iterator[type[Output]]:
-    """Yield the classes of output that roles call by name. `senders` has the names for each."""
-    for role, called in senders.items():
+def _list_created_outputs(called_by_role: Mapping[type[Role], set[str]]) -> Iterator[type[Output]]:
+    """Yield the classes of output that the roles' code calls by name."""
+    for role, called in called_by_role.items():
         for name, value in vars(sys.modules[role.__module__]).items():
             if name in called and isinstance(value, type) and issubclass(value, Output):
                 yield value
 
 
-def _event_page(event: type[Event], senders: Mapping[type[Role], set[str]]) -> EventPage:
+def _event_page(event: type[Event], called_by_role: Mapping[type[Role], set[str]]) -> EventPage:
+    roles = called_by_role.keys()
     bases = (Message, Timer, Input, Output)
     what = next((b.__name__ for b in bases if issubclass(event, b)), event.__name__)
     return EventPage(
@@ -243,8 +249,8 @@ def _event_page(event: type[Event], senders: Mapping[type[Role], set[str]]) -> E
         label="" if event.label == event.__name__ else event.label,
         doc=_own_doc(event),
         fields={name: describe_type(kind) for name, kind in fields_of(event).items()},
-        sent_by=name_roles([r for r in senders if event.__name__ in senders[r]], senders),
-        handled_by=name_roles([r for r in senders if _has_own_handler(r, event, senders)], senders),
+        sent_by=name_roles([r for r in roles if event.__name__ in called_by_role[r]], roles),
+        handled_by=name_roles([r for r in roles if _has_own_handler(r, event, roles)], roles),
     )
 
 
@@ -312,7 +318,7 @@ def _parameters(protocol: ProtocolFile) -> list[Parameter]:
 
 
 def _measure_costs(protocol: ProtocolFile) -> Iterator[Cost]:
-    """Yield the default set-up's cost, then that of each one-parameter change that alters it."""
+    """Yield the default set-up's cost, then that of each of `_variations` that alters it."""
     base = _measure_cost(protocol, {})
     yield base
     for name, values in _variations(protocol):
@@ -336,7 +342,7 @@ def _measure_cost(protocol: ProtocolFile, setup: Mapping[str, Any]) -> Cost:
 
 
 def _variations(protocol: ProtocolFile) -> Iterator[tuple[str, list[Any]]]:
-    """Yield each parameter of the set-up with a few values other than its default."""
+    """Yield other values to try for the set-up's flags, positive integers and `Literal` choices."""
     hints = get_type_hints(protocol.module.setup)
     for name, p in protocol.parameters.items():
         kind = hints[name]

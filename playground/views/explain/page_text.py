@@ -82,14 +82,14 @@ def _split_labelled(lines: list[str]) -> Iterator[tuple[str, list[str]]]:
     for line in lines:
         head = line[:column].strip()
         if head and (texts or label):
-            yield label, _fold_lines(texts)
+            yield label, _join_unless_table(texts)
             label = ""
             texts = []
         if column and head and re.fullmatch(r"[A-Z]\w*", head):
             label = head
             line = line[column:]
         texts.append(line.strip())
-    yield label, _fold_lines(texts)
+    yield label, _join_unless_table(texts)
 
 
 def _find_text_column(lines: list[str]) -> int:
@@ -99,7 +99,7 @@ def _find_text_column(lines: list[str]) -> int:
     return min(indents or labels, default=0)
 
 
-def _fold_lines(lines: list[str]) -> list[str]:
+def _join_unless_table(lines: list[str]) -> list[str]:
     """Join lines into one, unless they form a table: a wide gap that follows no sentence."""
     is_table = any(re.search(r"[^\s.:!?]\s{2,}\S", line) for line in lines)
     return lines if is_table else [" ".join(lines)]
@@ -114,14 +114,16 @@ _MARKDOWN_SYNTAX = re.compile(
 
 
 def _escape(string: str) -> str:
-    """Escape Markdown syntax, except for `code`, *emphasis*, **bold** and a lone asterisk."""
+    """Escape asterisks, "<" and backslashes, except in `code`, *emphasis* and **bold**, and an
+    asterisk between spaces.
+    """
     return _MARKDOWN_SYNTAX.sub(
         lambda found: f"\\{found[0]}" if found["sign"] else found[0], string
     )
 
 
 def _format_cell(string: str) -> str:
-    return _fold(string).replace("|", "\\|")
+    return _render_inline(string).replace("|", "\\|")
 
 
 def _render_table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
@@ -179,7 +181,7 @@ def _render_properties(page: ProtocolPage) -> Iterator[str]:
         title = f"**{_escape(caption(p.name, p.label))}**"
         title += f" ({', '.join(names)})" if names else ""
         needs = _describe_needs(p, page.model)
-        lines.append(f"- {title}, {_KIND_PHRASES[p.kind]}: {_fold(p.doc)}{needs}")
+        lines.append(f"- {title}, {_KIND_PHRASES[p.kind]}: {_render_inline(p.doc)}{needs}")
     if lines:
         crashes = " and crashes" if page.model.declares_crashes else ""
         yield " ".join(_DEFAULT_NEEDS_TEXT.format(crashes=crashes).split())
@@ -194,7 +196,7 @@ def _describe_needs(p: PropertyPage, model: Model) -> str:
         return f" It is not guaranteed here: it needs {', '.join(missing)}."
     if p.name in model.gives_up:
         return " It is not guaranteed here."
-    if needs in (TRUST, EVERYTHING):
+    if needs in (TRUST, EVERYTHING):  # the defaults, which `_DEFAULT_NEEDS_TEXT` describes
         return ""
     if needs > TRUST:
         return f" It also needs {', '.join(sorted(needs - TRUST))}."
@@ -203,13 +205,14 @@ def _describe_needs(p: PropertyPage, model: Model) -> str:
     return f" It needs only {', '.join(p.needs)}."
 
 
-def _fold(doc: str) -> str:
+def _render_inline(doc: str) -> str:
+    """Return a text as one escaped line."""
     return _escape(" ".join(doc.split()))
 
 
 def _render_setup(page: ProtocolPage) -> Iterator[str]:
     if page.setup_doc:
-        yield _fold(page.setup_doc)
+        yield _render_inline(page.setup_doc)
     if page.setup:
         rows = [(p.name, p.type, p.default) for p in page.setup]
         yield _render_table(("Parameter", "Type", "Default"), rows)
@@ -234,7 +237,7 @@ def _render_search(page: ProtocolPage) -> Iterator[str]:
 
 def _render_bugs(page: ProtocolPage) -> Iterator[str]:
     lines = [
-        f"- **{b['name']}**, breaks {_escape(join_words(b['labels']))}: {_fold(b['doc'])}"
+        f"- **{b['name']}**, breaks {_escape(join_words(b['labels']))}: {_render_inline(b['doc'])}"
         + (b["needs"] and f" The default set-up masks it; use `{b['needs']}`.")
         for b in page.bugs
     ]
@@ -244,7 +247,9 @@ def _render_bugs(page: ProtocolPage) -> Iterator[str]:
 
 
 def _render_strategies(page: ProtocolPage) -> Iterator[str]:
-    lines = [f"- **{s['name']}**, a {s['role']}: {_fold(s['doc'])}" for s in page.strategies]
+    lines = [
+        f"- **{s['name']}**, a {s['role']}: {_render_inline(s['doc'])}" for s in page.strategies
+    ]
     if lines:
         lines.append("- **silent**, any node: It stops sending.")
         yield "`corrupt NODE STRATEGY` picks a strategy. Without one, you hold the node's keys."
@@ -255,14 +260,16 @@ def _render_measures(page: ProtocolPage) -> Iterator[str]:
     if page.measures:
         first = next(iter(page.measures))
         yield f"`playground simulate {page.name} --histogram {first}` plots a distribution."
-        yield "\n".join(f"- **{name}**: {_fold(doc)}" for name, doc in page.measures.items())
+        yield "\n".join(
+            f"- **{name}**: {_render_inline(doc)}" for name, doc in page.measures.items()
+        )
 
 
 def _render_showpieces(page: ProtocolPage) -> Iterator[str]:
     lines = []
     for s in page.showpieces:
         outside = f" It is outside the model: {', '.join(s['leaves'])}." if s["leaves"] else ""
-        lines.append(f"- **{s['name']}**: {_fold(s['doc'])}{outside}")
+        lines.append(f"- **{s['name']}**: {_render_inline(s['doc'])}{outside}")
     if lines:
         yield "On the screen, `I` finds a short path from the current state to one of these."
         yield "\n".join(lines)
