@@ -176,14 +176,9 @@ class _Replay:
 
     In the methods, `index` is the move that the replay has come to.
 
-    Besides repeating moves, it makes deliveries of its own. They differ in what they may overtake:
-
-    _deliver_selected    delivers what a condition selects, but leaves a message to a later move
-                         that acts on it
-    _deliver_now         delivers one message at once; a later move for it then finds it gone
-    _deliver_chains      uses `_deliver_now` for some messages and for the replies to them
-    _deliver_until_sent  uses it for new messages, until the one that a move needs exists
-    _deliver_ahead       clears a FIFO link up to a message, in either of the first two ways
+    Besides repeating moves, it makes deliveries of its own. A message is *reserved* if a later move
+    acts on it. An undone fault keeps the run's order, so `_deliver_unreserved` leaves such messages
+    in flight. A change of order *forces* their delivery, and the later move finds them gone.
     """
 
     def __init__(self, replayer: Replayer, change: Change) -> None:
@@ -205,7 +200,7 @@ class _Replay:
         self._keys: dict[Origin, int] = {}  # the key that each message has in this replay
         self._sent: list[Origin] = []  # the oldest first
         self._new: dict[Route, list[Origin]] = defaultdict(list)  # those that no move has claimed
-        # For each condition of `_deliver_selected`: how many messages of `_sent` it has
+        # For each condition of `_deliver_unreserved`: how many messages of `_sent` it has
         # tested, and those that passed but could not be delivered yet.
         self._waiting: dict[Callable[[Origin], bool], tuple[int, list[Origin]]] = {}
         self._register((key, origins[key]) for key in sorted(state.flights))
@@ -232,19 +227,19 @@ class _Replay:
         if flip and flip.before == index:
             self._apply_flip(flip)
         if self._change.prompt is not None:  # messages in flight do not wait for their moves
-            self._deliver_chains(index, 0)
+            self._force_chains(index, 0)
         if isinstance(move.action, Tick) or _is_deadline(move):  # new messages must not be late
-            self._deliver_selected(index, self._is_new)
+            self._deliver_unreserved(index, self._is_new)
         if index in self._change.overdue:  # in the run, this move made some messages late
             is_overdue = self._change.overdue[index].__contains__
-            self._deliver_selected(index, is_overdue, early=True)
+            self._deliver_unreserved(index, is_overdue, early=True)
         if index in self._change.omitted:
             self._keep_unedited(index, move)
         elif index not in self._taken_early:  # a flip may have taken it already
             self._repeat(index, repeated=index)
         for since, includes, early in self._change.owed:
             if since <= index:
-                self._deliver_selected(index, includes, early)
+                self._deliver_unreserved(index, includes, early)
 
     def _repeat(self, index: int, repeated: int) -> None:
         """Take the move `repeated` now, if it has a counterpart in the current state.
@@ -253,16 +248,19 @@ class _Replay:
         """
         move = self._moves[repeated]
         if move.message and self._change.reorders:
-            self._deliver_until_sent(index, move)
+            self._provoke_message(index, move)
         action = self._adapt(move)
         if action is None:
             return
         if isinstance(action, MessageAction) and move.delivered:
-            # On a FIFO link, new messages that are ahead of this one always arrive first. The run's
-            # own messages are left to their moves, unless a change of order may have put them ahead
-            # of a delivery that broke no assumption in the run.
-            clears_link = self._change.reorders and not move.breaches
-            self._deliver_ahead(index, action.key, only_new=not clears_link)
+            # Overtaking on a FIFO link breaks an assumption, which the replay must not add to the
+            # run. After a change of order, any message may be in the way. Otherwise, or if the move
+            # broke an assumption itself, only new ones go first, and the run's own messages are
+            # left to their moves.
+            if self._change.reorders and not move.breaches:
+                self._clear_link(index, action.key)
+            elif new := {*filter(self._is_new, self._list_ahead(action.key))}:
+                self._deliver_unreserved(index, new.__contains__)
         self._take(index, repeated, action, self._change.steppers.get(repeated, advance))
 
     def _apply_flip(self, flip: Flip) -> None:
@@ -277,35 +275,36 @@ class _Replay:
             self._taken_early.add(cause)
         sent_before = len(self._sent)  # whatever is added after this follows from the flip
         for origin in flip.messages:
-            self._deliver_ahead(flip.before, self._keys.get(origin, NO_KEY), only_new=False)
-            self._deliver_now(flip.before, origin)
+            self._clear_link(flip.before, self._keys.get(origin, NO_KEY))
+            self._force_delivery(flip.before, origin)
         if flip.relayed:
-            self._deliver_chains(flip.before, sent_before)
+            self._force_chains(flip.before, sent_before)
 
-    def _deliver_chains(self, index: int, position: int) -> None:
+    def _force_chains(self, index: int, position: int) -> None:
         """Deliver the messages from `position` in `_sent` on, and those that follow from them.
 
-        A message is left alone if a move that is yet to come drops, duplicates or edits it.
+        A message is left alone if this move or a later one drops, duplicates or edits it, unless
+        the change omits that move. The deliveries end after `MAX_CHAIN` steps.
         """
         limit = len(self.steps) + MAX_CHAIN
         while position < len(self._sent) and len(self.steps) < limit:
             origin = self._sent[position]
             fault = self._replayer.last_fault.get(origin, START)  # START is before any move
             if fault < index or fault in self._change.omitted:
-                self._deliver_now(index, origin)
+                self._force_delivery(index, origin)
             position += 1
 
-    def _deliver_until_sent(self, index: int, move: Move) -> None:
+    def _provoke_message(self, index: int, move: Move) -> None:
         """Deliver new messages, oldest first, until one triggers the message that a move needs."""
         for _ in range(MAX_CHAIN):
             if move.message in self._keys or self._find_message(move) is not None:
                 return
             new = (origin for origin in self._sent if self._is_new(origin))
             # `any` stops at the first that can be delivered.
-            if not any(self._deliver_now(index, origin) for origin in new):
+            if not any(self._force_delivery(index, origin) for origin in new):
                 return
 
-    def _deliver_now(self, index: int, origin: Origin) -> bool:
+    def _force_delivery(self, index: int, origin: Origin) -> bool:
         """Deliver a message if that is possible, in place of any later move that delivers it."""
         key = self._keys.get(origin, NO_KEY)
         if key in self.state.flights and self.state.flights[key].held:
@@ -325,25 +324,25 @@ class _Replay:
             if flight.held:
                 self.take_extra(len(self._moves), MessageAction("release", flight.key))
 
-    def _deliver_ahead(self, index: int, key: int, only_new: bool) -> None:
-        """On a FIFO link, deliver the messages that the one with this key would otherwise overtake.
+    def _clear_link(self, index: int, key: int) -> None:
+        """Force the delivery of the messages that the one with this key would overtake."""
+        for origin in self._list_ahead(key):
+            self._force_delivery(index, origin)
 
-        With `only_new`, those that the recorded run has too are left to their own moves.
+    def _list_ahead(self, key: int) -> list[Origin]:
+        """Return the messages that were sent before this one on its link, if that is FIFO.
+
+        Some of them may have arrived already.
         """
         flights = self.state.flights
         if not self.state.world.rules.model.fifo or key not in flights:
-            return
+            return []
         link = flights[key].envelope.src, flights[key].envelope.dst
-        ahead = [
+        return [
             origin
             for origin in self._sent
             if origin.route.link == link and origin in self._keys and self._keys[origin] < key
         ]
-        if not only_new:
-            for origin in ahead:
-                self._deliver_now(index, origin)
-        elif new := {*filter(self._is_new, ahead)}:
-            self._deliver_selected(index, new.__contains__)
 
     def _adapt(self, move: Move) -> SessionAction | None:
         """Return the move's action for the current state, or None if it has no counterpart."""
@@ -392,7 +391,7 @@ class _Replay:
             for _, edited in list_origins(index, move.before.keys, move.after):
                 self._keys[edited] = self._keys.pop(move.message)
 
-    def _deliver_selected(
+    def _deliver_unreserved(
         self, index: int, includes: Callable[[Origin], bool], early: bool = False
     ) -> None:
         """Deliver the messages in flight that `includes` selects, but not the replies to them.
@@ -439,10 +438,10 @@ class _Replay:
             self.error = self.error or str(error)
             return False
         # An extra step gets an index that no move has, so its messages count as new.
-        sender = len(self._moves) + len(self.steps) if repeated is None else repeated
+        sending_move = len(self._moves) + len(self.steps) if repeated is None else repeated
         self.state = result.state
         self.steps.append(ReplayedStep(index, before, action, result, repeated))
-        self._register(list_origins(sender, before.keys, result.state))
+        self._register(list_origins(sending_move, before.keys, result.state))
         return True
 
 

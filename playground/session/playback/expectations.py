@@ -87,7 +87,7 @@ def flatten(session: Session, expected: Mapping[str, Any]) -> Iterator[tuple[str
 def check(session: Session, what: str, expected: Any) -> None:
     """Raise BadInput if an expectation is invalid in every state of this session."""
     if what in COUNT_KEYS:
-        for kind, n in _require_table(what, expected).items():
+        for kind, n in _require_counts_by_kind(what, expected).items():
             session.protocol.event(Message, kind)
             _require_count(f"{what}.{kind}", n)
     elif what in LIST_KEYS:
@@ -116,7 +116,7 @@ def compare(session: Session, step: int, what: str, expected: Any) -> list[Expec
     if what == "outside":
         return [_compare_outside(session, step, expected)]
     if what == "refused":
-        return [_check_refused(session, step, line) for line in expected]
+        return [_compare_refused(session, step, line) for line in expected]
     if what == "detector":
         return [_compare_detector(session, step, expected)]
     if what in COST_KEYS:
@@ -191,7 +191,8 @@ def _require_count(what: str, expected: Any) -> None:
         raise BadInput(f"{what} should be a count, not {text(expected)}")
 
 
-def _require_table(what: str, expected: Any) -> Mapping[str, Any]:
+def _require_counts_by_kind(what: str, expected: Any) -> Mapping[str, Any]:
+    """Return the expected count of each kind. A total is valid too, and names no kind."""
     if type(expected) is int:
         _require_count(what, expected)
         return {}
@@ -200,7 +201,7 @@ def _require_table(what: str, expected: Any) -> Mapping[str, Any]:
     return expected
 
 
-def _check_assumption(entry: str) -> None:
+def _reject_misspelt_assumption(entry: str) -> None:
     """Raise BadInput if an `outside` entry looks like a misspelt assumption."""
     names = get_args(Assumption)
     similar = nearest_name(entry, names)
@@ -251,7 +252,7 @@ def _compare_outside(session: Session, step: int, expected: list[str]) -> Expect
     return Expectation(step, "outside", got, got, True, warning)
 
 
-def _check_refused(session: Session, step: int, line: str) -> Expectation:
+def _compare_refused(session: Session, step: int, line: str) -> Expectation:
     try:
         refusal = session.find_refusal(line)
     except NothingMatches as error:
@@ -269,7 +270,7 @@ def _compare_detector(session: Session, step: int, expected: list[str]) -> Expec
 
 
 _LINE_CHECKS: dict[str, Callable[[str], object]] = {
-    "outside": _check_assumption,
+    "outside": _reject_misspelt_assumption,
     "refused": parse,
     "detector": lambda name: _require_one_of("detector", name, tuple(CLASSES)),
 }

@@ -3,9 +3,15 @@
 A comparison can also select one entry of a map, as in `p1.log[3]`, and can use the short form that
 a protocol declares for given states, in which `*` stands for any word.
 
-A value is read in the notation first, and as a short form only if that fails. Every variant becomes
-the same test, `view(field) == wanted`: the `view` picks the entry of a map, or writes the field in
-its short form with `*` at the positions where the user has one.
+A value is read in the notation first, and as a short form only if that fails. Each comparison of a
+field becomes the same test, `view(field) == wanted`:
+
+typed                 wanted      what the view returns
+p1.phase == done      "done"      the field itself, so there is no view
+p1.votes[p2] == yes   "yes"       the entry for p2
+p1.votes[p2] == none  "none"      that entry, or "none" if it is missing
+p1.log == 1 1 *       "1 1 *"     the short form with the same wildcards: "1 1 *" for 1 1 4
+p1.log[3] == 4        "4"         the short form of that entry alone
 
 A *short form* is a protocol's own way to write a field as words, such as a log by the terms of its
 entries: `p1.log == 1 1 *`. A *layer* is a role inside a node, whose fields have dotted names such
@@ -103,16 +109,18 @@ def parse_comparison(session: Session, pid: Pid, field: str, line: str) -> Field
     of the wrong type.
     """
     node = session.world.nodes[pid]
-    found = _locate_field(node, field)
-    if found is None and (entry := re.fullmatch(ENTRY_PATTERN, field)):
-        return _parse_entry(session, _locate_comparison(node, entry[1]), entry[2], line)
-    if found is None and field == "output":
-        printed = _normalise_output(session, line)
-        return FieldCondition(pid, (), field, line, of_node=False, printed=printed)
-    if found is None and field == "clock" and session.world.time:
-        local_time = _parse_value(f"{pid}.clock", line, Instant, session)
-        return FieldCondition(pid, (), field, local_time, Instant, of_node=False)
-    return _parse_whole(session, _locate_comparison(node, field), f"{pid}.{field}", line)
+    if _find_field_path(node, field) is None:  # a real field takes precedence over these readings
+        if entry := re.fullmatch(ENTRY_PATTERN, field):
+            map_name, typed_key = entry.groups()
+            whole = _make_blank_condition(node, map_name)
+            return _expect_map_entry(session, whole, typed_key, line)
+        if field == "output":
+            printed = _normalise_output(session, line)
+            return FieldCondition(pid, (), field, line, of_node=False, printed=printed)
+        if field == "clock" and session.world.time:
+            local_time = _parse_value(f"{pid}.clock", line, Instant, session)
+            return FieldCondition(pid, (), field, local_time, Instant, of_node=False)
+    return _expect_whole_field(session, _make_blank_condition(node, field), f"{pid}.{field}", line)
 
 
 def names_field(session: Session, typed: str) -> bool:
@@ -128,17 +136,20 @@ def locate_operand(session: Session, what: str) -> FieldCondition:
     """Return a field or entry that is compared with another, not with a value. Raises BadInput."""
     pid, field = split_field_name(session, what) or (what.partition(".")[0], "")
     node = session.world.nodes[session.resolver.node(pid)]
-    found = _locate_field(node, field)
-    if found is None and (entry := re.fullmatch(ENTRY_PATTERN, field)):
-        whole = _locate_comparison(node, entry[1])
-        key = _parse_key(session, whole, entry[2])
-        return whole._replace(view=partial(_get_entry, key, None))
-    if found is None and (field == "output" or (field == "clock" and session.world.time)):
-        return FieldCondition(pid, (), field, None, of_node=False)
-    return _locate_comparison(node, field)
+    if _find_field_path(node, field) is None:
+        if entry := re.fullmatch(ENTRY_PATTERN, field):
+            map_name, typed_key = entry.groups()
+            whole = _make_blank_condition(node, map_name)
+            key = _parse_key(session, whole, typed_key)
+            return whole._replace(view=partial(_get_entry, key, None))
+        if field == "output" or (field == "clock" and session.world.time):
+            return FieldCondition(pid, (), field, None, of_node=False)
+    return _make_blank_condition(node, field)
 
 
-def _parse_whole(session: Session, whole: FieldCondition, what: str, line: str) -> FieldCondition:
+def _expect_whole_field(
+    session: Session, whole: FieldCondition, what: str, line: str
+) -> FieldCondition:
     """Add the expected value to the comparison of a whole field. `what` names it in errors."""
     try:
         wanted = _parse_value(what, line, whole.kind, session)
@@ -146,7 +157,7 @@ def _parse_whole(session: Session, whole: FieldCondition, what: str, line: str) 
         if (form := _find_short_form(session, whole)) is None:
             raise
         words = _parse_pattern(what, form, line)
-        view = partial(_write_like, form, words)
+        view = partial(_write_masked, form, words)
         return whole._replace(wanted=" ".join(words), kind=str, view=view)
     if wanted == NO_VALUE:  # the notation reads it as a name, but people mean no value by it
         return whole._replace(
@@ -155,9 +166,9 @@ def _parse_whole(session: Session, whole: FieldCondition, what: str, line: str) 
     return whole._replace(wanted=wanted)
 
 
-def _locate_comparison(node: Role, field: str) -> FieldCondition:
+def _make_blank_condition(node: Role, field: str) -> FieldCondition:
     """Return a comparison of a field that has no expected value yet. Raises BadInput."""
-    found = _locate_field(node, field)
+    found = _find_field_path(node, field)
     if found is None:
         known = [dotted((*path, name)) for path, part in stack(node) for name in part.names()]
         raise BadInput(describe_unknown(f"field of {node.pid}", field, [*known, "output"]))
@@ -174,12 +185,15 @@ def _parse_key(session: Session, whole: FieldCondition, typed: str) -> Any:
     key_kind, _ = get_args(whole.kind)
     key = _parse_value(what, typed, key_kind, session)
     check_node_names(session, whole._replace(wanted=key, kind=key_kind))
+    # `Slot` is any int. Only a short form, such as that of a log, shows that the keys are slots.
     if key_kind == Slot and key < 1 and _find_short_form(session, whole):
         raise BadInput(f"{what}: slots start at 1")
     return key
 
 
-def _parse_entry(session: Session, whole: FieldCondition, typed: str, line: str) -> FieldCondition:
+def _expect_map_entry(
+    session: Session, whole: FieldCondition, typed: str, line: str
+) -> FieldCondition:
     """Parse a comparison of one entry of a map. A missing entry equals `none`."""
     what = f"{whole.pid}.{whole.name}[{typed}]"
     key = _parse_key(session, whole, typed)
@@ -196,7 +210,9 @@ def _parse_entry(session: Session, whole: FieldCondition, typed: str, line: str)
         word, *more = _parse_pattern(what, form, line)
         if more:
             raise BadInput(f"{what}: an entry is one word, not {line}") from None
-        return whole._replace(wanted=word, kind=str, view=partial(_write_entry, form, key, word))
+        return whole._replace(
+            wanted=word, kind=str, view=partial(_write_masked_entry, form, key, word)
+        )
     return whole._replace(wanted=wanted, kind=kind, view=partial(_get_entry, key, None))
 
 
@@ -240,15 +256,18 @@ def _mask(words: list[str], pattern: list[str]) -> list[str]:
     return [ANY_WORD if wanted == ANY_WORD else word for word, wanted in pairs]
 
 
-def _write_like(form: ShortForm, pattern: list[str], value: Any) -> str:
-    """Write a value in its short form, with the wildcards of a pattern."""
+def _write_masked(form: ShortForm, pattern: list[str], value: Any) -> str:
+    """Write a value in its short form, with the wildcards of a pattern.
+
+    An empty value is not masked, so that `*` does not match a word such as "empty".
+    """
     written = form.write(value)
     return " ".join(_mask(written.split(), pattern)) if value else written
 
 
-def _write_entry(form: ShortForm, key: Any, word: str, entries: Map[Any, Any]) -> str | None:
+def _write_masked_entry(form: ShortForm, key: Any, word: str, entries: Map[Any, Any]) -> str | None:
     """Write one entry of a map in its short form, or as `*` if `word` is; None if it is missing."""
-    return _write_like(form, [word], Map({key: entries[key]})) if key in entries else None
+    return _write_masked(form, [word], Map({key: entries[key]})) if key in entries else None
 
 
 def _normalise_output(session: Session, line: str) -> str | None:
@@ -316,13 +335,13 @@ def _list_typed_parts(value: Any, kind: Any) -> Iterator[tuple[Any, Any]]:
             yield from zip(key_and_value, args, strict=True)
 
 
-def _locate_field(node: Role, field: str) -> tuple[Path, str] | None:
+def _find_field_path(node: Role, field: str) -> tuple[Path, str] | None:
     """Return the path to a field's layer, which need not exist yet, and the field's name."""
     if field in node.names():
         return (), field
     for path, rest in _split_layer_path(node, *field.split(".")):
         layer = layer_at(node, path)
-        if layer is not None and (found := _locate_field(layer, rest)) is not None:
+        if layer is not None and (found := _find_field_path(layer, rest)) is not None:
             lower_path, name = found
             return (*path, *lower_path), name
     return None
