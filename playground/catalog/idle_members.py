@@ -4,8 +4,9 @@ A search would pass, and seem to say that the change is safe. (`changes.py` defi
 
 A member takes effect if it overrides an inherited one, handles an event, or is used elsewhere in
 its file. Even then it is idle if it has a *rival*: a member of the same name in a class that comes
-earlier in the method resolution order, and that never calls it through `super()`. Uses are found
-by the names in code objects, without running anything.
+earlier in the method resolution order, and that never calls it through `super()`. A rival in the
+change itself or in the running role is taken to be deliberate. Uses are found by the names in code
+objects, without running anything.
 
 A *change* is a subclass that edits a protocol's roles. `change.own` are the classes with its code:
 itself, and the other changes and mixins that it extends. `change.bases` are the roles it edits.
@@ -45,6 +46,8 @@ def list_members(owner: type) -> Iterator[str]:
     """Yield the fields, methods and constants that the body of a class defines."""
     yield from inspect.get_annotations(owner)
     for name, member in vars(owner).items():
+        # The vocabulary adds `_inherited_NAME` where a user's member has taken an inherited name.
+        # Of the special names, only `__pane__`, which chooses a card's rows, counts as a change.
         is_written = not name.startswith(("__", "_inherited_")) or name == "__pane__"
         # The vocabulary adds a descriptor with a `member` for a method's second name. One that also
         # has `__wrapped__` stands for a member that the class does define.

@@ -138,7 +138,7 @@ class ComparisonPrinter:
                 self._out.print_sentence(f"{side}.", indent=4)
 
     def _print_lanes(self, row: ComparisonRow) -> None:
-        """Print each lane's name and facts; lanes with the very same facts are listed once."""
+        """Print each lane's name and facts, or only "all" and their facts if all are alike."""
         blocks = {name: _list_facts(view) for name, view in row.views.items()}
         columns = min(max(map(width, blocks)), MAX_LANE_COLUMNS)
         indent = columns + 4  # with the mark and the spaces around the name
@@ -195,7 +195,7 @@ def _print_phases(rows: list[ComparisonRow]) -> None:
     tables: dict[tuple[str, ...], list[list[str]]] = {}  # lanes with the same phases share one
     for name in rows[0].views:
         past = phases(row.views[name].partition_status for row in rows)
-        if len(past) > 1:
+        if len(past) > 1:  # a lane with a single phase has nothing to compare
             labels = tuple(label for label, _ in past)
             cells = [f"{ANSWERS[s.available]}, {ANSWERS[s.consistent]}" for _, s in past]
             agreed = ANSWERS[rows[-1].views[name].partition_status.agreed]

@@ -7,6 +7,20 @@ membership changes (`Rules.grouped`). A model without groups has one, of all the
 
 The nodes that *count* are those of the role that the model names as `among`, or else all of them.
 `Rules.memory` are the nodes that stand for shared memory, which never fail.
+
+These functions return groups:
+
+resolve_groups  turns the model's mapping into `Rules.groups`, once at the start
+crash_groups    calls the model's function instead, if it has one
+current_groups  whichever of the two applies, or else the one group of all nodes that count
+binding_groups  the fixed groups that a budget could exceed, which a search must therefore check
+
+These return nodes, here for the model `among=Server, groups={Server: 1, Coordinator: 0}`:
+
+counted_nodes    the servers
+reliable_nodes   the coordinator, and any shared memory
+unbounded_nodes  all others, such as clients
+crashable_nodes  with `crashes=1`, the servers and the clients
 """
 
 from __future__ import annotations
@@ -89,7 +103,11 @@ def budget_of(world: World, crashes: Crashes) -> dict[Pid, str]:
 
 
 def _outage_limits(world: World) -> list[CrashGroup]:
-    """Return how many nodes of each fixed group may be down, counting those that are Byzantine."""
+    """Return how many nodes of each fixed group may be down.
+
+    A Byzantine node may behave as if it had crashed, so a bound of 1 in a model with one traitor
+    allows 2 crashes. A group that never fails keeps its bound of 0.
+    """
     byzantine = world.rules.model.byzantine
     return [
         CrashGroup(group.members, 0 if group.never_fails else group.crashes + byzantine)
@@ -100,6 +118,9 @@ def _outage_limits(world: World) -> list[CrashGroup]:
 def binding_groups(world: World, crashes: Crashes) -> list[CrashGroup]:
     """Return the fixed groups whose bounds a total of `crashes` could exceed, and must respect.
     Crashes that are requested per role take precedence over the model.
+
+    With all nodes up, a group of three with the bound 1 is binding for 2 crashes, but not for 1.
+    With the bound 3, it never is.
     """
     if not (isinstance(crashes, int) and crashes):
         return []
@@ -121,8 +142,8 @@ def has_room(groups: Iterable[CrashGroup], down: Set[Pid], pid: Pid) -> bool:
     )
 
 
-def _nodes_with_role(world: World, role: type[Any]) -> list[Pid]:
-    """Return the nodes that have this role themselves, or in a layer."""
+def _find_nodes_containing(world: World, role: type[Any]) -> list[Pid]:
+    """Return the nodes that have this role themselves or, unlike `role_members`, in a layer."""
     return [
         pid
         for pid in world.rules.pids
@@ -133,7 +154,7 @@ def _nodes_with_role(world: World, role: type[Any]) -> list[Pid]:
 def counted_nodes(world: World) -> Sequence[Pid]:
     """Return the nodes whose faults count towards the model's bounds."""
     role = world.rules.model.among
-    return world.rules.pids if role is None else _nodes_with_role(world, role)
+    return world.rules.pids if role is None else _find_nodes_containing(world, role)
 
 
 def unbounded_nodes(world: World) -> frozenset[Pid]:
@@ -172,7 +193,7 @@ def _resolve_group(start: World, key: type | Pid | Iterable[Pid], bound: int) ->
     if isinstance(key, type):
         if not issubclass(key, Role):
             raise NotEnabled(f"the model's groups name {key.__name__}, which is not a role")
-        return FixedGroup(key.__name__, frozenset(_nodes_with_role(start, key)), bound)
+        return FixedGroup(key.__name__, frozenset(_find_nodes_containing(start, key)), bound)
     members = [key] if isinstance(key, str) else sorted(key)
     if unknown := [pid for pid in members if pid not in start.nodes]:
         raise NotEnabled(
@@ -193,11 +214,14 @@ def current_groups(world: World) -> Sequence[FixedGroup]:
 
 
 def tolerated_crashes(world: World) -> int:
-    """Return the model's `crashes` or, with fixed groups, how many of their nodes may be down."""
+    """Return the model's `crashes` or, with fixed groups, how many of their nodes may be down.
+
+    Nodes are taken down one by one while they fit. If groups overlap, another order may fit more.
+    """
     if not world.rules.groups:
         return world.rules.model.crashes
     groups = [CrashGroup(group.members, group.crashes) for group in world.rules.groups]
-    down = set[Pid]()  # groups may overlap, so the nodes are taken down one by one while they fit
+    down = set[Pid]()
     for pid in world.rules.pids:
         if any(pid in members for members, _ in groups) and has_room(groups, down, pid):
             down.add(pid)

@@ -56,7 +56,8 @@ _HIDDEN_VARIABLES = ("PYTHONUNBUFFERED", "PYTHONINSPECT", "PYTHONSTARTUP", "FORC
 
 def language_of(path: Path) -> Language:
     """Tell a program's language by its suffix, or by its #! line if it is executable or the suffix
-    is unknown. Raises CannotRun."""
+    is unknown. A folder is a Rust or a Go project. A script that needs a runner or an interpreter
+    without a shim is "native". Raises CannotRun."""
     if path.is_dir():
         return "native" if sources.is_rust(path) else "Go"
     shebang = scripts.read_shebang(path)
@@ -75,11 +76,20 @@ def language_of(path: Path) -> Language:
 def _find_python(path: Path, shebang: Shebang) -> str | None:
     """Return the interpreter for the shim, or None if the script needs one that is too old.
 
-    Ours stands in if the one in the #! line is too old or lacks a package, and ours has them all.
+    PLAYGROUND_PYTHON decides if it is set. Otherwise the choice is between ours and the one that
+    the #! line names, by the packages that the script imports:
+
+    named runs the shim  named has them  ours has them  result
+    yes                  yes             either         named
+    yes                  no              yes            ours
+    yes                  no              no             named
+    no                   either          yes            ours
+    no                   yes             no             None
+    no                   no              no             ours
     """
     if chosen := os.environ.get("PLAYGROUND_PYTHON"):
         return chosen
-    named = _find_named(path, shebang)
+    named = _find_shebang_interpreter(path, shebang)
     if named is None:
         return sys.executable
     packages = sources.list_python_packages(path)
@@ -99,7 +109,7 @@ def _find_python(path: Path, shebang: Shebang) -> str | None:
     return None if has_packages else sys.executable
 
 
-def _find_named(path: Path, shebang: Shebang) -> str | None:
+def _find_shebang_interpreter(path: Path, shebang: Shebang) -> str | None:
     """Return the interpreter in the #! line of an executable, if this machine has it."""
     found = shutil.which(shebang.interpreter) if os.access(path, os.X_OK) else None
     return found and str(Path(found).absolute())
@@ -146,7 +156,7 @@ def _python_command(path: Path, shebang: Shebang, shimmed: bool) -> list[str]:
 
 
 def _node_command(path: Path, shebang: Shebang, shimmed: bool) -> list[str]:
-    named = _find_named(path, shebang)
+    named = _find_shebang_interpreter(path, shebang)
     options = list(shebang.options) if named else []
     if path.suffix.lower() in sources.TYPESCRIPT_SUFFIXES:
         options += scripts.find_typescript_options(named or "node", path)
@@ -156,7 +166,7 @@ def _node_command(path: Path, shebang: Shebang, shimmed: bool) -> list[str]:
 
 
 def _ruby_command(path: Path, shebang: Shebang, shimmed: bool) -> list[str]:
-    named = _find_named(path, shebang)
+    named = _find_shebang_interpreter(path, shebang)
     options = shebang.options if named else ()
     ruby = named or builds.find_toolchain("ruby", "Ruby", path)
     shim = ["-r", str(SHIMS / "ruby_shim.rb")] if shimmed else []

@@ -208,7 +208,8 @@ def _with_gaps(used: set[Slot]) -> list[Slot]:
     """
     slots = set(used)
     for low, high in pairwise([0, *sorted(slot for slot in used if slot > 0)]):
-        slots.update(range(low + 1, high) if high - low <= LONG_GAP else (low + 1, high - 1))
+        is_long = high - low > LONG_GAP  # so LONG_GAP empty slots are abbreviated already
+        slots.update((low + 1, high - 1) if is_long else range(low + 1, high))
     return sorted(slots)
 
 

@@ -10,6 +10,10 @@ replayed, and fails as the original does. If one does not, the longer form is ke
 
 To *pad* a run is to add steps that it does not need, so that it follows the fair schedule for
 longer: it gets more steps, but fewer commands. A crash is *plain* if it interrupts no step.
+
+`fold_run` has three stages: it simplifies the body, pads it if it still has too many commands, and
+folds it. For example, if steps 2 to 7 are fair deliveries and `why` cites step 5, steps 2 to 4
+become `run fifo 3`. Steps 6 and 7 keep their own commands, since they are too few for a fold.
 """
 
 from __future__ import annotations
@@ -69,7 +73,7 @@ class Counterexample:
 
     session      a session of its own, at the end of the run
     failed       the property that fails; None for a run that leads to an exception
-    script       the commands that take the steps after `first`, confirmed by replay
+    script       the commands that take the steps after `first`; any folds are confirmed by replay
     explanation  the answer of `why`, if it has one
     ending       how many commands at the end let the run settle after its faults
     unpadded     the number of steps before others were added to fold more; None if none were
@@ -95,13 +99,18 @@ class Counterexample:
     def trace(self) -> tuple[str, ...]:
         return tuple(line.command for line in self.script)
 
+    @property
+    def _body_length(self) -> int:
+        """The number of commands before the ending."""
+        return len(self.script) - self.ending
+
     def unfold(self) -> tuple[str, ...]:
         """Return a command for each step before the ending, for a test: one more step in a changed
-        protocol would shift the end of a fold.
+        protocol would shift the end of a fold. A program's script stays as it is.
         """
         if is_program(self.session.protocol.name):
             return self.trace
-        ending = self.script[len(self.script) - self.ending :]
+        ending = self.script[self._body_length :]
         body = range(self.steps.start, ending[0].steps.start if ending else self.steps.stop)
         return (*trace_lines(self.session, body), *(line.command for line in ending))
 
@@ -148,7 +157,7 @@ class Counterexample:
         """Yield what a reader is shown: stretches of single steps, and folds. A command of the
         ending always stays folded, and is followed by those of its steps that `why` cites.
         """
-        unfolded = self.script[: len(self.script) - self.ending] if unfold else ()
+        unfolded = self.script[: self._body_length] if unfold else ()
 
         def stays_folded(line: ScriptLine) -> bool:
             return bool(line.summary) and line not in unfolded
@@ -196,7 +205,7 @@ def fold_run(
     run = _Run(copy_session(session), first, failed, ending)
     if may_reorder and not is_program(session.protocol.name):  # each new order starts processes
         run = run.simplify()
-    commands = len(run.list_lines(())) if may_pad else 0
+    commands = run.count_commands() if may_pad else 0
     if commands > MAX_UNPADDED_COMMANDS and (longer := run.pad()):
         padded = longer.fold()  # the steps that `why` cites may split the new folds
         if len(padded.script) <= MAX_PADDED_SHARE * commands:
@@ -227,6 +236,10 @@ class _Run:
         last = (b for b in state.broken if b.step == state.step)
         return next((b.why for b in last if b.property == name), None)
 
+    def count_commands(self) -> int:
+        """Return the length of the script if `why` cites no step."""
+        return len(self.list_lines(kept=()))
+
     def simplify(self) -> _Run:
         """Return the run with plain crashes where they suffice, and with a fairer order."""
         run = self
@@ -234,7 +247,7 @@ class _Run:
             run = plain
         with suppress(CannotStep):  # such as a message that was held at the start
             fairer = run._rewrite(straighten(run._start, run._actions()))
-            if fairer and len(fairer.list_lines(())) < len(run.list_lines(())):
+            if fairer and fairer.count_commands() < run.count_commands():
                 return fairer
         return run
 
@@ -245,6 +258,9 @@ class _Run:
         return None
 
     def pad(self) -> _Run | None:
+        """Return the padded run, or None. Padding is checked by replaying up to the violation, so
+        that must be the last step of the body.
+        """
         if self.failed is None or self._violation is None or self.ending:
             return None
         with suppress(CannotStep):
@@ -272,7 +288,7 @@ class _Run:
         """Return a session of its own at step `first`."""
         session = copy_session(self.session)
         session.history.go(self.first)
-        return copy_session(session)
+        return copy_session(session)  # a copy has no steps beyond its current one
 
     def _rewrite(self, actions: Actions) -> _Run | None:
         """Return the run with another body, or None unless that differs and fails in the same way:
@@ -301,10 +317,10 @@ class _Run:
         ends_with_fold = bool(script and script[-1].summary) and not self.ending
         if ends_with_fold and self.failed:  # `finish` replaces that fold if it takes the same steps
             finishing = (*script[:-1], script[-1]._replace(command="finish"))
-            if self._replays(finishing):
+            if self._is_reproduced_by(finishing):
                 script = finishing
         has_folds = len(script) < len(self._body) + len(self.ending)
-        if has_folds and not self._replays(script):
+        if has_folds and not self._is_reproduced_by(script):
             script = self.list_lines(kept=self._body)  # every step, without folds
         return Counterexample(
             self.session, self.first, self.failed, script, explanation, len(self.ending)
@@ -356,14 +372,14 @@ class _Run:
         timing = before.world.rules.model.timing
         match step.done:
             case MessageAction("deliver", key):
-                plain = timing == "rounds" or not before.flights[key].origin
+                is_routine = timing == "rounds" or not before.flights[key].origin
             case Fire():
-                plain = timing != "async" and not is_choice(step.done)
+                is_routine = timing != "async" and not is_choice(step.done)
             case other:
-                plain = isinstance(other, Tick | Elapse)
-        return plain and FairSchedule().next(before) == step.done
+                is_routine = isinstance(other, Tick | Elapse)
+        return is_routine and FairSchedule().next(before) == step.done
 
-    def _replays(self, script: Iterable[ScriptLine]) -> bool:
+    def _is_reproduced_by(self, script: Iterable[ScriptLine]) -> bool:
         """Check whether a script takes the same steps to the same end."""
         session = self._rewind()
         try:

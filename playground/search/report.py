@@ -105,6 +105,10 @@ def _assemble(
     name: str,
     verdict: Sequence[Sentence],
 ) -> SearchReport:
+    """Make the report whose head is the first sentence of `verdict`. `name` is its bookmark.
+
+    If the search has found nothing, the grounds also state the bounds within which that holds.
+    """
     head, *grounds = verdict
     if found.result.violation is None:
         bounds = sentences.describe_scope(found) if found.auto else _list_limits(session, request)
@@ -129,6 +133,7 @@ def _list_limits(session: Session, request: SearchRequest) -> str:
     budgets = {option.screen_name for option in BUDGETS}
     names = [name for name in SCREEN_OPTIONS if name in limits]
     unlimited_faults = {name for name in names if limits[name] is None and name in budgets}
+    # A budget of 0 and an effort without a limit go without saying.
     shown = [name for name in names if limits[name] or name in unlimited_faults]
     words = [SCREEN.spell_option(name, format_limit(limits[name])) for name in shown]
     return " ".join(words) or "none"

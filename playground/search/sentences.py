@@ -1,4 +1,14 @@
-"""The report of a search as sentences, which the command line and the screen both show."""
+"""The report of a search as sentences, which the command line and the screen both show.
+
+`describe_verdict` assembles the report. Several functions say how far a search went:
+
+describe_scope    the budgets that its options allow   all runs with at most 1 timer
+describe_bounds   where the model allows more          with one proposal and no crashes
+describe_caveats  assumptions, and further limits      The model allows more than was tried.
+describe_stop     the limit on effort that ended it    --time 20 stopped it
+describe_effort   what it took                         1,204 states, 3,310 transitions, ...
+describe_series   the searches of `--auto`             --auto ran 7 searches in 4.2 s.
+"""
 
 from __future__ import annotations
 
@@ -44,14 +54,14 @@ class Sentence(NamedTuple):
 
 
 def describe_scope(found: SearchOutcome) -> str:
-    """Describe the bounds, as in "all runs with at most 1 timer and at most 2 crashes"."""
+    """Describe the budgets, as in "all runs with at most 1 timer and at most 2 crashes"."""
     options = found.options
-    parts = [_describe_budget(name, most) for name, most in _list_budgets(found) if most != 0]
+    parts = [_format_budget(name, most) for name, most in _list_budgets(found) if most != 0]
     if isinstance(options.corrupt, tuple):
         parts += [f"traitor {pid}" for pid in options.corrupt]
-    parts += _describe_crashes(options.crashes)
+    parts += _format_crash_budgets(options.crashes)
     if found.session.world.rules.model.timing == "timed":
-        parts.append(_describe_horizon(options.horizon))
+        parts.append(_format_horizon(options.horizon))
     runs = f"{options.walks:,} random walks" if options.walks else "all runs"
     return f"{runs} with {join_words(parts)}" if parts else runs
 
@@ -61,29 +71,31 @@ def _list_budgets(found: SearchOutcome) -> Iterator[tuple[str, int | None]]:
     options = found.options
     if found.session.world.rules.model.timing == "async":
         kinds = {p.kind for p in options.select_properties(found.session)}
-        yield "timer", None if kinds == {"eventually"} else options.timers
+        # A search of goals does not limit timers, since a spent budget would look like a dead end.
+        has_only_goals = kinds == {"eventually"}
+        yield "timer", None if has_only_goals else options.timers
     yield "loss", options.drops
     yield "duplicate", options.duplicates
-    if not isinstance(options.corrupt, tuple):
+    if not isinstance(options.corrupt, tuple):  # a tuple names the traitors, and is no budget
         yield "traitor", crash_bounds.total_crashes(options.corrupt)
     yield "forgery", options.forgeries
     yield "drift", options.drifts
     yield "detector report", options.reports
 
 
-def _describe_crashes(crashes: crash_bounds.Crashes) -> list[str]:
+def _format_crash_budgets(crashes: crash_bounds.Crashes) -> list[str]:
     if isinstance(crashes, int):
-        return [_describe_budget("crash", crashes)] if crashes else []
-    return [f"{_describe_budget('crash', n)} of {role}" for role, n in crashes.items() if n]
+        return [_format_budget("crash", crashes)] if crashes else []
+    return [f"{_format_budget('crash', n)} of {role}" for role, n in crashes.items() if n]
 
 
-def _describe_horizon(horizon: Instant | None) -> str:
+def _format_horizon(horizon: Instant | None) -> str:
     if horizon is None:
         return "unbounded time"
     return f"at most {horizon} time {'unit' if horizon == 1 else 'units'}"
 
 
-def _describe_budget(name: str, most: int | None) -> str:
+def _format_budget(name: str, most: int | None) -> str:
     plural = PLURALS.get(name, f"{name}s")
     if most is None:
         return f"any number of {plural}"
@@ -109,9 +121,9 @@ def describe_verdict(
 
     beyond  what else was tried, and what to try next
     """
-    unpromised = [*_describe_given_up(found, syntax)]
+    passed = [*_describe_passed_violations(found, syntax)]
     idle = list_idle_options(found.session, found.options, found.result).items()
-    series = [
+    remarks = [
         *describe_cluster(found.result.cluster_problems),
         *(
             Sentence(f"{syntax.name_option(name)} has no effect: {why}.", "warn")
@@ -120,15 +132,15 @@ def describe_verdict(
         *describe_series(found, syntax),
     ]
     if broken := found.result.violation:
-        return [*_describe_violation(found, broken, syntax), *unpromised, *series]
+        return [*_describe_violation(found, broken, syntax), *passed, *remarks]
     if not found.session.properties:
         head = [Sentence("The protocol has no properties to check.", "warn")]
         return [*head, *describe_cluster(found.result.cluster_problems), *_describe_coverage(found)]
     return [
-        *_describe_completeness(found, syntax),
-        *unpromised,
+        *_describe_clean_result(found, syntax),
+        *passed,
         *describe_caveats(found),
-        *series,
+        *remarks,
         *_describe_coverage(found),
         *beyond,
     ]
@@ -213,7 +225,7 @@ class _Series(NamedTuple):
         stopped = self.report.stopped
         if stopped is None:
             return Sentence("It raises no bound further.")
-        stop = _describe_limit(stopped, bounds, self.syntax)
+        stop = _format_stop_reason(stopped, bounds, self.syntax)
         if stopped == "interrupt":  # a limit begins with an option, which keeps its case
             stop = capitalise(stop)
         if unfinished := self.report.unfinished:
@@ -260,10 +272,10 @@ def describe_caveats(found: SearchOutcome) -> Iterator[Sentence]:
 
 def describe_stop(found: SearchOutcome, syntax: Syntax) -> str:
     """Say what stopped an incomplete search, as in "--time 20 stopped it"."""
-    return _describe_limit(found.result.stopped, found.options.bounds, syntax)
+    return _format_stop_reason(found.result.stopped, found.options.bounds, syntax)
 
 
-def _describe_limit(stopped: Bound | None, bounds: Bounds, syntax: Syntax) -> str:
+def _format_stop_reason(stopped: Bound | None, bounds: Bounds, syntax: Syntax) -> str:
     match stopped:
         case "interrupt":
             return "it was interrupted"
@@ -302,10 +314,12 @@ def _describe_violation(
 
 def _describe_ignored_inputs(found: SearchOutcome, end: World) -> Iterator[Sentence]:
     """Name the inputs that came too early, such as an unlock before the lock was granted."""
-    asks = [ask for ask in found.options.asks if not (ask.then or ask in found.actions)]
+    # An entry with `then` already waits for answers, which is the fix that is suggested here.
+    untaken = [ask for ask in found.options.asks if not (ask.then or ask in found.actions)]
     failed = {action.pid for action in found.actions if isinstance(action, Crash)}
     failed |= end.down | end.corrupt
-    if names := [f"{type(a.input).__name__} at {a.pid}" for a in asks if a.pid not in failed]:
+    ignored = [ask for ask in untaken if ask.pid not in failed]  # a fault may explain the others
+    if names := [f"{type(ask.input).__name__} at {ask.pid}" for ask in ignored]:
         yield Sentence(
             f"All inputs come first, and these had no effect then: {join_words(names)}. To give an "
             'input after the answer to another, list both in one entry: ("c1", Lock(), Unlock()).',
@@ -313,17 +327,18 @@ def _describe_ignored_inputs(found: SearchOutcome, end: World) -> Iterator[Sente
         )
 
 
-def _describe_given_up(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentence]:
+def _describe_passed_violations(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentence]:
     """Describe the violations that the search went past, because they are not guaranteed.
 
     `session.changes` are the user's own edits of a protocol. A lemma of the original need not hold
     for those, so its violation is mentioned only if there is no other.
     """
+    is_changed = bool(found.session.changes)
     for broken in found.given_up:
-        if found.session.changes and found.auto and broken.property.kind == "eventually":
+        if is_changed and found.auto and broken.property.kind == "eventually":
             continue  # an excused goal would seem to be a result of the change
-        if not (broken.property.lemma and found.session.changes):
-            yield _describe_unpromised(broken, syntax)
+        if not (broken.property.lemma and is_changed):
+            yield _describe_excused_failure(broken, syntax)
         elif not found.result.violation:
             name = name_in_sentence(broken.property, short=True)
             steps = format_count(len(broken.trace), syntax.unit)
@@ -331,12 +346,12 @@ def _describe_given_up(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentenc
             yield Sentence(f"{fact} It is only a lemma, so the search went on.", "warn")
 
 
-def _describe_unpromised(broken: Violation, syntax: Syntax) -> Sentence:
+def _describe_excused_failure(broken: Violation, syntax: Syntax) -> Sentence:
     name = f"The {name_in_sentence(broken.property)}"
     steps = format_count(len(broken.trace), syntax.unit)
     if broken.property.kind == "eventually":
-        brief = (a for a in broken.trace if not isinstance(a, Forge | SetClock))
-        faults = [format_action(a) for a in brief if isinstance(a, FaultAction)]
+        nameable = (a for a in broken.trace if not isinstance(a, Forge | SetClock))
+        faults = [format_action(a) for a in nameable if isinstance(a, FaultAction)]
         run = f"{steps} with {join_words(faults)}" if faults else steps
         why = "its assumptions exclude that run, or a recovery or a new request unblocks it"
         return Sentence(f"{name} is blocked after {run}. Not a bug: {why}.")
@@ -345,7 +360,7 @@ def _describe_unpromised(broken: Violation, syntax: Syntax) -> Sentence:
     )
 
 
-def _describe_completeness(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentence]:
+def _describe_clean_result(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentence]:
     result = found.result
     if result.complete:
         verdict = "Complete under an assumption" if result.assumed else "Complete"

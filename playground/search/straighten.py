@@ -56,8 +56,8 @@ _UNWATCHED = Monitor((), ())
 
 
 def straighten(state: State, actions: Actions) -> Actions:
-    """Return the actions with their deliveries in fair order. In a round, faults and inputs come
-    before the deliveries. The last action stays last.
+    """Return the actions with their deliveries in fair order, wherever `_reorder` allows it. A
+    reordered round has its faults and inputs before the deliveries. The last action stays last.
     """
     result: list[Action] = []
     in_rounds = state.world.rules.model.timing == "rounds"
@@ -97,7 +97,10 @@ def _split(actions: Actions, in_rounds: bool) -> Iterator[Actions]:
 
 def _reorder(state: State, part: Actions) -> Actions | None:
     """Return the part with its deliveries last and in fair order, or None if that has another
-    result. Where the fair schedule would deliver another message, the order stays as it is.
+    result or gains nothing.
+
+    The fair order ends at the first message that the part does not deliver. So with m1 to m7 in
+    flight, m7 m3 m1 m5 m2 becomes m1 m2 m3, and then m7 m5 as before, because m4 is not among them.
     """
     if len(part) == 1:
         return part
@@ -152,7 +155,7 @@ class _Padder:
         if state.world.crash_points or self._budget <= 0:
             return None
         stretches = [*self._list_stretches(state, actions)]
-        stride = max(len(stretches) // TRIES_PER_PLACE, 1)
+        stride = max(len(stretches) // TRIES_PER_PLACE, 1)  # of 12, try the 12th, 9th, 6th and 3rd
         for stretch, rest in stretches[::-stride]:  # the longest first
             if self._budget <= 0:
                 break
@@ -161,6 +164,7 @@ class _Padder:
             if run is None:
                 continue
             # Only deliveries may be skipped: the fuzzer has rules for inputs that the core lacks.
+            # The run ends at the violation, so it may have only the first of the other actions.
             taken = _without_deliveries(run)
             skips_only_deliveries = taken == _without_deliveries(rest)[: len(taken)]
             if skips_only_deliveries and self._describe_violation(state.world, run) == self._why:
@@ -168,7 +172,10 @@ class _Padder:
         return None
 
     def _list_stretches(self, state: State, actions: Actions) -> Iterator[tuple[Actions, Actions]]:
-        """Yield the fair stretches that end with one of these actions, with those that remain."""
+        """Yield the fair stretches that end with one of these actions, with those that remain.
+
+        They are prefixes of each other, the shortest first, and each saves enough commands.
+        """
         fair = FairSchedule()
         stretch = list[Action]()
         rest = list(actions)
@@ -180,7 +187,8 @@ class _Padder:
                 if delivery in rest:
                     rest.remove(delivery)
                     # The stretch is one command, in place of the actions that it has taken.
-                    if len(actions) - len(rest) > MIN_SAVED_COMMANDS:
+                    saved_commands = len(actions) - len(rest) - 1
+                    if saved_commands >= MIN_SAVED_COMMANDS:
                         yield tuple(stretch), tuple(rest)
 
     def _describe_violation(self, world: World, actions: Sequence[Action]) -> str:

@@ -87,7 +87,7 @@ class StepRecord(Record):
     action   the verb of the notation
     command  the line of the notation that performs the step
     done     the session action
-    id       the id of the message concerned, or None
+    id       the id of the message concerned, or None; for a duplicate or the like, the new one
     src      the sender of that message, or the start of the one link that is cut or healed
     dst      likewise its receiver
     pid      the node that ran or was affected, or None
@@ -296,8 +296,9 @@ def _find_mishap(
     if step.discarded:
         return "discarded", "; ".join(map(str, step.discarded))
     if step.lost:
-        down = isinstance(result.action, Tick | Elapse)
-        how = "their receivers are down" if down else "across the partition"
+        # Messages to crashed nodes stay in flight until a round ends or their deadline passes.
+        time_passes = isinstance(result.action, Tick | Elapse)
+        how = "their receivers are down" if time_passes else "across the partition"
         return "lost", f"{len(step.lost)} lost: {how}"
     if isinstance(result.action, Deliver) and not step.node_steps:
         return "ignored", "ignored"

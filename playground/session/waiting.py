@@ -81,7 +81,8 @@ def summarize_unanswered(notes: Iterable[tuple[Unanswered, str]]) -> list[str]:
         f"{each._replace(node=_format_names(pids)).describe()}{note}."
         for (each, note), pids in nodes.items()
     ]
-    if (rest := len(sentences) - MAX_LISTED_NAMES) > 1:
+    rest = len(sentences) - MAX_LISTED_NAMES
+    if rest > 1:  # counting a single sentence would save no line
         sentences[-rest:] = [f"{rest} more inputs have no answer; --json lists them."]
     return sentences
 
@@ -119,13 +120,16 @@ def _obstacles(state: State, properties: Iterable[Property], key: Key) -> Iterat
     flights = [f for f in flights if f.envelope.dst not in world.down]
     if cut := [f for f in flights if (f.envelope.src, f.envelope.dst) in world.cuts]:
         yield f"{_describe_waiting(cut)} across the partition: `{key('heal')}` heals it"
+    # The run is idle with messages in flight. Without any other obstacle, links must be full.
     if flights and not (held or cut or world.down):
         waiting = _describe_waiting(flights)
         yield f"{waiting}, but the links ahead are full: `{key('drop')}` drops a message"
 
 
 def _explain_unobstructed(state: State, key: Key) -> str:
-    """Explain why a run is idle although no message to a running node is blocked."""
+    """Explain why a run is idle without any of the `_obstacles`: it needs an input or a recovery,
+    or is over.
+    """
     world = state.world
     ask = f"`{key('ask')}`"
     if due := required_inputs(world):

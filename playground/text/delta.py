@@ -1,8 +1,12 @@
 """Describes a change to a long collection as the entries that were added and removed.
 
-`format_delta` and `format_changes` write values in the notation. `change_label` writes their
-*labels*, the short texts that stand for them on the screen. A label may omit fields, so two
+A value's *label* is the short text that stands for it on the screen. It may omit fields, so two
 different values can have the same one; then the differing fields are named.
+
+function        writes        a long set gains a2 and loses a1  a number goes from 1 to 2
+format_changes  the notation  ("{a2}", "{a1}")                  ("", "")
+format_delta    the notation  "+{a2} -{a1}"                     ""
+change_label    labels        "+{a2} -{a1}"                     "1 → 2"
 """
 
 from __future__ import annotations
@@ -32,21 +36,22 @@ def change_label(was: object, now: object, brief: bool = False) -> str:
     """Format a change with labels: "(1,p1) → (2,p1)", or "+{a2} -{a1}" for a long collection.
 
     If the labels omit what has changed, that follows in parentheses: "p1:105 (open {p2} → {})".
-    With `brief`, a collection that has only grown shows its new entries however short it is.
+    With `brief`, a collection that keeps its entries and gains some shows those however short it
+    is. One that was empty is shown in full, as in "{} → {a1}", unless it holds signed messages.
     """
     if difference := _diff_entries(was, now):
         added, removed = difference
         if not _are_short(was, now) or (brief and not removed):
-            return _label_difference(added, removed)
+            return _join_added_and_removed(added, removed)
     old, new = describe(was), describe(now)
-    return f"{old} → {new}" if old != new else f"{new} ({_describe_hidden(was, now)})"
+    return f"{old} → {new}" if old != new else f"{new} ({_describe_hidden_change(was, now)})"
 
 
-def _label_difference(added: Any, removed: Any) -> str:
+def _join_added_and_removed(added: Any, removed: Any) -> str:
     added_labels = _label_entries(added)
     removed_labels = _label_entries(removed)
-    if added_labels == removed_labels:
-        return f"{', '.join(added_labels)} ({_describe_hidden(removed, added)})"
+    if added_labels == removed_labels:  # an entry was replaced by one that looks the same
+        return f"{', '.join(added_labels)} ({_describe_hidden_change(removed, added)})"
     words = [f"+{label}" for label in added_labels] + [f"-{label}" for label in removed_labels]
     return " ".join(words)
 
@@ -64,7 +69,7 @@ def _label_entries(entries: Any) -> list[str]:
     return sorted(describe(frozenset(e for e in entries if e.body == body)) for body in bodies)
 
 
-def _describe_hidden(was: Any, now: Any, name: str = "") -> str:
+def _describe_hidden_change(was: Any, now: Any, name: str = "") -> str:
     """Describe the innermost parts in which two values with the same label differ.
 
     It descends into fields, entries and items until their labels differ, or the values no longer
@@ -76,7 +81,9 @@ def _describe_hidden(was: Any, now: Any, name: str = "") -> str:
     if not old or type(was) is not type(now) or old.keys() != new.keys():
         return f"{name} {format_delta(was, now) or _format_exactly(was, now)}".lstrip()
     differing = (key for key in old if old[key] != new[key])
-    return ", ".join(_describe_hidden(old[key], new[key], describe(key)) for key in differing)
+    return ", ".join(
+        _describe_hidden_change(old[key], new[key], describe(key)) for key in differing
+    )
 
 
 def _list_parts(value: Any) -> Mapping[Any, Any]:
@@ -115,7 +122,7 @@ def _diff_entries(was: Any, now: Any) -> tuple[Any, Any] | None:
     """Return the added and removed entries, or None if the change is not worth showing that way.
 
     The values must be collections of one kind. A tuple must have grown at its end, like a log, or
-    shrunk at its start, like a queue.
+    shrunk at its start, like a queue. A map's entry with a new value is both removed and added.
     """
     added: Any
     removed: Any
@@ -134,8 +141,8 @@ def _diff_entries(was: Any, now: Any) -> tuple[Any, Any] | None:
             removed = was[: len(was) - len(now)]
         case _:
             return None
-    share_entries = len(removed) < len(was) and len(added) < len(now)
-    if share_entries:
+    keeps_an_entry = len(removed) < len(was) and len(added) < len(now)
+    if keeps_an_entry:
         return added, removed
     # The difference repeats both values in full, which is worthwhile only for signed messages.
     if now and (_has_signed_messages(was) or _has_signed_messages(now)):

@@ -77,7 +77,10 @@ def plain_text(cells: Iterable[Cell]) -> str:
 
 
 def make_visible(string: str, keep: str = "") -> str:
-    """Replace control characters with visible symbols, such as ␛ for escape."""
+    """Replace control characters with visible symbols, such as ␛ for escape.
+
+    Tabs and line breaks become spaces. The characters in `keep` stay as they are.
+    """
     if string.isprintable():
         return string
     return "".join(

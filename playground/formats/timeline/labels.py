@@ -1,8 +1,9 @@
 """Reads the operation inside a bar, such as `Wx1`, `Get(x) -> 1` or `q.enq(a)`, and spells it out.
 
 Every form is reduced to a verb, its arguments, and what follows them. The number of these parts
-then tells whether the first is a key. Only `R(x)` and `Rx` need the rest of the timeline, in which
-x may be a key or a value: `resolve_keys` decides that.
+then tells whether the first is a key. Only a query without a key depends on the rest of the
+timeline: in `R(x)` and `Rx`, x may be a key or a value, and `R1` may read the only key there is.
+`resolve_keys` decides that.
 
 label           operation  key   value  result
 Wx1             write      x     1
@@ -78,7 +79,7 @@ _SHORT_FORM = re.compile(
 _NEGATIVE_SHORT_FORM = re.compile(r"(?P<verb>[A-Za-z])(?P<key>[A-Za-z]) *= *(?P<value>-\d+)")
 """`Wx=-1`. In `W-1`, the minus could be a dash of the bar."""
 
-_SIGNED_FORM = re.compile(r"((?:E|D|Enq|Deq)\(\w+\)|[RW]\(\d+\)) +[A-Z]")
+_FORM_WITH_PROCESS = re.compile(r"((?:E|D|Enq|Deq)\(\w+\)|[RW]\(\d+\)) +[A-Z]")
 """Herlihy and Wing name the process after the operation, as in `E(x) A`. Here its row does."""
 
 
@@ -100,8 +101,8 @@ def parse_label(label: str) -> Call:
     """Read the text inside a bar. Raises BadInput, without a place."""
     plain = re.sub(r"(?i)\bok\(\)$", "ok", label)
     plain = re.sub(r"(?i)\bnot found$", "nothing", plain)
-    if signed := _SIGNED_FORM.fullmatch(plain):
-        plain = signed[1]
+    if with_process := _FORM_WITH_PROCESS.fullmatch(plain):
+        plain = with_process[1]
     parts = _split_long_form(plain) or _split_short_form(plain)
     if parts is None or not label.isprintable():
         raise BadInput(f"{format_briefly(label)!r} is not an operation; write {ALL_FORMS}")
@@ -172,8 +173,9 @@ def _make_update(parts: _Parts) -> Call:
     """Make a write, an append or an enqueue. Its tail is "ok" or, as in `W(x)=1`, its value."""
     tokens = parts.arguments
     if parts.tail is not None and not _is_acknowledgement(parts):
-        is_value = not tokens or (parts.f == "write" and len(tokens) == 1)
-        if not is_value or parts.separator.endswith(">"):
+        lacks_value = not tokens or (parts.f == "write" and len(tokens) == 1)  # `Enq=a`, `W(x)=1`
+        follows_arrow = parts.separator.endswith(">")  # `W(x) -> 1` claims a result
+        if not lacks_value or follows_arrow:
             raise BadInput("has a result, but an update returns only ok")
         tokens = [*tokens, parts.tail]
     key, (token,) = _split_key(parts.key, tokens, 1)
@@ -237,14 +239,18 @@ def resolve_keys(bars: Sequence[Bar]) -> list[Bar]:
     resolved = []
     for bar in bars:
         try:
-            call = _resolve_pending(bar.call, keys) if bar.end is None else _resolve(bar.call, keys)
+            call = (
+                _resolve_pending(bar.call, keys)
+                if bar.end is None
+                else _resolve_returning(bar.call, keys)
+            )
         except BadInput as bad:
             raise bad.at(bar.place) from None
         resolved.append(replace(bar, call=call))
     return resolved
 
 
-def _resolve(call: Call, keys: Sequence[str]) -> Call:
+def _resolve_returning(call: Call, keys: Sequence[str]) -> Call:
     """Resolve an operation that returns. If x is a key, `R(x)` lacks its result."""
     # `parse_label` has taken the x of `R(x)` for the result.
     names_key = call.key is None and call.result in keys
@@ -270,8 +276,9 @@ def _add_key(call: Call, keys: Sequence[str]) -> Call:
     """Let `R?`, `R()` and `R1` read the only key. Any other mixture is more likely a mistake."""
     if call.key is not None or not keys:
         return call
-    is_word = isinstance(call.result, str) and call.result[:1].isalpha()
-    if len(keys) == 1 and call.value is None and not is_word:
+    is_query = call.value is None
+    may_be_key = isinstance(call.result, str) and call.result[:1].isalpha()  # the y of `R(y)`
+    if len(keys) == 1 and is_query and not may_be_key:
         return replace(call, key=keys[0])
     example = format_call(replace(call, key=keys[0]))
     raise BadInput(

@@ -19,7 +19,7 @@ lets the rest go deeper."""
 
 
 class FreshValue(NamedTuple):
-    """A placeholder for a value that no earlier input of the run had."""
+    """A placeholder that gives each input of a run another of these `values`, until they wrap."""
 
     values: Sequence[Any]
 
@@ -80,7 +80,8 @@ class Inputs:
         kinds = {t.kind for request in (*self.repeats, *self.others) for t in request.templates}
         asks = (a for a in actions if isinstance(a, Ask) and type(a.input) in kinds)
         planned = Counter((a.pid, each) for a in self.workload for each in (a.input, *a.then))
-        return not Counter((a.pid, a.input) for a in asks) <= planned
+        given = Counter((a.pid, a.input) for a in asks)
+        return not given <= planned  # as multisets, so one repetition too many exceeds it
 
     def is_reordered_by(self, actions: Iterable[Action]) -> bool:
         """Return whether some node gets its part of the workload in another order."""
@@ -111,7 +112,10 @@ class Inputs:
         return list(dict.fromkeys(kinds))
 
     def draw_unanimous(self, random: Random) -> list[Ask]:
-        """Draw one input for all nodes that take it, unless its payload has to be unique."""
+        """Draw one input for all nodes that take it, as a test of validity needs.
+
+        Return [] if the request that is drawn is a sequence, or its payload has to be unique.
+        """
         templates = random.choice(self.repeats).templates if self.repeats else ()
         if len(templates) != 1 or templates[0].list_fresh_values():
             return []

@@ -1,9 +1,9 @@
 """Hands out tasks to the workers that answer and that run this process's code.
 
-The exchange runs in a thread of its own, and every call has a timeout, so the caller never blocks.
+The exchange runs in a thread of its own, and every call has a timeout, so no wait is endless.
 In that thread, `_watch` lists the workers once a second and keeps one `_drive` coroutine for each.
 A driver takes tasks from a shared queue, and polls its worker until the answer arrives. If the
-worker is lost, the driver puts its task back, so a task is always waiting, running or finished.
+worker is lost, the driver puts its task back, so a task is dropped only if its `limit` is 0.
 A worker with other code is *refused*, and gets no new driver.
 
 A worker runs its tasks in a *child* process, which `relay` starts and polls. The first task is a
@@ -77,7 +77,7 @@ class _Refused(Exception):
 class Cluster:
     """A connection that runs tasks on workers.
 
-    workers  the addresses of those that were usable at the time of connecting
+    workers  the addresses of those that were listed on connecting, and had shown no problem
     failure  why no further task will run, or ""
     stopped  what ended the last search that had unfinished tasks
     """
@@ -95,8 +95,8 @@ class Cluster:
         self._problems: dict[str, str] = {}  # the latest of each worker, or of the scheduler
         self._calls: dict[object, tuple[str, float]] = {}  # whom each open call awaits, since when
         self._loop = asyncio.new_event_loop()
-        self._main = self._loop.create_task(self._run())
-        self._thread = Thread(target=self._run_loop, daemon=True)
+        self._main = self._loop.create_task(self._connect_and_watch())
+        self._thread = Thread(target=self._run_event_loop, daemon=True)
         self._thread.start()
 
     def wait_for_workers(self) -> None:
@@ -104,7 +104,7 @@ class Cluster:
         ends = inf
         while not self.failure and monotonic() < ends:
             if self._listed and all(w in self._ready or w in self._problems for w in self._listed):
-                break
+                break  # every greeting has succeeded or failed
             # The grace period begins when the first worker is ready.
             ends = min(ends, monotonic() + GRACE_SECONDS) if self._ready else inf
             sleep(IDLE_SECONDS)
@@ -124,11 +124,11 @@ class Cluster:
         silent = self._find_silent()
         if self._scheduler.address in silent:
             self._problems.clear()  # all calls pass through it, so the workers are not to blame
-            self._note(self._scheduler.address, "stopped answering")
+            self._record_problem(self._scheduler.address, "stopped answering")
             answering = set[str]()
         else:
             for worker in sorted(silent):
-                self._note(worker, "stopped answering")
+                self._record_problem(worker, "stopped answering")
             answering = self._ready - silent
         if is_late and not answering:
             self.failure = self.failure or "no worker answers"
@@ -162,18 +162,18 @@ class Cluster:
         self._loop.call_soon_threadsafe(self._main.cancel)
         self._thread.join(GRACE_SECONDS)
 
-    def _note(self, who: str, what: str) -> None:
+    def _record_problem(self, who: str, what: str) -> None:
         role = "scheduler at" if who == self._scheduler.address else "worker"
         self._problems[who] = f"the {role} {who} {what}"
 
     def _list_problems(self) -> tuple[str, ...]:
         return tuple(filter(None, (*self._problems.copy().values(), self.failure)))
 
-    def _run_loop(self) -> None:
+    def _run_event_loop(self) -> None:
         with asyncio.Runner(loop_factory=lambda: self._loop) as runner:
             runner.run(asyncio.wait([self._main]))
 
-    async def _ask(self, who: str, call: Awaitable[Any]) -> Any:
+    async def _await_answer(self, who: str, call: Awaitable[Any]) -> Any:
         """Await a call. Raises OSError. The timeout counts waits of a second, instead of reading
         the clock, so that time in which this process is suspended does not count.
         """
@@ -184,19 +184,19 @@ class Cluster:
                 done, _pending = await asyncio.wait([future], timeout=1)
                 if done:
                     return future.result()
-                if who not in (self._scheduler.address, *self._listed):
+                if who not in (self._scheduler.address, *self._listed):  # the worker has left
                     raise ConnectionError
             raise TimeoutError
         finally:
             future.cancel()
             del self._calls[future]
 
-    async def _run(self) -> None:
+    async def _connect_and_watch(self) -> None:
         """Connect and watch the workers, until `close` cancels this. Then release them."""
         drivers: dict[str, asyncio.Task[None]] = {}
         address = self._scheduler.address
         try:
-            await self._ask(address, self._scheduler.open())
+            await self._await_answer(address, self._scheduler.open())
             await self._watch(drivers)
             await asyncio.Event().wait()  # until `close`
         except Exception as error:  # noqa: BLE001 - another service on that port may send anything
@@ -218,7 +218,7 @@ class Cluster:
         address = self._scheduler.address
         seconds_alone = 0
         while not self.failure:
-            self._listed = await self._ask(address, self._scheduler.list_workers())
+            self._listed = await self._await_answer(address, self._scheduler.list_workers())
             usable = [worker for worker in self._listed if worker not in self._refused]
             seconds_alone = 0 if self._ready else seconds_alone + 1
             # Without drivers, there has never been a usable worker.
@@ -238,7 +238,8 @@ class Cluster:
         task = greeting
 
         async def call(function: Callable[..., Any], *given: Any) -> Any:
-            return await self._ask(worker, self._scheduler.call(worker, function, name, *given))
+            request = self._scheduler.call(worker, function, name, *given)
+            return await self._await_answer(worker, request)
 
         try:
             await call(relay.start)
@@ -262,7 +263,7 @@ class Cluster:
             if task.losses >= MAX_LOSSES:
                 self.failure = f"one task has cost {MAX_LOSSES} workers; check their memory"
             with suppress(Exception):  # if the scheduler is at fault, `_watch` says so
-                await self._ask(self._scheduler.address, self._scheduler.list_workers())
+                await self._await_answer(self._scheduler.address, self._scheduler.list_workers())
                 self._blame(worker, error)
         finally:
             with suppress(Exception):
@@ -271,13 +272,14 @@ class Cluster:
     def _blame(self, worker: str, error: Exception) -> None:
         """Record why a worker has failed. Unless it was only lost, refuse it from now on."""
         if isinstance(error, TimeoutError):
-            self._note(worker, "stopped answering")
+            self._record_problem(worker, "stopped answering")
         elif isinstance(error, OSError):
-            self._note(worker, str(error) if type(error) is ChildProcessError else "was lost")
+            lost_only_child = type(error) is ChildProcessError
+            self._record_problem(worker, str(error) if lost_only_child else "was lost")
         else:
             advice = "install this version of the playground there, and restart it"
             unable = f"can't run the playground ({type(error).__name__}: {error}); {advice}"
-            self._note(worker, str(error) if isinstance(error, _Refused) else unable)
+            self._record_problem(worker, str(error) if isinstance(error, _Refused) else unable)
             self._refused.add(worker)
 
     async def _run_task(self, worker: str, call: Callable[..., Any], task: Task) -> None:
@@ -316,7 +318,8 @@ def connect(address: str, symmetry: str = "") -> Iterator[Cluster]:
     if main_imports:
         raise SearchError("must import this script; put its search under if __name__ == '__main__'")
     hash_new_modules()
-    scheduler = Scheduler() if address == Scheduler.address else DaskScheduler(address)
+    is_local = address == Scheduler.address
+    scheduler = Scheduler() if is_local else DaskScheduler(address)
     with scheduler.silence():
         cluster = Cluster(scheduler)
         try:

@@ -195,7 +195,8 @@ def _take_frame(
         failures=[*explain_expected(run, _list_expectations(script))] if concludes else [],
         said=join_paragraphs(narration),
     )
-    return frame._replace(is_blank=len(shown) > 1 and _is_blank(step, frame))
+    is_only_frame = len(shown) == 1  # which gets a slide in any case
+    return frame._replace(is_blank=not is_only_frame and _is_blank(step, frame))
 
 
 def choose_steps(
@@ -245,12 +246,14 @@ def list_figures(step: ScriptStep) -> Sequence[FigureName]:
 def explain_expected(
     run: Snapshot, expected: Iterable[Mapping[str, Any]], preferred: str = ""
 ) -> Iterator[tuple[Snapshot, Explanation]]:
-    """Explain a violation, or else a stuck goal that the script expects.
+    """Explain a violation, or else a goal that is stuck in a way that the script expects.
 
     `preferred` is the label of the property to explain if several are violated.
     """
-    words = {word for table in expected for word in table.values() if isinstance(word, str)}
-    return explain_failure(run, words.intersection(STUCK), preferred)
+    # The tables map names to values, as in {"progress": "blocked"}. Any goal with such a verdict
+    # counts, whatever its name.
+    values = {value for table in expected for value in table.values() if isinstance(value, str)}
+    return explain_failure(run, values.intersection(STUCK), preferred)
 
 
 def explain_failure(

@@ -206,7 +206,13 @@ def _find_twins(
 
 
 def _choose_lanes(step: ComparisonStep, runs: Sequence[Snapshot]) -> list[int]:
-    """Return the lanes that a step chooses, or else the active ones that its narration names."""
+    """Return the lanes that get figures of their own. The first case that applies decides:
+
+    the step lists `lanes`               those
+    it has a figure, and names no lane   all
+    it names more than MAX_NAMED_LANES   none
+    otherwise                            the named ones in which something has happened
+    """
     names = [run.name for run in runs]
     if step.lanes is not None:
         return [names.index(name) for name in dict.fromkeys(step.lanes) if name in names]

@@ -3,7 +3,8 @@
 A continuous run takes its steps on the ticks of a timer, one frame per tick. The schedule skips
 simulated time at no cost, so timeouts would follow each other as fast as deliveries do. To prevent
 that, skipped time builds up a *wait*, which is counted in steps and shrinks with every tick. Until
-it is over, no timer fires and the demo gives idle nodes no input. Other steps go on.
+it is over, no frame begins with a timer, and the demo gives idle nodes no input. Other steps go on.
+For example, skipping 10 time units adds a wait of 5 steps, which is a second at 5 steps a second.
 
 A protocol's *demo* is what it adds to a live run in free play: delays of messages, a recurring
 input for idle nodes, and *cues*, which are commands for given steps, such as {12: "crash p3"}. A
@@ -35,16 +36,16 @@ MAX_FRAME_RATE = 20
 """The most frames per second. At a higher speed, a frame takes several steps."""
 
 UNITS_PER_STEP = 2
-"""The maximum simulated time that may pass in each step interval of a continuous run.
+"""The skipped simulated time that adds one step to the wait.
 
-Without a limit, an isolated node would resend at every step and flood the queue.
+Without a wait, an isolated node would resend at every step and flood the queue.
 """
 
 LONGEST_WAIT = 15
-"""The maximum number of step intervals that a continuous run waits for the next timer."""
+"""The maximum number of ticks that a continuous run waits for the next timer."""
 
 RECURRING_WAIT = 4
-"""The number of step intervals for which the nodes stay idle before a demo's recurring input."""
+"""The number of ticks for which the nodes stay idle before a demo's recurring input."""
 
 MAX_PENDING_WRITES = 3
 """The number of pending terminal writes, about one frame, above which no frame is drawn."""
@@ -66,7 +67,7 @@ class AutoRun(GesturePart):
 
     @property
     def running(self) -> str:
-        """The speed indicator, such as "▶ 5 steps/s", or "" while paused."""
+        """The speed indicator, such as "▶ 5 events/s", or "" while paused."""
         if not self._ticking:
             return ""
         return f"▶ {format_count(SPEEDS[self._speed], 'event')}/s" if self.moving else "▶ idle"
@@ -183,8 +184,8 @@ class AutoRun(GesturePart):
         # Frames that follow each other without another command in between are undone as one.
         wrong = self._execute(command, continues=before is self._reached)
         self._reached = self.session.state
-        skipped = float(self._reached.clock.now - before.clock.now) / UNITS_PER_STEP
-        self._wait = min(self._wait + skipped, LONGEST_WAIT * steps)
+        added_wait = float(self._reached.clock.now - before.clock.now) / UNITS_PER_STEP
+        self._wait = min(self._wait + added_wait, LONGEST_WAIT * steps)  # a tick takes off `steps`
         if self._demo.recurring and self._next_action() is None:
             self._wait = RECURRING_WAIT * steps
         if wrong or len(self._reached.list_alarms()) > len(before.list_alarms()):

@@ -14,6 +14,10 @@ The narrator's state decides what the story shows:
     withheld  a line that replaces the narration, if the run has diverged or fails an expectation
 
 `by_hand` means that each wave waits for a key press.
+
+A key press or a typed command leads to `advance`, which begins a turn as a `LongTask`. A quick turn
+ends in `_take_turns`, and a slow one behind a progress dialog. Both then call `_finish_turn`, which
+begins the next turn if the script *joins* its step to this one, so that one key plays both.
 """
 
 from __future__ import annotations
@@ -117,7 +121,7 @@ class Compare(QuizScreen, CommandScreen):
         self._prompt = NarrationPane("prompt")
         self._story.can_focus = self._prompt.can_focus = False  # so that keys act on all lanes
         self._reading = False  # whether the narration is maximised
-        self.waves = WavePlayer(self, self.narrator, self._show_wave)
+        self.waves = WavePlayer(self, self.narrator, self._redraw_front_screen)
         self._preloaded = True  # steps skipped on opening get a recap, until the user restarts
 
     def compose(self) -> ComposeResult:
@@ -187,13 +191,14 @@ class Compare(QuizScreen, CommandScreen):
             story = [*prompt, (), *story]  # the rules take the whole screen
             prompt = []
             story_rows = rows - command_rows
-        elif self._count_rows([*page.recap, *story]) <= story_rows:
+        elif self._count_rows([*page.recap, *story]) <= story_rows:  # else the recap is left out
             story = [*map(dim, page.recap), *story]
         self._story.set_paragraphs(story)
         self._prompt.set_paragraphs(prompt)
 
         rest = rows - story_rows
-        prompt_rows = max(min(self._count_rows(prompt), rest - self.board.table_rows), 0)
+        room_below_table = rest - self.board.table_rows  # the prompt may displace the lanes only
+        prompt_rows = max(min(self._count_rows(prompt), room_below_table), 0)
         set_height(self._story, story_rows)
         set_height(self._prompt, prompt_rows)
         usual_rows = rest - PROMPT_ROWS if screen_rows >= ROOMY_ROWS else rest
@@ -209,7 +214,7 @@ class Compare(QuizScreen, CommandScreen):
             keys = [key for key in keys if key.id not in WAVE_ACTIONS]  # nothing follows
         self.query_one(KeyBar).set_content(offer_during_waves(keys) if narrator.wave else keys)
 
-    def _show_wave(self) -> None:
+    def _redraw_front_screen(self) -> None:
         front = self.app.screen
         if front is not self and isinstance(front, compare_lecture.CompareLecture):
             front.redraw()
@@ -230,7 +235,9 @@ class Compare(QuizScreen, CommandScreen):
         return self._count_rows(prompt) + self.board.table_rows + CARD_LANE_ROWS <= rows
 
     def _reserve_story_rows(self) -> int:
-        """Return the rows of the longest narration, so that the lanes stay in place."""
+        """Return the rows of the longest narration, so that the lanes stay in place, but at most a
+        quarter of the screen.
+        """
         script = self.side_by_side.comparison
         texts = (conclusion_lines(script.lesson), *(parse_paragraphs(s.say) for s in script.step))
         longest = max(map(self._count_rows, texts))
@@ -299,7 +306,7 @@ class Compare(QuizScreen, CommandScreen):
             if joined is None:
                 return
             turning = joined
-        self.call_later(self._wait_for, turning)
+        self.call_later(self._finish_behind_dialog, turning)
 
     def _finish_turn(self, turning: LongTask[Turn], by_hand: bool = False) -> LongTask[Turn] | None:
         """Complete a turn. If the same key press also plays the script's next step, begin and
@@ -308,10 +315,10 @@ class Compare(QuizScreen, CommandScreen):
         self.side_by_side.finish(turning)
         if self.turns.continues:
             return self.side_by_side.begin()
-        self._show(by_hand)
+        self._show_turns(by_hand)
         return None
 
-    def _wait_for(self, turning: LongTask[Turn]) -> None:
+    def _finish_behind_dialog(self, turning: LongTask[Turn]) -> None:
         """Show a progress dialog while a slow command runs in all lanes. Esc stops it there."""
 
         def finish(wrong: str | None) -> None:
@@ -330,7 +337,7 @@ class Compare(QuizScreen, CommandScreen):
         esc = long_run_screen.stop_hint(key_of("back", COMPARE_ACTIONS), "undoes the whole command")
         self.app.push_screen(long_run_screen.LongRunScreen(turning, esc), finish)
 
-    def _show(self, by_hand: bool) -> None:
+    def _show_turns(self, by_hand: bool) -> None:
         """Show the result of the turns since the last key press."""
         lanes = self.side_by_side
         turns = lanes.turns[self._turns_before_key :]
@@ -360,17 +367,17 @@ class Compare(QuizScreen, CommandScreen):
             return f"{verb} works only in a single lane; {key} opens the selected lane"
         return self.advance(typed)
 
-    def _act(self, line: str | None = None, by_hand: bool = False) -> None:
+    def _advance_or_warn(self, line: str | None = None, by_hand: bool = False) -> None:
         if wrong := self.advance(line, by_hand):
             self.warn(wrong)
 
     def action_next(self) -> None:
         if not self.waves.end():
-            self._continue(by_hand=False)
+            self._go_forward(by_hand=False)
 
     def action_wave(self) -> None:
         if not self.waves.advance():
-            self._continue(by_hand=True)
+            self._go_forward(by_hand=True)
 
     def action_again(self) -> None:
         self._preloaded = False
@@ -378,12 +385,12 @@ class Compare(QuizScreen, CommandScreen):
             pass
         self.sync()
 
-    def _continue(self, by_hand: bool) -> None:
+    def _go_forward(self, by_hand: bool) -> None:
         """Reveal the answer or take the next step. After the last step, continue the course."""
         if self.narrator.tell_more():
             self.sync()
         elif not self.side_by_side.over:
-            self._act(by_hand=by_hand)
+            self._advance_or_warn(by_hand=by_hand)
         elif self.place is None:
             self.warn("the script has ended")
         else:
@@ -402,10 +409,10 @@ class Compare(QuizScreen, CommandScreen):
         self.sync()
 
     def action_step(self) -> None:
-        self._act("step")
+        self._advance_or_warn("step")
 
     def action_finish(self) -> None:
-        self._act("finish")
+        self._advance_or_warn("finish")
 
     def action_choose(self, number: int) -> None:
         if number <= len(self.board.lanes):

@@ -241,7 +241,7 @@ class Lecture(LectureView):
     def move_selection(self, by: int) -> None:
         """Show the selection; if it is shown already, move it."""
         if "stage" not in self.plan:
-            self.alone = ""
+            self.alone = ""  # restore all panes, since the selection is on the stage
         elif self.shows_selection:
             self.play.selection.move(by)
         self.selecting = True

@@ -6,6 +6,18 @@ their usual order, and a mark such as "▾2" counts the others, so nothing is le
 *Peers* are nodes with the same fields. They show the same fields in the same rows, so that their
 values can be compared across the cards. One plan for all of them therefore takes only as many
 fields as the most crowded card has room for. Spare rows unfold long values (see `unfolding`).
+
+For example, two peers have three fields and four rows below their headers. p1 also has a crash
+point and a result, which outrank the third field, so only two fields fit there:
+
+    p1                 p2
+    term 2             term 2       the plan: the same rows at every peer
+    log 1 1            log 1
+    ✂ crash after 1    ▾1 more      each card's own entries, and the mark for the third field
+    (result)     ▾1
+
+A status that is too long for the header goes above the fields if the plan has rows for it there,
+and otherwise among the card's own entries.
 """
 
 from __future__ import annotations
@@ -140,9 +152,11 @@ def _fit_status(parts: list[str], columns: int, is_role: bool) -> tuple[str, int
 
 
 def count_rows(view: NodeView, columns: int = USUAL_COLUMNS) -> int:
-    """Return the rows that a card of this width needs, with room for a timer and a result.
+    """Return the rows that a card needs, with room for a timer and a result.
 
-    A declared pane is its author's summary. Without one, the card grows with the node's state.
+    A role that declares a `__pane__` has summarised its state, so only tables get further rows.
+    Without one, long values are counted as they unfold at the usual width. `columns` decides only
+    whether the status needs a row of its own.
     """
     header_and_result = 2
     timers = max(len(view.timers), 1) if view.has_timers else 0
@@ -179,11 +193,11 @@ class _Draft(NamedTuple):
 class _Plan(NamedTuple):
     """The rows that peers have in common.
 
-    status  the number of rows for the status, above the fields
-    fields  for the index of each field that is shown, the number of rows that it unfolds into
+    status_rows  the number of rows for the status, above the fields
+    fields       for the index of each field that is shown, the number of rows that it unfolds into
     """
 
-    status: int
+    status_rows: int
     fields: dict[int, int]
 
 
@@ -196,10 +210,10 @@ def draw_body(scene: Scene, view: NodeView, rest: Overflow, columns: int, rows: 
         return []
     drafts, plan = _plan_peers(scene, list_field_names(view), columns, rows)
     status = [*draw_status(view, rest, columns)]
-    entries = status[: plan.status]
-    entries += [Entry((), OTHER)] * (plan.status - len(entries))
-    entries += _draw_fields(scene, view, plan, columns)
-    own = [*status[plan.status :], *drafts[view.pid].extras]
+    entries = status[: plan.status_rows]
+    entries += [Entry((), OTHER)] * (plan.status_rows - len(entries))  # keeps the fields aligned
+    entries += _draw_planned_fields(scene, view, plan, columns)
+    own = [*status[plan.status_rows :], *drafts[view.pid].extras]
     kept = _pick_best([entry.rank for entry in own], rows - len(entries))
     entries += [own[index] for index in kept]
     hidden = [row for index, row in enumerate(view.rows) if index not in plan.fields]
@@ -215,13 +229,13 @@ def _plan_peers(
     peers = [view for view in scene.views if list_field_names(view) == names]
     drafts = [_draft_card(scene, peer, columns) for peer in peers]
     ranks = rank_fields(peers)
-    field_count = min(_count_fields(draft, ranks, rows) for draft in drafts)
+    field_count = min(_count_fitting_fields(draft, ranks, rows) for draft in drafts)
     most_other_entries = max(len(draft.status) + len(draft.extras) for draft in drafts)
-    spare = rows - len(ranks) - most_other_entries
-    status = _count_status_rows(drafts, rows - field_count)
+    spare = rows - len(ranks) - most_other_entries  # positive only if no card hides an entry
+    status_rows = _count_status_rows(drafts, rows - field_count)
     heights = share_spare_rows(list_fields(peers), _measure_field_room(scene, columns), spare)
     fields = {index: heights[index] for index in _pick_best(ranks, field_count)}
-    return {draft.view.pid: draft for draft in drafts}, _Plan(status, fields)
+    return {draft.view.pid: draft for draft in drafts}, _Plan(status_rows, fields)
 
 
 def _measure_field_room(scene: Scene, columns: int) -> int:
@@ -234,8 +248,8 @@ def _draft_card(scene: Scene, view: NodeView, columns: int) -> _Draft:
     return _Draft(view, [*draw_status(view, rest, columns)], [*list_extras(scene, view, columns)])
 
 
-def _count_fields(draft: _Draft, ranks: Sequence[int], rows: int) -> int:
-    """Return how many fields, which have these ranks, are among a card's first `rows` entries."""
+def _count_fitting_fields(draft: _Draft, ranks: Sequence[int], rows: int) -> int:
+    """Return how many fields, which have these ranks, are among a card's best `rows` entries."""
     ranked = [*ranks, *(entry.rank for entry in (*draft.status, *draft.extras))]
     return sum(1 for index in _pick_best(ranked, rows) if index < len(ranks))  # fields come first
 
@@ -249,15 +263,17 @@ def _pick_best(ranks: Sequence[int], count: int) -> list[int]:
 def _count_status_rows(drafts: Sequence[_Draft], rows: int) -> int:
     """Return how many rows of status go above the fields, given the `rows` that those leave.
 
-    A peer with fewer has blank rows there. If that would cost it an entry, the status goes below.
+    A peer with a shorter status has blank rows there. So if p1 has a row of status, and p2 has none
+    but two extras, the status goes above the fields if they leave three rows. If they leave two,
+    the blank row would cost p2 an extra, and p1's status goes below the fields instead.
     """
     count = max(len(draft.status) for draft in drafts)
-    while count and not all(_can_start_with_status(draft, count, rows) for draft in drafts):
+    while count and not all(_can_reserve_status_rows(draft, count, rows) for draft in drafts):
         count -= 1
     return count
 
 
-def _can_start_with_status(draft: _Draft, count: int, rows: int) -> bool:
+def _can_reserve_status_rows(draft: _Draft, count: int, rows: int) -> bool:
     """Return whether a card shows the same entries if `count` of its `rows` are for its status."""
     if len(draft.status) < count:  # the blank rows must push out none of its extras
         return count + len(draft.extras) <= rows
@@ -265,22 +281,27 @@ def _can_start_with_status(draft: _Draft, count: int, rows: int) -> bool:
     return kept[:count] == list(range(count))  # those rows of its status are shown anyway
 
 
-def _draw_fields(scene: Scene, view: NodeView, plan: _Plan, columns: int) -> Iterator[Entry]:
+def _draw_planned_fields(
+    scene: Scene, view: NodeView, plan: _Plan, columns: int
+) -> Iterator[Entry]:
     """Yield each field's row and the rows that it unfolds into, padded to the planned height."""
     detailed = scene.look.detailed
-    names = max((width(view.rows[index].name) for index in plan.fields), default=0)
+    name_columns = max((width(view.rows[index].name) for index in plan.fields), default=0)
     for index, height in plan.fields.items():
         row = view.rows[index]
         below = unfold_field(row, _measure_field_room(scene, columns), height) if height else ()
         heading = make_heading(row) if below else row
-        lines = [_draw_field(heading, view.up, detailed, names, columns)]
+        lines = [_draw_name_and_value(heading, view.up, detailed, name_columns, columns)]
         lines += below if view.up else map(dim, below)
         lines += [()] * (height - len(below))
         yield from (Entry(scene.hues.paint(cells), OTHER) for cells in lines)
 
 
 def _add_mark(entries: list[Entry], mark: Line, columns: int, rows: int) -> list[Entry]:
-    """Put a mark on a free row, or else at the end of the lowest row that has room for it."""
+    """Put a mark on a free row, or else at the end of the lowest row that has room for it.
+
+    If none has, the last row is shortened.
+    """
     if len(entries) < rows:
         return [*entries, Entry(justify((), line(*mark, (" more", "dim")), columns), OTHER)]
     room = columns - line_width(mark) - 1
@@ -319,15 +340,19 @@ def _shorten(text: str, columns: int) -> str:
 
 
 @lru_cache(maxsize=512)
-def _draw_field(row: VariableRow, up: bool, detailed: bool, names: int, columns: int) -> Line:
-    """Draw "promised ▸(1,p2)". Values line up after `names` columns, unless one is too long."""
+def _draw_name_and_value(
+    row: VariableRow, up: bool, detailed: bool, name_columns: int, columns: int
+) -> Line:
+    """Draw "promised ▸(1,p2)". Values line up after `name_columns`, unless one is too long."""
     changed = row.was is not None and up  # a row has its previous value only just after a change
     disk = line(("■" if row.stable else " ", "dim")) if detailed else ()
     room = columns - len(disk)
     # A long name gives way to the value, but keeps a third of the row.
-    name = clip(row.name.replace("_", " "), max(room - 1 - row.least_width, room // 3))
+    room_beside_value = room - 1 - row.least_width
+    name = clip(row.name.replace("_", " "), max(room_beside_value, room // 3))
     value = draw_value(row, up, room - width(name) - 1)
-    aligned_width = min(names + 1, room - line_width(value) - 1)
+    # The name is padded to the common width, but only as far as the value still fits.
+    aligned_width = min(name_columns + 1, room - line_width(value) - 1)
     name = pad(name, max(aligned_width, width(name)))
     cells = line(*disk, (f"{name}▸", "now") if changed else (f"{name} ", "dim"), *value)
     if changed and detailed and row.was:

@@ -1,7 +1,7 @@
 """A grid of styled characters, and a finished drawing of the stage.
 
 The grid has one string for each column of the terminal. A wide character is in its first column,
-and its second holds "". No write leaves half of one behind, so every row keeps its width.
+and its second holds "". Writing text leaves no half of one behind, so every row keeps its width.
 """
 
 from __future__ import annotations
@@ -67,6 +67,7 @@ class Surface:
         self.put(max(min(x - size // 2, self.columns - size), 0), y, cells)
 
     def column(self, x: int, rows: range, char: str, tag: str) -> None:
+        """Draw a vertical line. Unlike `put`, it does not blank a wide character that it splits."""
         for y in rows:
             if 0 <= y < self.rows and 0 <= x < self.columns:
                 self._chars[y][x] = char
@@ -106,7 +107,8 @@ def _split_columns(text: str) -> Sequence[str]:
         if size := width(char):
             columns += [char, *[""] * (size - 1)]
         elif columns:  # a combining mark joins the character before it
-            columns[-1 if columns[-1] else -2] += char
+            follows_wide = not columns[-1]
+            columns[-2 if follows_wide else -1] += char
     return columns
 
 
@@ -196,9 +198,9 @@ class StageDrawing:
     def find_neighbour(self, target: Target | None, right: int, down: int) -> Target | None:
         """Return where an arrow key leads from `target`. `right` and `down` are -1, 0 or 1.
 
-        Left and right follow the reading order. Up and down take the nearest target in the next
-        row that has one, but never another node's timer; with no such row, they act as left and
-        right do.
+        Left and right follow the reading order, but from a message at the end of a row they skip
+        to the next message. Up and down take the nearest target in the next row that has one, but
+        never another node's timer; with no such row, they move by one in the reading order.
         """
         stops = [_Stop(x, y, each) for y, row in enumerate(self.grid) for x, each in row]
         at = next((n for n, stop in enumerate(stops) if stop.target == target), None)

@@ -28,7 +28,8 @@ GAP = "  "
 def share_spare_rows(fields: Sequence[Sequence[VariableRow]], columns: int, rows: int) -> list[int]:
     """Return how many of the spare `rows` each field unfolds into, given its row at every peer.
 
-    Each long field gets an equal share. What those leave goes to the first that can use it.
+    Each long field gets an equal share. What those leave goes to the first that can use it. So
+    of 7 rows, two fields that need 2 and 10 first get 2 and 3, and in the end 2 and 5.
     """
     heights = [0] * len(fields)
     if rows < 1:
@@ -87,7 +88,8 @@ def unfold_field(row: VariableRow, columns: int, rows: int) -> tuple[Line, ...]:
     # Not all of it fits, so each group is cut to one line, and some are only counted.
     body = [elide(text, room) for text in texts]
     kept = _keep_rows(body, [*map(len, groups)], listing.total, rows, listing.keep_end)
-    # One line and a count show little more than the field's own row.
+    # One line and a count show little more than the field's own row. So it takes three rows, or
+    # two for a value that has only two lines.
     shows_more = len(kept) > 2 or len(kept) == len(body) == 2
     return _indent(kept, columns) if shows_more else ()
 
@@ -98,7 +100,8 @@ def _keep_rows(
     """Return the lines of `body` that fit into `rows`, with a line such as "+5" for what is left.
 
     `counts` has the number of entries in each line, and `total` that of the whole value. With
-    `keep_end`, the last lines are kept, and the count comes first.
+    `keep_end`, the last lines are kept, and the count comes first. So for four lines of two entries
+    each, three rows show "+4" and the last two lines.
     """
     is_whole = len(body) <= rows and sum(counts) == total
     fit = rows if is_whole else rows - 1
@@ -119,13 +122,13 @@ def _align(table: Sequence[Sequence[str]], columns: int) -> list[str]:
     widths = [max(map(width, column)) for column in zip(*table, strict=True)]
     gap = GAP if sum(widths) + len(GAP) * (len(widths) - 1) <= columns else " "
     count = len(widths)
-    more = list[str]()
+    ellipsis = list[str]()  # a last column, once any is dropped
     room = columns
     while count > 1 and sum(widths[:count]) + (count - 1) > room:  # with gaps of one column
         count -= 1
-        more = ["…"]
+        ellipsis = ["…"]
         room = columns - len(" …")
-    rows = ([*map(pad, row[:count], widths), *more] for row in table)
+    rows = ([*map(pad, row[:count], widths), *ellipsis] for row in table)
     return [elide(gap.join(row).rstrip(), columns) for row in rows]
 
 

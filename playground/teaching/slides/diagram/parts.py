@@ -87,7 +87,11 @@ def _find_first_hues(steps: Sequence[Step], hues: Hues) -> dict[Pid, str]:
 
 
 def _inherit_hue(event: Event, proposed: Mapping[Pid, str]) -> str:
-    """Return the colour of an event's message or, for a timer or fault, of its node's value."""
+    """Return the colour of the first message that an event receives untampered.
+
+    Failing that, as for a timer or a fault, it is that of its node's latest value. An input has no
+    cause to inherit from.
+    """
     received = (message.hue for message in event.received if message.hue != TAMPERED_HUE)
     if hue := next(received, ""):
         return hue

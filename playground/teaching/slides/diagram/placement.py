@@ -3,8 +3,8 @@
 Labels are placed greedily, in the order given, and a placed one never moves. Each has a list of
 spots. A spot is ruled out if the label would leave the figure, or cover an earlier label or a large
 mark. Otherwise it has its own cost, plus a penalty for each lifeline, dot and arrow that it covers.
-The label takes the cheapest, loses its last rows if it must, and is dropped if it still finds no
-room.
+The label takes the cheapest. It may also leave out its last rows, at a high cost for each, and is
+dropped if it finds no room even then.
 """
 
 from __future__ import annotations
@@ -37,10 +37,11 @@ OTHER_MESSAGE_COST = 24
 outweighs any choice among the label's own spots, and counts twice if the values differ."""
 
 FAINT_SHARE = 0.4
-"""The share of these costs that a faint arrow has."""
+"""The share of that cost if the other message is faint. An event's text crosses those for free."""
 
 FURTHER_SHARE = 0.25
-"""The share that counts for all arrows but the worst, as the first does most of the harm."""
+"""The share that counts for all arrows but the worst, as the first does most of the harm. Together
+they add at most as much again: arrows that cost 48, 24 and 24 come to 48 + 12."""
 
 TOUCH = 5
 """An arrow that passes a label's border as closely as this seems to carry it."""
@@ -96,18 +97,21 @@ class Box(NamedTuple):
         (ax, ay), (bx, by) = segment
         if bx < self.left or ax > self.right:
             return False
-        if bx > ax:  # find its heights at the box's sides
+        # These are the heights at the ends of its part between the box's sides.
+        left_y = ay
+        right_y = by
+        if bx > ax:  # a vertical segment lies between them as a whole
             slope = (by - ay) / (bx - ax)
-            by = ay + slope * (min(self.right, bx) - ax)
-            ay += slope * (max(self.left, ax) - ax)
-        return min(ay, by) < self.bottom and max(ay, by) > self.top
+            left_y = ay + slope * (max(self.left, ax) - ax)
+            right_y = ay + slope * (min(self.right, bx) - ax)
+        return min(left_y, right_y) < self.bottom and max(left_y, right_y) > self.top
 
 
 class Anchor(NamedTuple):
     """A spot for a label: a point, and the cost of choosing it.
 
     The label's centre lies `across` half widths right of the point, and `down` half heights below
-    it.
+    it. So with 1 and -1, its bottom left corner is at the point.
     """
 
     cost: float
@@ -245,7 +249,8 @@ def draw_label(label: Label, box: Box) -> Iterator[Element]:
     if label.border:
         plate = trace_box(box.left, box.top, box.right - box.left, height)
         yield Shape("label", plate, label.border, "paper", width=2)
-    for n, row in enumerate(label.abridge(round(height / ROW_HEIGHT))):
+    row_count = round(height / ROW_HEIGHT)  # as many as the box was made for, without its padding
+    for n, row in enumerate(label.abridge(row_count)):
         length = measure(row, SIZE)
         top = round(box.top) + PADDING_Y + ROW_HEIGHT * n
         left = round((box.left + box.right - length) / 2)

@@ -1,8 +1,9 @@
 """Draws a picture that is a table.
 
-Empty rows and columns go first. If the table is still too large at the smallest size, it keeps its
-most important columns, and then its most important rows. Both are chosen by `_select`, which gets
-the columns as the rows of the transposed table. The headings and the rows' names always stay.
+Most empty rows and columns are left out. If the table is still too large at the smallest size, it
+keeps its most important columns, and then its most important rows. Both are chosen by `_select`,
+which gets the columns as the rows of the transposed table. The headings, the rows' names and one
+further row and column always stay, even if they do not fit.
 """
 
 from __future__ import annotations
@@ -36,6 +37,8 @@ MAX_CELL_ROWS = 3
 
 
 class Entry(NamedTuple):
+    """A cell of the table: its styled text, whether the step changed it, and its "bad" mark."""
+
     cells: Line
     is_new: bool = False
     is_bad: bool = False
@@ -176,7 +179,10 @@ def _transpose(entries: Entries) -> Entries:
 
 
 def _choose_layout(entries: Entries, height: int) -> Layout:
-    """Return the largest layout in which no cell wraps, or else the smallest."""
+    """Return the largest layout that fits without wrapping a cell, or else the smallest.
+
+    The larger ones must also leave a margin as high as their font size.
+    """
     for size in SIZES[:-1]:
         layout = _lay_out(entries, size, TEXT_WIDTH)
         is_unwrapped = all(len(cell) < 2 for row in layout.rows for cell in row)
@@ -186,15 +192,18 @@ def _choose_layout(entries: Entries, height: int) -> Layout:
 
 
 def _wrap_to_fit(entries: Entries, size: int) -> Layout:
-    for most in MAX_CELL_WIDTHS:
-        layout = _lay_out(entries, size, most)
+    """Wrap cells at ever smaller widths until the table is narrow enough, or none is left."""
+    for max_width in MAX_CELL_WIDTHS:
+        layout = _lay_out(entries, size, max_width)
         if sum(layout.widths) <= TEXT_WIDTH:
             break
     return layout
 
 
-def _lay_out(entries: Entries, size: int, most: int) -> Layout:
-    rows: list[TableRow] = [[_wrap(entry.cells, size, most) for entry in row] for row in entries]
+def _lay_out(entries: Entries, size: int, max_width: int) -> Layout:
+    rows: list[TableRow] = [
+        [_wrap_cell(entry.cells, size, max_width) for entry in row] for row in entries
+    ]
     widths = []
     for column in zip(*rows, strict=True):
         widest = max(measure(cells, size) for cell in column for cells in cell)
@@ -202,10 +211,10 @@ def _lay_out(entries: Entries, size: int, most: int) -> Layout:
     return Layout(rows, widths, size)
 
 
-def _wrap(cells: Line, size: int, most: int) -> list[Line]:
-    if measure(cells, size) <= most:
+def _wrap_cell(cells: Line, size: int, max_width: int) -> list[Line]:
+    if measure(cells, size) <= max_width:
         return [cells]
-    return [row.cells for row in abridge(cells, size, MAX_CELL_ROWS, most)]
+    return [row.cells for row in abridge(cells, size, MAX_CELL_ROWS, max_width)]
 
 
 def _index_body(entries: Entries) -> dict[CellPlace, Entry]:
