@@ -1,6 +1,6 @@
 """The lanes of the space-time diagram, and a row on which symbols and arrows are drawn.
 
-A row has the step's number, a lane for each node, and a note. The lanes are evenly spaced, and
+A row has the step's number, a lane for each node, and a note. The lanes are one *pitch* apart, and
 compete with the note for the width: `Lanes.fit` settles that once, so that all rows line up.
 
 A `Canvas` is the lanes' part of one row. It starts with the bare lanes, and later characters cover
@@ -44,11 +44,11 @@ WORD_PITCH = 10
 MAX_PITCH_WITH_IDS = 14
 """The widest pitch if the notes name the messages. Beyond it, columns serve the notes better."""
 
-NAMED_PITCH = 17
 LAST_LANE_COLUMNS = 4
-"""The distance at which a name such as AppendEntries fits on an arrow, and the least that the last
-lane needs.
-"""
+"""The least that the last lane needs. No arrow runs to its right, so it needs no whole pitch."""
+
+NAMED_PITCH = 17
+"""The distance at which a name such as AppendEntries fits on an arrow."""
 
 VALUED_PITCH = 26
 """The distance at which a value fits beside such a name."""
@@ -75,20 +75,29 @@ class Lanes(Record):
     def fit(cls, pids: Sequence[Pid], columns: int, last: int = 0, ids: bool = True) -> Lanes:
         """Choose a readable pitch for a diagram whose last step is `last`.
 
-        With `ids`, notes get at least a third of the width, unless there are very many nodes.
-        Without, the lanes come first, so that the names fit on their arrows.
+        With `ids`, the lanes get up to two thirds of the room beside the step numbers, or more if
+        they would be too close. Without, only the arrows name the messages, so the lanes may take
+        the notes' room too. For example, 100 columns give these pitches:
+
+        nodes  with ids                          without
+            3  14, the maximum                   20, all that the notes can spare
+            5  12, two thirds of the room        17, enough for a name
+           13   5, to leave the notes their 24    7, all the room
         """
         count = len(pids)
         digits = max(len(str(last)), MIN_DIGITS)
         room = columns - digits - MARGIN_SIGNS
-        even_share = (room * 2 // 3) // max(count, 1)
-        pitch = min(max(even_share, PREFERRED_PITCH), MAX_PITCH_WITH_IDS)
+        in_two_thirds = (room * 2 // 3) // max(count, 1)
+        pitch = min(max(in_two_thirds, PREFERRED_PITCH), MAX_PITCH_WITH_IDS)
         if pitch * count + MIN_NOTE_COLUMNS > room:
-            pitch = min(pitch, max((room - MIN_NOTE_COLUMNS) // count, MIN_PITCH))
+            beside_least_notes = (room - MIN_NOTE_COLUMNS) // count
+            pitch = min(pitch, max(beside_least_notes, MIN_PITCH))
         if not ids:
             # Names may take the notes' columns, but values only those that the notes can spare.
-            for_names = min((room - LAST_LANE_COLUMNS) // max(count - 1, 1), NAMED_PITCH)
-            for_values = min((room - PREFERRED_NOTE_COLUMNS) // count, VALUED_PITCH)
+            without_notes = (room - LAST_LANE_COLUMNS) // max(count - 1, 1)
+            beside_full_notes = (room - PREFERRED_NOTE_COLUMNS) // count
+            for_names = min(without_notes, NAMED_PITCH)
+            for_values = min(beside_full_notes, VALUED_PITCH)
             pitch = max(pitch, for_names, for_values)
         tight = room - pitch * count < PREFERRED_NOTE_COLUMNS
         return cls(tuple(pids), pitch, digits, tight, ids)
@@ -121,6 +130,7 @@ class Lanes(Record):
 
     def head(self) -> Line:
         """Return the header row, with each node's name above its lane."""
+        # A name is cut one column short of the pitch, so that a space follows it.
         names = "".join(pad(pad(pid, self.pitch - 1), self.pitch) for pid in self.pids)
         return line(" " * self.left, (names.rstrip(), "name"))
 
@@ -241,7 +251,11 @@ class Canvas:
                 self.tags[x + i] = tag
 
     def _draw_mark(self, pid: Pid, sign: str, text: str, tag: str) -> None:
-        """Draw a symbol on a lane, with `text` beside it if that fits before the next lane."""
+        """Draw a symbol on a lane, and `text` between it and the next lane.
+
+        A text that is too long is shortened, by whole words if possible. Between `narrow` lanes it
+        is left out instead.
+        """
         x = self.lanes.x(pid)
         self.put(x, sign, tag)
         if not self.lanes.narrow or self.lanes.can_fit(text):
@@ -282,9 +296,13 @@ class Canvas:
         """Write a label on its arrow, next to the head, which takes `head_columns` up to `end`.
 
         A label that would have to be cut there goes beside the arrow if it can.
+
+        ├───Ack─▶●      with room to spare, a piece of the shaft sets it off from the head
+        ├Promise▶●      without
+        ├──▶● Promise   beside the arrow
         """
         low, high = sorted((start, end))
-        room = high - low - head_columns - 1
+        room = high - low - head_columns - 1  # the shaft, less one column
         if label.least_columns > room and self._write_beside(label, low, high, tag):
             return
         text = label.fit(room)

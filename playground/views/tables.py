@@ -6,6 +6,8 @@ narrows the widest. The heading then counts the columns that the second step has
 
 The first column names the rows, and always stays. In most tables the last is the result, and stays
 too. A table whose headings are numbered, such as a log, keeps its most notable slots instead.
+
+A *column* is one of the table's. Widths are in characters, and `room` is the width available.
 """
 
 from __future__ import annotations
@@ -18,14 +20,18 @@ from playground.protocol.pictures import DOWN, LEADS, Table
 from playground.text.styled_text import line, pad, width
 from playground.views.marks import CROSS, NEW_MARKER, FigureRow, tag_of, text_of
 
-MIN_CELL_COLUMNS = 4
+GAP_WIDTH = 1
+MARKER_WIDTH = 1
+"""The space after each column, and the place for the marker of a change in all but the first."""
+
+MIN_CELL_WIDTH = 4
 """The minimum width of a table column."""
 
-MIN_SLOT_COLUMNS = 24
+MIN_SLOT_WIDTH = 24
 """The minimum width of a log slot, which must show the symbol at its end."""
 
-ENDING_COLUMNS = 11
-"""The width of "… 380 more", with the space before it."""
+COUNT_WIDTH = 11
+"""The width of the count of omitted columns, such as "… 380 more", with the space before it."""
 
 
 class _TableCell(NamedTuple):
@@ -43,17 +49,21 @@ _Widths = dict[int, int]
 """The width of each visible column by its index, from left to right."""
 
 
-def split_table(table: Table, columns: int) -> list[Table]:
-    """Split a table into parts that fit. Each repeats the first column; the last has the note."""
+def split_table(table: Table, room: int) -> list[Table]:
+    """Split a table into parts that fit. Each repeats the first column; the last has the note.
+
+    A part has at least one further column, even if that is too wide.
+    """
     grid = [table.head, *table.rows]
-    # Besides its text, a column has a gap and, except for the first, the marker of a change.
-    names, *others = (max(width(text_of(c)) for c in each) + 2 for each in zip(*grid, strict=True))
+    text_widths = [max(width(text_of(c)) for c in column) for column in zip(*grid, strict=True)]
+    names_width, *other_widths = text_widths
     starts = [1]  # the first column of each part, after the names
-    used = names - 1
-    for x, needed in enumerate(others, 1):
-        if used + needed > columns and x > 1:
+    used = names_width + GAP_WIDTH
+    for x, text_width in enumerate(other_widths, 1):
+        needed = MARKER_WIDTH + text_width + GAP_WIDTH
+        if used + needed > room and x > 1:
             starts.append(x)
-            used = names - 1
+            used = names_width + GAP_WIDTH
         used += needed
     parts = []
     for start, end in zip_longest(starts, starts[1:]):
@@ -62,11 +72,11 @@ def split_table(table: Table, columns: int) -> list[Table]:
     return parts
 
 
-def table_lines(now: Table, then: Table, columns: int) -> Iterator[FigureRow]:
+def table_lines(now: Table, then: Table, room: int) -> Iterator[FigureRow]:
     """Yield the heading and the rows of a table, with its changes since `then` marked."""
     grid = _list_cells(now, then)
     extras = [now.head.index(name) for name in now.extras if name in now.head[1:]]
-    widths, omitted = _fit_columns([*zip(*grid, strict=True)], columns, extras)
+    widths, omitted = _fit_columns([*zip(*grid, strict=True)], room, extras)
     for y, row in enumerate(grid):
         cells = [(f"{pad(row[x].text, size)} ", row[x].tag) for x, size in widths.items()]
         if omitted and y == 0:
@@ -110,25 +120,23 @@ def _draw_row(head: Sequence[str], row: Sequence[Any], old: dict[str, Any]) -> l
     return cells
 
 
-def _fit_columns(
-    table: Sequence[_Column], columns: int, extras: Iterable[int]
-) -> tuple[_Widths, int]:
+def _fit_columns(table: Sequence[_Column], room: int, extras: Iterable[int]) -> tuple[_Widths, int]:
     """Return the widths of the visible columns, and the number of omitted ones besides extras."""
     widths = {x: max(width(cell.text) for cell in column) for x, column in enumerate(table)}
     for x in extras:
-        if _add_up(widths.values()) > columns:
+        if _add_up(widths.values()) > room:
             widths.pop(x, None)
-    count = len(widths)
+    count_without_extras = len(widths)
     essential = 0, max(widths)  # the names and the result
-    least = MIN_SLOT_COLUMNS if _is_numbered(table) else MIN_CELL_COLUMNS
-    if _add_up(min(size, least) for size in widths.values()) > columns:
-        widths, columns = _drop_columns(table, widths, columns, essential)
-    _narrow_columns(widths, columns, essential)
-    return widths, count - len(widths)
+    least = MIN_SLOT_WIDTH if _is_numbered(table) else MIN_CELL_WIDTH
+    if _add_up(min(size, least) for size in widths.values()) > room:
+        widths, room = _drop_columns(table, widths, room, essential)
+    _narrow_columns(widths, room, essential)
+    return widths, count_without_extras - len(widths)
 
 
 def _drop_columns(
-    table: Sequence[_Column], widths: _Widths, columns: int, essential: Collection[int]
+    table: Sequence[_Column], widths: _Widths, room: int, essential: Collection[int]
 ) -> tuple[_Widths, int]:
     """Keep the most important columns that fit whole, but at least two.
 
@@ -136,17 +144,18 @@ def _drop_columns(
     """
     if _is_numbered(table):
         ranked = sorted(widths, key=lambda x: _rank_slot(table[x], x), reverse=True)
-        # The count of omitted columns begins in the padding of the last heading.
+        # A heading such as "7" is much shorter than its slot, and the count begins right after it.
+        # Any slot may turn out to be the last, so only the least such padding is certain.
         padding = min((widths[x] - width(table[x][0].text) for x in ranked[1:]), default=0)
-        ending = max(ENDING_COLUMNS - padding, 0)
+        for_count = max(COUNT_WIDTH - padding, 0)
     else:
-        ranked = sorted(widths, key=lambda x: x not in essential)
-        ending = ENDING_COLUMNS
-    ends = accumulate(widths[x] + 1 for x in ranked)
-    fitting = sum(1 for end in ends if end <= columns - ending)
+        ranked = sorted(widths, key=lambda x: x not in essential)  # those first, then in order
+        for_count = COUNT_WIDTH
+    totals = accumulate(widths[x] + GAP_WIDTH for x in ranked)  # of the best one, two, three, ...
+    fitting = sum(1 for total in totals if total <= room - for_count)
     kept = sorted(ranked[: max(fitting, 2)])
-    room = columns - ending if len(kept) < len(ranked) else columns
-    return {x: widths[x] for x in kept}, room
+    room_left = room - for_count if len(kept) < len(ranked) else room
+    return {x: widths[x] for x in kept}, room_left
 
 
 def _rank_slot(column: _Column, x: int) -> tuple[int, ...]:
@@ -156,10 +165,13 @@ def _rank_slot(column: _Column, x: int) -> tuple[int, ...]:
     return x == 0, "bad" in tags, has_changed, "warn" in tags, x
 
 
-def _narrow_columns(widths: _Widths, columns: int, essential: Collection[int]) -> None:
-    """Narrow the widest column until all fit. An essential one may be twice as wide as others."""
-    while _add_up(widths.values()) > columns and max(widths.values()) > MIN_CELL_COLUMNS:
-        shrinkable = (x for x in widths if widths[x] > MIN_CELL_COLUMNS)
+def _narrow_columns(widths: _Widths, room: int, essential: Collection[int]) -> None:
+    """Narrow the widest column until all fit, or none is wider than `MIN_CELL_WIDTH`.
+
+    An essential column counts as half its width, so it may stay twice as wide as the others.
+    """
+    while _add_up(widths.values()) > room and max(widths.values()) > MIN_CELL_WIDTH:
+        shrinkable = (x for x in widths if widths[x] > MIN_CELL_WIDTH)
         widest = max(shrinkable, key=lambda x: widths[x] / (2 if x in essential else 1))
         widths[widest] -= 1
 
@@ -172,4 +184,4 @@ def _is_numbered(table: Sequence[_Column]) -> bool:
 
 def _add_up(widths: Iterable[int]) -> int:
     """Return the width of these columns, each with the gap after it."""
-    return sum(size + 1 for size in widths)
+    return sum(size + GAP_WIDTH for size in widths)

@@ -38,7 +38,9 @@ TABLE_COLUMNS = 90
 
 
 def list_pictures(run: Snapshot, unjudged: bool = False) -> Drawings:
-    """Return a run's pictures. A note may judge the run, and so answer a question."""
+    """Return a run's pictures. If `unjudged`, they lose their notes, which may judge the run and so
+    give away the answer to a question.
+    """
     pictures = drawings(run.session, run.before, run.state)
     return [(replace(now, note="") if unjudged else now, then) for now, then in pictures]
 
@@ -61,7 +63,7 @@ def draw_every_picture(run: Snapshot, top: int) -> tuple[list[Element], int]:
     elements: list[Element] = []
     for picture, pair in zip(run.session.protocol.pictures, list_pictures(run), strict=True):
         for now, then in split_wide_tables([pair], TABLE_COLUMNS):
-            bottom = top + CAPTION_HEIGHT + _measure(now) + _measure_note(run, now)
+            bottom = top + CAPTION_HEIGHT + _measure_body(now) + _measure_note(run, now)
             elements += _draw(run, picture, now, then, top, bottom).elements
             top = bottom
     return elements, top
@@ -79,7 +81,7 @@ def marks_failure(drawing: Drawing) -> bool:
 def _rank(run: Snapshot, now: Drawing, then: Drawing) -> tuple[bool, ...]:
     """Prefer a picture that shows something, that has changed, and that marks a failure.
 
-    Before anything has happened, a network sets the scene.
+    The criteria apply in that order. Before the first step, a network wins: it sets the scene.
     """
     is_scene = isinstance(now, Network) and not run.state.step
     return is_scene, count_values(now) > 0, now != then, marks_failure(now)
@@ -96,7 +98,12 @@ def _list_values(drawing: Drawing) -> Iterator[Any]:
             yield from (Cell(arrow.dst, arrow.mark) for arrow in drawing.arrows)
 
 
-def _measure(drawing: Drawing) -> int:
+def _measure_body(drawing: Drawing) -> int:
+    """Return a generous height for a drawing without its caption and note.
+
+    A table gets two rows more than it has, and a timeline two for each lane and two more. A network
+    gets at least a row for each node, because it may become a table.
+    """
     match drawing:
         case Table():
             return ROW_HEIGHT * (len(drawing.rows) + 2)
@@ -112,7 +119,7 @@ def _draw(
     texts = [each for each in body.elements if isinstance(each, Text)]
     caption = make_caption(picture, now, " ".join(plain_text(each.cells) for each in texts))
     # The body may not fill its room, so the caption and the note move close to its texts.
-    y = top + MIN_SIZE + 6
+    y = top + MIN_SIZE + 6  # the caption's baseline: one line and a small margin below the top
     if texts and not isinstance(now, Network):  # whose arrows may rise above its texts
         y = max(y, min(each.y - each.size for each in texts) - CAPTION_HEIGHT)
     elements = [_centre(caption, MIN_SIZE, y), *body.elements]

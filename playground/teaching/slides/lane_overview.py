@@ -2,6 +2,12 @@
 
 All rows have one height, and begin with the lane's name and marks. The sides share the rest of a
 row evenly, with a wall between them. `lane_boxes` fills the boxes.
+
+A *lane* is one of the compared protocols, and a *side* is a part of its partitioned network.
+
+                a1 a2          a3            labels, only where they differ from the row above
+    1 Paxos     [ box ]   ⌇   [ box ]
+    2 ABD       [ box ]   ⌇   [ box ]
 """
 
 from __future__ import annotations
@@ -53,7 +59,7 @@ WALL_WIDTH = 44
 
 
 def draw_overview(rows: Sequence[LaneRow], caption: str, top: int, bottom: int) -> Figure:
-    name_width = _measure_names(rows)
+    name_width = _choose_name_width(rows)
     labelled = _find_labelled(rows)
     room = bottom - top - LABEL_HEIGHT * len(labelled)
     pitch = min(room / len(rows), MAX_ROW_HEIGHT)
@@ -96,8 +102,11 @@ def _split_name(name: str) -> list[Line]:
     return [line((name, "title"))]
 
 
-def _measure_name(cells: Line) -> float:
-    """Return the width that a name needs. If it takes two lines, they are made most even."""
+def _measure_wrapped_width(cells: Line) -> float:
+    """Return the width of a name on one line or, if that is too wide, on two.
+
+    Of all places to break it, the one is taken at which the longer half is shortest.
+    """
     whole = measure(cells, NAME_SIZE)
     if NUMBER_WIDTH + whole + PADDING <= MAX_NAME_WIDTH:
         return whole
@@ -110,8 +119,9 @@ def _measure_name(cells: Line) -> float:
     return min(widths, default=whole)
 
 
-def _measure_names(rows: Sequence[LaneRow]) -> int:
-    widths = [_measure_name(cells) for row in rows for cells in _split_name(row.name)]
+def _choose_name_width(rows: Sequence[LaneRow]) -> int:
+    """Return the width of the column with the lanes' numbers, names and marks."""
+    widths = [_measure_wrapped_width(cells) for row in rows for cells in _split_name(row.name)]
     widths += [measure(mark, MIN_SIZE) for row in rows for mark in row.marks]
     needed = NUMBER_WIDTH + max(widths) + PADDING + 2  # two pixels for errors of rounding
     return round(min(max(needed, MIN_NAME_WIDTH), MAX_NAME_WIDTH))
@@ -123,10 +133,10 @@ def _draw_name(row: LaneRow, area: Area) -> Iterator[Text]:
     width = round(area.width) - NUMBER_WIDTH
     rows = abridge(name, NAME_SIZE, 2, width)
     rows += [each for cells in (*rest, *row.marks) for each in abridge(cells, MIN_SIZE, 2, width)]
-    while len(rows) > 1 and _measure_name_height(rows) > area.height + ROW_GAP:
+    while len(rows) > 1 and _measure_height(rows) > area.height + ROW_GAP:
         rows.pop()
         rows[-1] = rows[-1]._replace(cells=line(*rows[-1].cells, (" …", "dim")))
-    y = area.y + (area.height - _measure_name_height(rows)) / 2
+    y = area.y + (area.height - _measure_height(rows)) / 2
     number = line((str(row.number), "dim"))
     yield Text(round(area.x), round(y + NAME_SIZE * NAME_ASCENT), MIN_SIZE, number)
     for each in rows:
@@ -137,11 +147,13 @@ def _draw_name(row: LaneRow, area: Area) -> Iterator[Text]:
         y += each.size * NAME_SPACING
 
 
-def _measure_name_height(rows: Sequence[Row]) -> float:
+def _measure_height(rows: Sequence[Row]) -> float:
     return sum(row.size * NAME_SPACING for row in rows)
 
 
 def _divide_row(count: int, name_width: int, y: float, height: float) -> list[Area]:
+    """Return `count` equal areas to the right of the names, with a wall's width between them."""
+    # The pitch is an area and its wall. The last area has no wall, so one is added to the room.
     pitch = (TEXT_WIDTH - name_width + WALL_WIDTH) / count
     lefts = (MARGIN + name_width + n * pitch for n in range(count))
     return [Area(left, y, pitch - WALL_WIDTH, height) for left in lefts]
@@ -155,13 +167,24 @@ def _draw_labels(row: LaneRow, areas: Sequence[Area]) -> Iterator[Text]:
 
 def _draw_walls(placed: Sequence[PlacedBox]) -> Iterator[Shape]:
     """Draw a zigzag between each two sides. It goes on through rows that are divided alike."""
-    first = min(area.x for _, area in placed)
-    walled = (area for box, area in placed if area.x > first and not box.is_between)
+    # A wall stands to the left of each box but the first of its row. The box of the nodes that
+    # reach several sides (`is_between`) is not cut off, so it gets none.
+    leftmost = min(area.x for _, area in placed)
+    walled = (area for box, area in placed if area.x > leftmost and not box.is_between)
     for x, areas in group_by(lambda area: area.x - WALL_WIDTH / 2, walled).items():
-        spans: list[tuple[float, float]] = []
-        for area in areas:
-            goes_on = spans and area.y - spans[-1][1] < LABEL_HEIGHT
-            start = spans.pop()[0] if goes_on else area.y
-            spans.append((start, area.y + area.height))
-        for start, end in spans:
+        for start, end in _join_vertically(areas):
             yield Shape("partition", trace_zigzag((x, start), (x, end), tooth=28), "bad", width=4)
+
+
+def _join_vertically(areas: Sequence[Area]) -> list[tuple[float, float]]:
+    """Return the top and bottom of each run of areas that no labels or other rows interrupt."""
+    spans: list[tuple[float, float]] = []
+    for area in areas:
+        top = area.y
+        if spans:
+            previous_top, previous_bottom = spans[-1]
+            if area.y - previous_bottom < LABEL_HEIGHT:
+                spans.pop()
+                top = previous_top
+        spans.append((top, area.y + area.height))
+    return spans

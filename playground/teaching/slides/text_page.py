@@ -56,7 +56,7 @@ def make_text_pages(title: str, place: str, blocks: Sequence[Block]) -> list[Pag
     """Return one page, or several if the text does not fit at the smallest size."""
     blocks = [*_replace_oversized_tables(blocks)]
     size = _choose_size(blocks)
-    texts = _paginate(_fit_tables(blocks, size), size)
+    texts = _paginate(_set_column_widths(blocks, size), size)
     continued = " · ".join(filter(None, [place, "continued"]))
     return [
         Page("text", title, continued if n else place, text, size) for n, text in enumerate(texts)
@@ -81,16 +81,19 @@ def _replace_oversized_tables(blocks: Sequence[Block]) -> Iterator[Block]:
 
 
 def _choose_size(blocks: Sequence[Block]) -> int:
-    """Return the font size. Only a wide table makes it smaller than those of `PAGE_SIZES`."""
+    """Return the largest font size at which the blocks fit one slide, or else the smallest.
+
+    The choice is among the `PAGE_SIZES` that suit every table. If there is none, it is `MIN_SIZE`.
+    """
     tables = [block for block in blocks if isinstance(block, Table)]
     sizes = [size for size in PAGE_SIZES if all(fits_slide(table, size) for table in tables)]
     for size in sizes:
-        if _measure_blocks(_fit_tables(blocks, size), size) <= PAGE_HEIGHT:
+        if _measure_blocks(_set_column_widths(blocks, size), size) <= PAGE_HEIGHT:
             return size
     return min(sizes, default=MIN_SIZE)
 
 
-def _fit_tables(blocks: Sequence[Block], size: int) -> list[Block]:
+def _set_column_widths(blocks: Sequence[Block], size: int) -> list[Block]:
     return [
         (fit_columns(block, size, PAGE_WIDTH) or block) if isinstance(block, Table) else block
         for block in blocks
@@ -103,7 +106,7 @@ def _paginate(blocks: Sequence[Block], size: int) -> list[list[Block]]:
     for block in blocks:
         used = _measure_blocks(texts[-1], size) + _measure_gap(block, size) if texts[-1] else 0
         for part in _split(block, size, PAGE_HEIGHT - used):
-            if texts[-1] and not _fits([*texts[-1], part], size):
+            if texts[-1] and not _fits_height([*texts[-1], part], size):
                 heading = [texts[-1].pop()] if _strands_heading(texts[-1], part, size) else []
                 texts.append(heading)
             texts[-1].append(part)
@@ -114,7 +117,7 @@ def _strands_heading(full: Sequence[Block], following: Block, size: int) -> bool
     """Check whether a full slide ends with a heading that can move to the next."""
     last = full[-1]
     is_heading = isinstance(last, Paragraph) and last.form == "heading"
-    return is_heading and len(full) > 1 and _fits([last, following], size)
+    return is_heading and len(full) > 1 and _fits_height([last, following], size)
 
 
 def _split(block: Block, size: int, free: int) -> Sequence[Block]:
@@ -122,7 +125,7 @@ def _split(block: Block, size: int, free: int) -> Sequence[Block]:
     match block:
         case Paragraph():
             return split_paragraph(block, size, PAGE_WIDTH, PAGE_HEIGHT)
-        case Table() if not _fits([block], size):
+        case Table() if not _fits_height([block], size):
             return split_table(block, size, free, PAGE_HEIGHT)
     return [block]
 
@@ -173,7 +176,7 @@ def _wrap(paragraph: Paragraph, size: int) -> list[Row]:
     return wrap_paragraphs([paragraph], size, PAGE_WIDTH)
 
 
-def _fits(blocks: Sequence[Block], size: int) -> bool:
+def _fits_height(blocks: Sequence[Block], size: int) -> bool:
     return _measure_blocks(blocks, size) <= PAGE_HEIGHT
 
 
@@ -199,7 +202,9 @@ def _measure_full_height(image: Image) -> int:
 
 
 def _measure_gap(block: Block, size: int) -> int:
-    """Return the space above a block: twice that of narration, except within a list's item."""
+    """Return the space above a block: twice that of narration, once within a list's item, and none
+    above a row of code.
+    """
     gap = round(size * PARAGRAPH_SPACING)
     if not isinstance(block, Paragraph):
         return 2 * gap

@@ -43,12 +43,17 @@ OUTCOME_ROWS = 2
 class ForgeSheet(Modal[None]):
     """Forges a message similar to `like`, or edits `flight`. The last attack is the user's own.
 
-    The other attacks are tried after the sheet has been drawn. The best is then highlighted, but
-    the fields keep the real message until the user chooses an attack.
+    `attacks` is the left list. Its entries are `attacks.attacks`, and `attacks.chosen` is the
+    highlighted one. `parts` is the right list, with a `row` for each part of its `draft`.
 
-    attacks      the left list, whose entries are `attacks.attacks`; `chosen` is the highlighted one
-    parts        the right list, with a `row` for each part of its `draft`
-    _has_chosen  until it is set, `enter` sends the highlighted attack, and afterwards `parts.draft`
+    The other attacks are tried after the sheet has been drawn, so it goes through these states:
+
+    state                       the fields show    `enter` sends
+    `_search` is running        the real message   the best attack, after completing the search
+    the attacks are listed      the real message   the best attack, which is highlighted
+    the user `_has_chosen`      the chosen draft   the fields
+
+    The user chooses by moving to an attack, or by entering the fields, which is possible at once.
     """
 
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -73,7 +78,7 @@ class ForgeSheet(Modal[None]):
         self._submit = submit
         self._find_objection = find_objection
         self._like = Draft.of(like) if like else None
-        self.attacks = AttackList(forger, self._finish)
+        self.attacks = AttackList(forger, self._complete_search)
         self.parts = DraftRows(forger, self._like)
         offered = ready_made and not is_program(session.protocol.name)
         self.attacks.display = offered
@@ -95,13 +100,16 @@ class ForgeSheet(Modal[None]):
     def on_mount(self) -> None:
         self.hues = getattr(self.app.screen_stack[-2], "hues", None)  # from the screen below
         self.query_one("#outcome").can_focus = False
-        if self._like or not self._search:
-            self._begin()
+        if self._like or not self._search:  # else the search does it, so that the sheet opens fast
+            self._load_real_message()
         (self.attacks if self.attacks.display else self.parts).focus()
         self.call_after_refresh(self.run_worker, self._search_in_background)
 
-    def _begin(self) -> None:
-        """Show the real message. If none is selected, finding one takes a short run."""
+    def _load_real_message(self) -> None:
+        """Make the real message the "By hand" attack and show its fields, unless that is done.
+
+        If no message is selected, finding one takes a short run.
+        """
         if not self.attacks.attacks:
             own = self._like or self._forger.start()
             self.attacks.insert([try_attack(self._forger, BY_HAND_LABEL, own)], 0)
@@ -114,22 +122,22 @@ class ForgeSheet(Modal[None]):
             self._try_next()
             await asyncio.sleep(0)
 
-    def _finish(self) -> None:
+    def _complete_search(self) -> None:
         """Complete the list, so that a key typed ahead acts on the attacks as any other does."""
         while self._search:
             self._try_next()
 
     def _try_next(self) -> None:
         """Advance the search for attacks by one trial, and list them when it ends."""
-        self._begin()
+        self._load_real_message()
         try:
             next(self._search or iter(()))
         except StopIteration as end:
-            self._offer(end.value, "no ready-made attack has an effect now")
+            self._end_search(end.value, "no ready-made attack has an effect now")
         except BadInput as error:
-            self._offer([], error.sentence)
+            self._end_search([], error.sentence)
 
-    def _offer(self, found: list[Attack], otherwise: str) -> None:
+    def _end_search(self, found: list[Attack], otherwise: str) -> None:
         """List the attacks. If none were found, hide the list and say `otherwise`."""
         self._search = None
         self.attacks.is_complete = True
@@ -151,7 +159,7 @@ class ForgeSheet(Modal[None]):
         """When the fields get the focus before any choice, highlight the user's own attack."""
         if self.parts.has_focus and not self._has_chosen:
             self._has_chosen = True
-            self._begin()
+            self._load_real_message()
             self.attacks.place(self.attacks.count() - 1)
             self.attacks.fit_to_size()
         self._show_outcome()
@@ -167,10 +175,10 @@ class ForgeSheet(Modal[None]):
     @on(Lines.Moved)
     def _follow_cursor(self, event: Lines.Moved) -> None:
         if event.control is self.attacks and not self._search:  # mounting also posts this
-            self._choose()
+            self._load_highlighted_attack()
         self._show_outcome()
 
-    def _choose(self) -> None:
+    def _load_highlighted_attack(self) -> None:
         """Load the highlighted attack into the fields."""
         self._has_chosen = True
         self.parts.load(self.attacks.chosen.draft)
@@ -230,14 +238,14 @@ class ForgeSheet(Modal[None]):
     @on(Lines.Chosen, "#attacks")
     def _handle_click(self, event: Lines.Chosen) -> None:
         event.stop()
-        self._choose()  # a click on the highlighted attack does not move the cursor
+        self._load_highlighted_attack()  # a click on that attack does not move the cursor
         if event.chain > 1:
             self.action_submit()
 
     def action_submit(self) -> None:
         """Send the draft and close the sheet, or show why that fails."""
         if not self._has_chosen:
-            self._finish()
+            self._complete_search()
         if self.parts.has_focus and self.parts.row.tree is None:  # the row that adds an item
             self.parts.action_turn(1)
         elif not self.parts.problem:
@@ -246,11 +254,11 @@ class ForgeSheet(Modal[None]):
                 # Try it first, or a forgery that fails would still start the next round.
                 self._forger.send(self._draft)
                 errors = (self._submit(each) for each in lines)
-                wrong = next(filter(None, errors), "")  # stops at the first
+                problem = next(filter(None, errors), "")  # stops at the first
             except BadInput as error:
-                wrong = error.sentence
-            if wrong:
-                self._show_outcome(problem=wrong)
+                problem = error.sentence
+            if problem:
+                self._show_outcome(problem=problem)
             else:
                 self.dismiss()
 

@@ -83,7 +83,12 @@ class Stroke(NamedTuple):
 
 
 class Row(NamedTuple):
-    """A stroke in the present view. `mark` says why its step is pointed out."""
+    """A stroke in the present view.
+
+    is_latest  it belongs to the latest action
+    violates   its step violates a property
+    mark       a note that points out its step, such as "proves the answer"; not the shape "mark"
+    """
 
     stroke: Stroke
     is_latest: bool
@@ -118,11 +123,12 @@ class Past:
         """Return at most `most` rows, oldest first. They include the proof, unless scrolled."""
         rows = self._list_until(state, min(self.until or state.step, state.step), most)
         if rows and self.until is None and self.proof and self.proof < rows[0].stroke.steps.start:
+            # The proof is older than the rows in view. End half a view after it instead.
             return self._list_until(state, self.proof + most // 2, most)
         return rows
 
     def _list_until(self, state: State, last: int, most: int) -> list[Row]:
-        """Return the `most` rows that end with step `last`, oldest first."""
+        """Return at most `most` rows that end with step `last`, oldest first."""
         rows: list[Row] = []
         for group in self._list_groups(state, min(last, state.step)):
             rows[:0] = _fold(group)
@@ -143,14 +149,14 @@ class Past:
                 blamed = {out.pid for out in stroke.outputs if violation.blames(out.pid, step)}
                 stroke = _blame(stroke, blamed)
             violates = violation is not None and violation.step == step
-            row = Row(stroke, step > self.since, violates, self._find_mark(step))
+            row = Row(stroke, step > self.since, violates, self._find_note(step))
             if group and not _is_alike(row, group[-1]):
                 yield group[::-1]
                 group = []
             group.append(row)
         yield group[::-1]
 
-    def _find_mark(self, step: int) -> Cell | None:
+    def _find_note(self, step: int) -> Cell | None:
         return ("proves the answer", "key") if step == self.proof else self.find_mark(step)
 
     def _find_stroke(self, step: int) -> Stroke:

@@ -112,7 +112,7 @@ class Scene:
 
     @property
     def network_note(self) -> Line:
-        """The cuts that no wall can show."""
+        """What no wall can show: single cut links, and *bridges*, which reach several sides."""
         links = self.partition.links
         bridges = [pid for pid in self.partition.bridges if pid not in self.state.world.down]
         reach = "several sides" if links and len(self.partition.sides) > 2 else "every side"
@@ -183,6 +183,7 @@ class Scene:
 
         def describe(view: NodeView) -> Hashable:
             """Return what must be equal for nodes to share a card."""
+            # A node's own name makes its key unique, so that it shares no card.
             own = view.pid if view.pid in apart or view.pid in self.requests else ""
             badge = view.up, view.corrupt, view.status, view.outcome, view.crash_after
             return own, self.side[view.pid], view.full_role, badge, *(row.now for row in view.rows)
@@ -198,7 +199,10 @@ class Scene:
         blocked = selection.blocked
         passable = selection.passable
         at = selection.index if selection.index < len(passable) else 0  # 0 if it is a blocked one
-        start = max(min(at - MAX_MESSAGES // 2, len(passable) - MAX_MESSAGES), 0)
+        # The window is centred on that message, as far as the ends of the queue allow.
+        centred_start = at - MAX_MESSAGES // 2
+        last_start = len(passable) - MAX_MESSAGES
+        start = max(min(centred_start, last_start), 0)
         window = passable[start : start + MAX_MESSAGES]
         chosen = (flights[key] for key in window + blocked[-MAX_BLOCKED_MESSAGES:])
         sends = _group_sends(sorted(chosen, key=lambda flight: flight.order))
@@ -235,7 +239,8 @@ def _group_sends(flights: Iterable[InFlightMessage]) -> list[Send]:
     """Group messages by send. A repeat, such as a heartbeat, joins the oldest equal message.
 
     A wire has one chip for each receiver, so a step's second message of a kind to the same receiver
-    begins another send.
+    begins another send. If one step sends Vote 1 to a, Vote 1 to b and Vote 2 to a, the first two
+    are one send, and the third is another.
     """
     sends: dict[Hashable, Send] = {}
     send_of_pile: dict[Hashable, Send] = {}

@@ -33,7 +33,10 @@ from playground.views.stage.surface import Chip, StageDrawing
 
 
 def count_wire_rows(scene: Scene, decks: Sequence[Deck]) -> tuple[int, int]:
-    """Return the rows that show every message in stacks, and those that show them on wires."""
+    """Return the rows that show every message in stacks, and those that show them on wires.
+
+    The first is never the greater: in as many rows as there are sends, wires are drawn instead.
+    """
     sends = _list_sends(scene, decks)
     _, folded, omitted = scene.traffic
     deck_of = index_decks(decks)
@@ -71,6 +74,9 @@ def _fit_chips(places: tuple[_ChipPlace, ...], src: int, name_columns: int, pitc
 
     The sender's name is centred on column `src`. No chip reaches the next lifeline, `pitch` columns
     away, or it would seem to be for that node. Each width is tried in turn, the greatest first.
+
+    At a pitch of 10, a chip far from all else gets 17 columns, and chips on neighbouring lifelines
+    get 9 each. If no greater width fits, the result is 1.
     """
     between_neighbours = 2 * pitch - 3  # with a blank column beside each of their lifelines
     most = min(between_neighbours, *(place.right - place.left for place in places))
@@ -79,7 +85,7 @@ def _fit_chips(places: tuple[_ChipPlace, ...], src: int, name_columns: int, pitc
         spans = [(start, start + columns) for start in starts]
         pairs = zip(places, spans, strict=True)
         reach = max(max(place.x - start, end - place.x) for place, (start, end) in pairs)
-        if reach >= pitch:
+        if reach >= pitch:  # a wall or an edge has pushed a chip as far as the next lifeline
             continue
         if all(place.x != src for place in places):  # else the name is behind a chip
             name_start = src - name_columns // 2
@@ -156,7 +162,12 @@ class Wires:
             self._surface.centre(self._surface.columns // 2, y, more)
 
     def _draw_wires(self, rows: range, roomy: bool) -> None:
-        """Draw a wire for each send. Spare rows go first to two-line chips, and then to gaps."""
+        """Draw a wire for each send. The rows beyond one for each wire are spent in this order:
+
+        1. on a second line for the wires that need it (see `_heights`), from the top
+        2. if `roomy` and any content is shortened, on a second line for every wire, if all fit
+        3. if `roomy`, on a gap between each two wires, if all fit
+        """
         wires = self._wires
         heights = self._heights
         if roomy and 2 * len(wires) <= len(rows):
@@ -164,7 +175,8 @@ class Wires:
             if any(is_shortened(flight, wire.columns) for wire in wires for flight in wire.send):
                 heights = [2] * len(wires)
         spare = len(rows) - len(wires)
-        gap = 1 if roomy and sum(heights) + len(wires) - 1 <= len(rows) else 0
+        rows_with_gaps = sum(heights) + len(wires) - 1
+        gap = 1 if roomy and rows_with_gaps <= len(rows) else 0
         y = rows.start
         for wire, height in zip(wires, heights, strict=True):
             tall = height > 1 and spare > 0
@@ -187,22 +199,24 @@ class Wires:
         return _Wire(send, src, name, inboxes, columns)
 
     def _draw_wire(self, wire: _Wire, y: int, tall: bool) -> None:
-        """Draw a wire and its chips. It is bold up to `goal`, the selected message's receiver."""
+        """Draw a wire and its chips. It is bold up to the selected message's receiver."""
         surface = self._surface
         x_of = self._cards.x
         send, src, name, inboxes, columns = wire
         ends = sorted({src, *inboxes})
         surface.text(ends[0], y, "─" * (ends[-1] - ends[0]), "wire")
         traced = self._scene.traced
-        goal = x_of[traced.envelope.dst] if traced and traced in send else None
-        if goal is not None:
-            surface.text(min(src, goal), y, "━" * abs(goal - src), "focus")
+        traced_x = x_of[traced.envelope.dst] if traced and traced in send else None
+        if traced_x is not None:
+            surface.text(min(src, traced_x), y, "━" * abs(traced_x - src), "focus")
         for x in self._cards.walls:
             surface.text(x, y, "║", "bad")
-        surface.centre(src, y, line((name, "name" if goal is None else "key")))
+        surface.centre(src, y, line((name, "name" if traced_x is None else "key")))
         for x, flights in inboxes.items():
-            chip = self._place(self._maker.make(flights, columns, sender=False, tall=tall), x, y)
-            tag = "key" if x == goal else "dim"
+            chip = self._add_centred_chip(
+                self._maker.make(flights, columns, sender=False, tall=tall), x, y
+            )
+            tag = "key" if x == traced_x else "dim"
             if src < x:
                 surface.text(chip.x - 1, y, "▸", tag)
             elif src > x:
@@ -216,7 +230,7 @@ class Wires:
         right = min((wall for wall in walls if wall > x), default=self._surface.columns)
         return _ChipPlace(x, left, right)
 
-    def _place(self, chip: Chip, x: int, y: int) -> Chip:
+    def _add_centred_chip(self, chip: Chip, x: int, y: int) -> Chip:
         """Centre a chip on a column, as far as the walls allow."""
         start = self._find_place(x).centre(chip.columns)
         self._drawing.add_chip(chip._replace(x=start, y=y))
@@ -231,12 +245,15 @@ class Wires:
         grid: list[list[tuple[int, Target]]] = []  # row n has the nth chip of each stack
         for x, inbox in inboxes:
             stack = stack_messages(inbox, room)
-            count = len(stack) if len(stack) <= room else max(room - 1, 1)  # a row counts the rest
-            shown = scroll_stack(stack, current, count)
+            # If the stack is too tall, its last row is kept for "+3 more".
+            chip_count = len(stack) if len(stack) <= room else max(room - 1, 1)
+            shown = scroll_stack(stack, current, chip_count)
             for y, equal in zip(rows, shown, strict=False):
-                self._place(self._maker.make(equal, self._cards.pitch - 1, sender=True), x, y)
+                self._add_centred_chip(
+                    self._maker.make(equal, self._cards.pitch - 1, sender=True), x, y
+                )
             if more := len(inbox) - sum(map(len, shown)):
-                y = rows[-1] if room > 1 else rows[0] - 1  # a single row is taken by its chip
+                y = rows[-1] if room > 1 else rows[0] - 1  # above a single row, which has a chip
                 self._surface.centre(x, y, line((f" +{more:,} more ", "dim")))
             grid += [[] for _ in stack[len(grid) :]]  # as many rows as the tallest stack so far
             for row, equal in zip(grid, stack, strict=False):

@@ -83,7 +83,9 @@ class Diagram:
         return self.steps[page.steps.start : page.steps.stop]
 
     def narrow(self, page: Page) -> Diagram:
-        """Return this diagram without the nodes that have no part in a page, if they are many."""
+        """Return this diagram without the nodes that have no part in a page, if its lanes are more
+        than `MAX_ROOMY_LANES`.
+        """
         steps = self.list_steps(page)
         used = {pid for step in steps for pid, event in step.events.items() if event.is_visible}
         used |= {pid for message in list_messages(steps) for pid in message.link}
@@ -122,6 +124,7 @@ class Diagram:
         is_wide = right - left > TEXT_WIDTH / 2  # half a slide has no room for roles and cards
         is_empty = not any(step.is_visible for step in self.list_steps(page))
         if focus.view == "step" and is_empty and is_wide:
+            # With nothing to draw on lifelines, the page introduces the nodes, if that fits.
             cast = draw_cast(
                 self._list_views(page), self._list_cards(page, focus, CAST_CARD_HEIGHT), top, bottom
             )
@@ -150,9 +153,11 @@ class Diagram:
         return [node_view(pid, None, state) for pid in self.lanes if pid in state.world.nodes]
 
     def _list_cards(self, page: Page, focus: Focus, gap: int) -> list[cards.Card]:
-        """Return the boxes with the nodes' state. A row, or a long or citing overview, has none."""
-        is_short = len(page.steps) <= MAX_STEPS_WITH_CARDS and not focus.cited
-        if focus.view == "row" or (focus.view == "overview" and not is_short):
+        """Return the boxes with the nodes' state. A row has none, and neither has an overview that
+        needs their room for many steps, or for the labels of cited ones.
+        """
+        needs_room = len(page.steps) > MAX_STEPS_WITH_CARDS or bool(focus.cited)
+        if focus.view == "row" or (focus.view == "overview" and needs_room):
             return []
         steps = self.list_steps(page)
         chooser = RowChooser(steps, self._get_state_before(page), page, focus, self.wording)

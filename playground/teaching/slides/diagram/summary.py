@@ -91,7 +91,11 @@ def list_words(text: str) -> frozenset[str]:
 
 
 def _stem(word: str) -> str:
-    """Return what "vote", "Votes", "voted" and "voting" share. A short word stays as it is."""
+    """Return what "vote", "Votes", "voted" and "voting" share: "vot".
+
+    An ending goes only if three letters remain. A single letter keeps its case, so that the value
+    "A" differs from the article "a".
+    """
     return re.sub(r"(?<=...)(e|es|s|ed|ing)$", "", word.lower()) if len(word) > 1 else word
 
 
@@ -116,7 +120,12 @@ def find_mentioned(
 ) -> list[Message]:
     """Return those of some earlier messages in flight that the narration talks about.
 
-    `own` are the messages of the figure's steps. The most definite way of naming wins.
+    `own` are the messages of the figure's steps. If the narration names nodes, only the messages
+    from or to those count. Then the first of these ways of naming that finds any wins:
+
+    by kind      "the Accept is still on its way"
+    by sender    "c1's write", although the figure has other nodes' writes of its own
+    by "flight"  "two messages are in flight"
     """
     at_named_nodes = list_at_named_nodes(flying, own, beat)
     if by_kind := _find_named_by_kind(at_named_nodes, own, beat, is_question):
@@ -163,8 +172,9 @@ def _find_named_by_sender(
 def choose_shown(steps: Sequence[Step], most: int, needed: Collection[int]) -> set[int]:
     """Return the numbers of about `most` steps to draw.
 
-    They form equally long runs: one from the first step, one up to each `needed` step, and one up
-    to the last.
+    They form equally long runs, which may overlap: one from the first step, one up to each `needed`
+    step, and one up to the last. Nine of the steps 1 to 50, with 20 needed, are 1-3, 18-20 and
+    48-50.
     """
     first = steps[0].n
     last = steps[-1].n
