@@ -87,7 +87,7 @@ class Map(dict[K, V]):
     def __init__(self, items: Iterable[tuple[K, V]] = ()) -> None: ...
     def __init__(self, items: Mapping[K, V] | Iterable[tuple[K, V]] = ()) -> None:
         if items != ():
-            super().__init__(_ordered(_fix_values(dict(items))))
+            super().__init__(_sort_by_key(_fix_values(dict(items))))
 
     def _refuse(self, *_: object, **__: object) -> NoReturn:
         raise TypeError("a Map cannot change; `m |= {k: v}` rebinds m to a new one")
@@ -100,14 +100,14 @@ class Map(dict[K, V]):
         dict.update(result, _fix_values(other))
         if len(result) == len(self):  # there is no new key, so the order still holds
             return result
-        ordered = _ordered(result)
-        return result if ordered is result else _map(ordered)
+        ordered = _sort_by_key(result)
+        return result if ordered is result else _wrap_sorted(ordered)
 
     __ior__ = __or__  # type: ignore[assignment]  # unlike a dict's, it returns a new map
 
     def without(self, *keys: K) -> Map[K, V]:
         """Return the map without `keys`. Missing keys are ignored."""
-        return _map({k: v for k, v in self.items() if k not in keys})
+        return _wrap_sorted({k: v for k, v in self.items() if k not in keys})
 
     def __hash__(self) -> int:  # type: ignore[override]  # a dict has no hash
         try:
@@ -123,16 +123,16 @@ class Map(dict[K, V]):
         return text(self)
 
 
-def _map(items: dict[K, V]) -> Map[K, V]:
+def _wrap_sorted(items: dict[K, V]) -> Map[K, V]:
     """Build a Map from items that are already sorted."""
     result: Map[K, V] = Map.__new__(Map)
     dict.update(result, items)
     return result
 
 
-def _ordered(items: dict[K, V]) -> dict[K, V]:
+def _sort_by_key(items: dict[K, V]) -> dict[K, V]:
     """Return the items sorted by key: the same dict if they already are."""
-    keys = _in_order(items)
+    keys = _sort_items(items)
     return items if keys == [*items] else {key: items[key] for key in keys}
 
 
@@ -143,7 +143,7 @@ def _fix_values(items: Mapping[K, V]) -> dict[K, V]:
     return {key: fixed(value) for key, value in items.items()}
 
 
-def _in_order(items: Collection[V]) -> list[V]:
+def _sort_items(items: Collection[V]) -> list[V]:
     """Sort items by `<` where that is a total order, and otherwise by their text."""
     by_text = not _SCALAR_TYPES.issuperset(map(type, items)) and any(map(_holds_sets, items))
     key: Any = text if by_text else None
@@ -189,7 +189,7 @@ class FixedSet(frozenset[V]):
         try:
             return iter(self._members)
         except AttributeError:
-            self._members = _in_order(frozenset(self))
+            self._members = _sort_items(frozenset(self))
             return iter(self._members)
 
     def __reduce__(self) -> tuple[Any, ...]:
@@ -215,7 +215,11 @@ for _name in (
 
 
 def fixed(value: Any) -> Any:
-    """Return an equal value whose iteration order is the same in every process."""
+    """Return an equal value whose iteration order is the same in every process.
+
+    That covers a plain frozenset, and a tuple with one among its own items. It does not search
+    further: `((frozenset(...),),)` is returned as it is.
+    """
     kind = type(value)
     if kind is frozenset:
         return FixedSet(value)
@@ -230,7 +234,11 @@ _RESERVED = {"true", "false", "None"}
 
 
 def text(value: Any) -> str:
-    """Format a value in the notation. The text can be parsed back, and equal values print alike."""
+    """Format a value in the notation, from which it can be parsed back.
+
+    Sets and maps are sorted, so the text does not depend on how they were built. A type that the
+    notation lacks is written as its `repr`.
+    """
     if type(value) is int or isinstance(value, Record):  # the most common values
         return repr(value)
     match value:
@@ -265,7 +273,8 @@ def text(value: Any) -> str:
 
 
 def _format_map(entries: Map[Any, Any]) -> str:
-    pairs = sorted(((text(key), text(value)) for key, value in entries.items()), key=_by_key)
+    pairs = [(text(key), text(value)) for key, value in entries.items()]
+    pairs.sort(key=_natural_by_key)
     return "{" + ", ".join(f"{key}: {value}" for key, value in pairs) + "}"
 
 
@@ -315,7 +324,7 @@ def _is_joinable(char: str) -> bool:
     return category(char)[0] in "LM" and not char.isascii()
 
 
-def _by_key(pair: tuple[str, str]) -> list[tuple[int, int, str]]:
+def _natural_by_key(pair: tuple[str, str]) -> list[tuple[int, int, str]]:
     return _natural(pair[0])
 
 
@@ -337,6 +346,9 @@ def naturally(values: Iterable[V]) -> list[V]:
 def _natural(word: str) -> list[tuple[int, int, str]]:
     """Return a sort key that puts a2 before a10, and (c,) before (c, a2). It has one entry for each
     run of digits or of other characters: which of the two it is, its number, and its text.
+
+    "a10" gives [(0, 0, "a"), (1, 10, ""), (0, 0, "")]. The closing marks of a tuple are dropped
+    first, so that the text of a shorter tuple is a prefix of that of a longer one.
     """
     parts = re.split(r"(\d+)", word.rstrip(",)"))
     return [(1, int(p), "") if p.isdecimal() else (0, 0, p) for p in parts]

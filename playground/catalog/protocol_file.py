@@ -121,7 +121,7 @@ class ProtocolFile:
         return Map({**classes_in(*records, *field_types, *self.events.values()), **self.events})
 
     def event(self, base: type[E], name: str) -> type[E]:
-        """Return the event with this class name or label, ignoring case."""
+        """Return the first event with this class name or label, ignoring case."""
         return self.namesakes(base, name)[0]
 
     def namesakes(self, base: type[E], name: str, fields: Collection[str] = ()) -> list[type[E]]:
@@ -158,7 +158,11 @@ class ProtocolFile:
 
     @cached_property
     def properties(self) -> tuple[Property, ...]:
-        """The protocol's properties, in the order of the file."""
+        """The protocol's properties, in the order of the file.
+
+        Of two with the same name, the later takes the place of the earlier, unless they apply to
+        different roles. One that is bound to several globals is listed once.
+        """
         found: dict[str, Property] = {}
         for later in vars(self.module).values():
             if not isinstance(later, Property) or later in found.values():
@@ -218,11 +222,15 @@ class ProtocolFile:
 
     @cached_property
     def changes(self) -> dict[str, Change]:
-        """The file's subclasses of roles that no node runs unless `bug` selects them, by name."""
+        """The file's subclasses of roles that no node runs unless `bug` selects them, by name.
+
+        Only a user's own file has changes. The class `NoWait` gets the name "no_wait", or
+        "own_no_wait" if a known bug has that name.
+        """
         if self.name in bundled_files() or is_program(self.name):
             return {}
         roles = find_changes(self.module, self.roles)
-        if roles:
+        if roles:  # only then is it worth creating the nodes
             roles = self._omit_running(roles)
         if not roles:  # without importing the known bugs
             return {}
@@ -270,19 +278,21 @@ class ProtocolFile:
                 name = to_snake_case(role.__name__)
                 bugs[name] = Bug(name, role, role.__breaks__, role.__found_by__, role.__needs__)
         for bug in bugs.values():
-            self._find_mask(bug, {})  # checks the names of its properties and needs
+            self._find_mask_of_bug(bug, {})  # checks the names of its properties and needs
         return bugs
 
     def find_mask(self, setup: Mapping[str, Any]) -> Mask:
         """Return what keeps a set-up's known bug, or a change, from showing. Raises BadInput.
 
-        A bug may need a setting, such as more nodes. The mask is empty if nothing is in its way.
+        First, the selected bug may need a setting, such as more nodes. Otherwise the file may have
+        a change that the set-up does not select. If neither applies, the mask is empty.
         """
         bug = self.find_bug(setup)
-        mask = self._find_mask(bug, setup) if bug else Mask()
+        mask = self._find_mask_of_bug(bug, setup) if bug else Mask()
         return mask if mask.why else find_unused(self, setup)
 
-    def _find_mask(self, bug: Bug, setup: Mapping[str, Any]) -> Mask:
+    def _find_mask_of_bug(self, bug: Bug, setup: Mapping[str, Any]) -> Mask:
+        """Return the settings that a bug needs and the set-up lacks. An error names the bug."""
         try:
             with report_errors(sys.modules.get(bug.role.__module__, self.module), "needs"):
                 return find_mask(self, bug, setup)
@@ -368,7 +378,7 @@ class ProtocolFile:
 
     def setup(self, arguments: Mapping[str, Any] = Map()) -> Nodes:
         """Create the nodes. String arguments are parsed as notation; `bug` selects a bug."""
-        given = with_layers(self.module.setup, self.convert(arguments), self._load_layers)
+        given = with_layers(self.module.setup, self.convert(arguments), self._make_below)
         with report_errors(self.module, "setup"):
             try:
                 nodes = supervise(self.module, partial(self.module.setup, **given))
@@ -383,7 +393,7 @@ class ProtocolFile:
         return give_states(self, nodes, arguments)
 
     def setup_to_start(self, arguments: Mapping[str, Any]) -> Nodes:
-        """Create the nodes of a session. For a real program, this already starts processes."""
+        """Create the nodes of a session. `ProgramFile` overrides this to start processes too."""
         return self.setup(arguments)
 
     def locate_problem(self, function: str, problem: str) -> BadInput:
@@ -408,7 +418,8 @@ class ProtocolFile:
                 f"setup argument {name}: {error.sentence}", keys=("setup", name)
             ) from None
 
-    def _load_layers(self, layers: Any) -> Below:
+    def _make_below(self, layers: Any) -> Below:
+        """Turn the value of a `Layers` setting into what `with_layers` needs of that protocol."""
         below = self._find_layers(layers)
         name = str(layers) if isinstance(layers, Layers | str) else below.name
         return Below(name, below.parameters, below.setup)
@@ -445,7 +456,7 @@ class ProtocolFile:
 
     def _suggest_settings(self, bug: Bug, arguments: Mapping[str, Any]) -> str:
         """Return a clause that says with which settings a bug can be injected, or ""."""
-        mask = self._find_mask(bug, arguments)
+        mask = self._find_mask_of_bug(bug, arguments)
         if mask.why:
             return f"; use {mask.spell('form')} (in a shell, {mask.spell()})"
         fix = ""

@@ -88,17 +88,25 @@ def availability_property(workload: Workload) -> Property:
 
 
 def neighbours(nodes: tuple[Pid, ...], shape: Topology) -> Map[Pid, tuple[Pid, ...]]:
-    """Return each node's neighbours. A grid is filled row by row, and a tree level by level."""
+    """Return each node's neighbours. A grid is filled row by row, and a tree level by level.
+
+    Six nodes as a grid:  0 - 1 - 2    and as "tree2":     0
+                          |   |   |                      1   2
+                          3 - 4 - 5                     3 4  5
+    """
     side = ceil(sqrt(len(nodes)))
 
     def linked(low: int, high: int) -> bool:
         match shape:
             case "grid":
-                return high - low == side or (high - low == 1 and high % side != 0)
+                is_below = high - low == side
+                is_next_in_row = high - low == 1 and high % side != 0
+                return is_below or is_next_in_row
             case "line":
                 return high - low == 1
             case "tree" | "tree2" | "tree3" | "tree4":
-                return low == (high - 1) // _TREE_FAN_OUTS[shape]
+                parent = (high - 1) // _TREE_FAN_OUTS[shape]
+                return low == parent
             case "total":
                 return True
 

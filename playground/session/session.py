@@ -168,7 +168,8 @@ class Session:
     def refusal(self, line: str) -> str | None:
         """Return why a line can't be executed now, or None if it can, without executing it.
 
-        Raises BadInput if the line is invalid.
+        Raises BadInput if the line is invalid, or is a command that `_resolve` does not support,
+        such as `deliver`, `run` or `undo`.
         """
         error = self.find_refusal(line)
         return None if error is None else str(error)
@@ -184,7 +185,10 @@ class Session:
         return None
 
     def actions(self, line: str) -> list[Action]:
-        """Return the core actions for a line, or [] if refused. Raises BadInput if invalid."""
+        """Return the core actions for a line, or [] if refused. Raises BadInput if invalid.
+
+        An action that only a session has, such as an edit or a replay, is left out.
+        """
         if self.refusal(line) is not None:
             return []
         return [action for action in self._resolve(parse(line)) if isinstance(action, Action)]
@@ -202,8 +206,8 @@ class Session:
             workload = []
             with suppress(BadInput):  # a script runs even if the workload does not fit its set-up
                 workload = self.protocol.workload(self.nodes)
-            words = yield from verdicts(self.history, self.properties, workload)
-            self._verdicts = self.state, words
+            statuses = yield from verdicts(self.history, self.properties, workload)
+            self._verdicts = self.state, statuses
         return dict(self._verdicts[1])
 
     def outside(self, state: State | None = None) -> list[str]:
@@ -300,7 +304,7 @@ class Session:
     def _apply_to_messages(self, verb: Verb, which: c.Selector) -> None:
         """Apply a verb to the selected messages. A wildcard skips those it does not apply to."""
         links = [(src, dst) for src in which.srcs for dst in which.dsts]
-        if not which.wild and len(links) > 1:  # each link that is named must have one
+        if not which.wild and len(links) > 1:  # as in p1>a1,a2: each link must have a message
             for src, dst in links:
                 self._apply_to_messages(verb, replace(which, src=src, dsts=(dst,), more_srcs=()))
             return

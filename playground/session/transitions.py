@@ -187,6 +187,7 @@ def advance(state: State, requested: SessionAction | Action, monitor: Monitor) -
             flight = _find_flight(state, key)
             action = Edit(flight.envelope, message, _count_copies_ahead(state, flight))
         case ReplayMessage(_, envelope, to):
+            # The sender never sent it to another receiver, so the core sees that as a forgery.
             action = Replay(envelope) if to is None else Forge(envelope)
         case CrashInStep():
             raise TypeError("only a History can interrupt the last step")
@@ -243,11 +244,11 @@ def _record_step(
     message that it acts on, if any.
     """
     flights = state.flights
-    base = ZERO_DEPTH  # the causal chain that leads to this step
+    cause = ZERO_DEPTH  # the causal chain that leads to this step
     # A delivery, a drop or an edit uses the message up. An edit's result gets a new id below.
     if flight is not None and not isinstance(action, Duplicate):
         flights = flights.delete(flight.key)
-        base = Depth(flight.depth, flight.writes)
+        cause = Depth(flight.depth, flight.writes)
     after = replace(state, world=step.world, step=state.step + 1, flights=flights)
     match action:
         case Deliver() | Drop():
@@ -264,7 +265,7 @@ def _record_step(
             after = replace(after, requests=record_heal(state.requests, step.world))
         case Tick():  # a round counts as one delay, even for a node that receives nothing
             after = replace(after, ticks=after.ticks + 1, ticked=after.step)
-            base = Depth(state.ticks, 0)
+            cause = Depth(state.ticks, 0)
         case Fire(pid, timer):
             after = replace(after, fired=after.fired.set((pid, timer), after.step))
         case Ask() | Crash() | Cut() | Corrupt() | Elapse() | SetClock():
@@ -273,11 +274,11 @@ def _record_step(
             assert_never(action)
     if step.discarded:  # a handler failed after tampering
         after = replace(after, discards=state.discards + 1)
-    swallowed: list[Envelope] = []
+    lost_at_once: list[Envelope] = []
     if step.lost:
-        after, swallowed = _forget_lost(after, step.lost)
+        after, lost_at_once = _forget_lost(after, step.lost)
     if step.node_steps:
-        after = _record_effects(after, base, step, swallowed)
+        after = _record_effects(after, cause, step, lost_at_once)
     if step.world.down and (crashed := step.world.down - state.world.down):
         after = replace(after, requests=record_crash(after.requests, crashed))
     return _record_faults(after, action)
@@ -302,14 +303,16 @@ def _record_injection(
 
 def _record_faults(after: State, action: Action) -> State:
     """Add the kind of fault that an action is, if any, to those that may excuse a goal."""
-    faults = list_excuses((action,), after.world.down, down=(), corrupt=())
+    # A node that is down counts as a "crash", even if a crash point and not this action caused it.
+    # Who is still down or Byzantine can be read from the world, so it is not recorded.
+    faults = list_excuses((action,), began_down=after.world.down, down=(), corrupt=())
     return after if faults <= after.faults else replace(after, faults=after.faults | faults)
 
 
-def _record_effects(state: State, base: Depth, step: Step, swallowed: list[Envelope]) -> State:
-    """Record the nodes' sends, writes and outputs, extending the causal chain `base`.
+def _record_effects(state: State, cause: Depth, step: Step, lost_at_once: list[Envelope]) -> State:
+    """Record the nodes' sends, writes and outputs, extending the causal chain `cause`.
 
-    `swallowed` holds the messages that were lost when they were sent.
+    `lost_at_once` holds the messages that were lost when they were sent.
     """
     envelopes = iter(step.sent)  # one for each Send to another node, in the same order
     # The fields are updated in locals, so that the state is copied once and not for each effect.
@@ -328,8 +331,8 @@ def _record_effects(state: State, base: Depth, step: Step, swallowed: list[Envel
         pid = node_step.pid
         # The step continues the longer chain: the node's own, or that of the event.
         own = depths.get(pid, ZERO_DEPTH)
-        delays = max(own.delays, base.delays)
-        written = max(own.writes, base.writes)
+        delays = max(own.delays, cause.delays)
+        written = max(own.writes, cause.writes)
         for effect in node_step.effects:
             if isinstance(effect, Send):
                 if effect.to == pid:  # handled within this step, so it never travels
@@ -340,8 +343,8 @@ def _record_effects(state: State, base: Depth, step: Step, swallowed: list[Envel
                     name = type(envelope.message).__name__
                     sent = sent.set(name, sent.get(name, 0) + 1)
                 numbers += 1  # a message that is lost at once still uses up an id
-                if swallowed and envelope in swallowed:
-                    swallowed.remove(envelope)
+                if lost_at_once and envelope in lost_at_once:
+                    lost_at_once.remove(envelope)
                     continue
                 depth = delays if access else delays + 1
                 flight = InFlightMessage(keys, numbers, 0, envelope, state.step, depth, written)

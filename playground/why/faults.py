@@ -101,8 +101,8 @@ class Fault(NamedTuple):
 
 
 def list_faults(run: RecordedRun) -> list[Fault]:
-    """Return the faults of a run. Timeouts are not among them, because nearly every run needs its
-    timeouts.
+    """Return the faults of a run. A timeout is none, because nearly every run needs its timeouts,
+    unless it breaks the model's bound on drift.
     """
     return [
         Fault(kind, index, move, undo)
@@ -163,8 +163,9 @@ def _has_other_fault(run: RecordedRun, outcome: Rerun, kept: list[Fault]) -> boo
     one, or a forgery from outside for that of a traitor.
     """
     # It may break the same assumptions as the run, but those on order only as a kept fault does.
-    tolerated = {each.breach.assumption for each in run.last.outside} - ORDER_ASSUMPTIONS
-    allowed = tolerated | {breach.assumption for f in kept for breach in f.move.breaches}
+    broken_by_run = {each.breach.assumption for each in run.last.outside}
+    broken_by_kept = {breach.assumption for fault in kept for breach in fault.move.breaches}
+    allowed = (broken_by_run - ORDER_ASSUMPTIONS) | broken_by_kept
     if any(each.breach.assumption not in allowed for each in outcome.outside):
         return True
     # Before its continuation, no ordinary step may have turned into a fault.
@@ -222,11 +223,11 @@ def _classify(run: RecordedRun, index: int, move: Move) -> Iterator[tuple[Kind, 
         case EditInFlight():
             yield "edit", omit
         case Crash(pid):
-            down = find_crash(run, index, pid)
-            if down is None:
+            down_at = find_crash(run, index, pid)
+            if down_at is None:
                 yield "crash point", omit
             else:
-                yield "crash", _undo_crash(run, index, down, pid)
+                yield "crash", _undo_crash(run, index, down_at, pid)
         case Recover(pid, amnesia=True):
             # The node still recovers, but with its disk.
             keep_disk = {index: lambda state, _, monitor: advance(state, Recover(pid), monitor)}
@@ -296,27 +297,27 @@ def find_crash(run: RecordedRun, index: int, pid: Pid) -> int | None:
     return None
 
 
-def _undo_crash(run: RecordedRun, index: int, down: int, pid: Pid) -> Change:
+def _undo_crash(run: RecordedRun, index: int, down_at: int, pid: Pid) -> Change:
     """Leave out a crash, the recovery and the reports in between, and deliver what was missed.
 
-    The crash of move `index` takes effect in move `down`. The missed messages are those that it
-    kept the node from sending in that move, and those sent to the node before it was up again.
+    The crash of move `index` takes effect in move `down_at`. The missed messages are those that
+    it kept the node from sending in that move, and those sent to the node before it was up again.
     """
-    up = _find_move(run, down, lambda move: pid not in move.after.world.down)
+    up_at = _find_move(run, down_at, lambda move: pid not in move.after.world.down)
     is_unsent = _restrict_to_unsent(
-        run, lambda origin: origin.route.src == pid and origin.move == down
+        run, lambda origin: origin.route.src == pid and origin.move == down_at
     )
 
     def is_missed(origin: Origin) -> bool:
-        return is_unsent(origin) or (origin.route.dst == pid and origin.move < up)
+        return is_unsent(origin) or (origin.route.dst == pid and origin.move < up_at)
 
     # With rounds or clocks, a missed message arrives at once, even if a later move delivers it.
     early = run.first.world.rules.model.timing != "async"  # else any delay is allowed
     omitted = {index}
-    omitted.update(i for i in range(down, up) if _is_report_about(pid, run.moves[i]))
-    if up < len(run.moves):  # the node recovers, in move `up`
-        omitted.add(up)
-    return Change(frozenset(omitted), owed=(Owed(down, is_missed, early),))
+    omitted.update(i for i in range(down_at, up_at) if _is_report_about(pid, run.moves[i]))
+    if up_at < len(run.moves):  # else the node never recovers
+        omitted.add(up_at)
+    return Change(frozenset(omitted), owed=(Owed(down_at, is_missed, early),))
 
 
 def _is_report_about(pid: str, move: Move) -> bool:

@@ -129,17 +129,18 @@ def converge(run: Run, limits: Limits, *, retry: bool = True) -> Convergence:
         return Convergence()
     adversary = Adversary(run, limits, Random(0))
     _stop_faults(adversary)
-    owed = _owed_goals(run, limits)
+    owed = _list_owed_goals(run, limits)
     if not (owed and _expects_progress(adversary)):
         return Convergence()
     faulty = tuple(run.log)
-    for report in _reports(run, limits):
+    for report in _list_accurate_reports(run, limits):
         adversary.handle_event(report)
     missed = settle(adversary, owed)
     hangs = tuple(Hang(goal, faulty, tuple(run.log), tuple(run.bodies)) for goal in missed)
     if not retry:
         return Convergence(hangs)
     of_workload = limits.plan.workload_goals
+    # Phase 4 leaves out the workload goals that were reached, since a request would undo them.
     retested = [g for g in owed if g.property.name not in of_workload or g.property in missed]
     missed, requests = _retry(adversary, retested, missed)
     if not missed:
@@ -156,6 +157,7 @@ def _stop_faults(adversary: Adversary) -> None:
         adversary.choose(pid)
     for pid in sorted(run.down - adversary.limits.may_stay_down):
         adversary.recover(pid)
+    # A new adversary takes the whole workload to be unasked, but the run has had a part of it.
     asked = Counter(action for action in run.log if isinstance(action, Ask))
     adversary.unasked = list((Counter(adversary.unasked) - asked).elements())
     adversary.ask_workload()
@@ -165,9 +167,9 @@ def _stop_faults(adversary: Adversary) -> None:
         adversary.ask_workload()
 
 
-def _owed_goals(run: Run, limits: Limits) -> list[Check]:
+def _list_owed_goals(run: Run, limits: Limits) -> list[Check]:
     """Return the goals that neither the run's faults nor its inputs excuse."""
-    excuses = _excuses(run)
+    excuses = _list_run_excuses(run)
     plan = limits.plan
     goals = [goal for goal in run.checker.goals if not goal.property.excuses & excuses]
     if plan.inputs.is_exceeded_by(run.log):
@@ -185,7 +187,7 @@ def _retry(
     adversary.serial = FIRST_SERIAL
     rounds = []
     for attempt in range(1 + RETRIES):
-        if asks := _submit_requests(adversary, stuck=bool(missed), last=attempt == RETRIES):
+        if asks := _submit_round(adversary, is_stuck=bool(missed), is_last=attempt == RETRIES):
             rounds.append(asks)
             missed_now = settle(adversary, goals)
             # After the first round, only a goal that every round has missed stays in the list.
@@ -195,17 +197,17 @@ def _retry(
     return missed, tuple(rounds)
 
 
-def _submit_requests(adversary: Adversary, stuck: bool, last: bool) -> tuple[Ask, ...]:
+def _submit_round(adversary: Adversary, is_stuck: bool, is_last: bool) -> tuple[Ask, ...]:
     """Give new requests to the nodes that run no client program, and return those taken."""
     run = adversary.run
     mark = len(run.log)
-    for request in _new_requests(adversary, stuck, last):
+    for request in _choose_round(adversary, is_stuck, is_last):
         if run.body(request.pid).program is None:
             adversary.request(request)
     return tuple(action for action in run.log[mark:] if isinstance(action, Ask))
 
 
-def _excuses(run: Run) -> set[Excuse]:
+def _list_run_excuses(run: Run) -> set[Excuse]:
     """Return the kinds of fault that the run has had, which some goals accept as an excuse."""
     return list_excuses(run.log, run.runner.start.down, run.down, run.corrupt)
 
@@ -222,7 +224,7 @@ def _expects_progress(adversary: Adversary) -> bool:
     """
     limits = adversary.limits
     run = adversary.run
-    inputs = adversary.limits.plan.inputs
+    inputs = limits.plan.inputs
     crashed = {action.pid for action in run.log if isinstance(action, Crash)}
     suspected = _find_suspected(run)  # the others may have excluded them, as if they had crashed
     if not limits.tolerates(crashed | limits.plan.start.down | suspected | run.corrupt):
@@ -231,22 +233,25 @@ def _expects_progress(adversary: Adversary) -> bool:
     return not clients or not clients <= run.down
 
 
-def _new_requests(adversary: Adversary, stuck: bool, last: bool) -> list[AskTemplate]:
-    """Return the requests of one round: one for a healthy system, and all for one that is stuck.
+def _choose_round(adversary: Adversary, is_stuck: bool, is_last: bool) -> list[AskTemplate]:
+    """Return the requests of one round. A run `is_stuck` if it has missed a goal so far.
+
+    not stuck          the first repeatable request, to see that the system still serves one
+    stuck              all repeatable requests
+    stuck, last round  also the inputs without arguments, which often stand for a user's timeout
 
     A stuck system gets no request that would make its client abandon the one that it waits for.
-    In the last round it also gets inputs without arguments, which often stand for a user's timeout.
     """
-    requests = _list_repeatable_requests(adversary, last)
-    if not stuck:
+    requests = _list_repeatable_requests(adversary, is_last)
+    if not is_stuck:
         return requests[:1]
-    if last:
+    if is_last:
         others = adversary.limits.plan.inputs.others
         requests += [request for request in others if not request.templates[0].fields]
     return [request for request in requests if not is_one_at_a_time(request.kind)]
 
 
-def _list_repeatable_requests(adversary: Adversary, last: bool) -> list[AskTemplate]:
+def _list_repeatable_requests(adversary: Adversary, is_last: bool) -> list[AskTemplate]:
     """Return the workload's requests at its own clients. Their peers are asked too if a client is
     down, or in the last round after a fault, from which a node may only catch up by asking.
     """
@@ -255,12 +260,12 @@ def _list_repeatable_requests(adversary: Adversary, last: bool) -> list[AskTempl
     requests = [request for request in inputs.repeats if request.pid not in run.down]
     clients = {ask.pid for ask in inputs.workload}
     are_clients_up = bool(clients) and clients.isdisjoint(run.down)
-    if not are_clients_up or (last and _excuses(run)):
+    if not are_clients_up or (is_last and _list_run_excuses(run)):
         return requests
     return [request for request in requests if request.pid in clients]
 
 
-def _reports(run: Run, limits: Limits) -> Iterator[Ask]:
+def _list_accurate_reports(run: Run, limits: Limits) -> Iterator[Ask]:
     """Yield the reports of accurate oracles, for every user that is up.
 
     Each kind of oracle gets only its own kind of report: `Appoint` names the first of its users
@@ -279,10 +284,14 @@ def _reports(run: Run, limits: Limits) -> Iterator[Ask]:
 
 
 def settle(adversary: Adversary, goals: list[Check]) -> list[Property]:
-    """Run with messages faster than timers, and return the goals that never held."""
+    """Run with messages faster than timers, and return the goals that never held.
+
+    Each pass delivers the messages, checks the goals, and then gives the inputs that users owe or,
+    if those change nothing, fires a timer.
+    """
     run = adversary.run
     missed = goals
-    end = len(run.log) + STEPS + len(run.network)
+    end = len(run.log) + STEPS + len(run.network)  # a backlog does not use up the STEPS
     quiet = 0  # the passes in a row in which no node has changed
     while missed and len(run.log) < end and quiet < IDLE_TIMEOUTS:
         before = run.bodies[:]
@@ -308,7 +317,10 @@ def _give_owed_inputs(adversary: Adversary) -> bool:
 
 
 def _drain(adversary: Adversary, end: int) -> None:
-    """Deliver messages and continue clients, until nothing is left or the run has `end` steps."""
+    """Deliver messages and continue clients, until nothing is left or the run has `end` steps.
+
+    The length is checked only between batches, so the last batch may go beyond `end`.
+    """
     run = adversary.run
     while len(run.log) < end:
         events: list[Action] = [ask for pid in run.pids if (ask := run.next_input(pid))]

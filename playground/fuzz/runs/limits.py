@@ -2,6 +2,9 @@
 
 `core.assumptions.find_breaches` makes the same decision after the fact, and every counterexample is
 replayed against it. The core has no rules for oracles; those here match the live schedule.
+
+A `CrashGroup` is some nodes, and the number of them that may be down at once. A *crash point* is a
+crash that is set to happen in the middle of a node's next step.
 """
 
 from __future__ import annotations
@@ -46,8 +49,11 @@ from playground.protocol.roles import stack
 
 
 def _is_reboot_safe(plan: Plan) -> bool:
-    """Return whether the protocol should stay safe across a reboot, as stable fields indicate.
-    Paxos with two acceptors tolerates no crash, but only its progress depends on that.
+    """Return whether the protocol should stay safe across a reboot, whatever its crash bound.
+
+    Paxos with two acceptors tolerates no crash, but only its progress depends on that. The sign of
+    such a protocol is that it has stable fields, and that no safety property needs the crash bound.
+    A model with traitors or groups of its own is taken at its word.
     """
     model = plan.start.rules.model
     if model.byzantine or plan.start.rules.groups or not (model.recovery and plan.reboots):
@@ -59,8 +65,11 @@ def _is_reboot_safe(plan: Plan) -> bool:
 
 
 def _allows_replays(start: World) -> bool:
-    """Return whether a run may pretend that a delivered message had been duplicated. The duplicate
-    must have been able to stay in flight all the while, without anything noticing.
+    """Return whether a run may pretend that a delivered message had been duplicated.
+
+    The duplicate must have been able to stay in flight all the while, without anything noticing.
+    But it would hold up a FIFO link, use up a link's capacity, miss a bound on delays, or show in a
+    property that observes the messages in flight.
     """
     rules = start.rules
     model = rules.model
@@ -96,12 +105,12 @@ class Limits:
             # Allow one crash although the model tolerates none, to test safety across a reboot.
             self.crashes = 1
         self._reliable = reliable_nodes(start)
-        # A group bounds how many of its members may be down. Runs keep to `_groups`, which allows
-        # the reboot above. Progress is only required within `_tolerated`, which does not.
+        # Runs keep to `_run_bounds`, and progress is required within `_progress_bounds`. The two
+        # differ only by the extra crash above.
         declared = [CrashGroup(group.members, group.crashes) for group in start.rules.groups]
-        self._groups = declared or [CrashGroup(self.counted, self.crashes)]
-        self._tolerated = declared or [CrashGroup(self.counted, self.model.crashes)]
-        self.crashable = [pid for pid in self.processes if has_room(self._groups, set(), pid)]
+        self._run_bounds = declared or [CrashGroup(self.counted, self.crashes)]
+        self._progress_bounds = declared or [CrashGroup(self.counted, self.model.crashes)]
+        self.crashable = [pid for pid in self.processes if has_room(self._run_bounds, set(), pid)]
         self.may_stay_down = self._find_dispensable()
 
         self.replays = _allows_replays(start)
@@ -115,21 +124,27 @@ class Limits:
                 self.oracle_users[kind] = users
 
     def _find_dispensable(self) -> frozenset[Pid]:
-        """Return the nodes that may stay down: those whose role tolerates a minority of failures. A
-        lone coordinator or proposer may block all others until it recovers.
+        """Return the nodes that may stay down: those whose role keeps a majority, even if all the
+        tolerated failures strike that role.
+
+        If one failure is tolerated, any of three acceptors may stay down, but neither of two
+        proposers, nor a lone coordinator. Such a node may block all others until it recovers.
         """
         nodes = self.plan.start.nodes
         found = set[Pid]()
-        for members, most in self._tolerated:
+        for members, most in self._progress_bounds:
             faulty = most + self.byzantine
             role_sizes = Counter(type(nodes[pid]) for pid in members)
             found |= {pid for pid in members if 2 * faulty < role_sizes[type(nodes[pid])]}
         return frozenset(found)
 
     def tolerates(self, faulty: Set[Pid]) -> bool:
-        """Return whether the model allows all these nodes to be faulty at the same time."""
-        # A failure beyond a group's crash bound counts as a Byzantine one.
-        beyond = (len(faulty & {*members}) - most for members, most in self._tolerated)
+        """Return whether the model allows all these nodes to be faulty at the same time.
+
+        A failure beyond a group's crash bound counts as a Byzantine one. So a model with one group,
+        one crash and one traitor tolerates two faulty nodes in that group, but not three.
+        """
+        beyond = (len(faulty & {*members}) - most for members, most in self._progress_bounds)
         return sum(excess for excess in beyond if excess > 0) <= self.byzantine
 
     def allows(self, run: Run, action: Action) -> bool:
@@ -155,7 +170,7 @@ class Limits:
                 return "duplicating" in self.model.links or e.src in run.corrupt
             case Forge(e):
                 return e.src in run.corrupt and self._is_on_link(e)
-            case Elapse(by) if self.model.delay is not None:
+            case Elapse(by) if self.model.delay is not None:  # time must not skip a deadline
                 due = run.until_due()
                 return due is None or by <= due
             case Deliver() | Fire() | Tick() | Elapse():
@@ -184,7 +199,7 @@ class Limits:
             return False
         # A crash beyond the crash bound is a Byzantine fault. Only traitors get one, so that the
         # properties know that the node is faulty, also after it has recovered without its memory.
-        allowed = pid in run.corrupt or has_room(self._groups, run.down - run.corrupt, pid)
+        allowed = pid in run.corrupt or has_room(self._run_bounds, run.down - run.corrupt, pid)
         survivors = len(self.processes) - len(run.down) - 1
         return allowed and (survivors > 0 or self.model.recovery)
 
@@ -192,7 +207,7 @@ class Limits:
         """Return whether an input keeps to the model. For an oracle's report, that means that it is
         as accurate as the oracle promises.
         """
-        if asked in self._workload.get(pid, ()):
+        if asked in self._workload.get(pid, ()):  # the protocol's own choice of inputs is trusted
             return True
         # A detector may be wrong only if it can retract a suspicion.
         fallible = pid in self.oracle_users.get(Clear, ()) and not self.plan.perfect_detector

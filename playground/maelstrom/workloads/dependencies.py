@@ -113,7 +113,10 @@ class Dependencies:
             yield from ((first, writer) for first in first_overwriter.get(key, ()))
 
     def real_time_edges(self) -> Iterator[Edge]:
-        """Yield a chain of moments, which leads from each reply to every later request."""
+        """Yield a chain of moments, which leads from each successful reply to every later request.
+
+        If T1 is answered at 2 and T2 begins at 5, it has T1 → ("time", 2) → ... → ("time", 5) → T2.
+        """
         moments = []
         for index, op in enumerate(self._ops):
             moments.append(op.invoked)
@@ -127,7 +130,12 @@ class Dependencies:
         """Yield the rw edges that real time adds.
 
         A version precedes every write of its key that began after a client knew of it, and so do
-        its readers.  Of those writes, the one that was known first constrains them most.
+        its readers.  Of those writes, the one that was known first constrains them most, so only
+        that one gets an edge.
+
+        For example, T1 writes x=1 and is answered at time 2.  T2 begins at 3, and writes x=2
+        without reading x.  So x=2 is the later version, and T3, which reads x=1, precedes T2.  If
+        T3 began after T2 was answered, `real_time_edges` closes the cycle: T3's read was stale.
         """
         by_key: dict[Any, list[_Write]] = defaultdict(list)
         for version, writer in self._writer.items():
@@ -138,11 +146,12 @@ class Dependencies:
         for writes in by_key.values():
             writes.sort(key=lambda write: write.began)
             beginnings = [write.began for write in writes]
-            # For each position, the write from there on that was known first.
-            from_last = accumulate(((write.known, write.writer) for write in reversed(writes)), min)
-            first_known = [writer for _, writer in from_last][::-1]
+            # `first_known[i]` is the writer that was known first among `writes[i:]`: a running
+            # minimum, taken from the end.
+            backwards = ((write.known, write.writer) for write in reversed(writes))
+            first_known = [writer for _, writer in accumulate(backwards, min)][::-1]
             for write in writes:
-                later = bisect_right(beginnings, write.known)
+                later = bisect_right(beginnings, write.known)  # `writes[later:]` began after that
                 if later < len(writes):
                     yield from ((r, first_known[later]) for r in self._readers[write.version])
 
@@ -151,7 +160,7 @@ class Dependencies:
         successors = defaultdict(list)
         for each in edges:
             for earlier, later in each:
-                if earlier != later:
+                if earlier != later:  # a reader that overwrites its version has an edge to itself
                     successors[earlier].append(later)
         try:
             TopologicalSorter(successors).prepare()
@@ -163,7 +172,10 @@ class Dependencies:
 
 
 def _shortest_cycle(successors: dict[Hashable, list[Hashable]], start: int) -> list[int]:
-    """Search breadth first, where only transactions count as steps."""
+    """Return the transactions of a shortest cycle through `start`, which must lie on one.
+
+    The search is breadth first, and only transactions count as steps.
+    """
     parents: dict[Hashable, Hashable] = {}
     queue = deque[Hashable]([start])
     while start not in parents:

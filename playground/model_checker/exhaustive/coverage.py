@@ -4,6 +4,8 @@ A search runs its handlers untraced, and caches each distinct call. Afterwards t
 again under a `LineTracer`, which starts with all lines of the roles' methods and strikes out each
 one that runs. The first line of a method stands for its call, which tells a method that was never
 called from a branch that was never taken.
+
+An *unrun* line or handler has never run. An *idle* handler may have run, but never had an effect.
 """
 
 from __future__ import annotations
@@ -97,8 +99,12 @@ def find_unrun_lines(
 class LineTracer:
     """Records which lines of the nodes' methods run.
 
-    A method is traced only until all its lines have run, so that tracing costs little in the end.
-    Within `monitor`, each line costs something only the first time.
+    `trace` records a call in one of two ways:
+
+    sys.settrace    by default. It slows down every line, so a method is traced only until all its
+                    lines have run, and `run_call` skips the handlers that can reach no new line.
+    sys.monitoring  within `monitor`, from Python 3.12. A line costs something only until it has
+                    been recorded, so `run_call` need not skip anything.
     """
 
     def __init__(self, nodes: Iterable[Role]) -> None:
@@ -109,22 +115,22 @@ class LineTracer:
         self._codes = list(codes.values())
         # The lines of each method that have not run. The key is its code's identity, because
         # hashing a code object reads all of it.
-        self._missing = {key: _list_line_numbers(code) for key, code in codes.items()}
-        # For each handler, the sets in `_missing` of the methods that it may call.
+        self._unrun_by_code = {key: _list_line_numbers(code) for key, code in codes.items()}
+        # For each handler, the sets in `_unrun_by_code` of the methods that it may call.
         self._reachable: dict[tuple[type[Role], str], list[set[int]]] = {}
-        self._monitored: int | None = None  # the thread that is in `monitor`
-        self._is_recording = False
-        find_missing = self._missing.get
+        self._monitoring_thread: int | None = None  # the thread that is in `monitor`
+        self._is_recording = False  # whether that thread is in `trace`, where lines count
+        find_unrun = self._unrun_by_code.get
 
         # The functions for `sys.settrace`: `enter` runs at each call, and `follow` at each line.
         def follow(frame: FrameType, _event: str, _arg: Any) -> Any:
-            self._missing[id(frame.f_code)].discard(frame.f_lineno)
+            self._unrun_by_code[id(frame.f_code)].discard(frame.f_lineno)
             return frame.f_trace
 
         def enter(frame: FrameType, event: str, arg: Any) -> Any:
-            if not (missing := find_missing(id(frame.f_code))):
+            if not (unrun := find_unrun(id(frame.f_code))):
                 return None
-            missing.discard(frame.f_code.co_firstlineno)
+            unrun.discard(frame.f_code.co_firstlineno)
             return follow
 
         self._enter = enter
@@ -139,7 +145,7 @@ class LineTracer:
         """
         # Such a call runs handlers of lower layers, about which this role's code says nothing.
         is_stacked = node.layers and (call.path or call.handler in FOR_ALL_LAYERS)
-        if is_stacked or self._monitored or self._may_run_new_lines(node, call.handler):
+        if is_stacked or self._monitoring_thread or self._may_run_new_lines(node, call.handler):
             return self.trace(run_call, node, call, clock)
         after, effects = run_handler(node, call.handler, call.args, clock, call.original)
         if node.layers and Request in map(type, effects):
@@ -148,19 +154,22 @@ class LineTracer:
 
     def _may_run_new_lines(self, node: Role, handler: str) -> bool:
         """Return whether a call of this handler needs to be traced, which makes it much slower."""
-        missing = self._reachable.get((type(node), handler))
-        if missing is None:
+        unrun = self._reachable.get((type(node), handler))
+        if unrun is None:
             # `callees` is None if the call graph can't tell, and then any method may run.
+            # `holders` are the fields with roles in them, whose methods the handler may call.
             holders = [name for name, value in vars(node).items() if _holds_roles(value)]
             callees = find_callees(type(node), handler, [*node.layers, *holders])
             codes = self._codes if callees is None else [each.__code__ for each in callees]
-            missing = [self._missing[id(code)] for code in codes if id(code) in self._missing]
-            self._reachable[type(node), handler] = missing
-        return any(missing)
+            unrun = [
+                self._unrun_by_code[id(code)] for code in codes if id(code) in self._unrun_by_code
+            ]
+            self._reachable[type(node), handler] = unrun
+        return any(unrun)
 
     def trace(self, work: Callable[..., T], *given: Any) -> T:
         """Call a function, and record the lines that run until it ends."""
-        if self._monitored == get_ident():
+        if self._monitoring_thread == get_ident():
             was_recording = self._is_recording
             self._is_recording = True
             try:
@@ -181,7 +190,7 @@ class LineTracer:
         A line is switched off for one id in all threads, so tracers cannot share an id.
         """
         with ExitStack() as stack:
-            if not self._monitored and (tool := _claim_tool_id()) is not None:
+            if not self._monitoring_thread and (tool := _claim_tool_id()) is not None:
                 start = _MONITORING.events.PY_START
                 line = _MONITORING.events.LINE
                 stack.callback(_MONITORING.free_tool_id, tool)
@@ -191,8 +200,8 @@ class LineTracer:
                 for code in self._codes:
                     stack.callback(_MONITORING.set_local_events, tool, code, 0)
                     _MONITORING.set_local_events(tool, code, start | line)
-                stack.callback(setattr, self, "_monitored", None)
-                self._monitored = get_ident()
+                stack.callback(setattr, self, "_monitoring_thread", None)
+                self._monitoring_thread = get_ident()
             yield
 
     def _note_call(self, code: CodeType, _offset: int) -> object:
@@ -200,37 +209,44 @@ class LineTracer:
 
     def _note_line(self, code: CodeType, number: int) -> object:
         """Strike out a line, as a callback of `sys.monitoring`, and switch off one that has run."""
-        if self._monitored != get_ident():
+        if self._monitoring_thread != get_ident():
             return None
-        missing = self._missing[id(code)]
+        unrun = self._unrun_by_code[id(code)]
         if self._is_recording:
-            missing.discard(number)
-        return None if number in missing else _MONITORING.DISABLE
+            unrun.discard(number)
+        return None if number in unrun else _MONITORING.DISABLE
 
     @property
     def unrun(self) -> frozenset[Place]:
         """The lines that have not run, in a form that is the same in every process."""
         return frozenset(
-            (k, number) for k, code in enumerate(self._codes) for number in self._missing[id(code)]
+            (index, number)
+            for index, code in enumerate(self._codes)
+            for number in self._unrun_by_code[id(code)]
         )
 
     def list_unrun_lines(self, unrun: frozenset[Place]) -> tuple[Line, ...]:
-        """Return the lines among `unrun` whose method has been called."""
-        called = [(k, n) for k, n in unrun if (k, self._codes[k].co_firstlineno) not in unrun]
+        """Return the branches never taken: the lines among `unrun` whose method has been called."""
+        called = [(index, number) for index, number in unrun if self._was_called(index, unrun)]
         return self.list_all_lines(called)
 
     def list_all_lines(self, places: Iterable[Place]) -> tuple[Line, ...]:
-        return tuple(_read_line(self._codes[k], number) for k, number in sorted(places))
+        """Read the source at each of these places, whether or not its method has been called."""
+        return tuple(_read_line(self._codes[index], number) for index, number in sorted(places))
 
     def list_unrun_handlers(self, unrun: frozenset[Place]) -> tuple[str, ...]:
         """Return the handlers that were never called, as in "Acceptor.accept on Accept"."""
-        uncalled = {id(c) for k, c in enumerate(self._codes) if (k, c.co_firstlineno) in unrun}
+        methods = enumerate(self._codes)
+        uncalled = {id(code) for index, code in methods if not self._was_called(index, unrun)}
         return tuple(
             f"{role.__name__}.{handler} on {event.__name__}"
             for role in self._roles
             for event, handler in role.handlers.items()
             if id(getattr(getattr(role, handler), "__code__", None)) in uncalled
         )
+
+    def _was_called(self, index: int, unrun: frozenset[Place]) -> bool:
+        return (index, self._codes[index].co_firstlineno) not in unrun
 
     def find_methods_used(self, functions: Iterable[object]) -> set[str]:
         """Return the names of the methods that these functions may call, however indirectly."""

@@ -91,6 +91,7 @@ def find_prospect(world: World, goal: Property, recoveries: int = 0) -> Prospect
     counts_messages = model.capacity or in_flight_indices(goal.sees)
     if world.timers and model.timing == "async" and not counts_messages:
         # Links that duplicate and reorder only add runs, and they make retransmissions finite.
+        # Dropping "fifo" from `links`, with a `Bag` as the network, reorders; `copies` duplicates.
         rules = values.replace(world.rules, model=replace(model, links=()))
         relaxed = values.replace(world, rules=rules, network=reduce(Bag.put, world.network, Bag()))
         try:
@@ -109,6 +110,7 @@ def _search_goal(world: World, goal: Property, recoveries: int, copies: bool) ->
     behaviour = Behaviour(world)
     faults = Faults(recoveries=recoveries)
     widths = Widths()
+    # Up to 100 messages in flight leave all 3,000 states; 200 leave a quarter of them.
     crowding = max(len(world.network) / PROOF_MESSAGES, 1) ** 2
     bounds = Bounds(states=ceil(PROOF_STATES / crowding))
     while True:
@@ -158,7 +160,7 @@ def find_exemption(
         return "not_promised"
     asks = [action for action in inputs if isinstance(action, Ask)]
     failed_for_good = end.corrupt if model.recovery else end.corrupt | end.down
-    if asks and all(ask.pid in failed_for_good for ask in asks):
+    if asks and all(ask.pid in failed_for_good for ask in asks):  # no client is left
         return "not_promised"
     if faults & NODE_FAULTS:
         return "failed_node" if _do_retries_help(end, goal, asks) else None
@@ -177,7 +179,10 @@ def _is_refusal(node_steps: Iterable[NodeStep]) -> bool:
 
 
 def has_refusal(world: World, actions: Sequence[Action]) -> bool:
-    """Check whether a request is refused in this run, or by the messages in flight at its end."""
+    """Check whether a request is refused in this run, or in up to RETRY_STEPS steps after it.
+
+    Those steps take the first enabled action, since a refusal may still be in flight.
+    """
     for n in range(len(actions) + RETRY_STEPS):
         action = actions[n] if n < len(actions) else next(enabled_actions(world), None)
         if action is None:
@@ -201,15 +206,16 @@ def list_ignored(world: World, trace: Iterable[Action], asks: Sequence[Ask]) -> 
 
 
 def _do_retries_help(world: World, goal: Property, asks: Sequence[Ask]) -> bool:
+    """Check whether `_run_retries` reaches the goal. A step that fails counts as no."""
     try:
-        return _is_reached_by_retries(world, goal, asks)
+        return _run_retries(world, goal, asks)
     except CannotStep:  # a handler need not accept a request twice
         return False
 
 
-def _is_reached_by_retries(world: World, goal: Property, asks: Sequence[Ask]) -> bool:
+def _run_retries(world: World, goal: Property, asks: Sequence[Ask]) -> bool:
     """Recover the crashed nodes or announce a view without them, and then repeat the requests up
-    to RETRIES times. Check whether the fault-free steps in between reach the goal.
+    to RETRIES times. Return whether the fault-free steps in between reach the goal.
     """
     random = Random(0)
     if world.rules.model.recovery:

@@ -1,4 +1,15 @@
-"""The passing of time in packed worlds, which are integers with a bit field for the time."""
+"""The passing of time in packed worlds, which are integers with a bit field for the time.
+
+A *deadline* is the real time at which a timer is due or, if the model bounds delays, by which a
+message must arrive. The *grain* is an optional further step size of the search. With a grain of 2:
+
+next deadline  steps with bounded delays  steps without
+in 3           2, 3                       2, 3
+in 1           1                          1, 2
+now            none                       2, and the time until the first future deadline
+
+A *body* is one state of a node. A world holds the number of each node's body.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +36,7 @@ class TimeSteps:
         """Yield the time steps that stay within the time limit."""
         now = self._now(world)
         until = self._layout.faults.until
-        for by in self._all_spans(world, now):
+        for by in self._list_step_sizes(world, now):
             if until is None or now + by <= until:
                 yield self._make_move(world, now, by)
 
@@ -33,20 +44,22 @@ class TimeSteps:
         """Return whether the time limit cuts off a step from this world."""
         now = self._now(world)
         until = self._layout.faults.until
-        return until is not None and any(now + by > until for by in self._all_spans(world, now))
+        if until is None:
+            return False
+        return any(now + by > until for by in self._list_step_sizes(world, now))
 
     def _now(self, world: int) -> Instant:
         now = self._layout.time(world)
         assert now is not None
         return now
 
-    def _all_spans(self, world: int, now: Instant) -> list[Instant]:
+    def _list_step_sizes(self, world: int, now: Instant) -> list[Instant]:
         """Return how far time may advance. With bounded delays, it never skips a deadline."""
         due = self._until_due(world, now)
-        spans = {by for by in (due, self._layout.faults.grain) if by}
+        sizes = {by for by in (due, self._layout.faults.grain) if by}
         if self._delay is not None and due is not None:
-            spans = {by for by in spans if by <= due}
-        return sorted(spans)
+            sizes = {by for by in sizes if by <= due}
+        return sorted(sizes)
 
     def _until_due(self, world: int, now: Instant) -> Instant | None:
         """Return the time until the next deadline, as `core.enabled.time_until_due` does.
@@ -64,6 +77,7 @@ class TimeSteps:
         """Return the real times at which timers are due."""
         layout = self._layout
         found = []
+        # `body.due` has each timer's due time on its node's clock, which `clock.when` converts.
         for i, bodies in enumerate(layout.behaviour.bodies):
             number = layout.body_fields[i].of(world)
             deadlines = self._deadlines_by_state.get((i, number))
@@ -74,8 +88,8 @@ class TimeSteps:
                 self._deadlines_by_state[i, number] = deadlines
             found += [when for when in deadlines if when is not None]
             if None in deadlines:  # the clock is stopped, so a due timer stays due
-                local = bodies[number].local_time(now)
-                found += [now for _, when in bodies[number].due if when <= local]
+                reading = bodies[number].local_time(now)
+                found += [now for _, local in bodies[number].due if local <= reading]
         return found
 
     def _message_deadlines(self, world: int, delay: Instant) -> list[Instant]:
@@ -97,7 +111,7 @@ class TimeSteps:
             oldest_allowed = now + by - self._delay
             for e in list(layout.network.contents(world)):
                 if e.dst in down and e.at is not None and e.at < oldest_allowed:
-                    cleared += layout.network.take(e, cleared)
+                    cleared += layout.network.take(e, cleared)  # `take` returns a difference
         # The time is stored as the number of a moment, in a bit field that begins at bit `at`. A
         # move is the difference that it adds to the world: here, the time and the removals.
         time_delta = (layout.moments.number(now + by) - layout.now.of(world)) << layout.now.at

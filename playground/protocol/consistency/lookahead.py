@@ -3,13 +3,22 @@
 The search goes through a history in time order, and would notice a wrong choice only at the read
 that contradicts it. But all results are known in advance, which allows two reductions:
 
--  A state is *shown* (observable) if some response can distinguish it. All other states are merged.
+-  A state is *shown* if some response can distinguish it. All other states are merged.
 -  A value that only one operation writes never comes back once it is gone. So if A is written once
    and a read that is invoked at position 9 returns it, a step that overwrites A *rules out*
    position 9. The search drops such a step unless it has got as far as that position.
 
 Neither may lose a linearization: in doubt, a state counts as shown and a step rules out nothing.
 If all written values are distinct, almost no search remains.
+
+For example, a register is written once each with A, B and C. Its only read is invoked at position
+9, and returns A:
+
+    shown(A)                  True
+    shown(B), shown(C)        False, so the search treats the two as one state
+    hidden(write B)           True, since no response depends on it
+    rules_out(A, write B, B)  9
+    unexplained               NO_POSITION; had the read returned D, the position of its response
 """
 
 from __future__ import annotations
@@ -32,10 +41,10 @@ NO_POSITION = -1
 class Lookahead:
     """The constraints that the responses of a history impose.
 
-    shown        whether a response can distinguish this state from the unobserved ones
-    hidden       whether this call leads from every state to an unobserved one, and no response
-                 depends on it. (While such a call is pending, anything possible from an unobserved
-                 state is possible from every other state.)
+    shown        whether a response can distinguish this state from those that are not shown
+    hidden       whether this call leads from every state to one that is not shown, and no response
+                 depends on it. (While such a call is pending, anything possible from a state that
+                 is not shown is possible from every other state.)
     rules_out    (state, call, next state) -> the position of the last invocation whose result this
                  step makes impossible, or NO_POSITION
     unexplained  the position of the first out-of-thin-air response, which no earlier invocation
@@ -52,22 +61,22 @@ class Lookahead:
 
 
 def register_lookahead(history: History, initial: Hashable) -> Lookahead:
-    """Derive a register's lookahead. A value is observable if a read or compare-and-set uses it."""
+    """Derive a register's lookahead. A value is shown if a read or compare-and-set uses it."""
     compared = {op.value[0] for op in history if op.f == "cas" and isinstance(op.value, tuple)}
     writes = [op for op in history if _is_write(op)]
     reads = list(answered_ops(history, "read"))
     write_counts = Counter(map(_written_value, writes))
-    write_counts[initial] += 1
+    write_counts[initial] += 1  # the initial value counts as one write of it
     last_read: dict[Hashable, int] = {}  # by value, the last invocation of a read that returned it
     for read in reads:
         last_read[read.result] = max(last_read.get(read.result, NO_POSITION), read.invoked)
-    observable = frozenset(compared | last_read.keys())
+    shown_values = frozenset(compared | last_read.keys())
 
     def hidden(call: Invocation) -> bool:
-        """Return whether the call writes a value that is never observed. This is always false in a
+        """Return whether the call writes a value that is not shown. This is always false in a
         history with a compare-and-set, whose failure may depend on any write.
         """
-        return call.f == "write" and call.value not in observable and not compared
+        return call.f == "write" and call.value not in shown_values and not compared
 
     def rules_out(state: Any, call: Invocation, after: Any) -> int:
         """Return the position of the last read that this step makes impossible, or NO_POSITION. A
@@ -78,7 +87,7 @@ def register_lookahead(history: History, initial: Hashable) -> Lookahead:
         return NO_POSITION
 
     unexplained = _find_unexplained_read(reads, writes, initial)
-    return Lookahead(observable.__contains__, hidden, rules_out, unexplained)
+    return Lookahead(shown_values.__contains__, hidden, rules_out, unexplained)
 
 
 def _find_unexplained_read(reads: History, writes: History, initial: Hashable) -> int:
@@ -120,20 +129,21 @@ def answered_ops(history: History, f: str) -> Iterator[Operation]:
 class ReadResult(NamedTuple):
     """A string that a read returned, split into the written values that it consists of.
 
-    `called` is the position at which the last read of this string was invoked.
+    If "a" and "bc" were written, "abc" has the `pieces` "a" and "bc", and the `boundaries` 0, 1
+    and 3. Both are empty unless there is exactly one way to split the text.
     """
 
-    called: int
+    last_invoked: int  # the position of the last invocation of a read that returned it
     text: str
-    ways: int  # the number of decompositions, capped at 2
-    pieces: tuple[str, ...]  # if the decomposition is unique
-    ends: frozenset[int]  # the offsets of the boundaries of these pieces
+    ways: int  # the number of ways to split it, capped at 2
+    pieces: tuple[str, ...]
+    boundaries: frozenset[int]
 
 
 def string_lookahead(history: History, initial: Hashable) -> Lookahead:
     """Derive the lookahead of a string that `put` replaces and `append` extends.
 
-    A string is observable if it is a prefix of a read's result. A result also reveals an order: if
+    A string is shown if it is a prefix of a read's result. A result also reveals an order: if
     "a" and "b" are each appended once, and a read returned "ab", then "b" must directly follow "a".
     """
     reads = list(answered_ops(history, "get"))
@@ -210,33 +220,35 @@ def _make_prefix_rule(
             by_piece[piece].append(result)
     by_state: dict[str, list[ReadResult]] = {}  # a cache
 
-    def list_continuations(state: str) -> list[ReadResult]:
+    def list_growing_from(state: str) -> list[ReadResult]:
         """Return the read results that can only be reached by appending to `state`."""
         if state not in by_state:
             by_state[state] = [
                 result
                 for result in results
-                if result.text.startswith(state) and is_only_way(state, result)
+                if result.text.startswith(state) and must_grow_from(state, result)
             ]
         return by_state[state]
 
-    def is_only_way(prefix: str, result: ReadResult) -> bool:
+    def must_grow_from(prefix: str, result: ReadResult) -> bool:
         """Return whether a result must grow from this prefix of it, once the string holds that. It
         must if its first piece cannot be written again, and the prefix ends between two pieces.
         """
-        if not prefix:  # no operation empties the string again
+        if not prefix:
+            # No operation empties the string again, so a read of "" needs this state. Any other
+            # result has yet to get its first piece, which a `put` may write over any state.
             return not result.text
         cannot_restart = write_counts[result.pieces[0]] == 1
-        return cannot_restart and len(prefix) in result.ends
+        return cannot_restart and len(prefix) in result.boundaries
 
     def rules_out(state: Any, call: Invocation, after: Any) -> int:
         """Return the position of the last read whose result depends on this step, but is lost."""
         piece = str(call.value)
         is_only_write = write_counts[piece] == 1 and call.f != "get"
         with_piece = by_piece[piece] if is_only_write else []
-        dependent = (*with_piece, *list_continuations(str(state)))
+        dependent = (*with_piece, *list_growing_from(str(state)))
         new_text = str(after)
-        lost = (result.called for result in dependent if not result.text.startswith(new_text))
+        lost = (result.last_invoked for result in dependent if not result.text.startswith(new_text))
         return max(lost, default=NO_POSITION)
 
     return rules_out

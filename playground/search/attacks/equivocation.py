@@ -84,10 +84,11 @@ def _is_numeric(value: Any) -> bool:
 
 
 def name_messages(messages: Sequence[Message], taken: Collection[str] = ()) -> dict[Message, str]:
-    """Give each of some different messages of one kind its own name, which is none of `taken`.
+    """Name some different messages of one kind, apart from each other and from the names `taken`.
 
     A name is one value, if that sets the message apart. Otherwise it lists the fields that differ
-    from the first message: abridged or, if that is still ambiguous, in full.
+    from the first message: without signatures or, if that is still ambiguous, by `format_short`.
+    That is the last attempt, so two names can still be equal.
 
     Order(round=1, value=A), Order(1, B) and Order(2, A) get the names "A", "B" and "round=2".
     """
@@ -110,7 +111,8 @@ def name_messages(messages: Sequence[Message], taken: Collection[str] = ()) -> d
 def _find_main_field(first: Message, rest: Sequence[Message]) -> str:
     """Return the field that names the first message, or "" if it has no fields.
 
-    It is the one that names the second message, unless that is a number or empty.
+    It is the one that names the second message, so that the two read as a pair, such as "A" and
+    "B". If that is a number or empty, it is the most informative field, and of several the last.
     """
     if rest:
         field = _find_briefest_change(first, rest[0])

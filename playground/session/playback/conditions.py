@@ -1,9 +1,9 @@
 """Conditions: `p1.phase == done`, `agreement violated`, `a1 down and Promise in flight` ...
 
 `until` runs until one holds, and `way` searches for a path to one. So each condition has two forms:
-`holds` reads a session's `State`, and `true` reads the `System` of a search, which has only the
-nodes and the observations. `wanted` and `words` are the text of a condition; "and" binds more
-tightly than "or".
+`holds` reads a session's `State`, and `in_search` reads the `System` of a search, which has only
+the nodes and the observations. `words` is the text of a condition; "and" binds more tightly than
+"or".
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ import re
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from fractions import Fraction
-from itertools import product, starmap
+from itertools import product
 from operator import ge, gt, le, lt
 from typing import Any, Literal, NamedTuple
 
@@ -71,18 +71,18 @@ NODE_WORDS = {
 class Condition(NamedTuple):
     """A parsed condition.
 
-    words    the condition as the user typed it
-    holds    evaluates it on a session's state
-    true     evaluates it in a search from the current state; None if a search can't
-    sees     the observations of past events that `true` reads
-    why_not  why `true` is None
-    plain    the condition as a sentence
-    explain  says what is different in a state where it does not hold
+    words      the condition as the user typed it
+    holds      evaluates it on a session's state
+    in_search  evaluates it in a search from the current state; None if a search can't
+    sees       the observations of past events that `in_search` reads
+    why_not    why `in_search` is None
+    plain      the condition as a sentence
+    explain    says what is different in a state where it does not hold
     """
 
     words: str
     holds: Callable[[State], bool]
-    true: Callable[[System], Verdict] | None
+    in_search: Callable[[System], Verdict] | None
     sees: tuple[Observation[Any], ...] = ()
     why_not: str = ""
     plain: str = ""
@@ -90,9 +90,9 @@ class Condition(NamedTuple):
 
     def goal(self) -> Property:
         """Return the condition as a property. Raises BadInput if a search can't evaluate it."""
-        if self.true is None:
+        if self.in_search is None:
             raise BadInput(f"a search can't look for {self.words}: {self.why_not}")
-        return Property(self.words, "always", self.true, sees=self.sees, doc=self.words)
+        return Property(self.words, "always", self.in_search, sees=self.sees, doc=self.words)
 
 
 @dataclass(frozen=True)
@@ -105,37 +105,39 @@ class FutureObservation(Observation[Any]):
         return self.of.see(node_step)
 
 
-def read(session: Session, wanted: str) -> Condition:
+def read(session: Session, words: str) -> Condition:
     """Parse a condition, or several joined by "and" and "or". Raises BadInput."""
-    wanted = wanted.strip()
-    return _join(wanted, [_read_all(session, each) for each in split_at_word(wanted, "or")], "or")
+    words = words.strip()
+    parts = [_read_conjunction(session, each) for each in split_at_word(words, "or")]
+    return _join(words, parts, "or")
 
 
-def _read_all(session: Session, wanted: str) -> Condition:
-    return _join(wanted, [_read(session, each) for each in split_at_word(wanted, "and")], "and")
+def _read_conjunction(session: Session, words: str) -> Condition:
+    parts = [_read_simple(session, each) for each in split_at_word(words, "and")]
+    return _join(words, parts, "and")
 
 
-def _read(session: Session, wanted: str) -> Condition:
+def _read_simple(session: Session, words: str) -> Condition:
     """Parse a condition without "and" and "or"."""
-    if match := re.fullmatch(COMPARISON_PATTERN, wanted):
+    if match := re.fullmatch(COMPARISON_PATTERN, words):
         left, sign, right = match.groups()
-        compare = _two_fields_condition if names_field(session, right) else _field_condition
+        build = _two_fields_condition if names_field(session, right) else _field_condition
         plain = f"{left} {SIGN_WORDS[sign]} {right}"
-        return compare(session, wanted, left, sign, right)._replace(plain=plain)
-    if match := re.fullmatch(r"(no\s+)?(\S+)\s+in\s+flight", wanted):
+        return build(session, words, left, sign, right)._replace(plain=plain)
+    if match := re.fullmatch(r"(no\s+)?(\S+)\s+in\s+flight", words):
         negation, kind = match.groups()
         flying = f"some {kind} is in flight"
         gone = f"no {kind} is in flight"
-        found = _in_flight_condition(session, wanted, kind, none=bool(negation))
+        found = _in_flight_condition(session, words, kind, is_negated=bool(negation))
         return _add_wording(found, gone, flying) if negation else _add_wording(found, flying, gone)
-    if match := re.fullmatch(rf"({NAME_PATTERN})\s+(up|down|decided)", wanted):
-        node, word = match[1], match[2]
-        met, unmet = NODE_WORDS[word]
-        found = _node_condition(session, wanted, parse_name(node), word)
+    if match := re.fullmatch(rf"({NAME_PATTERN})\s+(up|down|decided)", words):
+        node, status = match[1], match[2]
+        met, unmet = NODE_WORDS[status]
+        found = _node_condition(session, words, parse_name(node), status)
         return _add_wording(found, f"{node} {met}", f"{node} {unmet}")
-    if match := re.fullmatch(r"(\S.*?)\s+(violated|reached)", wanted):
-        return _read_verdict(session, wanted, *match.groups())
-    raise BadInput(f"{wanted!r} is not a valid condition; try {example_conditions(session)}")
+    if match := re.fullmatch(r"(\S.*?)\s+(violated|reached)", words):
+        return _read_property_condition(session, words, *match.groups())
+    raise BadInput(f"{words!r} is not a valid condition; try {example_conditions(session)}")
 
 
 def _add_wording(condition: Condition, plain: str, otherwise: str) -> Condition:
@@ -158,14 +160,14 @@ def example_conditions(session: Session) -> str:
     return ", ".join(each for each in found if each)
 
 
-def _join(wanted: str, parts: list[Condition], conjunction: Literal["and", "or"]) -> Condition:
-    """Combine conditions with "and" or "or". `wanted` is the text of the whole."""
+def _join(words: str, parts: list[Condition], conjunction: Literal["and", "or"]) -> Condition:
+    """Combine conditions with "and" or "or". `words` is the text of the whole."""
     if len(parts) == 1:
         return parts[0]
     combine = all if conjunction == "and" else any
-    checks = [part.true for part in parts if part.true is not None]
+    checks = [part.in_search for part in parts if part.in_search is not None]
 
-    def true(system: System) -> Verdict:
+    def in_search(system: System) -> Verdict:
         return combine(check(system) for check in checks)
 
     def explain(state: State) -> str:
@@ -175,9 +177,9 @@ def _join(wanted: str, parts: list[Condition], conjunction: Literal["and", "or"]
     sees = tuple(dict.fromkeys(observation for part in parts for observation in part.sees))
     why_not = _find_search_obstacle(parts, sees)
     return Condition(
-        wanted,
+        words,
         holds=lambda state: combine(part.holds(state) for part in parts),
-        true=true if why_not is None else None,
+        in_search=in_search if why_not is None else None,
         sees=sees,
         why_not=why_not or "",
         plain=f" {conjunction} ".join(part.plain for part in parts),
@@ -188,7 +190,7 @@ def _join(wanted: str, parts: list[Condition], conjunction: Literal["and", "or"]
 def _find_search_obstacle(parts: list[Condition], sees: Iterable[Observation[Any]]) -> str | None:
     """Return why a search can't evaluate a combination of conditions, or None if it can."""
     for part in parts:
-        if part.true is None:
+        if part.in_search is None:
             return part.why_not
     # A message that was sent may have arrived by the time that the other parts hold.
     if any(isinstance(observation, FutureObservation) for observation in sees):
@@ -206,29 +208,23 @@ def _field_condition(session: Session, words: str, what: str, sign: str, value: 
     if sign in ORDERS and not _are_numbers(comparison.wanted):
         raise BadInput(f"{sign} compares only numbers; use == or != for {what}")
 
-    def fits(value: Any) -> bool:
-        if sign in ORDERS:
-            return _are_numbers(value) and ORDERS[sign](value, comparison.wanted)
-        is_equal = bool(value == comparison.wanted)
-        return not is_equal if sign == "!=" else is_equal
-
     def holds(state: State) -> bool:
         if sign in ORDERS:
-            return fits(comparison.current_value(state))
-        is_equal = comparison.holds(state)
+            return _compare(comparison.current_value(state), sign, comparison.wanted)
+        is_equal = comparison.holds(state)  # unlike `==`, it accepts an output's canonical form
         return not is_equal if sign == "!=" else is_equal
 
     def explain(state: State) -> str:
         return _describe_value(what, comparison, state)
 
-    if not comparison.of_node:
+    if not comparison.of_node:  # it is the node's last output or its clock
         return Condition(words, holds, None, why_not=NOT_A_FIELD_REASON, explain=explain)
 
-    def true(system: System) -> Verdict:
+    def in_search(system: System) -> Verdict:
         nodes = (node for node in system.all(kind) if node.pid == pid)
-        return any(fits(comparison.of(node)) for node in nodes)
+        return any(_compare(comparison.of(node), sign, comparison.wanted) for node in nodes)
 
-    return Condition(words, holds, true, explain=explain)
+    return Condition(words, holds, in_search, explain=explain)
 
 
 def _describe_value(what: str, field: FieldCondition, state: State) -> str:
@@ -249,14 +245,8 @@ def _two_fields_condition(
     if sign in ORDERS and not _are_numbers(*now):
         raise BadInput(f"{sign} compares only numbers; use == or != for {first} and {second}")
 
-    def fits(one: Any, other: Any) -> bool:
-        if sign in ORDERS:
-            return _are_numbers(one, other) and ORDERS[sign](one, other)
-        is_equal = bool(one == other)
-        return not is_equal if sign == "!=" else is_equal
-
     def holds(state: State) -> bool:
-        return fits(left.current_value(state), right.current_value(state))
+        return _compare(left.current_value(state), sign, right.current_value(state))
 
     def explain(state: State) -> str:
         return f"{_describe_value(first, left, state)} and {_describe_value(second, right, state)}"
@@ -266,20 +256,30 @@ def _two_fields_condition(
     kinds = {pid: type(node) for pid, node in session.world.nodes.items()}
 
     def list_values(system: System, operand: FieldCondition) -> list[Any]:
+        """Return the field's value. It is in a list because a `System` lists nodes by role."""
         nodes = system.all(kinds[operand.pid])
         return [operand.of(node) for node in nodes if node.pid == operand.pid]
 
-    def true(system: System) -> Verdict:
-        return any(starmap(fits, product(list_values(system, left), list_values(system, right))))
+    def in_search(system: System) -> Verdict:
+        pairs = product(list_values(system, left), list_values(system, right))
+        return any(_compare(one, sign, other) for one, other in pairs)
 
-    return Condition(words, holds, true, explain=explain)
+    return Condition(words, holds, in_search, explain=explain)
+
+
+def _compare(one: Any, sign: str, other: Any) -> bool:
+    """Evaluate `one sign other`. An order such as `<` is false unless both are numbers."""
+    if sign in ORDERS:
+        return _are_numbers(one, other) and ORDERS[sign](one, other)
+    is_equal = bool(one == other)
+    return not is_equal if sign == "!=" else is_equal
 
 
 def _are_numbers(*values: Any) -> bool:
     return all(isinstance(value, int | Fraction) for value in values)
 
 
-def _in_flight_condition(session: Session, words: str, kind: str, none: bool) -> Condition:
+def _in_flight_condition(session: Session, words: str, kind: str, is_negated: bool) -> Condition:
     """Build an "in flight" condition. A search treats a message as in flight once it is sent."""
     known = {name.lower(): event for name, event in session.protocol.events.items()}
     known |= {event.label.lower(): event for event in session.protocol.events.values()}
@@ -289,72 +289,76 @@ def _in_flight_condition(session: Session, words: str, kind: str, none: bool) ->
 
     def holds(state: State) -> bool:
         is_in_flight = any(type(f.envelope.message) is event for f in state.flights.values())
-        return not is_in_flight if none else is_in_flight
+        return not is_in_flight if is_negated else is_in_flight
 
-    if none or not issubclass(event, Message):
+    if is_negated or not issubclass(event, Message):
         return Condition(words, holds, None, why_not=UNSEARCHABLE_REASON)
     # A search sees only what is sent from now on, so `already` covers what is in flight at its
     # start.
     sends = FutureObservation(event, sent(event))
     already = holds(session.state)
 
-    def true(system: System) -> Verdict:
+    def in_search(system: System) -> Verdict:
         return already or bool(system.seen(sends))
 
-    return Condition(words, holds, true, (sends,))
+    return Condition(words, holds, in_search, (sends,))
 
 
-def _node_condition(session: Session, words: str, pid: Pid, word: str) -> Condition:
+def _node_condition(session: Session, words: str, pid: Pid, status: str) -> Condition:
     """Build the condition that a node is "up", is "down" or has "decided"."""
     kind = type(session.world.nodes[session.resolver.node(pid)])
-    if word == "decided":
+    if status == "decided":
         return _decision_condition(session, words, pid)
-    wants_up = word == "up"
+    wants_up = status == "up"
 
     def holds(state: State) -> bool:
         is_up = pid not in state.world.down
         return is_up == wants_up
 
-    def true(system: System) -> Verdict:
+    def in_search(system: System) -> Verdict:
         is_up = pid in {node.pid for node in system.up(kind)}
         return is_up == wants_up
 
-    return Condition(words, holds, true)
+    return Condition(words, holds, in_search)
 
 
 def _decision_condition(session: Session, words: str, pid: Pid) -> Condition:
-    """Build the condition that a node has decided. A search only sees new decisions."""
+    """Build the condition that a node has decided.
+
+    A search may see only new decisions, so `already` covers one that was made before its start.
+    """
     events = session.protocol.events.values()
     decisions = tuple(outputs(event) for event in events if issubclass(event, Decision))
     already = pid in session.state.decisions
 
-    def true(system: System) -> Verdict:
+    def in_search(system: System) -> Verdict:
         return already or any(pid == who for each in decisions for who, _ in system.seen(each))
 
-    return Condition(words, lambda state: pid in state.decisions, true, decisions)
+    return Condition(words, lambda state: pid in state.decisions, in_search, decisions)
 
 
-def _read_verdict(session: Session, words: str, name: str, word: str) -> Condition:
-    wanted = find_property(session.properties, name)
-    if wanted is None:
+def _read_property_condition(session: Session, words: str, name: str, status: str) -> Condition:
+    """Find the property that a condition names, and build the condition with its sentences."""
+    prop = find_property(session.properties, name)
+    if prop is None:
         raise BadInput(describe_unknown("property", name, [p.name for p in session.properties]))
-    plain = f"{quote_title(caption(wanted.name, wanted.label))} is {word}"
-    otherwise = describe_unmet(wanted, word)
-    return _add_wording(_property_condition(words, wanted, word), plain, otherwise)
+    plain = f"{quote_title(caption(prop.name, prop.label))} is {status}"
+    otherwise = describe_unmet(prop, status)
+    return _add_wording(_property_condition(words, prop, status), plain, otherwise)
 
 
-def _property_condition(words: str, wanted: Property, word: str) -> Condition:
+def _property_condition(words: str, prop: Property, status: str) -> Condition:
     """Build the condition that a property is "violated" or "reached"."""
 
     def holds(state: State) -> bool:
-        return quick_verdicts(state, [wanted])[wanted.name] == word
+        return quick_verdicts(state, [prop])[prop.name] == status
 
-    is_goal = wanted.kind == "eventually"
-    searchable_word = "reached" if is_goal else "violated"
-    if word != searchable_word:
-        return Condition(words, holds, None, why_not=f"{wanted.name} is never {word}")
-    if wanted.kind == "between":
-        return Condition(words, holds, None, why_not=f"use search {wanted.name} instead")
+    is_goal = prop.kind == "eventually"
+    searchable_status = "reached" if is_goal else "violated"
+    if status != searchable_status:
+        return Condition(words, holds, None, why_not=f"{prop.name} is never {status}")
+    if prop.kind == "between":  # it compares two states, and `in_search` gets only one
+        return Condition(words, holds, None, why_not=f"use search {prop.name} instead")
     if is_goal:
-        return Condition(words, holds, wanted, wanted.sees)
-    return Condition(words, holds, lambda system: not wanted(system), wanted.sees)
+        return Condition(words, holds, prop, prop.sees)
+    return Condition(words, holds, lambda system: not prop(system), prop.sees)
