@@ -30,13 +30,14 @@ def branch_lines(history: History) -> list[tuple[Line, str]]:
 
 def _describe_branch(history: History, branch: Branch, longest: int) -> Line:
     is_current = history.branch is branch
+    # After an undo past its fork, the current step lies on an ancestor of the current branch.
     holds_current_step = history.branch.owner(history.step) is branch
     name = f"branch {branch.number:<3}"
     about = _describe_span(branch.fork + 1, branch.tip)
     command = ""
     if branch.parent:
         about += f", from event {branch.fork} of branch {branch.parent.number}"
-        command = f": {make_visible(branch.given or branch.begun)}"
+        command = f": {make_visible(branch.given or branch.begun)}"  # its name, or first command
     return line(
         (f"▸ {name}", "now") if is_current else (f"  {name}", "strong"),
         (
@@ -55,7 +56,11 @@ def _describe_span(first: int, last: int) -> str:
 
 
 def _draw_branch(history: History, branch: Branch, longest: int, columns: int = 21) -> str:
-    """Draw a branch to scale, with its bookmarks and the current step."""
+    """Draw a branch to scale, with its bookmarks and the current step.
+
+    Column 0 is the start of the run, and column `columns` the step `longest`. If both are 10, a
+    branch from step 3 to 8 with a bookmark at 5 and the current step at 8 is "   └─⚑──●  ".
+    """
 
     def scale(step: int) -> int:
         return round(step * columns / longest)
@@ -76,9 +81,11 @@ def state_at(history: History, branch: Branch, step: int) -> State:
     """Return the state at a step of any branch, without moving the session."""
     if history.branch.tip >= step and history.branch.owner(step) is branch.owner(step):
         return history.at(step)
-    here = history.branch, history.step
+    # The history reads only along its current branch, so visit the other one and return.
+    current_branch = history.branch
+    current_step = history.step
     state = history.go(step, branch)
-    history.go(here[1], here[0])
+    history.go(current_step, current_branch)
     return state
 
 

@@ -2,7 +2,15 @@
 
 `tables`, `timeline` and `network` each fit one kind of drawing to a width. This module stacks them,
 and fits them to a height: the pictures share the rows evenly, the shortest first, so that longer
-ones get what it leaves. A picture that is still too tall keeps its most notable lines.
+ones get what it leaves. A picture that is still too tall keeps its most notable lines. In 21
+rows, pictures of 4 and 30 rows get 4 and 16, with a blank row between them.
+
+There are three stages:
+
+    picture  a protocol's function from a world to a drawing
+    drawing  its result: a table, timeline or network. `drawing_of` makes one for a world,
+             `draw_state` for a session's state, and `drawings` for all of a protocol's pictures
+    figure   a drawing as rows of text (`draw_figure`), below which its note may follow
 """
 
 from __future__ import annotations
@@ -50,7 +58,8 @@ def draw_state(picture: Picture, state: State) -> Drawing:
 def drawing_of(picture: Picture, world: World) -> Drawing:
     """Draw a protocol's picture of a world.
 
-    Forged or edited data may make the picture's code fail. In that case, return an error note.
+    Forged or edited data may make the picture's code fail. Then, and for an endless loop, return an
+    error note. Any other exception is a bug in the protocol, and propagates.
     """
     try:
         if world.tampered:
@@ -72,7 +81,7 @@ def stack_pictures(pictures: Drawings, columns: int) -> list[Line]:
 
 def stack_rows(pictures: Drawings, columns: int) -> list[FigureRow]:
     """Draw the pictures one below the other, and keep the facts about each line."""
-    return _stack(_draw_picture(now, then, columns) for now, then in pictures)
+    return _stack(_render_with_note(now, then, columns) for now, then in pictures)
 
 
 def _stack(parts: Iterable[Sequence[FigureRow]]) -> list[FigureRow]:
@@ -96,7 +105,7 @@ def fit_pictures(pictures: Drawings, columns: int, rows: int) -> tuple[list[Line
 
     The last pictures are left out if the others would otherwise be too small to read.
     """
-    parts = [_draw_picture(now, then, columns) for now, then in pictures]
+    parts = [_render_with_note(now, then, columns) for now, then in pictures]
     omitted = 0
     while len(parts) > 1 and len(_stack(part[:MIN_SHARED_ROWS] for part in parts)) > rows:
         omitted += len(parts.pop())
@@ -106,19 +115,20 @@ def fit_pictures(pictures: Drawings, columns: int, rows: int) -> tuple[list[Line
     for done, n in enumerate(shortest_first):
         share = max(room // (len(parts) - done), 0)
         if len(parts[n]) > share:
-            parts[n], more = _fit_drawing(*pictures[n], columns, share)
+            parts[n], more = _render_within(*pictures[n], columns, share)
             omitted += more
         room -= len(parts[n])
     stacked = _stack(part for part in parts if part)
     return [row.cells for row in stacked], omitted
 
 
-def _fit_drawing(
+def _render_within(
     now: Drawing, then: Drawing, columns: int, rows: int
 ) -> tuple[list[FigureRow], int]:
     """Fit a drawing into `rows`, and return its rows and the number of omitted ones.
 
     The note below the drawing is shown only if it is highlighted and fits in a third of the rows.
+    Its rows never count as omitted.
     """
     below = note_lines(now, columns) if mark_of(now.note) else []
     if 3 * len(below) > rows:
@@ -143,7 +153,7 @@ def _abridge(figure: Sequence[FigureRow], rows: int, headed: bool) -> list[Figur
     return [figure[index] for index in sorted(kept)]
 
 
-def _draw_picture(now: Drawing, then: Drawing, columns: int) -> list[FigureRow]:
+def _render_with_note(now: Drawing, then: Drawing, columns: int) -> list[FigureRow]:
     """Render a drawing with its note, marking differences from the earlier drawing."""
     return [*draw_figure(now, then, columns), *map(FigureRow, note_lines(now, columns))]
 

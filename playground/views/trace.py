@@ -2,8 +2,9 @@
 
 The step runs under `sys.settrace`. A *handler* is a protocol's function that the engine calls
 through `run_on_copy`. A *helper* is a function that a traced one calls, if it is a role's method or
-lies in the same folder. Nothing else is traced. The result is a tree of `Call`s, in which a call
-site keeps only its last call, so a loop does not lengthen the listing.
+lies in the same folder. Nothing else is traced, and neither is a function whose name begins with
+"__", or a lambda or comprehension within a traced one. The result is a tree of `Call`s, in which a
+call site keeps only its last call, so a loop does not lengthen the listing.
 """
 
 from __future__ import annotations
@@ -241,7 +242,8 @@ def _list_helpers(call: Call, statement: range, shown: list[Call]) -> Iterator[T
 def last_condition(call: Call) -> str:
     """Return the last condition that a handler evaluated, if it did nothing afterwards.
 
-    This is the condition that explains why a message was ignored.
+    This is the condition that explains why a message was ignored, as in `if ballot < promised`
+    followed by a bare `return`. Lines count in the order in which they first ran.
     """
     body = parse_source(call.code)
     ran = [n for n in call.lines if body.lines.get(n, "").strip() != "return"]
@@ -249,6 +251,7 @@ def last_condition(call: Call) -> str:
     if not conditions:
         return ""
     last = conditions[-1]
+    # A condition may span several lines, and running those is not yet doing something else.
     after_condition = last + body.guards[last].rows
     went_on = any(n >= after_condition for n in ran[ran.index(last) + 1 :])
     return "" if went_on else call.lines[last]

@@ -43,8 +43,8 @@ def shoot_last_lanes(frame: Frame) -> list[Shot]:
     """Return the figures of a conclusion.
 
     Stores in a partition get the overview of their last partition, where they differ most. Twins
-    stay side by side, and so do the lanes of a comparison of two if the last step has featured
-    both. Any other comparison gets its final overview.
+    stay side by side if `_shoot_pair` allows it, and so do the lanes of a comparison of two if the
+    last step has featured both. Any other comparison gets its final overview.
     """
     assert frame.standing
     standing = frame.standing
@@ -80,7 +80,15 @@ def _shoot_featured(
 def _shoot_pair(
     standing: Standing, lanes: Sequence[int], names: Sequence[FigureName], asking: bool
 ) -> Shot | None:
-    """Return one figure with two lanes side by side, or None if they need a slide each."""
+    """Return one figure with two lanes side by side, or None if they need a slide each.
+
+    Both lanes must have a diagram. The `names` of the figures that the step chooses then decide:
+
+        no name      the whole runs for twins, and otherwise as for "diagram"
+        "run"        the whole runs
+        "diagram"    the present step, if each lane fits half a slide
+        any others   None
+    """
     runs = [standing.lanes[n].run for n in lanes]
     are_diagrams = [*names] in ([], ["diagram"], ["run"]) and all(map(has_diagram, runs))
     if len(runs) != 2 or not are_diagrams:

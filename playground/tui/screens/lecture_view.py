@@ -132,15 +132,15 @@ class LectureView(Presenter):
         stage = self.stage_panes.stage
         columns, rows = self.app.size
         stage.show_selection(stage.look._replace(selecting=self.shows_selection))
-        # The stage chooses its cards for `limit` rows, less those of the caption that describes the
-        # selection. Without a caption the limit is lower by as much, so the cards stay the same.
-        limit = rows * 3 // 4
+        # The stage chooses its cards for this many rows, less those of the caption that describes
+        # the selection. Without a caption the limit is lower by as much, so the cards stay put.
+        stage_limit = rows * 3 // 4
         if not self.shows_selection:
-            limit -= CAPTION_ROWS
-        pane_rows = self.stage_panes.count_needed_rows(columns, limit, rows)
+            stage_limit -= CAPTION_ROWS
+        pane_rows = self.stage_panes.count_needed_rows(columns, stage_limit, rows)
         height = self._narrate(rest, pane_rows)
         set_height(self.query_one(Narration), height)
-        self._place_panes(Region(0, 0, columns, rest - height), limit)
+        self._place_panes(Region(0, 0, columns, rest - height), stage_limit)
         self.stage_panes.redraw()
         if (proof := self.narrator.proof) is not None:
             self.stage_panes.mark_proof(proof)
@@ -148,6 +148,10 @@ class LectureView(Presenter):
     def _narrate(self, rest: int, pane_rows: int) -> int:
         """Show the narration and return its height. It shares `rest` rows with the panes, which
         need `pane_rows`.
+
+        Of 40 rows, with panes that need 28, large letters may take the 12 that are spare, and never
+        more than 16 (18 below a lone picture or diagram). The text is cut at 26 rows, or at 20 if
+        the stage shows a selection.
         """
         narration = self.query_one(Narration)
         size = self.app.size
@@ -164,7 +168,7 @@ class LectureView(Presenter):
             return min(height, rest)
         return min(height, rest // 2 if self.shows_selection else rest * 2 // 3)
 
-    def _place_panes(self, area: Region, limit: int) -> None:
+    def _place_panes(self, area: Region, stage_limit: int) -> None:
         panes = self.stage_panes
         if self.alone == "cluster":
             plan = {"stage": area}
@@ -174,7 +178,9 @@ class LectureView(Presenter):
         elif self.alone == "diagram":
             plan = {"diagram": area}
         else:
-            plan = panes.make_plan(area, limit, self.app.size.height, requests=self.unnarrated)
+            plan = panes.make_plan(
+                area, stage_limit, self.app.size.height, requests=self.unnarrated
+            )
         self.plan = plan
         self.query_one(Tiles).place(plan)
 
@@ -202,5 +208,8 @@ class LectureView(Presenter):
 
     @property
     def last_command(self) -> str:
-        """The lecturer's last command if it took several steps, or else ""."""
+        """The lecturer's last command if it took several steps, or else "".
+
+        This view takes no commands; a subclass that does overrides this.
+        """
         return ""

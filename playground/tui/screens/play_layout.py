@@ -181,6 +181,8 @@ class PlayLayout:
 
         The table and the trace come first: side by side on a wide screen, and otherwise stacked.
         The cards take at most 2/5 of the rows, and the diagram 2/5 of the rest if enough remain.
+        Of 40 rows on a wide screen, the cards may take 16. If they need 10, the diagram gets 12,
+        and the table and the trace 18.
         """
         is_wide = area.width >= WIDE_COLUMNS
         # The rows for the table and the trace: at least, and before a diagram may be added.
@@ -190,10 +192,11 @@ class PlayLayout:
         else:
             least_rows = 2 * TABLE_ROWS - EDGE_ROWS
             roomy_rows = 2 * (TABLE_ROWS + EDGE_ROWS)
-        limit = min(area.height - least_rows, area.height * 2 // 5)
-        card_rows = min(self._panes.stage.measure_rows(area.width, limit).least, limit)
+        max_card_rows = min(area.height - least_rows, area.height * 2 // 5)
+        needed_card_rows = self._panes.stage.measure_rows(area.width, max_card_rows).least
+        card_rows = min(needed_card_rows, max_card_rows) if max_card_rows >= MIN_CARD_ROWS else 0
         plan: Plan = {}
-        plan["stage"], area = area.split_horizontal(card_rows if limit >= MIN_CARD_ROWS else 0)
+        plan["stage"], area = area.split_horizontal(card_rows)
         if area.height >= roomy_rows + MIN_DIAGRAM_ROWS:
             history = "log" if self._shows_log else "diagram"
             area, plan[history] = area.split_horizontal(-(area.height * 2 // 5))

@@ -6,6 +6,15 @@ commands, and so takes any number of session steps; `done` counts those that hav
 The run has *left* the script once it has events that the script did not cause. Script steps that
 one key press plays together are *joined*.
 
+`scripted` says that the script has steps left, and `has_commands` that they are not merely a
+challenge's hints. While it has commands, three properties tell how the run relates to it:
+
+    the run is                          has_left_script  script_is_next  waits_for_script
+    at the end of a script step         no               yes             yes
+    in a script step, partly undone     no               no              yes
+    after events of the user's own      yes              no              yes
+    after the script went on from there yes              no              no
+
 An *example* is a session that is opened for a look, such as the scenario behind a term. It writes
 no journal. A *reload* replays the user's commands, or *moves*, after the files have been edited.
 """
@@ -56,7 +65,9 @@ SOLVERS_OFF = "searches, why and ready-made attacks are off until you have solve
 
 
 class OpenSession:
-    """A session on the screen. Its methods raise BadInput on errors and then change nothing."""
+    """A session on the screen. Its methods raise BadInput on errors. If a step of the script fails,
+    its earlier commands stay executed.
+    """
 
     def __init__(
         self, session: Session, playback: Playback | None, log: Journal, title: str = ""
@@ -250,7 +261,8 @@ class OpenSession:
     def mark_unscripted(self) -> None:
         """Stop offering the script on the current branch, if that has left it.
 
-        This is for a branch that already has the events of the script's next steps.
+        This is for a branch that already has the events of the script's next steps, such as the
+        other order of a race that `why` has played.
         """
         if self.has_left_script:
             self._unscripted.append(self.session.history.branch)
@@ -406,7 +418,8 @@ class OpenSession:
     def step_start(self, first: int, done: int) -> int:
         """Return the session step after which the script steps since position `done` began.
 
-        That is `first`, or an earlier step if part of a script step had been executed before.
+        `first` is the session step at which the user continued the script. If a script step took
+        the session steps 5 to 8, and was undone to 6 and continued there, the result is 4.
         """
         assert self.playback is not None, "only a script has steps"
         if self.session.state.step <= first:
@@ -414,8 +427,12 @@ class OpenSession:
         return min([first, *(taken.start - 1 for taken, _ in self.playback.executed[done:])])
 
     def back(self) -> bool:
-        """Undo one step of the script with those joined to it, or return to where the run left it;
-        without a script, undo one step. Return False at the start of the run.
+        """Go back by one key press, and return False at the start of the run. What is undone:
+
+        at the end of a script step    that step, with those joined to it
+        past the end of a script step  the events since then
+        at its end, on a diverged run  back to the previous script step; none are joined there
+        without a script               one event
         """
         here = self.session.state.step
         script = self.playback

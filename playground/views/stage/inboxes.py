@@ -53,23 +53,29 @@ PATH_COLUMNS = 4
 """The columns between a card and its inbox, in which the selected message's path runs."""
 
 MARGIN_COLUMNS = 3
-"""The columns of a line that are neither its card's header nor its entries."""
+"""The three single columns that are neither a card's header nor its entries. From the left:
+
+    margin, header, divider, entries, margin | path, chips
+                                             ^ `_cards_end`
+"""
 
 
 class InboxLayout:
-    def __init__(self, scene: Scene, decks: Sequence[Deck], step: int, surface: Surface) -> None:
-        """Each card has `step` rows for its inbox."""
+    def __init__(
+        self, scene: Scene, decks: Sequence[Deck], inbox_rows: int, surface: Surface
+    ) -> None:
+        """Each card has `inbox_rows` rows, for its entries and for its inbox."""
         self._scene = scene
         self._decks = decks
-        self._step = step
+        self._inbox_rows = inbox_rows
         self._surface = surface
         self._drawing = StageDrawing(surface)
         self._maker = ChipMaker(scene)
         self._has_inboxes = not scene.look.detailed  # else a table lists the messages
         columns = surface.columns
-        self._edge = floor(columns * CARD_SHARE) if self._has_inboxes else columns - 1
+        self._cards_end = floor(columns * CARD_SHARE) if self._has_inboxes else columns - 1
         """The first column after the cards."""
-        self._head = min(MAX_HEADER_COLUMNS, floor(columns * HEADER_SHARE))
+        self._header_width = min(MAX_HEADER_COLUMNS, floor(columns * HEADER_SHARE))
         """The width of the headers."""
         self._headers: dict[Pid, Header] = {}
         self._tables: dict[Pid, PeerTable] = {}
@@ -90,12 +96,13 @@ class InboxLayout:
             if n in visible[1:] and scene.side[deck[0].pid] != scene.side[decks[n - 1][0].pid]:
                 self._draw_wall(y, decks[n - 1], deck)
                 y += 1
-            # A card that is scrolled away can still be selected, and a path ends at the border.
+            # A card that is scrolled away can still be selected. `y` does not advance for it, so
+            # its door is at the upper or the lower border, where a path to it then ends.
             self._add_stops(deck, inbox)
-            self._drawing.doors |= {view.pid: (self._edge, min(y, rows - 1)) for view in deck}
+            self._drawing.doors |= {view.pid: (self._cards_end, min(y, rows - 1)) for view in deck}
             if n in visible:
                 self._draw_line(deck, inbox, y)
-                y += self._step
+                y += self._inbox_rows
         self._draw_top_row(visible)
         if scene.traced and self._has_inboxes:
             self._draw_path(scene.traced)
@@ -105,7 +112,7 @@ class InboxLayout:
         """Return the indices of the first cards that fit, or of those that end at the selection."""
         scene = self._scene
         walls = len(scene.partition.sides) - 1
-        count = (rows - 1 - walls) // self._step
+        count = (rows - 1 - walls) // self._inbox_rows  # less the top row, and a row for each wall
         selected = scene.node or (scene.current.envelope.dst if scene.current else "")
         first = max(deck_of.get(selected, 0) - count + 1, 0)
         return range(first, min(first + count, len(self._decks)))
@@ -146,24 +153,38 @@ class InboxLayout:
     def _arrange_tables(self, decks: Sequence[Deck]) -> None:
         """Draw the headers of the visible cards, and give each group of peers its table."""
         scene = self._scene
-        self._headers = {deck[0].pid: draw_header(scene, deck, self._head - 2) for deck in decks}
+        self._headers = {
+            deck[0].pid: draw_header(scene, deck, self._header_width - 2) for deck in decks
+        }
         rests = {pid: header.rest for pid, header in self._headers.items()}
         for peers in group_by(list_field_names, (deck[0] for deck in decks)).values():
             table = PeerTable(scene, peers, rests)
             self._tables |= {peer.pid: table for peer in peers}
 
     def _widen_cards(self, inboxes: Iterable[list[InFlightMessage]]) -> None:
-        """Give entries that do not fit the columns that the inboxes and the headers leave free."""
-        needed = max((table.whole_width for table in self._tables.values()), default=0)
-        widest = self._surface.columns - self._measure_inboxes(inboxes) - 1
-        self._edge = max(self._edge, min(self._head + needed + MARGIN_COLUMNS, widest))
-        headers = max((line_width(header.cells) for header in self._headers.values()), default=0)
-        self._head = max(headers + 2, min(self._head, self._edge - needed - MARGIN_COLUMNS))
+        """Give the entries more room if they need it: first what the inboxes can spare, and then
+        the blanks after the longest header.
+
+        On 90 columns, the cards end at 50 and the headers take 22, which leaves 25 for entries.
+        Say that these need 40, the inboxes 36, and the longest header 10 and its two blanks. Then
+        the cards end at 53 and the headers take 12, so the entries get 38.
+        """
+        entries = max((table.whole_width for table in self._tables.values()), default=0)
+        wanted_end = self._header_width + entries + MARGIN_COLUMNS
+        latest_end = self._surface.columns - self._measure_inboxes(inboxes) - 1
+        self._cards_end = max(self._cards_end, min(wanted_end, latest_end))
+        longest = max((line_width(header.cells) for header in self._headers.values()), default=0)
+        left_by_entries = self._cards_end - entries - MARGIN_COLUMNS
+        self._header_width = max(longest + 2, min(self._header_width, left_by_entries))
 
     def _measure_inboxes(self, inboxes: Iterable[list[InFlightMessage]]) -> int:
-        """Return the columns in which the fullest inbox shows its messages comfortably."""
+        """Return the columns in which the fullest inbox shows its messages comfortably.
+
+        A *pile* is a message with its repeats, which share a chip. The chips are spread over the
+        inbox's rows, so five piles in two rows need the width of three chips.
+        """
         piles = max((len(set(map(identify_pile, inbox))) for inbox in inboxes), default=0)
-        columns = ceil(piles / self._step) * ROOMY_CHIP_COLUMNS
+        columns = ceil(piles / self._inbox_rows) * ROOMY_CHIP_COLUMNS
         if self._scene.traffic.folded:
             columns += COUNT_COLUMNS
         return PATH_COLUMNS + columns if columns else 0
@@ -177,25 +198,25 @@ class InboxLayout:
         view = deck[0]
         surface = self._surface
         header = self._headers[view.pid]
-        blank = " " * (self._head - 1 - line_width(header.cells))
+        blank = " " * (self._header_width - 1 - line_width(header.cells))
         surface.put(1, y, line(" ", *header.cells, blank), header.fill)
-        room = self._edge - self._head - MARGIN_COLUMNS
-        card = self._tables[view.pid].draw(view, room, self._step)
+        room = self._cards_end - self._header_width - MARGIN_COLUMNS
+        card = self._tables[view.pid].draw(view, room, self._inbox_rows)
         if idle:
             self._move_result_to_inbox(view, card, y)
         fill = scene.choose_fill(deck)
         rows = range(y, y + card.rows)
         background = line("│" if scene.look.plain else " ", " " * (room + 1))
         for row in rows:
-            surface.put(1 + self._head, row, background, fill)
-        self._drawing.spots.append(Spot(range(1, self._edge), rows, view.pid))
+            surface.put(1 + self._header_width, row, background, fill)
+        self._drawing.spots.append(Spot(range(1, self._cards_end), rows, view.pid))
         self._draw_entries(card, y, fill)
         mark = card.draw_mark(view)
-        surface.put(self._edge - 1 - line_width(mark), rows[-1], mark, fill)
+        surface.put(self._cards_end - 1 - line_width(mark), rows[-1], mark, fill)
 
     def _draw_entries(self, card: LineCard, top: int, fill: str) -> None:
         for place, entry in card.shown:
-            x = self._head + 2 + place.x
+            x = self._header_width + 2 + place.x
             y = top + place.y
             is_picked = entry.timer is not None and entry.timer == self._scene.timer
             self._surface.put(x, y, entry.cells, "pick" if is_picked else fill)
@@ -207,17 +228,17 @@ class InboxLayout:
         """Show a result that has no room on its card in the node's empty inbox."""
         result = next((entry for entry in card.hidden_extras if entry.rank == RESULT), None)
         indent = PATH_COLUMNS if self._scene.look.selecting else 1
-        room = self._surface.columns - self._edge - indent
+        room = self._surface.columns - self._cards_end - indent
         if result is None or room < MIN_EXTRA_COLUMNS:
             return
         card.hidden_extras.remove(result)
         cells = self._tables[view.pid].fit_extra(view, result, room).cells
         # The card's background tells it from a chip.
-        self._surface.put(self._edge, y, line(" " * indent, *cells, " "), "card")
+        self._surface.put(self._cards_end, y, line(" " * indent, *cells, " "), "card")
 
     def _draw_inbox(self, inbox: list[InFlightMessage], folded: list[int], y: int) -> None:
         """Draw the chips that fit, scrolled to the selection, and count the others."""
-        left, right = self._edge + PATH_COLUMNS, self._surface.columns - 1
+        left, right = self._cards_end + PATH_COLUMNS, self._surface.columns - 1
         if inbox or folded:
             self._surface.text(left - 1, y, "◂", "wire")
         if folded:
@@ -226,12 +247,13 @@ class InboxLayout:
             self._drawing.add_chip(chip._replace(x=right, y=y))
             # The count is one more target for the arrow keys, in the row that `_add_stops` began.
             self._drawing.grid[-1].append((len(self._drawing.grid[-1]), chip.keys[0]))
-        capacity = max((right - left) // (CHIP_COLUMNS + 1), 1) * self._step
+        capacity = max((right - left) // (CHIP_COLUMNS + 1), 1) * self._inbox_rows
         shown = scroll_stack(stack_messages(inbox, capacity), self._scene.current, capacity)
         if more := len(inbox) - sum(map(len, shown)):
             right -= len(f"+{more}")
             self._surface.text(right, y, f"+{more}", "dim")
-        per_row = max(ceil(len(shown) / self._step), 1)
+        per_row = max(ceil(len(shown) / self._inbox_rows), 1)
+        # From one chip to the next: its width and a blank, which the last chip does not need.
         pitch = (right - left + 1) // per_row
         for n, equal in enumerate(shown):
             row, place = divmod(n, per_row)
@@ -241,7 +263,7 @@ class InboxLayout:
     def _draw_path(self, flight: InFlightMessage) -> None:
         """Draw the selected message's way from its sender's line to its receiver's."""
         surface = self._surface
-        x = self._edge
+        x = self._cards_end
         _, start = self._drawing.doors[flight.envelope.src]
         _, end = self._drawing.doors[flight.envelope.dst]
         head = "⊘" if flight.held or is_blocked(self._scene.state, flight) else "◀"

@@ -6,7 +6,17 @@ lower number is needed more, so `rank <= Rank.STORY` means "at least as needed a
 A label has the message's *kind* and some *parts*, as in "Accept" and "value A". A *batch* is the
 equal messages of one phase, such as a broadcast, and gets at most one label. The batches are taken
 in the order of their sending, and the rank of each depends on what is new in it: its kind, only its
-values, or nothing. A label then loses its parts where they would add words but no insight.
+values, or nothing. A label then loses its parts where they would add words but no insight. For
+example, in an overview with many arrows, whose narration names none of these:
+
+    Prepare 1, on an input         KIND     the first of its kind
+    Promise 1, in reply            KIND     likewise
+    Prepare 2, on an input         OPENING  new values, and no delivery has caused it
+    Promise 2, in reply            VALUE    new values within an exchange
+    Prepare 2 again, on a timeout  VALUE    a retransmission, labelled just "Prepare"
+
+Above these are STORY, for duplicates, losses and narrated kinds, and ESSENTIAL. In a figure with
+few arrows, the last three would be FAN, which is just below KIND.
 
 `traffic` has the batches, and knows which messages are *routine*, such as heartbeats. It also says
 whether the figure is *roomy*, with few arrows, or the *outline* of a long run. `beat` has the words
@@ -67,7 +77,9 @@ class MessageCaptioner:
         self._is_overview = traffic.focus.view == "overview"
 
     def list_captions(self) -> list[Caption]:
-        """Return a caption for each batch. Those that the narration names most come first."""
+        """Return a caption for each batch, except for routine ones that would distract. Those that
+        the narration names most come first.
+        """
         traffic = self._traffic
         captions = []
         known_kinds: set[Hashable] = set()
@@ -91,10 +103,11 @@ class MessageCaptioner:
                 continue
             caption = caption_batch(batch, self._choose_label(batch, rank, known), rank, self._gap)
             captions.append(replace(caption, favoured=self._find_favoured(batch)))
-        return sorted(captions, key=self._count_most_named, reverse=True)
+        return sorted(captions, key=self._score_caption, reverse=True)
 
-    def _count_most_named(self, caption: Caption) -> int:
-        return max(map(self._count_named, caption.favoured))
+    def _score_caption(self, caption: Caption) -> int:
+        """Return the best score among the messages that may carry a caption."""
+        return max(map(self._score_message, caption.favoured))
 
     def _choose_label(self, batch: Sequence[Message], rank: Rank, known: _Known) -> Rows:
         """Return a batch's whole label, or its kind with only the parts that it needs here."""
@@ -104,13 +117,13 @@ class MessageCaptioner:
             return whole if rank == Rank.ESSENTIAL else self._wording.stack(first, news[:1])
         if self._is_kind_enough(first, rank, is_passed_on=known.part):
             return self._wording.stack(first, self._list_needed_parts(first)[:1])
-        is_resent = known.label and rank == Rank.VALUE
+        is_resent = known.label and rank == Rank.VALUE  # see `_rank_repetition`
         if is_resent or self._is_beside_the_point(batch, rank):
             return self._wording.stack(first, ())
         return whole
 
     def _is_distracting(self, batch: Sequence[Message]) -> bool:
-        """Check whether a batch is routine, while others are not."""
+        """Check whether a batch is routine, while others are not. A row labels even those."""
         routine = self._traffic.routine
         has_others = not all(map(routine.issuperset, self._traffic.batches))
         return routine.issuperset(batch) and has_others and self._focus.view != "row"
@@ -137,10 +150,11 @@ class MessageCaptioner:
         return [*refusals, *list_named_fields(message, self._beat)]
 
     def _count_named_ends(self, message: Message) -> int:
+        """Count how many of a message's sender and receiver the narration names."""
         return len(self._beat.words.intersection(message.link))
 
-    def _count_named(self, message: Message) -> int:
-        """Count what the narration names of a message: sender, receiver, kind, and any part."""
+    def _score_message(self, message: Message) -> int:
+        """Give a point each if the narration names the sender, receiver, kind, and any part."""
         beat = self._beat
         count = self._count_named_ends(message)
         if beat.mentions(message.kind):
@@ -156,7 +170,7 @@ class MessageCaptioner:
             return True
         if self._traffic.is_outline:
             return self._beat.mentions(first.kind) and first.envelope.src in self._beat.words
-        return max(map(self._count_named, batch)) >= NAMED_ENOUGH
+        return max(map(self._score_message, batch)) >= NAMED_ENOUGH
 
     def _find_favoured(self, batch: Sequence[Message]) -> list[Message]:
         """Return the messages of a batch that best suit its label: those between narrated nodes."""
@@ -167,8 +181,8 @@ class MessageCaptioner:
         """Check whether a label can do without its values.
 
         An essential one can only as one of many forgeries. Any other can in an outline. It also can
-        in a crowded figure, if its first part is long and `is_passed_on` from an earlier kind of
-        message.
+        if it ranks as STORY or KIND in a crowded figure other than a row, and its first part is
+        long and `is_passed_on` from an earlier kind, as when each phase quotes a client's request.
         """
         batches = self._traffic.batches
         if rank == Rank.ESSENTIAL:
@@ -176,8 +190,10 @@ class MessageCaptioner:
             return self._is_overview and message.is_tampered and forgeries > MAX_DETAILED_FORGERIES
         words = message.parts[0].split() if message.parts else []
         is_wordy = len(batches) > MAX_UNCROWDED_BATCHES and len(words) > MAX_BRIEF_WORDS
-        is_repeated = is_passed_on and is_wordy and rank <= Rank.KIND and self._focus.view != "row"
-        return self._traffic.is_outline or is_repeated
+        repeats_long_part = (
+            is_passed_on and is_wordy and rank <= Rank.KIND and self._focus.view != "row"
+        )
+        return self._traffic.is_outline or repeats_long_part
 
     def _is_in_focus(self, message: Message) -> bool:
         """Check whether the slide draws attention to a message.

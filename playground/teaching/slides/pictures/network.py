@@ -34,6 +34,7 @@ SIZES = (40, 34, MIN_SIZE)
 
 MAX_LABEL_WIDTH = 400
 LABEL_PADDING = MIN_SIZE / 2
+"""A real number, so adding it to an extent makes that wider, but no higher."""
 
 HEAD_LENGTH = 24
 
@@ -41,6 +42,7 @@ LABEL_POSITIONS = (0.5, 0.65, 0.35, 0.78, 0.22)
 """Where along its arrow a label may be, in order of preference."""
 
 COLOURS = {"bad": "bad", "good": "good", "warn": "warn", "dim": "wire"}
+"""The colour of a line by its mark. If two opposite arrows differ, the earlier mark here wins."""
 
 FILLS = {"bad": "alarm", "good": "leader"}
 
@@ -116,7 +118,8 @@ def _list_links(arrows: Mapping[Link, Arrow]) -> list[Link]:
 def _measure_node(labels: Collection[Label], size: int) -> complex:
     widest = max(label.extent.real for label in labels)
     tallest = max(label.extent.imag for label in labels)
-    return complex(max(widest, 1.5 * size) + size, tallest + size / 2)
+    text_width = max(widest, 1.5 * size)  # so that a short name gets no narrow box
+    return complex(text_width + size, tallest + size / 2)  # with padding
 
 
 def tabulate_network(network: Network) -> Table:
@@ -165,7 +168,9 @@ def _draw_links(graph: Graph) -> Iterator[Shape]:
 
 
 def _draw_link(link: Link, graph: Graph) -> Iterator[Shape]:
-    """Draw both directions as one line. If neither has a label, that needs no arrowheads."""
+    """Draw the arrows between two nodes as one line. A single arrow has an arrowhead. Of two
+    opposite ones, only one with a label needs it, and neither gets one on a dim line.
+    """
     both = [graph.arrows[each] for each in (link, link[::-1]) if each in graph.arrows]
     marks = {arrow.mark for arrow in both}
     mark = next((each for each in COLOURS if each in marks), "")
@@ -194,6 +199,7 @@ def _label_arrows(graph: Graph, hues: Hues, size: int) -> list[Label] | None:
     for link, arrow in graph.arrows.items():
         opposite = graph.arrows.get(link[::-1])
         opposite_text = opposite.text if opposite else ""
+        # Opposite arrows with the same text share the label of the one whose link sorts first.
         is_duplicate = opposite_text == arrow.text and link > link[::-1]
         if not arrow.text or is_duplicate:
             continue
@@ -223,7 +229,7 @@ def _draw_arrow_labels(labels: Sequence[Label]) -> Iterator[Element]:
 
 
 def _is_free(centre: complex, extent: complex, taken: Sequence[tuple[complex, complex]]) -> bool:
-    """Check that a box is within the margins, and clear of those with these centres and extents."""
+    """Check that a box is between the side margins, and clear of the `taken` (centre, extent)."""
     if abs(centre.real - WIDTH / 2) + extent.real / 2 > TEXT_WIDTH / 2:
         return False
     for other_centre, other_extent in taken:

@@ -2,8 +2,9 @@
 
 All starts and ends are sorted by their time. From left to right, each is put just after the one
 before, or further if the label of a bar that ends there needs it. So bars overlap exactly if their
-times do, and every label fits its bar. This is done in units of the font size, which is then chosen
-so that the whole fits. If even the smallest is too large, labels wrap, and then bars are left out.
+times do, given that each lasts at least MIN_DURATION, and every label fits its bar. This is done in
+units of the font size, which is then chosen so that the whole fits. If even the smallest is too
+large, labels wrap, and then bars are left out.
 """
 
 from __future__ import annotations
@@ -44,16 +45,17 @@ LABEL_WIDTHS = (1200, 260)
 MAX_LABEL_ROWS = 3
 
 MIN_ADVANCE = 0.6
-"""The least distance between two ends of bars, in units of the font size, as all lengths here."""
+"""The least distance between two ends of bars, in units of the font size."""
 
 PADDING = 0.4
 AXIS_HEIGHT = 1.6
+"""The space around a label, and the height of the time axis, in units of the font size."""
 
 MIN_DURATION = 0.5
 """In the timeline's own time, so that a bar that ends as it starts still has two ends."""
 
 BASELINE_DROP = 0.35
-"""How far the baseline of a row is below its middle."""
+"""How far the baseline of a row is below its middle, in units of the font size."""
 
 TIP_LENGTH = 24
 """In pixels. The tip of an ongoing bar may reach into the margin."""
@@ -132,15 +134,19 @@ def _read_lanes(now: Timeline, then: Timeline, hues: Hues, room: int) -> list[La
 
 
 def _select(lanes: Sequence[Lane], height: int) -> set[Place]:
-    """Return as many bars as fit: the marked, the new and the latest, in that order."""
+    """Take the marked, the new and the latest bars, in that order, until one does not fit. The
+    first is always taken.
+    """
 
     def rank(place: Place) -> tuple[bool, bool, float, float]:
-        y, n = place
-        span = lanes[y].spans[n]
+        lane_index, n = place
+        span = lanes[lane_index].spans[n]
         is_marked = bool(span.bar and span.bar.mark in FILLS)
         return is_marked, span.is_new, span.end, span.start
 
-    places = [(y, n) for y, lane in enumerate(lanes) for n in range(len(lane.spans))]
+    places = [
+        (lane_index, n) for lane_index, lane in enumerate(lanes) for n in range(len(lane.spans))
+    ]
     kept: set[Place] = set()
     for place in sorted(places, key=rank, reverse=True):
         if kept and _lay_out(_mark_gaps(lanes, kept | {place})).choose_size(height) < MIN_SIZE:
@@ -150,22 +156,33 @@ def _select(lanes: Sequence[Lane], height: int) -> set[Place]:
 
 
 def _mark_gaps(lanes: Sequence[Lane], kept: Collection[Place]) -> list[Lane]:
-    """Replace each run of the other bars by an ellipsis, and the lanes that have none by one."""
+    """Replace each run of bars that are not `kept` by an ellipsis. Lanes that keep no bar give way
+    to a single last lane, whose name is an ellipsis.
+    """
     shown = []
-    for y in sorted({y for y, _ in kept}):
+    for lane_index in sorted({lane_index for lane_index, _ in kept}):
         spans = []
-        flagged = (((y, n) in kept, span) for n, span in enumerate(lanes[y].spans))
+        flagged = (
+            ((lane_index, n) in kept, span) for n, span in enumerate(lanes[lane_index].spans)
+        )
         for is_kept, pairs in groupby(flagged, lambda pair: pair[0]):
             run = [span for _, span in pairs]
             spans += (
                 run if is_kept else [Span(run[0].start, run[0].start + MIN_DURATION, [ELLIPSIS])]
             )
-        shown.append(Lane(lanes[y].name, spans))
+        shown.append(Lane(lanes[lane_index].name, spans))
     return shown if len(shown) == len(lanes) else [*shown, Lane(ELLIPSIS, [])]
 
 
 def _lay_out(lanes: Sequence[Lane]) -> Layout:
-    """Place each end of a bar right of the one before, and far enough for the bar's label."""
+    """Place each end of a bar right of the one before, and far enough for the bar's label.
+
+    Say that the names end at x = 2, a bar from time 0 to 5 needs the width 4, and one from 1 to 3
+    the width 1:
+
+        time  0    1    3              5
+        x     2.6  3.2  4.2 (3.2 + 1)  6.6 (2.6 + 4)
+    """
     spans = [span for lane in lanes for span in lane.spans]
     # Each time at which a span starts or ends, with the spans that end then.
     ending: dict[float, list[Span]] = {span.start: [] for span in spans}
@@ -240,7 +257,8 @@ def _draw_bar(span: Span, box: tuple[float, float, float, float], is_framed: boo
 
 def _draw_label(label: Sequence[Line], x: float, y: float, size: int) -> Iterator[Text]:
     for n, cells in enumerate(label):
-        baseline = y + size * (BASELINE_DROP + (n - (len(label) - 1) / 2) * LINE_SPACING)
+        rows_below_middle = n - (len(label) - 1) / 2  # -1, 0 and 1 for three rows
+        baseline = y + size * (BASELINE_DROP + rows_below_middle * LINE_SPACING)
         yield Text(round(x + PADDING * size), round(baseline), size, cells)
 
 
