@@ -153,19 +153,21 @@ def import_file(path: Path, again: bool = True) -> ModuleType:
     if own_name in sys.modules and _is_in_python_package(own_name, sys.modules[own_name]):
         return sys.modules[own_name]  # its package refers to that copy
     # All imported protocol files, by module name. Packaged modules are not among them.
-    files = {name: file for name, module in sys.modules.items() if (file := _source_file(module))}
+    files = {
+        name: file for name, module in sys.modules.items() if (file := _find_protocol_file(module))
+    }
     in_folder = [name for name, file in files.items() if file.parent == folder]
-    if any(_has_changed(sys.modules[name]) for name in in_folder):
+    if any(_is_protocol_file_edited(sys.modules[name]) for name in in_folder):
         _forget(in_folder)
     elif own_name in in_folder and not again:
         return sys.modules[own_name]
     _forget(name for name, file in files.items() if _hides_file_in(folder, name, file))
-    return _import_path(path, own_name, is_protocol=True)
+    return _execute_file(path, own_name, is_protocol=True)
 
 
 def _is_in_python_package(name: str, module: ModuleType) -> bool:
     """Check whether Python itself has imported a module as part of a package."""
-    return "." in name and not _source_file(module)
+    return "." in name and not _find_protocol_file(module)
 
 
 def _hides_file_in(folder: Path, name: str, file: Path) -> bool:
@@ -193,7 +195,7 @@ def _check_file(path: Path) -> None:
 def find_imported(path: Path) -> ModuleType | None:
     """Return the module that Python itself has imported from a file under its plain name."""
     module = sys.modules.get(path.stem)
-    if module is None or _source_file(module) or not _is_from_file(module, path):
+    if module is None or _find_protocol_file(module) or not _is_from_file(module, path):
         return None
     return module
 
@@ -207,7 +209,8 @@ def _choose_name(path: Path, again: bool) -> str:
     """Return the name under which to import a file, such as `lcr` or `course.rings.lcr`.
 
     It is the dotted name if the file imports from its own package, or if it is already imported
-    under that name and need not be imported `again`. Otherwise it is the plain one.
+    under that name and need not be imported `again`. Otherwise it is the plain one, and so it is
+    for a bundled protocol, or if the dotted name would shadow another module.
     """
     plain = f"{path.stem}_protocol" if path.stem in RESERVED_MODULES else path.stem
     member = find_member(path)
@@ -236,8 +239,8 @@ def reload_edited(protocol: ModuleType) -> Iterator[None]:
     packages = {"protocols", (protocol.__package__ or "protocols").partition(".")[0]}
     before = _list_protocol_modules(packages)
     # Only packaged modules are dropped here. `import_file` notices edits of protocol files itself.
-    packaged = {name: module for name, module in before.items() if not _source_file(module)}
-    if edited := [module for module in packaged.values() if _is_edited(module)]:
+    packaged = {name: module for name, module in before.items() if not _find_protocol_file(module)}
+    if edited := [module for module in packaged.values() if _is_packaged_module_edited(module)]:
         _forget(packaged)
         for module in edited:
             with suppress(OSError):  # bytecode is dated in whole seconds, so it may look fresh
@@ -256,7 +259,7 @@ def _list_protocol_modules(packages: set[str]) -> dict[str, ModuleType]:
     return {
         name: module
         for name, module in [*sys.modules.items()]
-        if name.partition(".")[0] in packages or _source_file(module)
+        if name.partition(".")[0] in packages or _find_protocol_file(module)
     }
 
 
@@ -265,11 +268,11 @@ def list_sources(protocol: ModuleType) -> list[Path]:
     if (file := getattr(protocol, "__file__", None)) is None:
         return []
     own = Path(file).resolve()
-    others = map(_source_file, [*sys.modules.values()])
+    others = map(_find_protocol_file, [*sys.modules.values()])
     return [own, *(other for other in others if other and other.parent == own.parent)]
 
 
-def _is_edited(module: ModuleType) -> bool:
+def _is_packaged_module_edited(module: ModuleType) -> bool:
     """Check whether a packaged module's file has changed since the playground started."""
     file = getattr(module, "__file__", None)
     return file is not None and (
@@ -277,7 +280,7 @@ def _is_edited(module: ModuleType) -> bool:
     )
 
 
-def _import_path(path: Path, name: str, is_protocol: bool = False) -> ModuleType:
+def _execute_file(path: Path, name: str, is_protocol: bool = False) -> ModuleType:
     """Run a file as the module `name`, letting it import its siblings. Raises BadInput.
 
     For a protocol's own file, it also records the classes that `setup` does not create, because
@@ -316,13 +319,13 @@ def _make_spec(path: Path, name: str) -> ModuleSpec:
     return cast(ModuleSpec, importlib.util.spec_from_file_location(name, path, loader=loader))
 
 
-def _source_file(module: ModuleType) -> Path | None:
+def _find_protocol_file(module: ModuleType) -> Path | None:
     """Return the path of a module that was imported from a protocol file, or else None."""
     loader = getattr(module, "__loader__", None)
     return Path(loader.path).resolve() if isinstance(loader, _Loader) else None
 
 
-def _has_changed(module: Any) -> bool:
+def _is_protocol_file_edited(module: Any) -> bool:
     """Check whether a protocol file differs from the source that its loader remembers."""
     try:
         return bool(module.__loader__.source != Path(module.__loader__.path).read_bytes())
@@ -341,7 +344,7 @@ def import_sibling(module: ModuleType, ending: str) -> ModuleType | None:
         return import_from_package(module.__name__, module.__name__ + ending)
     sys.modules[module.__name__] = module  # the sibling must import this version
     package, dot, _ = module.__name__.rpartition(".")
-    return _import_path(path, package + dot + path.stem)
+    return _execute_file(path, package + dot + path.stem)
 
 
 def list_classes(module: ModuleType | None, base: type) -> list[type[Any]]:

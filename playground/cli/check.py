@@ -90,13 +90,14 @@ class _Checker:
 
     def check(self, name: str) -> _Checked:
         try:
-            if not find_exact_kind(name):  # a protocol is refused, and not replaced by its lesson
+            # Resolving a protocol's exact name would replace it by its lesson. It is to be refused.
+            if not find_exact_kind(name):
                 name = resolve_name(name, ("scenario", "comparison", "course"))
             if courses.exists(name):
                 return self._check_course(name)
             if comparisons.exists(name) or scenarios.exists(name):
                 return self._check_once(name, comparisons.find(name))
-            return _check_script(name)
+            return _check_script(name)  # it is none of these, and loading it says why
         except AmbiguousName as bad:
             choices = describe_candidates(name, bad.candidates)
             return _Checked(name, BadInput(f"{choices}; choose one"))
@@ -104,6 +105,7 @@ class _Checker:
             return _Checked(name, bad)
 
     def _check_once(self, name: str, script: Path) -> _Checked:
+        """Check a script and its narration, or return the earlier result for the same file."""
         from playground.teaching.undrawn import check_narration
 
         path = script.resolve()
@@ -140,6 +142,7 @@ class _Checker:
         return result
 
     def _check_lesson(self, place: course.CoursePlace, script: Path) -> _Checked:
+        """Check a course's script. An error without a place gets the line that names the script."""
         name = str(script) if scenarios.is_path(place.part.play) else name_script(script)
         result = self._check_once(name, script)
         if result.error is None:
@@ -150,6 +153,7 @@ class _Checker:
 
 
 def _check_script(name: str) -> _Checked:
+    """Validate a scenario or comparison, and return its error instead of raising it."""
     names_checked = True
     mask = Mask()
     try:

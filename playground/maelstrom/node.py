@@ -166,7 +166,11 @@ class Node(Role):
         return "topology" if kind == "init" and self.topology is not None else ""
 
     def _set_up(self, kind: str) -> None:
-        """Send a set-up message, and wait for the answer unless the program asks another node."""
+        """Send a set-up message, and wait for the answer unless the program asks another node.
+
+        Waiting means running the program's clock. It ends in failure if the program has no deadline
+        left that could make it answer, or if the clock passes the limit for real or virtual time.
+        """
         self.awaited = kind
         began = self.clock
         asked_others = self._run(self.make_setup_line(kind))

@@ -6,11 +6,12 @@ variant of the protocol. Only bounds and inputs are borrowed: the set-up stays t
 bug under test is not asked for its own search.
 
 Each borrowed search is a *hint*. The hints wait in a queue, and one that reaches its limit on
-states goes to the back with a higher limit. So every hint gets a small search before any gets a
-large one.
+states goes to the back with a higher limit. So every hint is tried with a small limit before any
+gets a large one.
 
 A *change* is a user's modification of the protocol's rules. A known bug is *related* to it if both
-override the same method or field.
+override the same method or field. The *originals* of a protocol are the included ones that it was
+derived from, by subclassing or copying.
 """
 
 from __future__ import annotations
@@ -74,7 +75,7 @@ class KnownBounds:
         self._watch = watch
         states = CHANGE_STATES if session.changes else FIRST_STATES
         self._queue = [(hint, states) for hint in list_hints(session, options)]
-        self._hints = len(self._queue)
+        self._hint_count = len(self._queue)
         self._completed: list[AutoAttempt] = []
         self._explored = 0
         self._violating_hint: Hint | None = None
@@ -114,7 +115,7 @@ class KnownBounds:
                 self.violation = replace(found, options=hint.options)
                 self._violating_hint = hint
         elif stopped is None:
-            self._completed.append(self._summarize(hint, found))
+            self._completed.append(self._describe_attempt(hint, found))
         elif stopped == "interrupt":
             self.stopped = stopped
         elif stopped == "seconds":  # the turn is over
@@ -132,9 +133,9 @@ class KnownBounds:
     def summarize(self, found: SearchOutcome) -> AutoAttempt:
         """Describe the search that has found the violation."""
         assert self._violating_hint is not None
-        return self._summarize(self._violating_hint, found)
+        return self._describe_attempt(self._violating_hint, found)
 
-    def _summarize(self, hint: Hint, found: SearchOutcome) -> AutoAttempt:
+    def _describe_attempt(self, hint: Hint, found: SearchOutcome) -> AutoAttempt:
         asks = found.options.asks
         lines = [spell_input(ask) for ask in asks]
         own_inputs = tuple(lines) if asks != self._options.asks else ()
@@ -144,7 +145,7 @@ class KnownBounds:
         )
 
     def report(self) -> KnownReport:
-        return KnownReport(self._hints, tuple(self._completed))
+        return KnownReport(self._hint_count, tuple(self._completed))
 
 
 def list_hints(session: Session, options: SearchOptions) -> list[Hint]:
@@ -157,6 +158,7 @@ def list_hints(session: Session, options: SearchOptions) -> list[Hint]:
     hints: list[Hint] = []
     for bug in _list_other_bugs(session):
         hint = read_hint(session, plain, bug.name, bug.search)
+        # A hint that changes nothing would repeat the user's own search, which is `plain`.
         if hint and hint.options not in (plain, *(each.options for each in hints)):
             hints.append(hint)
     return _adapt_to_change(session, hints) if session.changes else hints
@@ -166,13 +168,13 @@ def _adapt_to_change(session: Session, hints: list[Hint]) -> list[Hint]:
     """Put the most promising searches first. One with several timeouts is also tried without
     inputs, where it is much smaller and still covers elections.
     """
-    idle: list[Hint] = []  # the variants without inputs
+    inputless: list[Hint] = []  # the variants without inputs
     for hint in hints:
         has_several_timeouts = (hint.bounds.get("timers") or 0) > 1
         if has_several_timeouts and GIVEN_INPUTS not in hint.options.given:
             without_inputs = hint._replace(options=replace(hint.options, asks=()))
-            if without_inputs.options not in (each.options for each in (*idle, *hints)):
-                idle.append(without_inputs)
+            if without_inputs.options not in (each.options for each in (*inputless, *hints)):
+                inputless.append(without_inputs)
     related = {bug.name for _, bug in list_related_bugs(session)}
     is_about_restart = any(
         name == "recover" or name in change.role.names()
@@ -186,7 +188,7 @@ def _adapt_to_change(session: Session, hints: list[Hint]) -> list[Hint]:
         is_unrelated = hint.bug not in related
         return has_wrong_faults, is_unrelated
 
-    return sorted([*idle, *hints], key=rank)
+    return sorted([*inputless, *hints], key=rank)
 
 
 def list_related_bugs(session: Session) -> Iterator[tuple[ProtocolFile, Bug]]:
@@ -219,8 +221,10 @@ def _list_other_bugs(session: Session) -> Iterator[Bug]:
 
 
 def _list_originals(session: Session) -> Iterator[ProtocolFile]:
-    """Yield the included protocols of which this one has some roles, or the file's name. Those of
-    its layers do not count, since the inputs of a layer belong to the role above it.
+    """Yield the other included protocols that define a node's role or a base class of it, or whose
+    file has the same name as this one, which may be a copy.
+
+    The protocols of a node's layers do not count, since a layer's inputs come from the role above.
     """
     protocol = session.protocol
     modules = {base.__module__ for node in session.nodes for base in type(node).mro()}

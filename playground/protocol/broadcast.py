@@ -239,7 +239,10 @@ def uniform_agreement(system: System) -> Verdict:
 
 
 def _have_all_delivered(system: System, counted: set[Pid]) -> bool:
-    """Return whether all running processes have delivered what any process in `counted` has."""
+    """Return whether all running processes have delivered what any process in `counted` has.
+
+    It is false before the first broadcast or delivery, or else the initial state would be a goal.
+    """
     logs = read(system)
     required = {copy for pid, log in logs.items() if pid in counted for copy in log.delivered}
     up = [logs.get(p.pid, Log()) for p in system.up(Role)]

@@ -170,7 +170,11 @@ def _make_vote_cells(
 
 
 def _tally_promises(promised: list[Any], n: int, leading: Container[Any]) -> dict[Any, Cell]:
-    """Return the status of each ballot in phase 1, given the promises of n acceptors."""
+    """Return the status of each ballot in phase 1, given the promises of n acceptors.
+
+    `promised` has a ballot for each promise. Of the ballots with a majority, all but the highest
+    are "preempted", and the highest is "leading" once it is among `leading`. The rest show a count.
+    """
     counts = Counter(promised)
     found = {ballot: Cell(format_count(k, "promise"), "dim") for ballot, k in counts.items()}
     won = sorted(ballot for ballot, count in counts.items() if 2 * count > n)

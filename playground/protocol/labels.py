@@ -163,6 +163,7 @@ def describe_in_full(value: Any, gap: str = " ", depth: int = 0) -> str:
     `gap` follows each comma and colon.
     """
     if parts_of(value) is not None or _is_certificate(value) or _find_string_label(value):
+        # Collections around a record cost it its field names, but never bring it beyond MAX_DEPTH.
         return _describe(value, min(depth, 1))
     if not isinstance(value, tuple | frozenset | Map):
         return text(value)
@@ -215,6 +216,7 @@ def as_pairs(
 
 
 def _describe_entry(value: Any) -> str:
+    """Format an entry of a protocol's own listing. A non-empty string is shown without quotes."""
     if isinstance(value, str) and value:
         return _find_string_label(value) or value
     return _describe(value, 1)
@@ -313,7 +315,8 @@ def _describe_record(value: Any, fields: dict[str, Any], depth: int) -> str:
 
 def _is_self_explanatory(value: Any, fields: dict[str, Any]) -> bool:
     """Return whether a label can omit the field names, as in "Decided A". It can if the value has
-    at most one field, unless that field is a number in a message.
+    at most one field, unless that is a number, a Boolean or None in a message, where "Ack 3" would
+    not say what 3 is.
     """
     numeric = any(isinstance(held, int | Fraction | None) for held in fields.values())
     return len(fields) < 2 and not (numeric and isinstance(value, Message))

@@ -219,7 +219,8 @@ class _Probe:
     def keep_needed(self, count: int, keep: Callable[[list[int]], Undo]) -> Slices[list[int]]:
         """Remove all of `count` items that are irrelevant, and return the indices of the others.
 
-        `keep` returns the undoing of all items except the given ones.
+        `keep` returns the undoing of all items except the given ones. Of the decisions A, A and B,
+        keeping one A and the B suffices to violate Agreement, so the other A is undone.
         """
 
         def suffices(kept: list[int]) -> Slices[bool]:
@@ -379,7 +380,9 @@ def _find_crashes(run: RecordedRun, probe: _Probe) -> Iterator[Fact]:
         matters = probe.matters(undo)
         if matters:
             yield Fact(since[pid], "down", pid, (), None)
-        elif matters is False:  # or it would hide the fields that the crash erased
+        elif matters is False:
+            # A property may ignore a node that is down. The fields that its crash erased would then
+            # seem irrelevant when they are tested next.
             probe.apply(undo)
 
 

@@ -63,6 +63,7 @@ class CasRegisterModel(RegisterModel):
         return super().argument(entry)
 
     def result(self, entry: Entry, op: Operation) -> Any:
+        # Only `:ok` entries get here, and such a cas has found the old value.
         return True if entry.f == "cas" else super().result(entry, op)
 
     def _written_value(self, entry: Entry) -> Hashable:

@@ -94,7 +94,8 @@ def run_epoch(strategy: Strategy, note: Callable[[Adversary], None] | None = Non
     """Run one epoch. `note` is called before each hop of its messages."""
     adversary = strategy.adversary
     random = strategy.random
-    # The epoch places its faults itself, and random ones would only keep it from getting far.
+    # The epoch places its faults itself, and random ones would only keep it from getting far. With
+    # `stagger`, only one of the timers that are due fires, so that it can have its effect.
     adversary.rates = adversary.rates._replace(duplicate=0, crash_point=0, stagger=1)
     strategy.note = note
     recent = _list_recent_nodes(strategy.run)
@@ -108,7 +109,7 @@ def run_epoch(strategy: Strategy, note: Callable[[Adversary], None] | None = Non
         restart_rate = max(restart_rate, FURTHER_RESTART_RATE)
     if random.random() < restart_rate:
         _restart(strategy, recent or quorum)
-        recent = []
+        recent = []  # so that every node of the quorum counts as returning
     if random.random() < adversary.policy.get("elect", ELECTION_RATES):
         elect_leader(strategy, returning=[pid for pid in quorum if pid not in recent])
     for _ in range(random.choice(REQUEST_COUNTS)):
@@ -121,7 +122,11 @@ def run_epoch(strategy: Strategy, note: Callable[[Adversary], None] | None = Non
 
 
 def _pick_quorum(strategy: Strategy, kept: Pid | None = None) -> list[Pid]:
-    """Leave out as many honest servers other than `kept` as a quorum can spare."""
+    """Return the nodes to connect: mostly all but as many honest servers as a quorum can spare.
+
+    That is 2 of 5 servers that may crash, and 2 of 7 with two traitors. `kept` is not left out,
+    unless it is down.
+    """
     run = strategy.run
     random = strategy.random
     limits = strategy.adversary.limits
@@ -158,7 +163,9 @@ def _find_latest_node(run: Run) -> Pid | None:
 
 
 def _restart(strategy: Strategy, candidates: Sequence[Pid]) -> None:
-    """Crash a node, often the same as last time. It may get old replies when it recovers."""
+    """Crash a node, often the one that last asked for help, or recover one that is down. Then
+    mostly let all nodes exchange messages, in which a recovering node may get old replies.
+    """
     adversary = strategy.adversary
     random = strategy.random
     earlier = adversary.recovery
@@ -169,6 +176,7 @@ def _restart(strategy: Strategy, candidates: Sequence[Pid]) -> None:
     usual_stale_rate = strategy.stale_rate
     strategy.side = strategy.run.pids
     strategy.stale_rate = random.choice(FURTHER_STALE_RATES if earlier else FIRST_STALE_RATES)
+    # Unlike `earlier`, this includes a recovery that has only just begun.
     exchange_rate = RECOVERY_EXCHANGE_RATE if adversary.recovery else RESTART_EXCHANGE_RATE
     if random.random() < exchange_rate:
         run_exchange(strategy, RECOVERY_INTERRUPT_RATE)

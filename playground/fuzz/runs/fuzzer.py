@@ -11,7 +11,8 @@ An `Adversary` is a run together with the state of its random choices. `run_kind
 and *operated* runs, and `twins` the traitors that are played by two honest copies. A run *owes* its
 goals if missing them would count against the protocol.
 
-A batch depends only on the plan, the seed and its number, so any process can run it.
+A batch depends only on the plan, the seed and its number, so any process can run it. The one
+exception is that a `Fuzzer` reports only its first missed goal, even over several batches.
 """
 
 from __future__ import annotations
@@ -250,7 +251,7 @@ class Fuzzer:
 
     def _report(self, failure: Failure, kind: StallKind, tally: Tally) -> None:
         """Note a missed goal. The batch goes on for a safety violation, which is more serious: to
-        its end, or only briefly after a proven dead end.
+        its end, only briefly after a proven dead end, and not at all without safety properties.
         """
         self._has_missed_goal = True
         tally.note(failure)

@@ -75,6 +75,13 @@ class MoveGenerator(Layout):
     `Layout` describes the inherited fields, and the flags such as `copies` and `counts_messages`.
     `goal` says that the search is for a goal. A node with `body.options` has a nondeterministic
     choice pending, and handles no other event until it has taken one of them.
+
+    `moves` are the `local_moves` of each node, and then the `common_moves` of all. Most methods
+    yield one kind of local move. Those that run a node's code do so through one of three:
+
+    _local_move         one action that runs to its end, such as a recovery; it is always kept
+    _crash_point_moves  one action, cut short by a crash at each point that is worth trying
+    _event_moves        a delivery, timer or input: the whole step, and its `_crash_point_moves`
     """
 
     def __init__(
@@ -129,7 +136,7 @@ class MoveGenerator(Layout):
 
     def local_moves(self, i: int, bits: int) -> Iterator[Move]:
         """Return the enabled moves of one node."""
-        moves = self._moves_of(i, bits)
+        moves = self._moves_ignoring_capacity(i, bits)
         if self.capacity is None:
             return moves
         in_flight = [e for e in self.network.contents(bits) if e.src == self.pids[i]]
@@ -139,8 +146,12 @@ class MoveGenerator(Layout):
         sent = [e for e in move.sent if e.src == pid]
         return not describe_overflow(in_flight, sent, self.capacity or 0)
 
-    def _moves_of(self, i: int, bits: int) -> Iterator[Move]:
-        """Yield the moves of node `i` in their fixed order, without regard to link capacity."""
+    def _moves_ignoring_capacity(self, i: int, bits: int) -> Iterator[Move]:
+        """Yield the moves of node `i` in their fixed order, without regard to link capacity.
+
+        The first, timeout and last moves depend on no message in flight, so `Space` caches them
+        apart from the deliveries.
+        """
         arriving = list(self.network.heads(i, bits))  # the messages that may be delivered next
         yield from self._first_moves(i, bits)
         for e in arriving:
@@ -173,7 +184,7 @@ class MoveGenerator(Layout):
                 )
 
     def _last_moves(self, i: int, bits: int) -> Iterator[Move]:
-        """Yield the moves of node `i` that are tried last: forgeries, inputs and clock drift."""
+        """Yield the moves of node `i` that are tried last: forgeries, extras and clock drift."""
         number = self.body_fields[i].of(bits)
         body = self.body(i, bits)
         yield from self._forgery_moves(i, bits)
@@ -219,7 +230,8 @@ class MoveGenerator(Layout):
         for crash in self._crash_point_moves(i, bits, number, action, cost, *before):
             # A step without effect may write a value to disk and restore the old one before it
             # ends. A crash in between matters if it leaves something else than a plain crash.
-            # That plain crash is the first of `crash_moves`.
+            # That plain crash is the first of `crash_moves`. It does not pay the event's `cost`, so
+            # the two deltas are compared without that.
             if is_kept or crash.delta - cost != next(self.crash_moves(i, bits)).delta:
                 yield crash
 
@@ -234,11 +246,12 @@ class MoveGenerator(Layout):
         budget = self._crash_budgets[i]
         if self._presets_crash_points or budget is None:
             return
-        if not (bits & budget.mask and self._has_room(i, bits)):
+        if not (bits & budget.mask and self._is_below_crash_bound(i, bits)):
             return
         cost -= 1 << budget.at  # one crash less remains
-        # If the node crashes before the step instead, the message stays in flight. That is another
-        # outcome if messages are counted, or if the node may recover and has to receive it then.
+        # A crash before the step's first effect differs from a crash before the step only in that
+        # it consumes the message. That matters if messages are counted, or if the node may recover
+        # and has to receive it then.
         loss_matters = self.counts_messages or (
             self.patient and self._has_budget(bits, "recoveries")
         )
@@ -278,13 +291,16 @@ class MoveGenerator(Layout):
         units = sum(1 << count.at for group, count in self.outages if self.pids[i] in group.members)
         return units if is_out else -units
 
-    def _has_room(self, i: int, bits: int) -> bool:
+    def _is_below_crash_bound(self, i: int, bits: int) -> bool:
         """Return whether every group of node `i` may have one more node down."""
         mine = ((g, count) for g, count in self.outages if self.pids[i] in g.members)
         return all(count.of(bits) < group.crashes for group, count in mine)
 
     def _link_fault_moves(self, i: int, bits: int, arriving: list[Envelope]) -> Iterator[Move]:
-        """Yield the losses and duplications of the messages to node `i`."""
+        """Yield the losses and duplications of the messages to node `i`.
+
+        `arriving` are those that may be delivered next: on a FIFO link, only the first.
+        """
         if self.copies:  # the network itself lets each message arrive never, or repeatedly
             return
         may_drop = self.patient and self._has_budget(bits, "drops")
@@ -310,7 +326,9 @@ class MoveGenerator(Layout):
                 yield from self.arrival_moves(i, bits, e, duplicate_cost, Duplicate(e))
 
     def crash_moves(self, i: int, bits: int) -> Iterator[Move]:
-        """Yield the node's crash between steps, or its recovery."""
+        """Yield the node's recovery if it is down. Otherwise yield its crash between steps, and
+        then, if crash points are preset, a move that sets each of them.
+        """
         pid = self.pids[i]
         number = self.body_fields[i].of(bits)
         body = self.body(i, bits)
@@ -319,7 +337,11 @@ class MoveGenerator(Layout):
                 yield self._local_move(
                     i, bits, number, Recover(pid), self._budget_delta("recoveries")
                 )
-        elif (budget := self._crash_budgets[i]) and bits & budget.mask and self._has_room(i, bits):
+        elif (
+            (budget := self._crash_budgets[i])
+            and bits & budget.mask
+            and self._is_below_crash_bound(i, bits)
+        ):
             cost = -(1 << budget.at)
             yield self._local_move(i, bits, number, Crash(pid), cost)
             if self._presets_crash_points and body.crash_point is None:

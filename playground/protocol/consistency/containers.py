@@ -32,7 +32,7 @@ from playground.values import Map
 
 
 class _SetEncoding:
-    """An encoding of sets as integer bit masks, which are about 250 times smaller."""
+    """An encoding of sets as integer bit masks, which take far less memory."""
 
     def __init__(self) -> None:
         self._numbers: dict[Hashable, int] = {}
@@ -111,6 +111,7 @@ class GrowingSet(Sequential[int]):
         for read in reads:
             responded = read.responded or 0
             added = read.result - initial
+            # The default makes an element that was never added count as added too late.
             if any(first_add.get(element, responded) >= responded for element in added):
                 unexplained.append(responded)
         return min(unexplained, default=NO_POSITION)
@@ -143,6 +144,9 @@ class Counter(Sequential[int]):
     def outlook(self, history: History) -> Lookahead:
         """Return pruning rules for the search: if the counter only grows, it must not exceed a
         read's result before that read.
+
+        If reads invoked at 7, 3 and 12 returned 2, 5 and 9, then a step to the sum 6 exceeds the
+        first two, and rules out position 7, the later of them.
         """
         amounts = (op.value for op in history if op.f == "add")
         if not all(isinstance(amount, int) and amount >= 0 for amount in amounts):
@@ -184,6 +188,9 @@ class FifoQueue(Sequential[tuple[Hashable, ...]]):
     def outlook(self, history: History) -> Lookahead:
         """Return pruning rules for the search: unique values must be enqueued in the order in which
         they were dequeued.
+
+        If the dequeue of a ended before that of b began, then enqueueing b while a is not in the
+        queue rules out the dequeue of a. A result that nobody enqueued is unexplained.
         """
         enqueue_counts = Counted(self.initial)
         enqueue_counts.update(op.value for op in _effective_ops(history, "enqueue"))

@@ -176,6 +176,7 @@ def _decide(history: History, obj: Sequential[Any], deadline: float | None) -> O
     if not exact.indeterminate:  # no operation has an unknown outcome
         return exact.search()
     responses = len(exact.stages) + SPARE_RESPONSES  # there is a stage for each response
+    # Besides the configuration itself, each operation of unknown outcome may be tried in it.
     effort_per_configuration = len(exact.indeterminate) + 1
     try:
         return exact.search(EFFORT_PER_RESPONSE * responses * effort_per_configuration)
@@ -193,6 +194,9 @@ def _find_shortest_prefix(
     which a search got stuck is usually close, so this starts there. It gallops forwards, with
     doubling strides, until a prefix fails, and only then bisects. `found` is the failed search of
     the whole history.
+
+    If the guess is the 10th response, and the first failing prefix ends with the 15th, the probes
+    are 10, 11, 13 and 17, which fails, and then 15 and 14.
     """
     ends = sorted({op.responded for op in history if op.responded is not None})
     best = _Prefix(obj, tuple(history), ends[-1])
@@ -200,6 +204,7 @@ def _find_shortest_prefix(
         found = _search_unpruned(history, obj, deadline) or found
         guess = bisect_left(ends, found.reached)
         # Indices into `ends`. Prefixes below `low` are linearizable, and those above `high` not.
+        # A search is `certain` if the history is linearizable up to where it got stuck.
         low = guess if found.certain else 0
         high = len(ends) - 1
         probe = guess
@@ -262,8 +267,12 @@ def _build_refutation(prefix: _Prefix, tried: int, deadline: float | None) -> Li
 
 
 def _try_candidate_reads(prefix: _Prefix, deadline: float | None) -> Ordering | None:
-    """Find the values that a read in place of the violation could return; None if that takes too
-    long. Each check keeps all pruning, so concurrent writes that nobody reads cost little.
+    """Find the values that a read in place of the violation could return, by checking the prefix
+    once for each candidate. Each check keeps all pruning, so concurrent writes that nobody reads
+    cost little.
+
+    Return None if the offending operation did not succeed, the object lists no candidates, none of
+    them fits, or the checks take too long.
     """
     obj = prefix.obj
     offender = prefix.offender

@@ -312,6 +312,9 @@ def _list_recent_updates(
 ) -> tuple[list[Operation], bool]:
     """Return the other updates that no write has certainly overwritten before `op`, and whether
     one has overwritten the initial state. `read` and `write` are the object's names for these.
+
+    If "write 1" ended before "write 2" began, and that ended before `op` began, then `op` can see
+    neither 1 nor the initial state. It can see 2, and updates that overlap or follow "write 2".
     """
     updates = [
         each for each in history if each.f != read and each.outcome != "fail" and each is not op

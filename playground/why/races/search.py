@@ -14,7 +14,8 @@ For example, p1's timer fires while the reply that would cancel it is in flight.
 the reply just before the timeout. If the replay then keeps the property, that is the race.
 
 A *move* is a step of the recorded run, given by its index. A message is given by its `Origin`,
-whose `move` sent it. The generators yield the number of replayed steps, and return their result.
+whose `move` sent it. An `OtherOrder`, called `flipped` here, is a flip with the outcome of its
+replay. The generators yield the number of replayed steps, and return their result.
 """
 
 from __future__ import annotations
@@ -79,18 +80,18 @@ def _group_candidates(search: _RaceSearch, candidates: list[Candidate]) -> list[
     overtaken = [each for each in candidates if each.rank.overtaken]
     others = [each for each in candidates if not each.rank.overtaken]
     relayed = [each._replace(relayed=True) for each in candidates if not each.relayed]
-    round_trips = [each for each in relayed if not search.only_escapes_a_fault(each)]
-    return [overtaken, others, round_trips]
+    retried = [each for each in relayed if not search.only_escapes_a_fault(each)]
+    return [overtaken, others, retried]
 
 
 def _find_best(search: _RaceSearch, candidates: list[Candidate]) -> Slices[Race | None]:
     """Return the first confirmed race that is clear (see `is_clear`), or else the first of all."""
     unclear = None
     for candidate in candidates:
-        if other := (yield from search.confirm(candidate)):
-            if search.is_clear(other) and (race := search.read(other)):
+        if flipped := (yield from search.confirm(candidate)):
+            if search.is_clear(flipped) and (race := search.read(flipped)):
                 return race
-            unclear = unclear or search.read(other)
+            unclear = unclear or search.read(flipped)
     return unclear
 
 
@@ -114,11 +115,11 @@ class _RaceSearch:
         self._rivals = range(max(len(run.moves) - MAX_RIVALS, 0), len(run.moves))
         self._broken = {b.property for b in session.state.broken if b.step <= run.last.step}
         self._breached = {each.breach.assumption for each in run.last.outside}
-        self._others = [p for p in session.properties if p.name != failed.name]
+        self._other_properties = [p for p in session.properties if p.name != failed.name]
         if blocked:
             run = add_deliveries(run, MAX_ADDED_DELIVERIES)
         self._order = CausalOrder(run, self._rivals.start)
-        self._replayer = Replayer(run, failed, blocked, self._others)
+        self._replayer = Replayer(run, failed, blocked, self._other_properties)
         self._replayer.spent = replayer.spent
         self._limit = replayer.spent + MAX_RACE_STEPS
         self._tried: dict[Flip, OtherOrder | None] = {}
@@ -132,7 +133,9 @@ class _RaceSearch:
         or that all goes well if the nodes get further before a crash.
         """
         if isinstance(self._order.moves[candidate.rival].action, Crash):
-            return self._blocked or candidate.relayed or candidate.message.move > candidate.rival
+            # Such a message, like a relayed one, needs further steps of the nodes before the crash.
+            is_sent_after_crash = candidate.message.move > candidate.rival
+            return self._blocked or candidate.relayed or is_sent_after_crash
         return self._blocked and candidate.message in self._order.loss
 
     def fails_unchanged(self) -> Slices[bool]:
@@ -149,7 +152,8 @@ class _RaceSearch:
     def is_triangle(self, candidate: Candidate) -> bool:
         """Check whether two messages to one node follow from one move, by different paths.
 
-        They race even if neither is delayed, since the one with the shorter path then wins.
+        They race even if neither is delayed, since the one with the shorter path then wins. For
+        example, p1 writes to p2 and to p3, and p2 reacts by writing to p3 as well.
         """
         late = candidate.message
         rival = self._order.moves[candidate.rival].message
@@ -162,23 +166,23 @@ class _RaceSearch:
         if self._replayer.spent > self._limit:
             return None
         for companions in self._list_companions(candidate):
-            other = yield from self._try(candidate, (candidate.message, *companions))
-            if other is None:
+            flipped = yield from self._try(candidate, (candidate.message, *companions))
+            if flipped is None:
                 continue
-            other = yield from self._shrink(candidate, other)
-            if len(other.flip.messages) > MAX_LATE:
+            flipped = yield from self._shrink(candidate, flipped)
+            if len(flipped.flip.messages) > MAX_LATE:
                 return None
-            needed = other.flip.messages[1:]  # the remaining companions
+            needed = flipped.flip.messages[1:]  # the remaining companions
             if needed and (yield from self._try(candidate, needed)):
                 return None  # the companions will do alone, and are candidates themselves
-            return other if self._has_effect(candidate, other) else None
+            return flipped if self._has_effect(candidate, flipped) else None
         return None
 
     def _list_companions(self, candidate: Candidate) -> Iterator[list[Origin]]:
-        """Yield ever wider sets of messages to flip along with the candidate's.
+        """Yield the sets of messages to flip along with the candidate's, in the order to try.
 
         They are: none, the rest of its broadcast, all of its kind, and, if it was overtaken, all
-        for its receiver.
+        for its receiver. A set of more than MAX_COMPANIONS is skipped.
         """
         yield []
         message = candidate.message
@@ -202,12 +206,12 @@ class _RaceSearch:
             if could_precede(self._order, other, rival)
         ]
 
-    def _shrink(self, candidate: Candidate, other: OtherOrder) -> Slices[OtherOrder]:
+    def _shrink(self, candidate: Candidate, flipped: OtherOrder) -> Slices[OtherOrder]:
         """Leave out each companion without which the flip still avoids the failure."""
-        for companion in other.flip.messages[1:]:
-            fewer = tuple(each for each in other.flip.messages if each != companion)
-            other = (yield from self._try(candidate, fewer)) or other
-        return other
+        for companion in flipped.flip.messages[1:]:
+            fewer = tuple(each for each in flipped.flip.messages if each != companion)
+            flipped = (yield from self._try(candidate, fewer)) or flipped
+        return flipped
 
     def _try(self, candidate: Candidate, messages: tuple[Origin, ...]) -> Slices[OtherOrder | None]:
         """Replay with these messages before the rival. Return None unless that confirms a race."""
@@ -219,21 +223,21 @@ class _RaceSearch:
         if flip not in self._tried:
             drops = frozenset(order.loss[m] for m in messages if m in order.loss)
             outcome = yield from self._replayer.replay(Change(omitted=drops, flip=flip))
-            other = OtherOrder(flip, outcome, self._blocked)
-            self._tried[flip] = other if self._avoids_failure(other) else None
+            flipped = OtherOrder(flip, outcome, self._blocked)
+            self._tried[flip] = flipped if self._avoids_failure(flipped) else None
         return self._tried[flip]
 
-    def _avoids_failure(self, other: OtherOrder) -> bool:
+    def _avoids_failure(self, flipped: OtherOrder) -> bool:
         """Check that a flip has taken place, and avoids the failure without causing another."""
-        outcome = other.outcome
+        outcome = flipped.outcome
         if outcome.fails or outcome.error:
             return False
-        have_arrived = all(other.has_arrived(self._order.sent[m]) for m in other.flip.messages)
+        have_arrived = all(flipped.has_arrived(self._order.sent[m]) for m in flipped.flip.messages)
         has_new_bug = any(b.bug and b.property not in self._broken for b in outcome.last.broken)
         breached = {each.breach.assumption for each in outcome.last.outside}
         return have_arrived and not has_new_bug and breached <= self._breached
 
-    def _has_effect(self, candidate: Candidate, other: OtherOrder) -> bool:
+    def _has_effect(self, candidate: Candidate, flipped: OtherOrder) -> bool:
         """Check that the rival's node acts on the flipped message, which may now come so early that
         it is ignored.
 
@@ -242,20 +246,20 @@ class _RaceSearch:
         """
         node = find_node(self._order.moves[candidate.rival]) or candidate.message.route.dst
         # The deliveries to that node which the flip has moved ahead of the rival.
-        steps = [t for t in other.hastened if t.delivered and t.delivered.dst == node]
+        steps = [t for t in flipped.hastened if t.delivered and t.delivered.dst == node]
         if not steps:
             return False
         is_stale = not candidate.relayed and (candidate.rank.overtaken or candidate.rank.older)
         return is_stale or steps[-1].result.step.has_effect(steps[-1].before.world, node)
 
-    def is_clear(self, other: OtherOrder) -> bool:
+    def is_clear(self, flipped: OtherOrder) -> bool:
         """Check that a race makes a convincing explanation: only one kind of message is late, and
         the other order reaches the goals, rather than being safe because nothing happens.
         """
-        goals = (p for p in self._others if p.kind == "eventually")
-        completes = self._blocked or all(p.name in other.outcome.last.goals for p in goals)
-        return completes and len({message.route.kind for message in other.flip.messages}) == 1
+        goals = (p for p in self._other_properties if p.kind == "eventually")
+        completes = self._blocked or all(p.name in flipped.outcome.last.goals for p in goals)
+        return completes and len({message.route.kind for message in flipped.flip.messages}) == 1
 
-    def read(self, other: OtherOrder) -> Race | None:
+    def read(self, flipped: OtherOrder) -> Race | None:
         """Return the race for the reader, or None if it shows no difference or cannot be played."""
-        return read_race(self._session, self._order, other, self._rivals.stop)
+        return read_race(self._session, self._order, flipped, self._rivals.stop)

@@ -18,8 +18,10 @@ Messages let a node *go on* if it
 For example, a proposer at the standstill has one Promise and needs two. The Promise that it
 receives in the repaired run makes it send Accept, so it goes on.
 
-Serving others is neither of the last two. An acceptor that would reply to a Prepare is not waiting
-for one, nor is a server that would pass on a client's request.
+Merely serving others is not going on, so there are two exceptions. A reply to the sender does not
+count as sending, unless a client replies to an answer: an acceptor that would reply to a Prepare is
+not waiting for one. And a server that gets clients' messages unasked goes on only by finishing, not
+by passing a request on.
 
 `standstill.accepted` are the nodes whose state does not keep the goal from holding. A *route* is a
 sender, a receiver, a kind of message and its layer, whatever the contents.
@@ -48,10 +50,9 @@ MAX_MESSAGES = 8
 class Trial:
     """Tries the messages of one repaired run on one node. Each delivery counts as a replayed step.
 
-    _clients      the nodes that wait for the answer to a request
-    _world        the standstill without its partitions, from which every try begins
-    _blocks_goal  the node is in the goal's way
-    _asked_for    the kinds of messages that it has asked for
+    _clients    the nodes that wait for the answer to a request
+    _world      the standstill without its partitions, from which every try begins
+    _asked_for  the kinds of messages that it has asked for
     """
 
     def __init__(
@@ -63,8 +64,8 @@ class Trial:
         self._pid = pid
         self._clients = standstill.clients
         self._world = replace(standstill.state.world, cuts=frozenset())
-        self._blocks_goal = self._is_in_goals_way()
-        self._is_unfinished = self._blocks_goal or self._lacks_result()
+        self._is_in_goals_way = self._would_spoil_goal()
+        self._is_unfinished = self._is_in_goals_way or self._lacks_result()
         self._asked_for = {route_of(answer).kind for answer in self._list_answers()}
 
     @property
@@ -77,7 +78,7 @@ class Trial:
         """
         pid = self._pid
         standstill = self._standstill
-        if self._blocks_goal or pid in self._clients:
+        if self._is_in_goals_way or pid in self._clients:
             return False
         world = standstill.state.world
         sides = (find_reachable(client, world.rules.pids, world.cuts) for client in self._clients)
@@ -98,7 +99,9 @@ class Trial:
         return self._has_finished(steps) or self._has_taken_next_step(messages, steps)
 
     def lacks(self, envelope: Envelope) -> Slices[bool]:
-        """Check whether a message is an answer with an effect, or lets the node go on."""
+        """Check whether the node is missing this message at the standstill. If it has asked for the
+        message, any effect shows that. Any other message must let it go on.
+        """
         if self.has_asked_for([envelope]):
             return bool((yield from self.drop_ignored([envelope])))
         return (yield from self.goes_on([envelope]))
@@ -138,12 +141,19 @@ class Trial:
 
     def _has_finished(self, steps: list[Step]) -> bool:
         """Check whether these steps take the node out of the goal's way, or make a new output."""
-        if steps and self._blocks_goal and self._suits_goal(steps[-1].world.nodes[self._pid]):
+        if (
+            steps
+            and self._is_in_goals_way
+            and self._goal_holds_with(steps[-1].world.nodes[self._pid])
+        ):
             return True
         return self._has_new_output(steps)
 
     def _has_taken_next_step(self, messages: Sequence[Envelope], steps: list[Step]) -> bool:
-        """Check whether the node goes on in its own work, by its timers or by what it sends."""
+        """Check whether the node goes on without finishing, by its timers or by what it sends.
+
+        These are the last two cases of the module's list, with their exceptions.
+        """
         is_client = self._pid in self._clients
         is_answer = self.has_asked_for(messages)
         only_serves = not is_client and all(e.src in self._clients for e in messages)
@@ -198,18 +208,18 @@ class Trial:
             return True
         return self._has_new_output(taken.result.step for taken in repair.steps)
 
-    def _is_in_goals_way(self) -> bool:
+    def _would_spoil_goal(self) -> bool:
         """Check whether the repaired run would miss the goal with the node as it is now.
 
         A node that the goal accepts at the standstill is exempt, even if the repaired run has moved
-        on to a later term.
+        on to a later term. So is every node if the repaired run misses the goal anyway.
         """
         is_reached = self._replayer.property.name in self._repair.last.goals
         if not is_reached or self._pid in self._standstill.accepted:
             return False
-        return not self._suits_goal(self._world.nodes[self._pid])
+        return not self._goal_holds_with(self._world.nodes[self._pid])
 
-    def _suits_goal(self, node: Role) -> bool:
+    def _goal_holds_with(self, node: Role) -> bool:
         """Check whether the goal holds at the end of the repaired run, with this node put in."""
         world = self._repair.last.world
         changed = replace(world, nodes=world.nodes | {self._pid: node})
