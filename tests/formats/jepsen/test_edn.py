@@ -34,6 +34,7 @@ def values(string: str) -> list[Hashable]:
         ("1.50M", Decimal("1.50")),
         ("2/4", Fraction(1, 2)),
         ("##NaN", Symbol("##NaN")),
+        ("##-Inf", Symbol("##-Inf")),
         (":type", Keyword("type")),
         (":a/b", Keyword("a/b")),
         ("a.b/c-d?", Symbol("a.b/c-d?")),
