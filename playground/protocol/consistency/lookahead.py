@@ -6,7 +6,12 @@ that contradicts it. But all results are known in advance, which allows two redu
 -  A state is *shown* if some response can distinguish it. All other states are merged.
 -  A value that only one operation writes never comes back once it is gone. So if A is written once
    and a read that is invoked at position 9 returns it, a step that overwrites A *rules out*
-   position 9. The search drops such a step unless it has got as far as that position.
+   position 9. The search drops such a step while the response that it is working on lies before
+   position 9. After that the read has been invoked, and may have been linearized before the step.
+
+A call is *hidden* if no response can observe its effect. The search need not try it in every place:
+it linearizes a pending one when the state is not shown anyway, or just before a step that
+overwrites it, and leaves out one whose outcome is unknown (see `frontier`).
 
 Neither may lose a linearization: in doubt, a state counts as shown and a step rules out nothing.
 If all written values are distinct, almost no search remains.
@@ -98,7 +103,7 @@ def _find_unexplained_read(reads: History, writes: History, initial: Hashable) -
         first_write[value] = min(first_write.get(value, write.invoked), write.invoked)
     unexplained = []
     for read in reads:
-        responded = read.responded or 0
+        responded = read.responded or 0  # never None for an answered read; this narrows the type
         if read.result not in first_write or first_write[read.result] > responded:
             unexplained.append(responded)
     return min(unexplained, default=NO_POSITION)
@@ -153,6 +158,7 @@ def string_lookahead(history: History, initial: Hashable) -> Lookahead:
     results = _decompose_results(reads, frozenset(write_counts) - {""}, str(initial))
     shown, hidden = _make_visibility_rules([result.text for result in results])
     impossible = {result.text for result in results if result.ways == 0}
+    # These reads are all answered, so `or 0` only narrows the type.
     unexplained = (read.responded or 0 for read in reads if str(read.result) in impossible)
     first_unexplained = min(unexplained, default=NO_POSITION)
     if any(op.f == "put" and op.value == "" for op in history):
@@ -206,19 +212,22 @@ def _make_prefix_rule(
 ) -> Callable[[Any, Invocation, Any], int]:
     """Build the `Lookahead.rules_out` function for a string, from the unambiguous read results.
 
-    A result *depends* on a step if the step writes one of its pieces that no other operation does,
-    or if it can only be reached from the state before the step. Unless the string is a prefix of
-    that result after the step, the result is ruled out.
+    A step rules out a result that *depends* on it, unless the string is a prefix of that result
+    after the step. There are two kinds of dependence. In the examples, "a", "b" and "c" are each
+    written once, and a read returns "ab".
 
-    For example, "a", "b" and "c" are each appended once, and a read returns "ab". Appending "b" to
-    "" rules it out, since the only "b" is then in the wrong place. So does appending "c" to "a",
-    since "a" cannot be written again.
+    1. The step is the only write of one of the result's pieces (`by_piece`). Appending "b" to ""
+       rules out "ab", since the only "b" is then in the wrong place.
+    2. The result can only grow from the state before the step (`list_growing_from`). In the state
+       "a", both appending "c" and putting "c" rule out "ab", since "a" cannot be written again.
+
+    The history must have no `put` of "". `string_lookahead` does without this rule if it has one.
     """
     by_piece: dict[str, list[ReadResult]] = defaultdict(list)
     for result in results:
         for piece in result.pieces:
             by_piece[piece].append(result)
-    by_state: dict[str, list[ReadResult]] = {}  # a cache
+    by_state: dict[str, list[ReadResult]] = {}  # the cache of `list_growing_from`
 
     def list_growing_from(state: str) -> list[ReadResult]:
         """Return the read results that can only be reached by appending to `state`."""
@@ -231,13 +240,18 @@ def _make_prefix_rule(
         return by_state[state]
 
     def must_grow_from(prefix: str, result: ReadResult) -> bool:
-        """Return whether a result must grow from this prefix of it, once the string holds that. It
-        must if its first piece cannot be written again, and the prefix ends between two pieces.
+        """Return whether a result must grow from this prefix of it, once the string holds that.
+
+        A result splits in only one way, so a prefix that ends at a boundary was built from the
+        result's own pieces. If the first has only one write, that is used up, and the result cannot
+        be begun again. Any other prefix proves nothing: if "a" and "ab" are each put once, the
+        string may go from "a" to anything else, and still become "ab".
         """
         if not prefix:
             # No operation empties the string again, so a read of "" needs this state. Any other
             # result has yet to get its first piece, which a `put` may write over any state.
             return not result.text
+        # The result is not empty, as it begins with `prefix`, and is unambiguous. So it has pieces.
         cannot_restart = write_counts[result.pieces[0]] == 1
         return cannot_restart and len(prefix) in result.boundaries
 

@@ -24,7 +24,7 @@ Observed = tuple[frozenset[Hashable], ...]
 """For each observation, the records and payloads that it has recorded."""
 
 TRAITOR = -1
-"""The colour of a traitor."""
+"""The colour of a traitor. It is no bit mask, and sorts below every other colour."""
 
 
 def colour_node(observed: Observed, held: Collection[Hashable]) -> int:
@@ -43,7 +43,13 @@ class Colouring:
         self._known: dict[Outline, int] = {}
 
     def abstract(self, value: Outline) -> int:
-        """Return a hash of how often each colour occurs in a value, or 0 if none does."""
+        """Return a hash of how often each colour occurs in a value, or 0 if none does.
+
+        The count of items is capped at MAX_SIZE, or a growing log would look new at every length.
+        That of nodes is exact: the cluster bounds it, and one more node may complete a quorum.
+        Items of the colours 0, 0, 0, 0, 1 and nodes of the colours 1, 0, 1 give the hash of
+        `((0, 3), (1, 1), 0, 1, 1)`: a colour and a count for the items, then the nodes' colours.
+        """
         if not (value.items or value.pids):
             return 0
         found = self._known.get(value)
@@ -56,11 +62,17 @@ class Colouring:
         return found
 
     def summarize(self, value: Outline) -> tuple[int, int]:
-        """Return the strongest colour of a value's items, and the median one of its nodes."""
+        """Return the highest colour of a value's items, and the median one of its nodes.
+
+        Colours are compared as numbers. A set of observations is then above each of its subsets;
+        between other sets, the order is fixed but means nothing. Of two middle colours the lower is
+        taken, so the median is the highest that a majority of the nodes reaches: 0 for the colours
+        0, 0, 1, 1, and 1 for 0, 1, 1. A value without items, or without nodes, has 0 for them.
+        """
         nodes = sorted([self.nodes[i] for i in {*value.pids}]) or [0]
-        strongest = max(map(self._colour_item, value.items), default=0)
+        highest = max(map(self._colour_item, value.items), default=0)
         median = nodes[(len(nodes) - 1) // 2]
-        return strongest, median
+        return highest, median
 
     def _colour_item(self, item: Hashable) -> int:
         return sum([1 << k for k, items in enumerate(self.observed) if item in items])
