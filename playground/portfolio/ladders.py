@@ -60,7 +60,8 @@ def _list_all_ladders(world: World, options: SearchOptions, goals: bool) -> Iter
         yield _make_input_ladder(tuple(options.asks))
     yield from _list_time_ladders(world)
     yield Ladder("crashes", _list_crashes(world))
-    # A search for goals gets the detector's reports in any case.
+    # A search for goals gets the detector's reports in any case. With a link capacity, the model
+    # checker does not support reports, and would refuse to start.
     if has_detector(world) and not (goals or world.rules.model.capacity):
         yield Ladder("reports", (0, None))
     yield from _list_link_ladders(world, goals)
@@ -113,7 +114,12 @@ def _must_count_messages(world: World) -> bool:
 
 
 def _list_crashes(world: World) -> list[Crashes]:
-    """Return the bounds on crashes. A crash that counts as Byzantine is left to the traitors."""
+    """Return the bounds on crashes. A crash that counts as Byzantine is left to the traitors.
+
+    Nodes are *free* if the model lets any number of them be down, as clients are. Without recovery,
+    the counts end where no further node may go down. If only free nodes may crash, a bound has a
+    count for each role that is wholly free, as in 0, {client: 1}, {client: 2}.
+    """
     free = unbounded_nodes(world)
     tolerated = tolerated_crashes(world)
     if not (free or tolerated):

@@ -48,6 +48,11 @@ def build_scenario(found: Counterexample, title: str, lesson: str) -> Scenario:
 def _narrate_script(found: Counterexample) -> dict[int, ScenarioStep]:
     """Return the script's steps by the session step at which each ends. A fold, and a step
     that `why` cites, stands alone; any other event is joined by the deliveries that follow it.
+
+    The last step stands alone too. For example, if `why` cites step 3:
+
+        lines   1 ask, 2 deliver, 3 deliver, 4 deliver, 5 deliver, 6 crash
+        result  {2: [ask, deliver], 3: [deliver], 5: [deliver, deliver], 6: [crash]}
     """
     fold_ends = (line.steps.stop - 1 for line in found.script if line.summary)
     alone = {*found.cited, *fold_ends, found.session.state.step}

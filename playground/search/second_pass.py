@@ -22,7 +22,7 @@ TOLERATED_WORK = 100_000
 """The limit on states times forgeries in the second pass, if the Byzantine nodes are tolerated.
 
 Such a pass is not expected to stop early at a violation, so without a limit it would turn every
-quick search into a long one.
+quick search into a long one. A larger bound on states, if one is given, takes its place.
 """
 
 FIRST_SHARE = 0.8
@@ -70,6 +70,8 @@ def _merge_clean_passes(first: Result, second: Result, is_random: bool) -> Resul
     """Keep the verdict and the numbers of the first pass, and add what the second has covered. If
     that was cut off, this is only a caveat.
     """
+    # The later argument prevails, so `first` goes last: its entry for a property replaces that of
+    # `second` in `by_property`, and its `behaviour` takes over the coverage of `second`.
     both = merge_results(second, first)
     untried = first.untried
     if not (second.complete or is_random):
@@ -86,7 +88,12 @@ def _merge_clean_passes(first: Result, second: Result, is_random: bool) -> Resul
 
 
 def _states_per_start(starts: list[Start], given: int | None) -> int:
-    """Return the second pass's limit on states. `given` is that of the first pass, if any."""
+    """Return the second pass's limit on states. `given` is that of the first pass, if any.
+
+    For example, 4 starts get 50,001 states each by default. If their Byzantine nodes are tolerated
+    and each has 250 forgeries, they get only 1 + 100,000 // 1,000 = 101, or 501 if `given` is
+    500,000.
+    """
     states = 1 + DEFAULT_MAX_STATES // len(starts) if given is None else given
     are_tolerated = all(0 < len(s.world.corrupt) <= tolerated_traitors(s.world) for s in starts)
     if not are_tolerated:

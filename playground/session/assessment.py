@@ -5,10 +5,11 @@ outputs are wrong, so that the screen can mark them. A property only returns a m
 outputs are found by experiment: one is *evidence* if the property's verdict would be different had
 it not been observed. When in doubt, an output is not marked.
 
-A *dispute* is a verdict that itself names the nodes whose decisions conflict. An *observation* is a
-record of past events that a property `sees`; a world keeps these records in its `ghosts`. A state
-remembers each node's first decision (`decisions`), last decision (`latest`) and last output
-(`told`). A violation's `results` are its wrong outputs.
+A `Clash` is a false verdict with a message that explains the violation. A *dispute* is one that
+also names the nodes whose decisions conflict. An *observation* is a record of past events that a
+property `sees`; a world keeps these records in its `ghosts`. A state remembers each node's first
+decision (`decisions`), last decision (`latest`) and last output (`told`). A violation's `results`
+are its wrong outputs.
 """
 
 from __future__ import annotations
@@ -40,6 +41,7 @@ def assess_violations(state: State, known: int, verdicts: Verdicts, monitor: Mon
     failed = {p.name: verdict for p, verdict in verdicts if not verdict}
     assessed = []
     for index, broken in enumerate(state.broken):
+        # A property that was violated earlier need not fail in this step. True is then its verdict.
         verdict = failed.get(broken.property, True)
         if index >= known:
             broken = _assess(state, broken, verdict, monitor.properties)

@@ -73,6 +73,10 @@ def diagram_line(
     `now` is the session's current step, and `order` is this step's causal order relative to the
     selected one. `clock` is shown if given, unless no process took part in the step. `mark` is the
     step's part in the explanation of a failure. `labels` are those of the rows in view.
+
+    A row that is too long loses NOW_MARKER first, then the sent messages in its note, and then the
+    end of its text. Without `lanes.ids`, a row with too little room for a note keeps only its
+    picture and warnings, and is clipped even if that cuts the lanes.
     """
     event = moment.event
     is_now = event.n == now

@@ -103,7 +103,14 @@ def _describe_futility(request: ClientRequest, state: State) -> str:
 
     It was *ignored* if it changed nothing; `request.ignored` is then the world that it was made in.
     It is *too late* if it had an effect, but a final decision preceded it, its node has decided,
-    and it has no reply.
+    and it has no reply. The first case that applies is taken:
+
+        ignored, after a decision or at a condition  "ignored: p1 has busy = true"
+        ignored, and no reply is expected            "ignored: nothing changed at p1"
+        ignored, and the expected reply is missing   "changed nothing at p1"
+        too late                                     "too late: already ..."
+
+    An ignored request that fits none of these has been answered, so it is not futile.
     """
     pid = request.pid
     earlier = _describe_earlier_decision(request)
@@ -302,7 +309,8 @@ def _unreachable_receivers(pid: Pid, state: State) -> list[Pid]:
 def _locate_payload(payload: Any, state: State) -> RequestOutcome | None:
     """Report a command that is stuck on unreachable nodes or in flight, or that has been lost.
 
-    Return None if a reachable node or a timer holds it, or there are too many messages to tell.
+    Return None if a reachable node holds it. If no node at all does, also return None if a timer
+    holds it, or there are too many messages to tell.
     """
     world = state.world
     unreachable = _unreachable_nodes(state)

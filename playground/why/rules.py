@@ -3,7 +3,8 @@
 A *rule* is a method or field of a role, and a bug overrides some rules. To find the one that
 matters, the decisive step is run again under a profiler, which records the methods that it calls.
 That rule is paired with its counterpart in the correct role, and the lines of the two are compared.
-Everything shown is quoted from the source files; a class without source has no rules.
+The lines are quoted from the source files, except for GAP, and `pass` for a method that has only a
+docstring. A class without source has no rules.
 """
 
 from __future__ import annotations
@@ -98,6 +99,7 @@ def _choose_lines(
     in_right = {index for span in spans for index in span.right}
     if right and not (in_wrong and in_right):
         # One version only lacks lines. The next line shows where, or at the end the previous one.
+        # A previous one exists: the shorter version is never empty, and all its lines are common.
         is_at_end = first.wrong.stop == len(wrong) or first.right.stop == len(right)
         in_wrong.add(first.wrong.start - 1 if is_at_end else first.wrong.stop)
         in_right.add(first.right.start - 1 if is_at_end else first.right.stop)
@@ -114,14 +116,15 @@ def find_rule(originals: Mapping[type, type[Role]], run: Callable[[], None]) -> 
     # A member is identified by its class and its name.
     members = {(cls, name): each for cls in originals for name, each in _list_members(cls)}
     codes = {(cls, name): _code_of(vars(cls).get(name)) for cls, name in members}
-    methods = {code: key for key, code in codes.items()}  # a field or constant has no code
-    called = [methods[code] for code in _record_calls(run) if code in methods]
-    declared = [key for key, code in codes.items() if code is None]
+    # Fields and constants have the code None, which matches no call.
+    member_by_code = {code: key for key, code in codes.items()}
+    called = [member_by_code[code] for code in _record_calls(run) if code in member_by_code]
+    fields = [key for key, code in codes.items() if code is None]
     rules = [
         _pair_versions(members[cls, name], cls, name, originals[cls], is_field=not called)
-        for cls, name in dict.fromkeys(called or declared)
+        for cls, name in dict.fromkeys(called or fields)
     ]
-    # A file may hold a copy of a method that is still unedited.
+    # A file may hold a copy of a method that is still unedited, so edited rules come first.
     return next(chain(filter(_is_edited, rules), rules), None)
 
 

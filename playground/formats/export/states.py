@@ -105,7 +105,11 @@ def _walk_states(session: Session) -> Iterator[tuple[str, State]]:
 
 
 def _state_fields(action: str, state: State, pids: tuple[str, ...]) -> TlaRecord:
-    """Return all variables of a state except `in_flight`. `pids` may have yet to join."""
+    """Return all variables of a state except `in_flight`.
+
+    `pids` are the nodes at the end of the export, and `world.rules.pids` those in this state. One
+    that has yet to join gets an empty record, so that all states have the same variables.
+    """
     world = state.world
     nodes = {pid: TlaRecord() for pid in pids}
     for pid in world.rules.pids:
@@ -180,4 +184,5 @@ def _quote(words: str) -> str:
     is written literally, as in "\\u00e9".
     """
     escaped = json.dumps(words)
+    # Keep the escapes that TLA+ shares: \" \\ \t \n \f \r. Double the backslash of any other.
     return re.sub(r"\\(.)", lambda e: e[0] if e[1] in r'"\tnfr' else rf"\{e[0]}", escaped)

@@ -58,9 +58,11 @@ def _draw_rows(timeline: Timeline) -> list[str]:
 
 
 def _stretch_columns(bars: Sequence[Bar]) -> dict[int | None, int]:
-    """Map the columns of ends to columns in the same order, between which the labels fit.
+    """Map each time at which a bar starts or ends to its column in the drawing.
 
-    None, the end of the bars that never return, comes after all others.
+    The times are `Bar.start` and `Bar.end`, of which only the order matters. The columns keep that
+    order, and are far enough apart for the labels. None, the end of the bars that never return,
+    comes after all others.
     """
     ends = sorted({end for bar in bars for end in (bar.start, bar.end) if end is not None})
     columns: dict[int | None, int] = {}

@@ -2,7 +2,7 @@
 
 Every call is watched for a loop that does not end (`watchdog`). If the protocol's files import a
 source of random numbers or of the time, the call also runs under a profiler that notices their use
-(`chance`).
+(`chance`). Code that only draws something (`supervise_display`) is not checked for that.
 """
 
 from __future__ import annotations
@@ -57,6 +57,12 @@ def _call_slowed(
 ) -> T:
     """Make a call under a tracer or profiler, which may slow a loop down a hundredfold. So only a
     call without them can show that it takes too long. `files` are those to check for chance.
+
+    There are up to three attempts:
+
+    1. Slowed, with TRACED_SHARE of the time limit. Most calls end here.
+    2. If that share is used up: at full speed with the whole limit, only to see whether it ends.
+    3. Slowed again and without a limit, so that the tracer or profiler sees the whole call.
     """
     tracer = sys.gettrace()
     try:

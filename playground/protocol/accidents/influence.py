@@ -59,6 +59,8 @@ class _Flow:
         if isinstance(node, ast.stmt):
             yield from self._follow_statement(node)
             return
+        # The order matters: a call, `:=`, `yield`, `and`, `or` and `x if c else y` are expressions
+        # too. The last case takes all other expressions, and a call whose function is what varies.
         match parent := self.parents.get(node):
             case ast.Call() if node is not parent.func:
                 yield from self._follow_argument(parent, node)

@@ -4,8 +4,9 @@ A submission is a run, or the claim that a goal is impossible. A run is replayed
 that it may be meant for, until it solves one. A claim is compared with the challenge's *proof*: the
 search for a shortest solution, which runs at most once and also supplies a missing par.
 
-All reading, replaying and searching happens in a `Worker`. Only the loading and the search of a
+All parsing, replaying and searching happens in a `Worker`. Only the loading and the search of a
 trusted challenge have no limits. So whatever a student's file contains, it costs only its own row.
+This process reads the text of given challenges itself, to compare those that have the same name.
 
 The *par* is the least number of moves that solves a challenge. A submission names its challenge in
 the key `solves`. A challenge is *chosen* if the teacher names it with `--challenge`, *installed* if
@@ -152,7 +153,10 @@ class _Grader:
         except BadInput as error:
             return _error_row(challenge.name, challenge, error)
         if summary.lacks_par or not challenge.trusted:
-            self._worker.close()  # the search's memory must not count against the next file
+            # Submissions follow both searches: a missing par is computed between their replays, and
+            # a given challenge is verified before them. The next job gets a new process, so that
+            # the search's memory does not count against its limit.
+            self._worker.close()
         return _make_row(challenge.name, challenge, outcome)._replace(kind="challenge")
 
     def _grade_submission(self, submission: Submission) -> Row:

@@ -78,6 +78,7 @@ def as_csv(rows: Sequence[Row]) -> bytes:
         columns.append("claim")
     writer.writerow([*columns, "student_id"])  # last, since users' sheets count the columns
     for row in rows:
+        # The column "challenge" has `judged_by`, the full name, and not the short `row.challenge`.
         names = map(_escape_cell, (row.file, student_name(row.file), row.judged_by))
         cells = [*names, row.verdict, _award_point(row), row.moves, row.par, _escape_cell(row.why)]
         if has_claims:
@@ -95,7 +96,10 @@ def _award_point(row: Row) -> int | None:
 
 
 def _escape_id(digits: str) -> str:
-    """Add an apostrophe only where it is needed, because a platform would not match the cell."""
+    """Escape a student's id only if a spreadsheet would alter it, as it would "007".
+
+    Other ids stay bare, since a platform that imports the file would not match an escaped one.
+    """
     return digits if _INTACT_NUMBER_PATTERN.fullmatch(digits) else _escape_cell(digits)
 
 

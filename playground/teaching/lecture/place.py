@@ -79,6 +79,7 @@ class LecturePlace(NamedTuple):
     journal   the journal of a single run; its first `size` bytes lead to this position
     since     the step after which changes are marked
     votes     pairs of a choice and its count
+    look      the lecturer's display settings
     paused    whether the lecturer has switched to another screen
     wave      the wave that is shown, until the step's last one
     concluded whether the lesson's conclusion is shown
@@ -120,7 +121,8 @@ def publish(here: LecturePlace) -> None:
     if is_new_lecture or _follows_long_break(path, now):
         began = now
     with suppress(OSError, BadInput):
-        if here != before or began == now:
+        has_restarted_clock = began == now
+        if here != before or has_restarted_clock:
             path.parent.mkdir(parents=True, exist_ok=True)
             write_text(json.dumps({**_replace_paths(here), "began": began}), path)
         _hold_lock(_lock_file())
@@ -155,6 +157,7 @@ def _read_position() -> tuple[LecturePlace, float] | None:
         fields = LecturePlace._field_defaults | stored
         look = fields["look"]
         # Another installed version may write two more settings, between the third and the last two.
+        # The slices drop those from a list of seven, and leave this version's five as they are.
         fields["look"] = [*look[:3], *look[-2:]]
         place = msgspec.convert([fields[name] for name in LecturePlace._fields], LecturePlace)
         return _restore_paths(place, fields.get("part_name")), float(fields["began"])

@@ -4,8 +4,9 @@
     p1 has a majority, so press `space`.   →  p1 has a majority.    `keep_statement`
     Press `space`, and p1 decides.         →  p1 decides.           `keep_outcome`
 
-The patterns search the sentence's *mask*: its text with all code blanked out, and the same length.
-So punctuation within code ends no clause. A `position` is an index inside the instruction.
+The patterns search the sentence's *mask*: its text with each character of code replaced by one from
+Unicode's private use area, which is no letter, space or punctuation (see `code_mask`). So
+punctuation within code ends no clause. A `position` is an index inside the instruction.
 """
 
 from __future__ import annotations
@@ -33,7 +34,11 @@ _STATEMENT = re.compile(
     r"\S+ \S",  # at least two words
     re.IGNORECASE,
 )
-"""The beginning of a text with a main clause that does not just lead up to an instruction."""
+"""The beginning of a text with a main clause that does not just lead up to an instruction.
+
+It matches "p1 has a majority" and "Once a2 replies, p1 decides", but not "Once a2 replies",
+"Select the message" or "Now".
+"""
 
 _SUBJECT = r"(?:the|an?|each|every|all|both|no|it|they|[a-z]\d*) "
 _JOINT_BEFORE_OUTCOME = re.compile(rf"[;:] | [–—] |,? and (?={_SUBJECT})")

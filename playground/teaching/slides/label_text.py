@@ -2,7 +2,15 @@
 
 A protocol's author words these freely, with `label_as` and `__pane__`, so they exist only as text.
 A label is the name of its event and then *parts*, as in "Vote term 7 · granted". What is read here
-only decides what a slide has room for, and never what it claims about a run.
+only decides what a slide has room for, and never what it claims about a run. `elide_counts` and
+`spell_none` also reword a value for an audience.
+
+There are four tests for saying little, two of a variable's value and two of a label's part:
+
+    EMPTY_VALUES       a value with nothing in it: "", "-", "{}", "()"
+    is_blank           a row that is empty, or reads "none", "(0,none)" or "0/3"
+    has_no_value       a part such as "vote none", "vote -" or "term 0"
+    has_initial_value  a part such as "term 0" or "ballot (0,none)"
 """
 
 from __future__ import annotations
@@ -19,7 +27,7 @@ NO_VALUE = describe(None)
 EMPTY_VALUES = ("", NO_VALUE, "{}", "()")
 
 LOWEST_BALLOT = describe((0, ""))
-"""The usual first ballot or timestamp, which no node has chosen."""
+"""The usual first ballot or timestamp, which no node has chosen. It reads "(0,none)"."""
 
 _ZERO_TALLY = re.compile(r"0/\d+")
 
@@ -44,7 +52,7 @@ def has_no_value(part: str) -> bool:
 
 
 def has_initial_value(part: str) -> bool:
-    """Check whether a part ends with a zero or a ballot of no node, as "term 0" does."""
+    """Check whether a part ends with a zero or a ballot of no node: "term 0", "(0,none)"."""
     return part.endswith((" 0", ",none)"))
 
 

@@ -89,7 +89,8 @@ class Store:
     def _read_copy(self, variable: Any) -> Contents | None:
         """Return the contents of a variable that is a copy of the store.
 
-        A plain value counts even if nobody wrote it, since the store may have begun with it.
+        A plain value counts even if nobody wrote it, since the store may have begun with it. It
+        is the value of a register, whose only key is None.
         """
         if isinstance(variable, str | int | float) and variable != "":
             return frozenset({(None, variable)})
@@ -112,7 +113,14 @@ class Store:
     def _observe(
         self, pid: Pid, node: Role, found: Mapping[_Variable, _Evidence], filled: set[str]
     ) -> None:
-        """Note what a node's variables hold. Those in `filled` have held a value before."""
+        """Note what a node's variables hold. Those in `filled` have held a value before.
+
+        A variable's contents are one of:
+
+            some pairs  it holds written values, and its name is added to `filled`
+            empty       it holds none, which refutes it only if it is in `filled`
+            None        it holds more than a copy could, which refutes it
+        """
         for name, value, _ in variables(node):
             evidence = found[type(node), name]
             if evidence.is_refuted:

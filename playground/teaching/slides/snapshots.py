@@ -195,10 +195,12 @@ class Recorder:
         snapshot.
         """
         earlier = self._track
-        count = len(self._track.moves)
+        known_moves = len(earlier.moves)
+        # A snapshot of an empty step brings the track up to date with the session.
         track = self.take(ScenarioStep(), {}).track
         state = self.session.state
-        first = count if track is earlier else 0
+        # The index of the first new move. If the script has gone back, the whole track is new.
+        first = known_moves if track is earlier else 0
         views = [node_view(pid, None, state) for pid in state.world.rules.pids]
         yield from (row.name for view in views for row in view.fields)
         if moves := track.moves[first:]:
@@ -264,6 +266,8 @@ class Recorder:
         if shared < self._before.step:
             old = self._track
             first = max(shared - MAX_SHARED_STEPS, 0)
+            # The new track keeps the beats that end in the shared past. The one in which the paths
+            # part is cut short there. `take` then fills in the moves again.
             kept = [beat for beat in old.beats if first <= beat.last < shared]
             interrupted = next(beat for beat in old.beats if beat.last >= shared)
             beats = [*kept, interrupted._replace(last=shared)]

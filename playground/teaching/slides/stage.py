@@ -3,7 +3,8 @@
 Nodes with equal cards share one. If there are still too many cards, those that the step has changed
 are preferred, and a last one counts the other nodes. The cards form a grid, and each has rows of
 text. Distances and font sizes are pixels. A field's `was` is its earlier value if the step has
-changed it, and otherwise None.
+changed it, and otherwise None. A *beat* is a step of the script, with the words of its narration
+and the fields that it chooses (see `snapshots`).
 """
 
 from __future__ import annotations
@@ -194,6 +195,8 @@ def _draw_cards(cards: Sequence[Card], top: int, height: int) -> Iterator[Elemen
     # Here and below, n cards take n * (extent + SPACING) - SPACING: none follows the last.
     width = min((TEXT_WIDTH + SPACING) // columns - SPACING, MAX_CARD_WIDTH)
     widest = max(measure(row.cells, 1) for card in cards for row in card.rows)  # at font size 1
+    # The loop leaves `size` at the first that fits, or else the smallest. `pitch` goes with it, and
+    # is the distance from the top of one row of cards to that of the next.
     for size in SIZES:
         pitch = _measure_card_height(cards, size) + SPACING
         if grid_rows * pitch <= height and widest * size <= width - 2 * SPACING:

@@ -63,6 +63,7 @@ def _find_wrong_result(scene: Scene, violation: Violation, pid: Pid) -> Output |
         return None  # it has given up what was disputed, such as a lease
     request = scene.requests.get(pid)
     # A request that was ignored, or that an earlier decision had answered, changes nothing.
+    # `ignored` is then the world in which it was ignored, or `decided` that decision.
     if request and request.step > step and request.ignored is None and request.decided is None:
         return None  # it has taken on a new request
     return wrong.output

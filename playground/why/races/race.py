@@ -59,6 +59,7 @@ class Race(NamedTuple):
         first = self.late[0]
         moves = self.rival, self.overtaker, self.meanwhile
         steps = {first.sent, first.arrives, first.lost, self.difference.step}
+        # This drops None, and also 0: the start is no step that could be cited.
         return {step for step in steps if step} | {move.step for move in moves if move}
 
 
@@ -71,7 +72,10 @@ def read_race(session: Session, order: CausalOrder, other: OtherOrder, end: int)
     flip = other.flip
     message = flip.messages[0]
     rival = order.moves[flip.before]
+    # A move of the network or of time has no node. The message's receiver is compared instead.
     node = find_node(rival) or message.route.dst
+    # In a relayed flip, the message may go to another node, and act on this one only through those
+    # that follow from it. So its own arrival is not compared.
     arrival = None if flip.relayed else order.arrival.get(message)
     difference = other.compare(order.moves, end, node, arrival)
     if difference is None:

@@ -32,13 +32,12 @@ OFF_MIDDLE_COST = 6
 """For each whole length of an arrow from its middle."""
 
 ARROW_SIDES = (
-    (0, 0, 0),
-    *((4, across, 0) for across in (0.85, -0.85)),
-    *((5, 0, down) for down in (0.8, -0.8)),
-    *((8, across, down) for across in (0.95, -0.95) for down in (0.9, -0.9)),
+    (0, 0, 0),  # centred on the point
+    *((4, across, 0) for across in (0.85, -0.85)),  # to its right or left
+    *((5, 0, down) for down in (0.8, -0.8)),  # below or above it
+    *((8, across, down) for across in (0.95, -0.95) for down in (0.9, -0.9)),  # diagonally
 )
-"""The cost, `across` and `down` of a label that lies on a point of an arrow, beside it, above or
-below it, or with a corner on it."""
+"""The spots around one point of an arrow, each as (extra cost, `across`, `down`)."""
 
 CROSS_DISTANCE_X = 16
 CROSS_DISTANCE_Y = 14
@@ -112,7 +111,11 @@ def list_moment_spots(x: float, area: Box) -> list[Anchor]:
 
 
 def list_cut_spots(x: float, area: Box, is_at_start: bool) -> list[Anchor]:
-    """Return the spots for the cuts that hold from `x` on. They leave the top to a line's label."""
+    """Return the spots for the cuts that hold from `x` on.
+
+    The top left corner is best if they hold from the start, and then the bottom at `x`. The top at
+    `x`, which the label of a vertical line prefers, costs more.
+    """
     corner = [Anchor(0, area.left, area.top, 1, 1)] if is_at_start else []
     at_bottom = [Anchor(1, x, area.bottom, across, -1) for across in (1, 0, -1)]
     return [*corner, *at_bottom, *list_moment_spots(x, area)]
@@ -123,18 +126,18 @@ def list_spots_around(
 ) -> list[Anchor]:
     """Return the spots around an event's mark. A label that `is_rightward` should begin there."""
     x, y = dot
-    # The side where it belongs: -1 is above or, on the lifeline, left; 1 is below or right.
-    side = -1 if caption.place == "above" else 1
+    best_down = -1 if caption.place == "above" else 1
+    best_across = best_down  # on the lifeline, left stands in for above, and right for below
     nearest = radius + MARK_DISTANCE
     beside = nearest + EXTRA_SIDE_DISTANCE
     on_lifeline = 0 if window.gap < TIGHT_GAP else ON_LIFELINE_COST
     spots = [
-        Anchor(on_lifeline, x + side * beside, y, across=side),
-        Anchor(on_lifeline + 1, x - side * beside, y, across=-side),
+        Anchor(on_lifeline, x + best_across * beside, y, across=best_across),
+        Anchor(on_lifeline + 1, x - best_across * beside, y, across=-best_across),
     ]
     best_shift = FLUSH if is_rightward else 0
     for down in (-1, 1):
-        side_cost = 0 if down == side else WRONG_SIDE_COST
+        side_cost = 0 if down == best_down else WRONG_SIDE_COST
         for distance, distance_cost in _list_distances(nearest, y, down, caption, window):
             for shift in EVENT_SHIFTS:
                 cost = side_cost + distance_cost + SHIFT_COST * abs(shift - best_shift)

@@ -44,7 +44,15 @@ _ALARM_SIGN = re.compile(r"^[^\x00-\x7f\w](?= )")
 
 
 def render_blocks(blocks: Sequence[Block], measure_image: Callable[[Image], int]) -> str:
-    """Render blocks. `measure_image` returns an image's width as a percentage."""
+    """Render blocks. `measure_image` returns an image's width as a percentage.
+
+    A block is indented to the text of the list item that it stands under:
+
+        output       depth  `margins` afterwards
+        1. first     0      [3]
+           - inner   1      [3, 5]
+        2. second    0      [3]
+    """
     parts: list[str] = []
     margins: list[int] = []  # the column at which the text of each open list item begins
     for block, rows in _group_code(blocks):
@@ -67,7 +75,10 @@ def _count_open_items(block: Block, mark: str) -> int:
 
 
 def _group_code(blocks: Sequence[Block]) -> Iterator[tuple[Block, list[str]]]:
-    """Yield each block. Neighbouring rows of code are yielded once: the first, and all texts."""
+    """Yield each block with its rows of code, which are [] for any other kind of block.
+
+    Neighbouring rows of code at one depth are yielded once: the first block, with all their texts.
+    """
 
     def find_code_depth(block: Block) -> int | None:
         if isinstance(block, Paragraph) and block.form == "code" and not block.mark:

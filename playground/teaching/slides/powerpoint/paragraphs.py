@@ -56,9 +56,9 @@ def render_paragraphs(
     paragraphs: Iterable[tuple[Paragraph, int]], size: int, slide: Slide
 ) -> Iterator[str]:
     """Render paragraphs, each with the gap above it, in the font of the theme."""
-    lists: dict[int, tuple[int, int]] = {}  # the first and last number of each level's open list
+    open_lists: dict[int, tuple[int, int]] = {}  # by depth, the first and the latest number
     for paragraph, gap in paragraphs:
-        start = _continue_list(paragraph, lists)
+        start = _continue_list(paragraph, open_lists)
         hang = measure(line((f"{format_mark(paragraph)}  ", "key")), size) if paragraph.mark else 0
         margin = measure_indent(paragraph, size) + hang
         level = min(paragraph.depth, MAX_LIST_DEPTH)
@@ -66,23 +66,25 @@ def render_paragraphs(
             f'<a:p><a:pPr marL="{to_emu(margin)}" indent="{-to_emu(hang)}" lvl="{level}">'
             f'{SPACING}<a:spcBef><a:spcPts val="{to_centipoints(gap)}"/></a:spcBef>'
             f"{_render_mark(paragraph, start)}</a:pPr>"
-            f"{render_runs(_spell_out(paragraph), size, slide)}</a:p>"
+            f"{render_runs(_prefix_uncountable_number(paragraph), size, slide)}</a:p>"
         )
 
 
-def _continue_list(paragraph: Paragraph, lists: dict[int, tuple[int, int]]) -> int:
-    """Return the number at which a paragraph's list starts, or 0 if PowerPoint cannot number it.
+def _continue_list(paragraph: Paragraph, open_lists: dict[int, tuple[int, int]]) -> int:
+    """Enter a paragraph in `open_lists`, and return the number at which its list starts.
 
-    PowerPoint counts on from that number, until a paragraph that is no deeper has another start.
+    PowerPoint counts on from that number, until a paragraph that is no deeper has another start. So
+    items numbered 3, 4 and 7 have the starts 3, 3 and 7. The start is 0 for a paragraph without a
+    number that PowerPoint can show. Each paragraph closes the lists that are deeper than it.
     """
-    first, last = lists.get(paragraph.depth, (0, 0))
-    for depth in [depth for depth in lists if depth >= paragraph.depth]:
-        del lists[depth]
+    first, last = open_lists.get(paragraph.depth, (0, 0))
+    for depth in [depth for depth in open_lists if depth >= paragraph.depth]:
+        del open_lists[depth]
     if paragraph.number is None or not _is_countable(paragraph.number):
         return 0
     if not first or paragraph.number != last + 1:
         first = paragraph.number
-    lists[paragraph.depth] = first, paragraph.number
+    open_lists[paragraph.depth] = first, paragraph.number
     return first
 
 
@@ -90,8 +92,8 @@ def _is_countable(number: int) -> bool:
     return 1 <= number <= MAX_LIST_NUMBER
 
 
-def _spell_out(paragraph: Paragraph) -> Line:
-    """Return a paragraph's text, after its number if PowerPoint has no such number."""
+def _prefix_uncountable_number(paragraph: Paragraph) -> Line:
+    """Return a paragraph's text, with a number that PowerPoint cannot show, as 0, typed in."""
     if paragraph.number is None or _is_countable(paragraph.number):
         return paragraph.cells
     return line((f"{paragraph.mark}  ", "key"), *paragraph.cells)
