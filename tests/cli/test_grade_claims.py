@@ -159,6 +159,13 @@ def test_rules_that_no_search_covers_are_refused_with_the_fix(protocol, script, 
         make_task(protocol, script, goal)
 
 
+def test_grading_against_a_showpiece_is_refused_with_the_fix(cli):
+    Path("task.toml").write_text(
+        'title = "Two"\nprotocol = "raft"\n[challenge]\ngoal = "show two_leaders"\n'
+    )
+    assert "state the situation with way" in cli("grade", "task.toml").out
+
+
 def test_inputs_of_the_student_and_a_par_that_tells_the_answer_are_refused():
     with pytest.raises(BadInput, match="remove inputs"):
         make_task("paxos", [], "reach chosen", inputs=["p1 Propose"])

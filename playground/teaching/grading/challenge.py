@@ -5,7 +5,7 @@ solution and the fault budget, and running it finds the *par*, the moves of a sh
 the challenge asks whether the goal is possible, the same search decides that (see `decidable`).
 
 The command's verb says what a run must do: `search` violates a property, `reach` attains a liveness
-goal, and `way` makes a condition true.
+goal, and `way` makes a condition true. No run is graded against `show`.
 
 A move is an event at a node: a delivery, a timeout, a crash or a recovery. Forging or duplicating a
 message is not a move, but delivering it is. Searches count the same way.
@@ -94,7 +94,7 @@ class Task:
         try:
             self.request = read(begun, self.challenge.goal, stored=True)
             if self.request.verb == "fuzz":
-                raise BadInput("fuzz is not a goal; use search, reach, way or show")
+                raise BadInput("fuzz is not a goal; use search, reach or way")
         except BadInput as error:
             raise error.at(file.place("challenge", "goal")) from None
         # The budgets by option name, such as "crashes". None means unlimited.
@@ -146,7 +146,11 @@ class Task:
 
     @property
     def forbids_old_messages(self) -> bool:
-        """Whether the answer assumes that nothing from before a given state is still in flight."""
+        """Whether the answer assumes that no old message is still in flight.
+
+        That matters if the scenario sets its nodes' fields directly (`rules.given`), since such a
+        state has a past that the run does not contain.
+        """
         return self.challenge.asks_if_possible and self.start.world.rules.given
 
     def list_budgets(self) -> list[str]:
@@ -197,25 +201,29 @@ class Task:
         Raises BadInput if they take more than `max_steps` steps after the challenge's own.
         """
         session = _open_session(self.file, script=False)
-        last = self.start.step + max_steps
+        step_limit = self.start.step + max_steps
         try:
             for line in lines:
-                if self._execute_until_goal(session, line, last) or session.state.step > last:
+                if (
+                    self._execute_until_goal(session, line, step_limit)
+                    or session.state.step > step_limit
+                ):
                     break
         except BadInput as error:
             return Grade(0, self.challenge.par, f"it can't be replayed: {error.sentence}")
-        if session.state.step > last:
+        if session.state.step > step_limit:
             raise BadInput(f"over the limit of {max_steps:,} steps (--steps)")
         return self.grade_session(session)
 
-    def _execute_until_goal(self, session: Session, line: str, last: int) -> bool:
+    def _execute_until_goal(self, session: Session, line: str, step_limit: int) -> bool:
         """Execute a line, and return whether it has reached the goal. If so, leave the session at
         the step that did.
 
-        A `run` stops one step after `last`, so that the caller sees that it took too many.
+        A `run` stops one step after `step_limit`, so the caller sees that it took too many.
         """
         checked = session.state.step  # the goal has been looked for up to this step
-        for _ in _execute_in_slices(session, parse(line), most_steps=last + 1 - checked):
+        for _ in _execute_in_slices(session, parse(line), most_steps=step_limit + 1 - checked):
+            # A solution begins with the challenge's own script, in which the goal does not count.
             since = max(checked, self.start.step)
             if session.state.step > since:  # false within the challenge's script, and after an undo
                 reached = self._scan_states(session, since)
@@ -224,7 +232,7 @@ class Task:
                     return True
             checked = session.state.step
         # Being stuck can't be seen in a single state, so it is checked only at the end of the line.
-        return self.start.step < checked <= last and self._is_stuck(session)
+        return self.start.step < checked <= step_limit and self._is_stuck(session)
 
     def grade_session(self, session: Session) -> Grade:
         """Grade the run that led to a session's current state."""
@@ -238,6 +246,7 @@ class Task:
         last = session.state.step if reached is None else reached
         # In rounds, a crashed node's lost messages are part of its crash. If the challenge has a
         # budget of drops, they count as ordinary drops instead.
+        # `unsent` maps the step of each such drop to the crashed node.
         unsent = {} if self.limits["drops"] else find_unsent(session, first, last)
         moves = count_moves(session, first, last, unsent_by=unsent.values())
         wrong = next(self._list_objections(session, last, unsent), "")
@@ -292,6 +301,8 @@ class Task:
 
         Dead ends and livelocks can't be seen in a single state; `_is_stuck` checks those.
         """
+        if self.request.verb == "show":
+            raise BadInput("a run can't be graded against show; state the situation with way")
         states = _walk_states(session, since)
         if self.request.verb == "way":
             holds = read_condition(session, self.request.what).holds
@@ -363,6 +374,7 @@ class Task:
         allowed = BUDGETED_ASSUMPTIONS if traitors else BUDGETED_ASSUMPTIONS | {"auth"}
         if self.challenge.asks_if_possible and last > self.start.step:
             first_move = session.history.action(self.start.step + 1)
+            # The search that decides the question starts after that event, so it never tries this.
             if isinstance(first_move, CrashInStep):
                 yield "its first crash interrupts the challenge's own last event"
         for outside in session.state.outside:
