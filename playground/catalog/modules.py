@@ -4,6 +4,10 @@ A module is either *packaged*, if Python's own import has loaded it, or a *proto
 `_Loader` has. That loader is used for a file that the user names by its path, and for the files
 beside it that this one imports. It remembers the source, so that an edit can be noticed.
 
+A *bundled* protocol is one in the playground's own folder `protocols`. A user's file may lie in a
+package of the user's, and then has a *dotted* name, such as `course.rings.lcr`, besides its *plain*
+one, `lcr`.
+
 All of them are kept in `sys.modules`, because sibling files and pickle look classes up there by
 name. The files of one folder refer to each other's classes, so if one has been edited, all are
 dropped and imported again.
@@ -129,12 +133,12 @@ class _SiblingFinder:
 def _find_in_package(name: str, path: Sequence[str] | None, root: Path) -> ModuleSpec | None:
     """Find a dotted name below `root`, the folder that holds the user's top package."""
     place = root.joinpath(*name.split("."))
-    if (place / "__init__.py").is_file():
+    if (place / "__init__.py").is_file():  # a package is no protocol file, so Python loads it
         return importlib.util.spec_from_file_location(name, place / "__init__.py")
     if (file := place.with_suffix(".py")).is_file():
         return _make_spec(file, name)
     if path is None or not place.is_dir() or PathFinder.find_spec(name, path):
-        return None  # Python's own finders decide
+        return None  # a top-level name, no folder, or one that Python's own finders can find
     spec = ModuleSpec(name, None, is_package=True)  # a folder without __init__.py
     spec.submodule_search_locations = [str(place)]
     return spec
@@ -144,8 +148,13 @@ def import_file(path: Path, again: bool = True) -> ModuleType:
     """Import a protocol file under its plain name, which sibling files and pickle use to find it.
     A file that imports from its own package gets its dotted name instead.
 
-    Modules from the same folder are re-imported only if any of them has changed. The same holds
-    for the file itself unless `again` is set.
+    Without `again`, a caller gets the classes that are already in use, as it needs for a layer of
+    another protocol. What is imported anew depends on what has been loaded:
+
+        the file, by Python's own import from a package   nothing; that module is returned
+        a file of its folder that has since been edited   the file, and the neighbours it imports
+        the file, with nothing edited in its folder       the file if `again`, else nothing
+        neither                                           the file
     """
     _check_file(path)
     folder = path.resolve().parent
@@ -208,9 +217,12 @@ def _is_from_file(module: ModuleType, path: Path) -> bool:
 def _choose_name(path: Path, again: bool) -> str:
     """Return the name under which to import a file, such as `lcr` or `course.rings.lcr`.
 
-    It is the dotted name if the file imports from its own package, or if it is already imported
-    under that name and need not be imported `again`. Otherwise it is the plain one, and so it is
-    for a bundled protocol, or if the dotted name would shadow another module.
+    The plain name is the default. It is also the only choice outside a user's package, and if the
+    dotted name would shadow another module. Otherwise there are two reasons for the dotted name:
+
+    - The user's program has already run `import course.rings.lcr`, and wants those classes and no
+      fresh ones (not `again`). They can only be found under that name.
+    - The file imports from its own package, as in `from .base import Node`.
     """
     plain = f"{path.stem}_protocol" if path.stem in RESERVED_MODULES else path.stem
     member = find_member(path)
@@ -335,7 +347,11 @@ def _is_protocol_file_edited(module: Any) -> bool:
 
 @lru_cache
 def import_sibling(module: ModuleType, ending: str) -> ModuleType | None:
-    """Import `<name>_wrong.py` or `<name>_traitor.py` next to a protocol, or return None."""
+    """Import `<name>_wrong.py` or `<name>_traitor.py` next to a protocol, or return None.
+
+    The result is cached per module object, so each version of a protocol gets one set of bugs and
+    strategies, whose classes extend its own.
+    """
     path = Path(str(module.__file__))
     path = path.with_name(path.stem + ending + ".py")
     if not path.is_file():

@@ -65,7 +65,7 @@ def _match_prefix(incomplete: str, titles: Mapping[str, str]) -> list[Completion
 
 
 def _complete_path(incomplete: str, ending: str) -> Iterable[Completion]:
-    """Complete a partial path with folders and with files that have this suffix."""
+    """Complete a path that begins with /, ./, ../ or ~/: with folders, and files of this ending."""
     folder, slash, begun = incomplete.rpartition("/")
     if not slash or folder.split("/")[0] not in ("", ".", "..", "~"):
         return

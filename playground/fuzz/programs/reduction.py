@@ -57,11 +57,13 @@ def limit_time(poll: Poll, clock: Callable[[], float], seconds: float) -> Poll:
 class ProgramReduction:
     """Turns a failure into a finding. If no replay shows it, the finding says why, as its doubt.
 
-    The failure of a timed run has no steps and no world at first. `repeat` tries to supply them.
-
-    A *timed* run drives the programs under a request rate, without worlds. The methods are called
-    in the order `repeat` (for such a run only), `shrink` and `confirm`. Throughout, a failure whose
+    A *timed* run drives the programs under a request rate, without worlds. So its failure has no
+    steps and no world at first, and `repeat` tries to supply them. The methods are called in the
+    order `repeat` (for such a run only), `shrink` and `confirm`. Throughout, a failure whose
     `world` is None has not been reproduced in steps.
+
+    *Real time* is another matter: it is a property of the program, whose clock the playground does
+    not control. Each of its steps takes real waiting, and a replay may take other steps.
     """
 
     def __init__(
@@ -79,15 +81,20 @@ class ProgramReduction:
         """
         self._has_stale_answers = has_stale_answers
         for lag in LAGS if has_stale_answers else [0]:
-            if self._failure.world is None and not self._doubt:
-                self._repeat(actions, poll, lag)
+            is_reproduced = self._failure.world is not None
+            if is_reproduced or self._doubt:
+                break
+            self._repeat(actions, poll, lag)
 
     def _repeat(self, actions: Actions, poll: Poll, lag: int) -> None:
         """Replay the actions, with `lag` stale answers at the end. A timed run records no timers,
         so a node is woken when a message of its own is due and not yet in flight.
+
+        If the property is violated again, this replay becomes the failure. If the replay cannot go
+        on, that becomes the doubt. If it just ends, neither changes, and the next lag is tried.
         """
         subject = self._subject
-        length = None  # of the run before `finish`
+        length = None  # of the run before `finish`; None until it gets there
         run = SteppedRun(subject.start.world, [self._failure.property], poll)
         try:
             for action in actions:
@@ -114,11 +121,14 @@ class ProgramReduction:
                 self._failure = replace(self._failure, actions=tuple(run.actions[:length]))
 
     def shrink(self, poll: Poll) -> Iterator[int]:
-        """Yield the length of ever shorter failing runs. Raises Stopped if it cannot go on."""
+        """Yield the length of ever shorter failing runs. Raises Stopped if it cannot go on, in
+        which case the finding is not called minimal.
+        """
         subject = self._subject
         if self._failure.world is None:
             raise Stopped
-        if subject.real_time:  # steps in real time take too long, and its schedule is shrunk
+        # Replays in real time take too long. `timed_sampler` shrinks a timed run's schedule.
+        if subject.real_time:
             return
         limited = limit_time(poll, self._clock, SHRINK_SECONDS)
         try:
@@ -136,17 +146,20 @@ class ProgramReduction:
         self._verify()
         session = copy_session(subject.start)
         replay_actions(session, failure.actions)
-        ending = ScriptLine("finish", self._finish(session), FINISH_NARRATION)
+        settling_steps = self._finish(session)
+        ending = ScriptLine("finish", settling_steps, FINISH_NARRATION)
         name = failure.property.name
         broken = next((each for each in session.state.broken if each.property == name), None)
         if broken is None and not self._doubt:
             cause = "which answers are stale, or on timing" if self._has_stale_answers else "timing"
             self._doubt = f"The replay did not violate the property; the bug may depend on {cause}."
+        # Without a violation in the session, nothing can be assessed, so the first verdict stands.
+        blamed = blame(session.state, failure.property, broken) if broken else Blame(bug=True)
         return Finding(
             kind="safety",
             property=failure.property,
             why=broken.why if broken else failure.why,
-            blame=blame(session.state, failure.property, broken) if broken else Blame(bug=True),
+            blame=blamed,
             first=subject.session.state.step,
             minimal=minimal,
             session=session,
@@ -167,7 +180,7 @@ class ProgramReduction:
 
     def _finish(self, session: Session) -> range:
         """Settle the session, and return its steps. In real time a second `finish` would take other
-        steps, so those of the first are replayed.
+        steps, so those of the first are replayed. So they are if the session refuses `finish`.
         """
         failure = self._failure
         if failure.finish and failure.world and not self._subject.real_time:

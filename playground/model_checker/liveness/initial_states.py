@@ -24,8 +24,8 @@ class InitialState(NamedTuple):
 
 def initial_states(start: World, faults: Faults) -> Iterator[InitialState]:
     """Yield the world after all inputs, first without faults and then with a crash at each point
-    inside an input's step. Inputs to corrupted or crashed nodes are skipped, as are those that
-    change nothing.
+    inside an input's step that `faults` allows. Inputs to corrupted or crashed nodes are skipped,
+    as are those that change nothing.
     """
     # `extra` has the inputs and forgeries that a search may each use once.
     asks = sequence_inputs([action for action in faults.extra if isinstance(action, Ask)])

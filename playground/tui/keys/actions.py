@@ -1,6 +1,7 @@
 """The registry of user actions, from which key bindings, footers, palette and help are built.
 
-An action is executed by the method `action_<id>` of its screen.
+An action's id is a Textual action: `crash` calls the method `action_crash` of its screen, and an id
+may also have arguments or the prefix `app.`.
 """
 
 from __future__ import annotations
@@ -247,8 +248,7 @@ LECTURE_ACTIONS: tuple[UserAction, ...] = (
     UserAction("script.back", "back", "pageup,left,backspace", "back", "Go back one step."),
     UserAction("script.next_one", "app.following", "N", "next lesson",
                "Open the next part of the course."),
-    # Many presenter remotes send b for this: the one letter that means something else in
-    # PLAY_ACTIONS.
+    # Many presenter remotes send b for this, although it has another meaning in PLAY_ACTIONS.
     UserAction("view.blank", "blank", "full_stop,b", "blank", "Blank or restore the screen."),
     UserAction("view.picture", "picture", "M", "picture",
                "Maximise the picture, or restore all panes."),

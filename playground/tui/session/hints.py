@@ -37,7 +37,7 @@ class Hints:
         return not script.scenario.step[script.done - 1].do
 
     def describe(self) -> str:
-        """Say how many hints are left, or return "" if there never were any."""
+        """Say how many hints are left, or return "" if none is left or on the screen."""
         if self.left:
             return f"{format_count(self.left, 'hint')} left"
         return "no hints left" if self.is_showing else ""
