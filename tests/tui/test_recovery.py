@@ -170,7 +170,7 @@ async def test_a_size_that_cannot_be_drawn_can_be_left(
     [
         ("c", FormScreen, "compose"),
         ("c", FieldRow, "compose"),
-        ("c", FormScreen, "_check"),
+        ("c", FormScreen, "_update_feedback"),
         ("c", Picks, "render"),
         ("c", Picks, "get_content_height"),
         ("c", Static, "render"),  # which is one of Textual's own widgets
