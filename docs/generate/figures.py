@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from docs.generate.pictures import IMAGES
 from playground.catalog import scenario, scenarios
 from playground.cli.export import ExportSubject, as_svg
 from playground.session.playback.playback import Playback
@@ -11,14 +12,15 @@ from playground.teaching.slides.compose import compose
 from playground.teaching.slides.deck import Deck
 from playground.teaching.slides.svg import render
 
-HERE = Path(__file__).parents[1]
-
 
 def draw_figures() -> dict[Path, str]:
     deck = Deck()
     deck.add_script(Playback(scenario.load(scenarios.find("px_duel"))), 5)
     whole = as_svg(ExportSubject("kafka_lost_record"))
-    return {HERE / "slide.svg": render(compose(deck.pages[-1])), HERE / "lost_record.svg": whole}
+    return {
+        IMAGES / "slide.svg": render(compose(deck.pages[-1])),
+        IMAGES / "lost_record.svg": whole,
+    }
 
 
 def main() -> None:

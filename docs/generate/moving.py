@@ -16,13 +16,13 @@ from typing import NamedTuple
 from rich.segment import Segment
 from rich.style import Style
 
-from docs.generate.pictures import DUEL, FONT, HERE, opened
+from docs.generate.pictures import DUEL, FONT, IMAGES, opened
 from playground.tui.app import Playground
 from playground.tui.dialogs.forge_sheet import ForgeSheet
 from playground.tui.widgets.stage import Stage
 from playground.views.stage.motion import Motion
 
-PATH = HERE / "forged.svg"
+PATH = IMAGES / "forged.svg"
 LIMIT = 150_000
 """The size limit in bytes, since this is the first picture that a reader loads."""
 

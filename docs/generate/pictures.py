@@ -27,7 +27,7 @@ from playground.tui.app import Playground
 from playground.tui.screens.play import Play
 from playground.tui.session.open_session import OpenSession
 
-HERE = Path(__file__).parents[1]
+IMAGES = Path(__file__).parents[1] / "images"
 LIMIT = 250_000
 """The size limit of a screenshot in bytes, so that pages load quickly."""
 
@@ -49,7 +49,7 @@ class Picture(NamedTuple):
 
     @property
     def path(self) -> Path:
-        return HERE / f"{self.name}.svg"
+        return IMAGES / f"{self.name}.svg"
 
 
 SIZE = (120, 40)

@@ -44,7 +44,7 @@ def test_a_picture_is_small_and_needs_nothing_from_elsewhere(picture: Picture) -
 def test_a_picture_is_on_one_page(picture: Picture) -> None:
     docs = picture.path.parent
     pages = [docs.parent / "README.md", *docs.glob("*.md")]
-    link = re.compile(rf"\]\((docs/)?{picture.path.name}\)")
+    link = re.compile(rf"\]\((docs/)?images/{picture.path.name}\)")
     assert sum(len(link.findall(page.read_text(encoding="utf-8"))) for page in pages) == 1
 
 
