@@ -42,7 +42,7 @@ def test_a_picture_is_small_and_needs_nothing_from_elsewhere(picture: Picture) -
 
 @each_picture
 def test_a_picture_is_on_one_page(picture: Picture) -> None:
-    docs = picture.path.parent
+    docs = picture.path.parents[1]
     pages = [docs.parent / "README.md", *docs.glob("*.md")]
     link = re.compile(rf"\]\((docs/)?images/{picture.path.name}\)")
     assert sum(len(link.findall(page.read_text(encoding="utf-8"))) for page in pages) == 1
