@@ -621,7 +621,8 @@ def stream(system: System) -> Table:
     rows = [*(node.pid for node in system.all(ExtentNode)), manager.pid]
     columns = [f"E{extent.number}" for extent in manager.extents]
     table = grid("extent", rows, columns, cells, describe_acknowledged(system))
-    return of_nodes(system, table, manager.extents[-1].nodes[:1])
+    primaries = [node.pid for node in system.all(ExtentNode) if node.__pane__().leads]
+    return of_nodes(system, table, primaries)
 
 
 def describe_acknowledged(system: System) -> str | Cell:

@@ -3,9 +3,12 @@
 import pytest
 
 from playground.protocol import Map, Pid, upon
+from playground.protocol.pictures import LEADS
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from playground.testing import Faults, load
+from playground.views.node_view import node_view
+from playground.views.pictures import drawing_of
 from protocols.replication import azure_stream
 from protocols.replication.azure_stream import (
     AppendOk,
@@ -322,3 +325,18 @@ def test_a_property_fails_under_a_planted_mistake_and_not_without_it(
     wrong = played(NAME, *lines, "finish")
     assert wrong.verdicts()[name] in ("violated", "blocked", "livelock")
     assert wrong.outside() == []
+
+
+@pytest.mark.parametrize(
+    ("lines", "expected"),
+    [
+        ([], ["en1"]),
+        ([*PRIMARY_HAS_A, *seal_with("en2", "en3")], ["en1"]),  # it has not heard of the seal
+        ([*PRIMARY_HAS_A, *seal_with("en1", "en2")], []),  # E2 has no replica yet
+    ],
+)
+def test_the_table_marks_the_same_primaries_as_the_cards(lines, expected):
+    run = played(NAME, *lines)
+    names = [row[0] for row in drawing_of(azure_stream.stream, run.world).rows]
+    assert [name.removesuffix(LEADS) for name in names if name.endswith(LEADS)] == expected
+    assert [pid for pid in run.world.nodes if node_view(pid, None, run.state).leads] == expected
