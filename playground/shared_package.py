@@ -1,13 +1,13 @@
 """Lets a project's own package `protocols` share its name with the included one.
 
 Python imports only one package of a name, so either would hide the modules of the other.
-"""
 
-from __future__ import annotations
+`python -m playground` runs this file while the current folder is still on `sys.path`. So it imports
+only modules that Python has loaded by then, and not even `__future__`.
+"""
 
 import os
 import sys
-from collections.abc import Sequence
 from importlib.machinery import ModuleSpec, PathFinder
 
 PACKAGE = "protocols"
@@ -19,9 +19,7 @@ _ROOT = os.path.dirname(os.path.dirname(__file__))  # noqa: PTH120
 class _NamesakeFinder:
     """Finds a module that the imported `protocols` lacks in the other packages of that name."""
 
-    def find_spec(
-        self, name: str, path: Sequence[str] | None, target: object = None
-    ) -> ModuleSpec | None:
+    def find_spec(self, name: str, path: object, target: object = None) -> ModuleSpec | None:
         parents = name.split(".")[:-1]
         if parents[:1] != [PACKAGE]:
             return None

@@ -91,6 +91,16 @@ def test_so_does_python_m_playground_with_its_workers(tmp_path, options):
     assert "Complete" in done.stdout and not list(tmp_path.glob("*.ran"))
 
 
+def test_the_package_loads_no_other_module_before_its_main_corrects_the_path():
+    probe = (
+        "import os, runpy, sys; early = {*sys.modules}; import playground; "
+        "print(*{name.partition('.')[0] for name in {*sys.modules} - early})"
+    )
+    command = [sys.executable, "-S", "-c", probe]  # of what `site` may load, only `os` is certain
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True)
+    assert done.stdout.split() == ["playground"]
+
+
 def test_python_is_started_in_no_other_way():
     other_way = re.compile(
         r"sys\.executable|(import|from) multiprocessing|ProcessPool|LocalCluster"
