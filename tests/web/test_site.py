@@ -9,7 +9,8 @@ from typing import Any, NamedTuple
 
 import pytest
 
-from playground.catalog import scenarios
+from playground.catalog import scenario, scenarios
+from playground.catalog.parts import Numbering
 from playground.cli.run import run
 from playground.tui.session.answers import list_questions
 from playground.tui.session.first_lessons import read_semester
@@ -172,11 +173,17 @@ def test_two_tabs_that_continue_one_run_keep_their_own(site: Site, new_tab: NewT
         assert tab.link().endswith(f"do=crash+{node}")
 
 
+def open_before_last_part(tab: Tab, site: Site, name: str) -> None:
+    numbering = Numbering(scenario.load(scenarios.find(name)).scenario.step)
+    done = numbering.last - 1
+    tab.open(f"{site.address}?open={name}&until={numbering.until(done)}", numbering.place(done))
+
+
 def test_lessons_finished_in_two_tabs_are_both_remembered(site: Site, new_tab: NewTab) -> None:
     first = new_tab()
-    first.open(f"{site.address}?open=happens_before&until=5b", "5b of 5")
+    open_before_last_part(first, site, "happens_before")
     second = new_tab(beside=first)
-    second.open(f"{site.address}?open=replicated_log&until=6", "6 of 7")
+    open_before_last_part(second, site, "replicated_log")
     stored = "(name) => Object.values(localStorage).some((text) => text.endsWith(`/${name}\\n`))"
     for tab, name in ((first, "happens_before"), (second, "replicated_log")):
         tab.page.bring_to_front()
