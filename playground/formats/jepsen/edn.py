@@ -318,7 +318,7 @@ def format_edn(value: Hashable) -> str:
         case bool():
             return "true" if value else "false"
         case str():
-            return json.dumps(value, ensure_ascii=False).replace("\\u007f", "\x7f")
+            return json.dumps(value, ensure_ascii=False)
         case tuple():
             return f"[{' '.join(map(format_edn, value))}]"
         case frozenset():

@@ -11,7 +11,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from playground.formats.jepsen.edn import MAX_DEPTH, Keyword, Symbol, TaggedValue, read
+from playground.formats.jepsen.edn import MAX_DEPTH, Keyword, Symbol, TaggedValue, format_edn, read
 from playground.formats.jepsen.places import SourceText
 from playground.text.errors import BadInput
 from playground.values import Map
@@ -154,3 +154,8 @@ def test_any_text_is_read_or_refused_in_a_sentence_with_its_place(string: str) -
         said = "h.edn:"
     assert said.startswith("h.edn:")
     assert all(0 <= form.at < len(string) for form in forms)
+
+
+@pytest.mark.parametrize("string", ["\\u007f", "\x7f", "\\\x7f", '"\n\x00é'])
+def test_a_formatted_string_reads_back(string: str) -> None:
+    assert values(format_edn(string)) == [string]
