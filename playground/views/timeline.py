@@ -90,8 +90,8 @@ def _select_bars(lanes: Lanes, columns: int) -> list[list[PlacedBar]]:
     # `bisect_left(values, True, key=...)` counts the leading values that are not too wide.
     spare_length = bisect_left(lengths, True, key=lambda each: is_too_wide(essential, each))
     longest = SHORT_LABEL_LENGTH + spare_length
-    # Once labels are clipped, at least one bar is omitted, unless there is only one.
-    further_bars = bisect_left(range(2, most), True, key=lambda each: is_too_wide(each, longest))
+    counts = range(2, most + 1)  # one bar is shown even if it does not fit
+    further_bars = bisect_left(counts, True, key=lambda each: is_too_wide(each, longest))
     return place(1 + further_bars, longest)
 
 

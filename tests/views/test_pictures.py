@@ -172,6 +172,15 @@ def test_a_long_timeline_shows_its_end() -> None:
     assert "write 1 " not in plain_text(row)
 
 
+def test_a_timeline_keeps_every_bar_that_fits_with_clipped_labels() -> None:
+    write = Bar(0, 1, "write " + "a" * 40, "warn")
+    read = Bar(2, 3, "read " + "b" * 40, "bad")
+    [row] = stack_pictures([(Timeline([("c1", [write, read])]), NOTHING)], 60)
+    assert "write a" in plain_text(row)
+    assert "read b" in plain_text(row)
+    assert line_width(row) <= 60
+
+
 def test_the_picture_follows_the_diagram_in_text() -> None:
     run = played("consensus/paxos", "ask p1 Propose value=A", "finish")
     assert as_text(run).endswith("".join(f"{row}\n" for row in rows(run)))
