@@ -142,3 +142,11 @@ def test_a_path_that_shares_only_the_root_stays_absolute(tmp_path):
     elsewhere = str(Path(tmp_path.anchor, "elsewhere", "relay.py"))
     assert relate_protocol(elsewhere, tmp_path) == elsewhere
     assert relate_protocol(elsewhere, tmp_path, always=True).startswith("../")
+
+
+def test_so_does_that_of_a_program(tmp_path):
+    elsewhere = f"node:echo:{Path(tmp_path.anchor, 'elsewhere', 'echo.py')} -- fast"
+    assert relate_protocol(elsewhere, tmp_path) == elsewhere
+    related = relate_protocol(elsewhere, tmp_path, always=True)
+    assert related.startswith("node:echo:../")
+    assert related.endswith("/elsewhere/echo.py -- fast")

@@ -28,7 +28,8 @@ def relate_protocol(place: str, folder: Path, always: bool = False) -> str:
     """
     if program_names.is_program(place):
         workload, program, arguments = program_names.split_name(place)
-        return program_names.program_name(workload, relate_protocol(program, folder), arguments)
+        related = relate_protocol(program, folder, always)
+        return program_names.program_name(workload, related, arguments)
     place = name_protocol(place)
     path = Path(place)
     if not path.is_absolute():
