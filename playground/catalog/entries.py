@@ -125,7 +125,7 @@ class Entry(NamedTuple):
     @property
     def has_bug(self) -> bool:
         """Whether it is a scenario that selects a known bug."""
-        return self.kind == "scenario" and "\nbug " in self.source
+        return self.kind == "scenario" and bool(re.search(r"\nbug\s*=", self.source))
 
     @property
     def parts(self) -> list[str]:
@@ -284,11 +284,8 @@ def _describe_script(kind: str, name: str, path: Path, family: str) -> tuple[Ent
 
 
 def read_values(source: str, keys: str) -> list[str]:
-    """Return the strings that a TOML text assigns to the keys that match a pattern.
-
-    A key must follow a line break, so one in the first line is not found.
-    """
-    return [*map(_unquote, re.findall(rf"\n(?:{keys})\s*=\s*({TEXT})", source))]
+    """Return the strings that a TOML text assigns to the keys that match a pattern."""
+    return [*map(_unquote, re.findall(rf"\n(?:{keys})\s*=\s*({TEXT})", f"\n{source}"))]
 
 
 def _read_value(top: str, key: str) -> str:

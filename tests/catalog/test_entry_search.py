@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from playground.catalog import entry_search, slides
-from playground.catalog.entries import Entry, list_installed
+from playground.catalog.entries import Entry, describe_file, list_installed
 
 
 @pytest.fixture(scope="module")
@@ -156,3 +156,16 @@ def test_a_slides_lesson_follows_the_normal_case_of_a_protocol_of_that_name(
     entries: list[Entry], query: str, first: list[str]
 ) -> None:
     assert found(entries, query)[:3] == first
+
+
+def test_a_key_in_the_first_line_of_a_file_counts(tmp_path) -> None:
+    path = tmp_path / "mine.toml"
+    path.write_text('protocol = "paxos"\ntitle = "Mine"\n', "utf-8")
+    assert describe_file(str(path), "yours").parts == ["paxos"]
+    path.write_text('recap = "A zebra voted."\nprotocol = "paxos"\ntitle = "Mine"\n', "utf-8")
+    assert search([describe_file(str(path), "yours")], "zebra")
+
+
+@pytest.mark.parametrize("line", ['bug = "forgetful"', 'bug="forgetful"'])
+def test_a_known_bug_is_noticed_with_or_without_spaces(line: str) -> None:
+    assert lesson("Mine")._replace(source=f"[setup]\n{line}\n").has_bug
