@@ -375,8 +375,8 @@ def format_action(action: Action) -> str:
             return f"crash {pid}" if after is None else f"crash {pid} after={after}"
         case Elapse(by):
             return f"advance {by}"
-        case SetClock(pid, rate):
-            return f"clock {pid} rate={rate}"
+        case SetClock():
+            return _format_clock_change(action)
         case Recover(pid, amnesia):
             return f"recover {pid} amnesia" if amnesia else f"recover {pid}"
         case Deliver(e) | Drop(e) | Duplicate(e) | Forge(e) | Replay(e):
@@ -384,3 +384,10 @@ def format_action(action: Action) -> str:
         case Edit() | Cut() | Heal() | Corrupt() | Tick():
             return verb
     assert_never(action)
+
+
+def _format_clock_change(change: SetClock) -> str:
+    rate = "" if change.rate is None else f" rate={change.rate}"
+    offset = "" if change.offset is None else f" offset={change.offset}"
+    strobe = " strobe" if change.strobe else ""
+    return f"clock {change.pid}{rate}{offset}{strobe}"

@@ -22,6 +22,7 @@ from playground.core import (
     SetClock,
 )
 from playground.model_checker.engine import run
+from playground.model_checker.result import format_action
 from playground.model_checker.symmetry.renaming import rename_action
 from playground.model_checker.walks.walk import walk
 from playground.protocol import Message
@@ -59,3 +60,16 @@ def test_an_action_on_a_node_is_renamed(kind, rest) -> None:
 def test_an_input_keeps_the_member_that_it_names() -> None:
     ask = Ask("p1", Appoint("a1"))
     assert rename_action(ask, SWAP) == ask
+
+
+@pytest.mark.parametrize(
+    ("action", "expected"),
+    [
+        (SetClock("a1", Fraction(3, 2)), "clock a1 rate=3/2"),
+        (SetClock("a1", offset=-5), "clock a1 offset=-5"),
+        (SetClock("a1", Fraction(2), 0), "clock a1 rate=2 offset=0"),
+        (SetClock("a1", strobe=True), "clock a1 strobe"),
+    ],
+)
+def test_a_change_of_a_clock_is_formatted_with_what_it_sets(action, expected) -> None:
+    assert format_action(action) == expected
