@@ -62,6 +62,12 @@ POLL_EFFORT = 20_000
 POLL_STAGES = 1024
 """The number of stages built between two checks of the deadline, which saves reading the clock."""
 
+MAX_EXTRA_STREAK = 1000
+"""A search with `reuse` gives up when a streak exceeds the number of indeterminate operations by
+this much. Repeating a write reaches no new state, but a queue or a counter can grow without end.
+The margin lets a counter climb to the result of its next read.
+"""
+
 Path = tuple[Any, Operation] | None
 """A linearization as a linked list, last operation first: (earlier path, operation)."""
 
@@ -78,6 +84,7 @@ class Configuration(NamedTuple):
     spent   the indeterminate operations that are linearized, as a bit set
     before  the state before the last indeterminate operation, if nothing has depended on that
             operation yet; otherwise NO_STATE
+    streak  the number of indeterminate operations at the end of `path`, within this stage
     """
 
     stage: int
@@ -86,6 +93,7 @@ class Configuration(NamedTuple):
     spent: int
     path: Path
     before: int = NO_STATE
+    streak: int = 0
 
 
 # Their released names.
@@ -120,7 +128,8 @@ class Frontier:
     deadline  a value of `time.monotonic()`
     outlook   the pruning derived from the responses; by default the object's full lookahead
     reuse     let operations of unknown outcome take effect repeatedly. This over-approximation is
-              sound for refuting a history, and needs almost no memoization
+              sound for refuting a history, and needs almost no memoization. It gives up if
+              the repetitions keep reaching new states
     """
 
     def __init__(
@@ -140,6 +149,7 @@ class Frontier:
         is_hidden = self.steps.outlook.hidden
         indeterminate = [op for op in relevant if op.outcome == "info" and not is_hidden(op.call)]
         self.indeterminate = group_indeterminate(indeterminate, self.stages, self.steps)
+        self._max_streak = len(indeterminate) + MAX_EXTRA_STREAK
 
     def _build_stages(self, history: History) -> list[ResponseStage]:
         stages = []
@@ -160,7 +170,7 @@ class Frontier:
         return sum(2 + len(stage.changers) + len(self.indeterminate) for stage in self.stages)
 
     def search(self, most: int | None = None) -> Ordering:
-        """Run the search. Raises OutOfTime, or GaveUp after an effort of `most`.
+        """Run the search. Raises OutOfTime, or GaveUp after an effort of `most` or too much reuse.
 
         Effort is roughly the number of operations examined. It is counted rather than timed, so a
         limit gives the same result on every machine.
@@ -187,6 +197,8 @@ class Frontier:
             effort += len(self.stages[node.stage].changers) + len(self.indeterminate)
             if most is not None and effort > most:
                 raise GaveUp
+            if node.streak > self._max_streak:
+                raise GaveUp
             tried += 1
             if effort > effort_at_last_poll + POLL_EFFORT:
                 self._check_time()
@@ -211,7 +223,7 @@ class Frontier:
         """Take the steps that need no choice: linearize every operation that fits the state and
         leaves it as it is, and move past each response whose operation is linearized.
         """
-        stage, state, done, spent, path, before = node
+        stage, state, done, spent, path, before, streak = node
         take = self.steps.take
         stages = self.stages
         while stage < len(stages):
@@ -228,13 +240,14 @@ class Frontier:
             stage += 1
         if done != node.done or stage != node.stage:
             before = NO_STATE  # this progress may depend on the last indeterminate operation
-        return Configuration(stage, state, done, spent, path, before)
+            streak = 0
+        return Configuration(stage, state, done, spent, path, before, streak)
 
     def _successors(self, node: Configuration) -> Iterator[Configuration]:
         """Yield the configurations with one more operation linearized, most promising first: the
         pending updates in the order of their responses, and then the indeterminate operations.
         """
-        stage, state, done, spent, path, before = node
+        stage, state, done, spent, path, before, _ = node
         take = self.steps.take
         now = self.stages[stage].op.responded or 0
         hidden = [each for each in self.stages[stage].hidden if not done & each.bit]
@@ -271,7 +284,7 @@ class Frontier:
         taken_calls  the calls that an operation with a response could make instead
         now          the position of the stage's response
         """
-        stage, state, done, spent, path, before = node
+        stage, state, done, spent, path, before, streak = node
         take = self.steps.take
         for group in self.indeterminate:
             if group.call in taken_calls:
@@ -285,7 +298,9 @@ class Frontier:
                     break  # it does the same without the last indeterminate operation
                 if after != NO_STATE and after != state and rules_out <= now:
                     next_spent = spent if self.reuse else spent | bit
-                    yield Configuration(stage, after, done, next_spent, (path, op), state)
+                    yield Configuration(
+                        stage, after, done, next_spent, (path, op), state, streak + 1
+                    )
                 break  # the members are identical, so only the oldest unused one is tried
 
 

@@ -22,6 +22,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
 from time import monotonic
@@ -166,8 +167,8 @@ def _decide(history: History, obj: Sequential[Any], deadline: float | None) -> O
 
     Operations of unknown outcome make refutation expensive, since each subset of them may have
     taken effect. So after a bounded attempt, this lets each take effect any number of times, which
-    is cheap to search and only allows more. If even that fails, the history is refuted. Otherwise
-    the exact search must run to its end.
+    is cheap to search and only allows more. If even that fails, the history is refuted. If it
+    succeeds, or gives up because the states grow without end, the exact search must run to its end.
     """
     outlook = obj.outlook(history)
     if outlook.unexplained != NO_POSITION:  # a result that nobody wrote needs no search
@@ -178,11 +179,13 @@ def _decide(history: History, obj: Sequential[Any], deadline: float | None) -> O
     responses = len(exact.stages) + SPARE_RESPONSES  # there is a stage for each response
     # Besides the configuration itself, each operation of unknown outcome may be tried in it.
     effort_per_configuration = len(exact.indeterminate) + 1
-    try:
+    with suppress(GaveUp):
         return exact.search(EFFORT_PER_RESPONSE * responses * effort_per_configuration)
-    except GaveUp:
+    with suppress(GaveUp):
         approximate = Frontier(history, obj, deadline, outlook, reuse=True).search()
-        return exact.search() if approximate.possible else replace(approximate, certain=False)
+        if not approximate.possible:
+            return replace(approximate, certain=False)
+    return exact.search()
 
 
 def _find_shortest_prefix(

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from hypothesis import given, settings
 
-from playground.protocol.consistency import linear
+from playground.protocol.consistency import linear, step_table
 from playground.protocol.consistency.containers import Counter, FifoQueue
 from playground.protocol.consistency.history import (
     UNKNOWN,
@@ -369,3 +369,22 @@ def test_a_timeout_gives_an_unknown_verdict() -> None:
     result = linearizable(ops, MultiRegister(), 0.1)
     assert result.holds is None
     assert result.clash == "no answer within 0.1 seconds"
+
+
+@pytest.mark.parametrize(
+    ("obj", "f", "last"),
+    [
+        (FifoQueue(), "enqueue", "c:     [enqueue 1] [dequeue =nil]"),
+        (Counter(), "add", "c:     [read =1]"),
+    ],
+    ids=["queue", "counter"],
+)
+def test_lost_updates_that_could_be_repeated_without_end_do_not_prevent_a_verdict(
+    obj: Sequential[Any], f: str, last: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(linear, "EFFORT_PER_RESPONSE", 0)  # go straight to the approximation
+    monkeypatch.setattr(step_table, "MAX_BYTES", 10_000_000)
+    ops = history(*(f"p{n}: [{f} {amount}" for n, amount in enumerate((2, -4, 8))), last)
+    result = linearizable(ops, obj)
+    assert result.holds is False
+    assert result.shortest
