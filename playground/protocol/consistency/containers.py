@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections import Counter as Counted
-from collections.abc import Hashable, Iterable
+from collections.abc import Callable, Hashable, Iterable
 from dataclasses import dataclass, field, replace
 from itertools import accumulate
 from typing import Any, ClassVar
@@ -203,7 +203,25 @@ class FifoQueue(Sequential[tuple[Hashable, ...]]):
             return NO_POSITION if earlier is None or earlier.result in state else earlier.invoked
 
         unexplained = (op.responded or 0 for op in dequeues if not enqueue_counts[op.result])
-        return Lookahead(rules_out=rules_out, unexplained=min(unexplained, default=NO_POSITION))
+        return Lookahead(
+            rules_out=rules_out,
+            unexplained=min(unexplained, default=NO_POSITION),
+            needless=_make_needless_rule(history),
+        )
+
+
+def _make_needless_rule(history: History) -> Callable[[Operation], bool]:
+    """Build a queue's `Lookahead.needless`: an enqueue of unknown outcome whose value no dequeue
+    returned. A search would try such enqueues in every order.
+
+    In a linearization, the value stays queued, or a dequeue of unknown outcome removes it. Leaving
+    out both changes no result. That fails if a dequeue surely took effect but has no known result.
+    """
+    dequeues = _effective_ops(history, "dequeue")
+    if any(op.outcome == "ok" and op.result is UNKNOWN for op in dequeues):
+        return lambda op: False
+    returned = {op.result for op in dequeues}
+    return lambda op: op.f == "enqueue" and op.outcome == "info" and op.value not in returned
 
 
 def _find_predecessors(dequeues: list[Operation]) -> dict[Hashable, Operation]:

@@ -173,6 +173,7 @@ def _decide(history: History, obj: Sequential[Any], deadline: float | None) -> O
     outlook = obj.outlook(history)
     if outlook.unexplained != NO_POSITION:  # a result that nobody wrote needs no search
         return Ordering(False, reached=outlook.unexplained, certain=False)
+    history = [op for op in history if not outlook.needless(op)]
     exact = Frontier(history, obj, deadline, outlook)
     if not exact.indeterminate:  # no operation has an unknown outcome
         return exact.search()

@@ -54,12 +54,15 @@ class Lookahead:
                  step makes impossible, or NO_POSITION
     unexplained  the position of the first out-of-thin-air response, which no earlier invocation
                  can have caused, or NO_POSITION
+    needless     whether an operation can be left out without changing the verdict. Unlike a hidden
+                 one it may lead to a state that is shown, so an explanation must keep it
     """
 
     shown: Callable[[Any], bool] = lambda state: True
     hidden: Callable[[Invocation], bool] = lambda call: False
     rules_out: Callable[[Any, Invocation, Any], int] = lambda state, call, after: NO_POSITION
     unexplained: int = NO_POSITION
+    needless: Callable[[Operation], bool] = lambda op: False
 
 
 # ---- registers

@@ -374,7 +374,7 @@ def test_a_timeout_gives_an_unknown_verdict() -> None:
 @pytest.mark.parametrize(
     ("obj", "f", "last"),
     [
-        (FifoQueue(), "enqueue", "c:     [enqueue 1] [dequeue =nil]"),
+        (FifoQueue(), "enqueue", "c:     [enqueue 1] [dequeue =nil] [dequeue =2]"),
         (Counter(), "add", "c:     [read =1]"),
     ],
     ids=["queue", "counter"],
@@ -388,3 +388,24 @@ def test_lost_updates_that_could_be_repeated_without_end_do_not_prevent_a_verdic
     result = linearizable(ops, obj)
     assert result.holds is False
     assert result.shortest
+
+
+@pytest.mark.parametrize(("result", "holds"), [("a", True), ("nil", False)])
+def test_lost_enqueues_of_values_that_nobody_received_are_not_tried_in_every_order(
+    result: str, holds: bool
+) -> None:
+    lost = (f"p{n}: [enqueue {n}" for n in range(12))
+    ops = history(*lost, f"c:      [enqueue a] [dequeue ={result}]")
+    judged = linearizable(ops, FifoQueue())
+    assert judged.holds is holds
+    assert judged.tried < 10
+
+
+def test_a_lost_enqueue_may_explain_a_dequeue_whose_result_is_unknown() -> None:
+    ops = history("p: [enqueue x", "c:    [enqueue a] [dequeue] [dequeue =a]")
+    assert linearizable(ops, FifoQueue()).holds
+
+
+def test_an_explanation_counts_the_lost_enqueues_that_the_verdict_did_not_need() -> None:
+    ops = history("p: [enqueue x", "c:    [enqueue a] [dequeue =nil]")
+    assert set(linearizable(ops, FifoQueue()).possible) == {("a",), ("x", "a"), ("a", "x")}
