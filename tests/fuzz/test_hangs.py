@@ -3,6 +3,7 @@
 import pytest
 
 from playground.core import Ask, Crash, Recover
+from playground.fuzz.batches import fuzzer_for
 from playground.fuzz.campaign import Budget
 from playground.fuzz.campaign import fuzz as fuzz_session
 from playground.fuzz.planning import Scope, make_plan
@@ -11,6 +12,7 @@ from playground.fuzz.runs import hangs
 from playground.fuzz.runs.hangs import find_acquittal
 from playground.fuzz.runs.inputs import Inputs
 from playground.model_checker.liveness import dead_ends
+from playground.model_checker.walks.tally import Tally
 from playground.protocol.registers import Get
 from playground.search.request import read
 from playground.search.snapshot import SessionSnapshot
@@ -192,3 +194,15 @@ def test_a_snapshot_knows_the_faults_before_it():
         session.say(line)
     restored, _ = SessionSnapshot.of(session).restore(session.protocol)
     assert make_plan(restored, Scope(asks=())).exemptions["decided"] == "failed_node"
+
+
+def test_a_batch_reports_a_missed_goal_whatever_its_process_has_run_before(tmp_path):
+    """Otherwise a campaign's result would depend on which worker gets which batch."""
+    fuzzer = fuzzer_for(Session(Gathering().load(tmp_path)), Scope())
+    first = Tally()
+    again = Tally()
+    for tally in (first, again):
+        fuzzer.run_batch(0, 0, tally, lambda: None)
+    assert first.failure is not None
+    assert again.failure == first.failure
+    assert again.effort == first.effort

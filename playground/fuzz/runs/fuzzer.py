@@ -11,8 +11,7 @@ An `Adversary` is a run together with the state of its random choices. `run_kind
 and *operated* runs, and `twins` the traitors that are played by two honest copies. A run *owes* its
 goals if missing them would count against the protocol.
 
-A batch depends only on the plan, the seed and its number, so any process can run it. The one
-exception is that a `Fuzzer` reports only its first missed goal, even over several batches.
+A batch depends only on the plan, the seed and its number, so any process can run it.
 """
 
 from __future__ import annotations
@@ -110,6 +109,7 @@ class Fuzzer:
             effort.steps = self.runner.steps
             poll()
 
+        self._has_missed_goal = False
         self._hangs = HangFilter(self.plan)
         self._empty_caches(0, count_and_poll)
         emptied_at = 0
@@ -217,7 +217,7 @@ class Fuzzer:
         actions = tuple(run.log)
         found = converge(run, self.limits)
         run.check()
-        if not self._has_missed_goal:  # only the first is reported, and confirming is slow
+        if not self._has_missed_goal:  # a batch reports only its first, as confirming is slow
             self._judge_goals(found, actions, tally)
 
     def _inject_last_faults(self, adversary: Adversary) -> None:
