@@ -47,15 +47,16 @@ name is optional. `make docs` writes this page, and a test compares it with the 
 
 SEARCH_OPTIONS = """\
 Where the command line and the screen name an option differently, both accept both names. The screen
-allows a crash only while the model does, and limits timers only in a `search`. In Python, options
-are arguments of [`search()`](search.md#in-your-own-tests) or fields of its `Faults` and `Bounds`.
-There the time limit is 60 seconds unless `bounds` is given, and `Bounds.memory` counts bytes.
+allows a crash only while the model does, and limits timers only in a `search`.
+
+In Python, options are arguments of [`search()`](search.md#in-your-own-tests) or fields of its
+`Faults` and `Bounds`, which have [defaults of their own](testing.md#faults-and-bounds).
 """
 
 REFERENCE = """\
 # Reference
 
-All commands, keys, symbols, terms and settings. `make docs` writes this page,
+The commands, keys, symbols, terms and settings. `make docs` writes this page,
 and a test compares it with the program.
 
 [Commands](#commands) · [The notation](#the-notation) · [Keys](#keys) ·
@@ -82,7 +83,8 @@ ascii = true    # only ASCII signs, for fonts that lack the others; so does PLAY
 ```
 
 A custom theme is a file in the folder that `playground locate themes` prints, and is named after
-its file. Omitted colours come from the theme `playground`, or `playground-light` if it is not dark.
+its file. It must set `primary`. Other omitted colours come from the theme `playground`, or from
+`playground-light` if `dark` is false.
 Surface and text colours are derived from the background, if one is set.
 
 ```toml title=mine.toml
@@ -158,7 +160,8 @@ def reference() -> str:
         _rows(MENU_ACTIONS),
         "In a lecture:\n",
         _rows(LECTURE_ACTIONS),
-        f"These keys also work there as above: {' '.join(f'`{a.key}`' for a in LECTURE_EXTRAS)}.\n",
+        f"These keys also work there as above: {' '.join(f'`{a.key}`' for a in LECTURE_EXTRAS)}.",
+        "`enter` delivers only while a message is highlighted.\n",
         "Side by side:\n",
         _rows(COMPARE_ACTIONS),
         "In a course:\n",
@@ -221,9 +224,10 @@ def _commands() -> Iterator[str]:
     yield "`playground COMMAND --help` explains the options of a command.\n"
     group = typer.main.get_command(app(COMMANDS))
     context = group.make_context("playground", [], resilient_parsing=True)
+    opening = group.get_command(context, "open")  # type: ignore[attr-defined]
     rows = [
         ("`playground`", "Open the menu on the screen.", _options(group)),
-        ("`playground SCENARIO|PROTOCOL`", "Open it on the screen.", ""),
+        ("`playground SCENARIO|PROTOCOL`", "Open it on the screen.", _options(opening)),
     ]
     for name, entry in COMMANDS.items():
         command = group.get_command(context, name)  # type: ignore[attr-defined]
@@ -236,7 +240,8 @@ def _commands() -> Iterator[str]:
 
 def _options(command: Any) -> str:
     """Return the long names of a command's options, except the common ones."""
-    names = (name for p in command.params for name in p.opts if name.startswith("--"))
+    options = (p for p in command.params if _named(p) and not p.hidden)
+    names = (name for p in options for name in p.opts if name.startswith("--"))
     return " ".join(f"`{name}`" for name in names if name not in _USUAL)
 
 

@@ -164,7 +164,7 @@ def _entry(module: str, name: str) -> Iterator[str]:
         methods = {m.name: m for m in node.body if isinstance(m, ast.FunctionDef)}
         for method in methods.values():
             if not method.name.startswith("_") and (about := ast.get_docstring(method)):
-                yield "  " + _item(f"`.{_signature(method)}`", about)
+                yield "    " + _item(f"`.{_signature(method)}`", about)
     elif isinstance(node, ast.FunctionDef):
         yield _item(f"`{_signature(node)}`", doc)
     elif inspect.isfunction(value):

@@ -98,9 +98,10 @@ def search(
 
     start       a protocol's name, path or module, the result of `load`, or a world that observes
                 what the properties see
-    properties  names, ids or objects; by default all of the protocol's. Goals that are selected
-                explicitly are searched for dead ends and livelocks, as with `--property`. If the
-                protocol has only goals, they are searched for dead ends within their own
+    properties  names, ids or objects; by default all of the protocol's. If only goals are selected,
+                they are searched for dead ends and livelocks. Goals that are selected together with
+                safety properties are not, unless some selected property is not the protocol's own.
+                If the protocol has only goals, they are searched for dead ends within their own
                 assumptions
     faults      by default one timeout and no other fault; crashes also happen in the middle of a
                 step, unless `crash_points` is set

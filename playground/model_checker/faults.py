@@ -17,7 +17,8 @@ ALL_CRASH_POINTS = 99
 
 @dataclass(frozen=True)
 class Faults:
-    """The number of faults of each kind that may occur in one run.
+    """The number of faults of each kind that may occur in one run. Unlike on the command line,
+    timers are unlimited and no node recovers, unless `timers` and `recoveries` say otherwise.
 
     crashes       how many nodes may crash, in total or per role
     timers        how many times any timer may fire (None: unlimited)

@@ -58,7 +58,7 @@ def agreement(system: System) -> Verdict:
 @always(sees=[decisions], label="Non-uniform Agreement")
 def plain_agreement(system: System) -> Verdict:
     """No two correct processes decide differently.
-    A process that decides and then crashes does not count.
+    A process does not count while it is down, or if it is Byzantine.
     """
     correct = {p.pid for p in system.up(Role)} & {p.pid for p in system.correct(Role)}
     facts = ((p, d.value) for p, d in system.seen(decisions) if p in correct)

@@ -25,7 +25,9 @@ def complete(pids: Sequence[Pid]) -> Graph:
 
 
 def ring(pids: Sequence[Pid], both_ways: bool = True) -> Graph:
-    """Return a ring, which links each node to the next and the last to the first."""
+    """Return a ring, which links each node to the next and the last to the first. With `both_ways`,
+    each node is also linked to the previous one.
+    """
     n = len(pids)
     steps = (1, -1) if both_ways and n > 2 else (1,)  # of two nodes, each has one neighbour
     return Map((p, tuple(pids[(i + step) % n] for step in steps)) for i, p in enumerate(pids))

@@ -189,7 +189,8 @@ def same_view(system: System) -> Verdict:
 @always("VS.S4", sees=[history], needs=CRASH_STOP, label="Causal Order")
 def causal_order(system: System) -> Verdict:
     """Within a view, every process delivers a message after its causal predecessors.
-    These are the messages that its sender had sent or delivered earlier in that view.
+    These are the messages that its sender delivered in that view before it delivered this one. A
+    message that its sender has not delivered has none.
     """
     logs = {(pid, s.view.vid): s.delivered for pid, mine in stays(system) for s in mine}
     for (pid, vid), delivered in logs.items():

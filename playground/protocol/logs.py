@@ -37,7 +37,7 @@ from playground.protocol.steps import seen_if_listed
 from playground.values import Record
 
 LONG_GAP = 20
-"""The number of consecutive empty slots beyond which a picture abbreviates the gap."""
+"""A picture abbreviates a gap of at least this many consecutive empty slots."""
 
 Slot = int
 Command = Any

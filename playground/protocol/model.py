@@ -37,7 +37,7 @@ AUTHS: tuple[Auth, ...] = get_args(Auth)
 
 TRUST: frozenset[Assumption] = frozenset({"auth", "stable memory", "byzantine bound", "operator"})
 """The assumptions that an asynchronous crash-tolerant protocol needs for safety. None concerns
-links or timing.
+the loss, duplication, order or timing of messages.
 """
 
 LOCK_STEP: frozenset[Assumption] = TRUST | {

@@ -270,7 +270,8 @@ def traces(*kinds: type[Event], of: str = "") -> Trace[Any]:
 
 
 def ever(role: type[Role], *fields: str) -> Observation[Any]:
-    """Observe every value that a handler assigns to a field, as (pid, value).
+    """Observe each new value that a field has at the end of a handler, as (pid, value). That leaves
+    out its initial value, and one that the same handler overwrites.
 
     With several fields, the facts are (pid, (value, value, ...)) for values held at the same time.
     """

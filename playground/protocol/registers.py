@@ -97,7 +97,7 @@ operations = _Operations((Write, Read, Written, Returned, Crashed))
 
 
 PATIENCE = 5_000
-"""The maximum number of configurations tried; beyond it, a history counts as consistent."""
+"""The most configurations that `sequential` and `fifo` try; then a history counts as consistent."""
 
 
 @always(sees=[operations], label="Safe Register")

@@ -1,6 +1,7 @@
 """Declarations that pair outputs with the inputs they answer, for the request list and for `then`.
 
-Without a declaration, a Decision answers the oldest pending request at its node.
+Without a declaration, a Decision answers a pending request at its node: the one with the most equal
+field values, and of several such, usually the oldest.
 """
 
 from __future__ import annotations

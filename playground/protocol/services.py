@@ -236,7 +236,7 @@ def linearizable(system: System) -> Verdict:
 
 
 PATIENCE = 5_000
-"""The maximum number of configurations tried; beyond it, a history counts as consistent."""
+"""The most configurations that `sequential` tries; then a history counts as consistent."""
 
 
 @always(sees=[operations], label="Sequential Consistency")

@@ -99,7 +99,8 @@ BUDGETS = (
     ),
     Option(
         "drops", "N", 0,
-        "Maximum dropped messages per run. Needed only for FIFO links and rounds.",
+        "Maximum dropped messages per run. Needed only where a lost message differs from a late "
+        "one, as with FIFO links, rounds and goals.",
         "Faults.drops", "explicit message losses",
     ),
     Option(
