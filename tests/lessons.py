@@ -2,8 +2,7 @@
 
     python -m tests.lessons              the faults of all lessons, and the balance of the answers
     python -m tests.lessons NAME...      also the events and the chain of each part of these
-    python -m tests.lessons --parts      print the parts' fingerprints for `released_parts.txt`
-    python -m tests.lessons --record     print the steps' fingerprints for `released_steps.txt`
+    python -m tests.lessons --record     at a release, record the new lessons and the new parts
 
 The rules are in docs/teaching.md. A part is one press of `space`. Its chain is its longest path of
 dependent events. In a comparison, the worst lane counts.
@@ -199,16 +198,28 @@ def rate_rules_of_thumb(names):
     return rates | {w: (words[w], words.total() / 2, words.total()) for w in ("yes", "no")}
 
 
+def write_record(record, rows):
+    lines = record.read_text(encoding="utf-8").splitlines()
+    comments = [line for line in lines if line.startswith("#")]
+    entries = [" ".join([name, *words]) for name, words in rows.items() if words]
+    record.write_text("\n".join([*comments, *entries, ""]), encoding="utf-8")
+
+
+def record_release():
+    """Add to both records. A moved step or part is a fault, so no released entry can change."""
+    measured = {name: measure(name) for name in files()}
+    faults = [f"{name}: {fault}" for name in files() for fault in find_faults(name, measured[name])]
+    if faults:
+        sys.exit("\n".join(faults))
+    steps = {name: format_steps(name, parts) for name, parts in measured.items()}
+    write_record(RECORD, released() | steps)
+    write_record(PARTS_RECORD, {name: format_parts(name, measured[name]) for name in sorted(steps)})
+
+
 def main(words):
-    names = [word for word in words if not word.startswith("--")] or [*files()]
+    names = words or [*files()]
     for name in names:
         parts = measure(name)
-        if "--record" in words:
-            print(name, *format_steps(name, parts))
-            continue
-        if "--parts" in words:
-            print(name, *format_parts(name, parts))
-            continue
         if words:
             numbering = Numbering(script_of(name).step)
             sizes = [f"{numbering.label(n)}: {p.events}/{p.chain}" for n, p in enumerate(parts, 1)]
@@ -216,10 +227,12 @@ def main(words):
             print(f"{name}, events/chain:", ", ".join(sizes))
         for fault in find_faults(name, parts):
             print(f"{name}: {fault}")
-    if not {"--record", "--parts"} & {*words}:
-        for rule, (right, chance, total) in rate_rules_of_thumb(names).items():
-            print(f"{rule} is right in {right:.0f} of {total} questions, guessing in {chance:.0f}")
+    for rule, (right, chance, total) in rate_rules_of_thumb(names).items():
+        print(f"{rule} is right in {right:.0f} of {total} questions, guessing in {chance:.0f}")
 
 
 if __name__ == "__main__":
-    main(sys.argv[1:])
+    if sys.argv[1:] == ["--record"]:
+        record_release()
+    else:
+        main(sys.argv[1:])

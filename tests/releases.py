@@ -21,7 +21,7 @@ from playground.protocol import Role
 ROOT = Path(__file__).parents[1]
 MEMBERS = ROOT / "playground/protocol/aliases/members.toml"
 NAMES = ROOT / "tests/protocol/released_names.toml"
-HEAD = "# Written by `python -m tests.releases`.\n"
+HEAD = "# Written by `python -m tests.releases`. docs/releasing.md lists the releases.\n"
 
 
 def list_modules(package=protocols):
@@ -56,10 +56,18 @@ def describe():
     return roles, {module: sorted(list_names(module)) for module in list_modules()}
 
 
+def format_key(release):
+    """Quote a version, because TOML would read a bare 0.4.0 as three nested keys."""
+    return f'"{release}"' if "." in release else release
+
+
 def add_roles(release, released):
     """Add to each role the members that neither an earlier release nor a base accounts for."""
     record = tomllib.loads(MEMBERS.read_text("utf-8"))
-    releases = [*record.pop("releases"), release]
+    releases = record.pop("releases")
+    if release in releases:
+        sys.exit(f"{release} is recorded already; to record it again, restore both records first")
+    releases.append(release)
     today = list_roles()
     members = {today.get(name): set(names) for name, names in released.items()}
     for role in sorted(members.keys() - {None}, key=lambda role: len(role.__mro__)):
@@ -72,7 +80,7 @@ def add_roles(release, released):
     for module, roles in sorted(record.items()):
         lines.append(f'["{module}"]')
         for name, entry in sorted(roles.items()):
-            gains = ", ".join(f'{at} = "{names}"' for at, names in entry.items())
+            gains = ", ".join(f'{format_key(at)} = "{names}"' for at, names in entry.items())
             lines.append(f"{name} = {{ {gains} }}")
     MEMBERS.write_text(HEAD + "\n".join(lines) + "\n", "utf-8")
 
