@@ -1,0 +1,162 @@
+"""What users kept with version 0.2 or a later one opens whole, and with the same content.
+
+Each folder was written by the build that docs/releasing.md lists for it, and never changes. It has
+only the kinds of file that this build knew. A saved run states the verdicts and the nodes' fields
+at its end, so it is the reference for the journal and the link of the same run.
+"""
+
+import json
+import runpy
+import shutil
+import subprocess
+import sys
+import tomllib
+from pathlib import Path
+
+import msgspec
+import pytest
+
+from playground.catalog import course, scenario, scenarios
+from playground.cli.run import run
+from playground.folders import DATA_VARIABLE
+from playground.search.save_run import is_saved_run
+from playground.session.journal import journal
+from playground.session.playback.save import script_lines
+from playground.tui.session.answers import AnswerRecord
+from playground.tui.session.first_lessons import read_completed, record_name
+from playground.web import links
+from playground.web.visitor.host import VisitorHost
+from playground.web.visitor.opening import open_link
+from tests.compatibility.playing import played
+from tests.compatibility.stored import LINKS, OWN_FOLDER, RUNS, WRITTEN_BY_HAND
+from tests.helpers import ROOT
+
+HERE = Path(__file__).parent
+
+
+def for_folders_with(name):
+    """Run a test in a copy of each folder that has this file."""
+    found = sorted(path.parent for path in HERE.glob(f"version_*/{LINKS}"))
+    names = [folder.name for folder in found if (folder / name).exists()]
+    return pytest.mark.parametrize("folder", names, indirect=True)
+
+
+@pytest.fixture
+def folder(request, tmp_path, monkeypatch):
+    """Return a copy of a folder, which is also the working directory and the data folder."""
+    copy = shutil.copytree(HERE / request.param, tmp_path / "class").resolve()
+    for path in [*copy.glob("*.journal"), *copy.glob("*.txt")]:
+        path.write_text(path.read_text("utf-8").replace(OWN_FOLDER, copy.as_posix()), "utf-8")
+    monkeypatch.chdir(copy)
+    monkeypatch.setenv(DATA_VARIABLE, str(copy))
+    return copy
+
+
+def read_links(folder):
+    return json.loads((folder / LINKS).read_text("utf-8"))
+
+
+def follow(link):
+    """Return the session that a link opens on the lecturer's site."""
+    first = open_link(links.parse(link), VisitorHost(None, WRITTEN_BY_HAND, ()))
+    first.session.close()
+    assert not first.problem
+    return first.session
+
+
+@for_folders_with(LINKS)
+@pytest.mark.parametrize("name", RUNS)
+def test_a_run_is_the_same_from_its_saved_file_its_journal_and_its_link(folder, name):
+    saved = played(folder / f"{name}.toml")
+    assert saved.warnings() == []
+    resumed = journal.resume(folder / f"{name}.journal")
+    assert resumed.problem is None
+    linked = follow(read_links(folder)["runs"][name])
+    for session in resumed.session, linked.session:
+        assert script_lines(session) == script_lines(saved.session)
+        assert session.world == saved.session.world
+
+
+@for_folders_with(LINKS)
+def test_a_journal_finds_its_included_lesson_in_this_installation(folder):
+    resumed = journal.resume(folder / "included_lesson.journal")
+    assert resumed.playback.file.path == scenarios.find("px_duel")
+    assert resumed.playback.numbering.until(resumed.playback.done) == 4
+
+
+@for_folders_with(LINKS)
+def test_a_link_to_a_part_of_a_course_opens_the_same_lesson(folder):
+    parts = read_links(folder)["parts"]
+    assert {link: follow(link).playback.file.path.stem for link in parts} == parts
+
+
+@for_folders_with("found.toml")
+def test_a_counterexample_still_shows_its_bug_and_may_be_replaced(folder):
+    assert played(folder / "found.toml").session.state.broken
+    names = runpy.run_path("test_found.py")
+    [test] = [function for name, function in names.items() if name.startswith("test_")]
+    with pytest.raises(AssertionError):
+        test()
+    assert is_saved_run((folder / "found.toml").read_text("utf-8"))
+    assert is_saved_run((folder / "test_found.py").read_text("utf-8"))
+
+
+def keep_written(loaded, written):
+    """Return the loaded values of only those keys that a file has."""
+    if isinstance(written, dict):
+        return {key: keep_written(loaded.get(key), value) for key, value in written.items()}
+    if isinstance(written, list):
+        return [keep_written(*pair) for pair in zip(loaded, written, strict=True)]
+    return loaded
+
+
+@for_folders_with("lesson.toml")
+def test_a_lesson_a_course_and_an_index_keep_all_their_values(folder):
+    paths = [folder / name for name in WRITTEN_BY_HAND if (folder / name).exists()]
+    assert run(["check", *map(str, paths)]) == 0
+    lesson, *courses = paths
+    assert played(lesson).warnings() == []
+    loaded = [scenario.load(lesson).scenario, *(course.load(path).course for path in courses)]
+    for path, content in zip(paths, loaded, strict=True):
+        written = tomllib.loads(path.read_text("utf-8"))
+        assert keep_written(msgspec.to_builtins(content), written) == written
+
+
+def read_files(folder):
+    return {path.name: path.read_bytes() for path in folder.iterdir()}
+
+
+@for_folders_with("slides")
+def test_an_export_replaces_earlier_slides_unless_they_were_edited(folder):
+    export = ["export", "lesson.toml", "--until", "0", "--to", "slides", "-o"]
+    edited = shutil.copytree(folder / "slides", folder / "edited") / "slide-001.svg"
+    edited.write_bytes(edited.read_bytes().replace(b"Two votes", b"Both votes"))
+    assert run([*export, "edited"]) == 2
+    assert run([*export, "slides"]) == 0
+    assert run([*export, "fresh"]) == 0
+    assert read_files(folder / "slides") == read_files(folder / "fresh")
+
+
+@for_folders_with("completed.txt")
+def test_completed_lessons_stay_completed(folder):
+    stored = (folder / "completed.txt").read_text("utf-8").splitlines()
+    assert "commit/tutorial" in stored
+    assert read_completed() == [record_name(scenarios.find(name)) for name in stored]
+
+
+@for_folders_with("answers.txt")
+def test_answers_keep_their_results(folder):
+    record = AnswerRecord()
+    results = [asked.right for asked in record.grade(scenarios.find("px_duel"))]
+    assert [right for right in results if right is not None] == [False, True, True]
+    assert [asked.script.stem for asked in record.list_missed()] == ["px_duel", "lesson"]
+
+
+@pytest.mark.slow
+def test_the_files_of_the_next_release_can_be_stored(tmp_path):
+    latest = HERE / "version_0_4"
+    for name in WRITTEN_BY_HAND:
+        shutil.copy(latest / name, tmp_path)
+    command = [sys.executable, "-m", "tests.compatibility.store", str(tmp_path)]
+    subprocess.run(command, cwd=ROOT, check=True, capture_output=True)
+    assert {path.name for path in tmp_path.iterdir()} >= {path.name for path in latest.iterdir()}
