@@ -16,6 +16,7 @@ from pathlib import Path
 import msgspec
 import pytest
 
+from playground import __version__
 from playground.catalog import course, scenario, scenarios
 from playground.cli.run import run
 from playground.folders import DATA_VARIABLE
@@ -27,11 +28,13 @@ from playground.tui.session.first_lessons import read_completed, record_name
 from playground.web import links
 from playground.web.visitor.host import VisitorHost
 from playground.web.visitor.opening import open_link
+from tests import releases
 from tests.compatibility.playing import played
 from tests.compatibility.stored import LINKS, OWN_FOLDER, RUNS, WRITTEN_BY_HAND
 from tests.helpers import ROOT
 
 HERE = Path(__file__).parent
+LATEST = HERE / "version_{}_{}".format(*__version__.split("."))
 
 
 def for_folders_with(name):
@@ -152,11 +155,17 @@ def test_answers_keep_their_results(folder):
     assert [asked.script.stem for asked in record.list_missed()] == ["px_duel", "lesson"]
 
 
+def test_this_version_went_through_the_steps_of_a_release():
+    assert (LATEST / LINKS).exists()
+    assert tomllib.loads(releases.MEMBERS.read_text("utf-8"))["releases"][-1] == __version__
+    assert f"\n## {__version__} (" in (ROOT / "CHANGELOG.md").read_text("utf-8")
+    assert f"\n| {__version__} |" in (ROOT / "docs/releasing.md").read_text("utf-8")
+
+
 @pytest.mark.slow
 def test_the_files_of_the_next_release_can_be_stored(tmp_path):
-    latest = HERE / "version_0_4"
     for name in WRITTEN_BY_HAND:
-        shutil.copy(latest / name, tmp_path)
+        shutil.copy(LATEST / name, tmp_path)
     command = [sys.executable, "-m", "tests.compatibility.store", str(tmp_path)]
     subprocess.run(command, cwd=ROOT, check=True, capture_output=True)
-    assert {path.name for path in tmp_path.iterdir()} >= {path.name for path in latest.iterdir()}
+    assert {path.name for path in tmp_path.iterdir()} >= {path.name for path in LATEST.iterdir()}
