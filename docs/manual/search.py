@@ -11,7 +11,7 @@ from sphinx.application import Sphinx
 def read_text(section: nodes.section) -> str:
     """Return a section's heading and text on one line, without its subsections."""
     parts = [child.astext() for child in section.children if not isinstance(child, nodes.section)]
-    return " ".join(" ".join(parts).split())
+    return " ".join(" · ".join(parts).split())
 
 
 def record_sections(app: Sphinx, tree: nodes.document) -> None:
