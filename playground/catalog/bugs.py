@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import inspect
+import shlex
 
 from playground.catalog.changes import Change
 from playground.catalog.injection import inject_bug, inject_changes
 from playground.protocol import Nodes, Role
 from playground.protocol.roles import Needs
+from playground.text.shell import requote
 from playground.values import Record
 
 PLAIN_SEARCH_OPTIONS = "--timers 0"
@@ -39,8 +41,9 @@ class Bug(Record):
 
     def command(self, protocol: str, broken: str) -> str:
         """Return the search command that finds a violation of the property `broken`."""
-        found = search_arguments(protocol, self.name, broken, self.search or PLAIN_SEARCH_OPTIONS)
-        return f"playground search {found}"
+        options = self.search or PLAIN_SEARCH_OPTIONS
+        found = search_arguments(shlex.quote(protocol), self.name, shlex.quote(broken), options)
+        return requote(f"playground search {found}")
 
     @property
     def needs_scenario(self) -> bool:
@@ -53,8 +56,8 @@ class Bug(Record):
 
 
 def search_arguments(protocol: str, bug: str, broken: str, options: str) -> str:
-    """Return the arguments of `playground search` for a bug. If `options` starts with a scenario,
-    that scenario already selects the protocol and the bug.
+    """Return the arguments of `playground search` for a bug, in the syntax of `shlex`. If `options`
+    starts with a scenario, that scenario already selects the protocol and the bug.
     """
     if options.startswith("-"):
         return f"{protocol} --set bug={bug} --property {broken} {options}"

@@ -13,6 +13,7 @@ from playground.cli.options import JSON, UntilOption, Verbose, argument, option
 from playground.cli.out import EXIT_FAILED, EXIT_OK, print_json, print_warning
 from playground.cli.play import check_speed
 from playground.text.errors import BadInput
+from playground.text.shell import join
 
 if TYPE_CHECKING:
     from playground.teaching.compare.lanes import SideBySide
@@ -78,7 +79,7 @@ def _require_script(words: list[str]) -> list[str]:
     if not words:
         raise BadInput("missing comparison name; try playground compare cap_tour")
     if protocol_index.is_known(words[0]):
-        tried = f"playground compare {' '.join(words)} --script px_happy"
+        tried = f"playground compare {join(words)} --script px_happy"
         raise BadInput(f"comparing protocols needs a script; try {tried}")
     return words
 

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
-
 from playground.catalog import comparisons, courses
 from playground.catalog.course import CourseFile, CoursePlace, load
 from playground.cli.out import print_text, terminal_width
@@ -12,6 +10,7 @@ from playground.text.blocks import LEVEL_COLUMNS, Table
 from playground.text.english import add_full_stop, format_count
 from playground.text.markdown import parse_paragraphs
 from playground.text.pages.terminal import format_table, read_for_terminal, replace_wide_tables
+from playground.text.shell import quote
 from playground.text.styled_text import line, plain_text
 
 # The widths of the columns in an index and in a week's outline. A longer text shifts its own row.
@@ -77,8 +76,8 @@ def _print_index(file: CourseFile) -> None:
             _print_page(part.text, indent=2)
             continue
         name = str(place.script) if part.play.lower().endswith(".toml") else part.play
-        until = f" --until {part.start}" if part.start else ""
-        command = f"playground {shlex.quote(name)}{until}"
+        until = f" --until {quote(part.start)}" if part.start else ""
+        command = f"playground {quote(name)}{until}"
         print_text(f"{command:{COMMAND_WIDTH}}  # {place.title}", indent=2, hang=COMMAND_WIDTH + 4)
 
 

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-import shlex
 from pathlib import Path
+
+from playground.text.shell import quote
 
 OWN_SUFFIXES = {".svg": "svg", ".pptx": "pptx", ".html": "slides", ".md": "markdown"}
 """The suffixes that some format writes, and that format."""
@@ -74,4 +75,4 @@ def _advise_on_own(output: Path, to: str, promised: str) -> str:
 
 
 def _quote(output: Path, suffix: str) -> str:
-    return shlex.quote(str(output.with_suffix(suffix)))
+    return quote(output.with_suffix(suffix))

@@ -20,6 +20,7 @@ from playground.cli.out import print_text, print_warning
 from playground.cli.resolving import resolve_name
 from playground.text.english import join_words
 from playground.text.errors import BadInput, describe_unknown
+from playground.text.shell import quote
 from playground.text.writing import write_text
 
 KINDS = ("protocol", "scenario", "change", "programs")
@@ -50,7 +51,7 @@ def command(
     if kind not in ("scenario", "change") and of != DEFAULT_PROTOCOL:
         raise BadInput("--of is for scenarios and changes only")
     if kind != "change" and method:
-        raise BadInput(f"--method is for changes only; try playground new change {name}")
+        raise BadInput(f"--method is for changes only; try playground new change {quote(name)}")
     if kind == "programs":
         _copy_programs(Path(name))
     elif kind == "change":
@@ -62,24 +63,24 @@ def command(
         with _create_all([path]):
             _write_scenario(path, of)
         print_text(f"Created {path}, a scenario of {of}. Try these:")
-        print_text(f"playground play {_format_path(path)}", indent=2)
-        print_text(f"playground {_format_path(path)}", indent=2)
+        print_text(f"playground play {_quote_path(path)}", indent=2)
+        print_text(f"playground {_quote_path(path)}", indent=2)
 
 
 def _create_protocol(path: Path) -> None:
     """Write the template protocol and its test, renamed after the file."""
     test = path.with_name(f"test_{path.name}")
-    typed = _format_path(path)
     words = {"Echo": path.stem.replace("_", " ").capitalize(), "echo": path.stem}
     with _create_all([path, test]):
         for file, template in ((path, "echo.py"), (test, "test_echo.py")):
             source = (SCAFFOLD / template).read_text("utf-8")
             write_text(re.sub(r"\b[Ee]cho\b", lambda m: words[m[0]], source), file)
     print_text(f"Created {path} and its test {test}. Try these:")
-    print_text(f"playground explain {typed}", indent=2)
-    print_text(f"playground simulate {typed} --runs 100 --schedule random --loss 0.2", indent=2)
-    print_text(f"playground fuzz {typed} --steps 2000", indent=2)
-    print_text(f"python -m pytest {test}", indent=2)
+    print_text(f"playground explain {_quote_path(path)}", indent=2)
+    random_runs = "--runs 100 --schedule random --loss 0.2"
+    print_text(f"playground simulate {_quote_path(path)} {random_runs}", indent=2)
+    print_text(f"playground fuzz {_quote_path(path)} --steps 2000", indent=2)
+    print_text(f"python -m pytest {quote(test)}", indent=2)
 
 
 def _create_change(path: Path, of: str, typed: list[str]) -> None:
@@ -98,8 +99,8 @@ def _create_change(path: Path, of: str, typed: list[str]) -> None:
     if not typed:
         print_methods(methods)
         print_text(f"To create {path}, add --method with one of these, as in")
-        example = f"playground new change {path.with_suffix('')} --of {of}"
-        print_text(f"{example} --method {methods[0].title}", indent=2)
+        example = f"playground new change {quote(path.with_suffix(''))} --of {quote(of)}"
+        print_text(f"{example} --method {quote(methods[0].title)}", indent=2)
         return
     try:
         chosen = [find_method(methods, each) for each in typed]
@@ -111,9 +112,9 @@ def _create_change(path: Path, of: str, typed: list[str]) -> None:
         write_text(draft.write(), path)
     copied = join_words(dict.fromkeys(each.title for each in chosen))
     print_text(f"Created {path} with a copy of {copied}. Edit it, then try these:")
-    target = " ".join([_format_path(path), *(f"--set {each}" for each in draft.settings)])
-    print_text(f"playground search {target}", indent=2)
-    print_text(f"playground {target}", indent=2)
+    settings = " ".join(f"--set {quote(each)}" for each in draft.settings)
+    print_text(f"playground search {_quote_path(path)} {settings}", indent=2)
+    print_text(f"playground {_quote_path(path)} {settings}", indent=2)
 
 
 def _copy_programs(folder: Path) -> None:
@@ -123,8 +124,10 @@ def _copy_programs(folder: Path) -> None:
     except OSError as error:
         raise BadInput(f"{folder} can't be written: {_describe_copy_error(error)}") from None
     print_text(f"Created {folder}, with example programs for Maelstrom's workloads. Try these:")
-    print_text(f"playground node {folder / 'broadcast.py'} --workload broadcast", indent=2)
-    print_text(f"playground fuzz {folder / 'broadcast_no_retry.py'} --workload broadcast", indent=2)
+    correct = folder / "broadcast.py"
+    faulty = folder / "broadcast_no_retry.py"
+    print_text(f"playground node {quote(correct)} --workload broadcast", indent=2)
+    print_text(f"playground fuzz {quote(faulty)} --workload broadcast", indent=2)
 
 
 def _describe_copy_error(error: OSError) -> str:
@@ -157,9 +160,9 @@ def _check_module_name(path: Path) -> None:
         raise BadInput(f"{name!r} is the name of an installed package; choose another")
 
 
-def _format_path(path: Path) -> str:
-    """Format a path so that it can't be mistaken for the name of a bundled protocol or scenario."""
-    return str(path) if path.is_absolute() or path.parts[0] == ".." else f"./{path}"
+def _quote_path(path: Path) -> str:
+    """Quote a path so that it can't be mistaken for the name of a bundled protocol or scenario."""
+    return quote(path if path.is_absolute() or path.parts[0] == ".." else f"./{path}")
 
 
 def _write_scenario(path: Path, protocol: str) -> None:

@@ -30,6 +30,7 @@ from playground.session.simulate_setups import list_values
 from playground.text.english import join_words
 from playground.text.errors import BadInput, nearest_name
 from playground.text.notation import to_snake_case
+from playground.text.shell import quote
 
 RESTART = '''def recover(self) -> None:
     """Resume after a crash. Only the stable fields have kept their values."""
@@ -111,7 +112,7 @@ def _find_roles(protocol: ProtocolFile) -> dict[type[Role], str]:
 def print_methods(methods: Sequence[Method]) -> None:
     for owner in dict.fromkeys(method.owner for method in methods):
         own = [method for method in methods if method.owner is owner]
-        needs = f", with --set {own[0].setting}" if own[0].setting else ""
+        needs = f", with --set {quote(own[0].setting)}" if own[0].setting else ""
         print_text(f"{owner.__name__}{needs}", "bold")
         for method in own:
             text = f"{method.name}: {method.rule}" if method.rule else method.name

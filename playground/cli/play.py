@@ -22,6 +22,7 @@ from playground.cli.out import (
     print_warning,
 )
 from playground.text.errors import BadInput, shorten
+from playground.text.shell import quote
 
 if TYPE_CHECKING:
     from playground.session.playback.expectations import Expectation
@@ -145,14 +146,15 @@ def open_playback(name: str, seed: int | None = None) -> Playback:
     from playground.session.playback.playback import Playback
 
     if comparisons.exists(name):
-        raise BadInput(f"{name} is a comparison; try playground compare {name}")
+        raise BadInput(f"{name} is a comparison; try playground compare {quote(name)}")
     if courses.exists(name):
-        raise BadInput(f"{name} is a course; try playground course {name}")
+        raise BadInput(f"{name} is a course; try playground course {quote(name)}")
     is_python = name.lower().endswith(".py")
     if is_python and not Path(name).is_file():
         raise BadInput(f"there is no file {name}")
     if not scenarios.exists(name) and (is_python or protocol_index.is_known(name)):
-        hint = f"try playground simulate {name}, or playground new scenario NAME --of {name}"
+        simulate = f"playground simulate {quote(name)}"
+        hint = f"try {simulate}, or playground new scenario NAME --of {quote(name)}"
         raise BadInput(f"{name} is a protocol, not a scenario; {hint}")
     playback = Playback(load(scenarios.find(name)), seed)
     print_warning(playback.session.mask.describe("file"), name)

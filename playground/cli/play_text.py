@@ -224,7 +224,7 @@ def _spell_why_command(playback: Playback) -> str:
     installed = scenarios.exists(path.stem) and scenarios.find(path.stem) == path
     words = ["playground why", quote(path.stem if installed else str(path))]
     if playback.done < playback.total:
-        words.append(f"--until {playback.numbering.until(playback.done)}")
+        words.append(f"--until {quote(playback.numbering.until(playback.done))}")
     if playback.seed is not None:
         words.append(f"--seed {playback.seed}")
     return " ".join(words)

@@ -30,7 +30,7 @@ from playground.cli.out import (
 )
 from playground.search.option_table import OPTIONS
 from playground.text.errors import BadInput
-from playground.text.shell import quote
+from playground.text.shell import join, quote
 
 if TYPE_CHECKING:
     from playground.portfolio.outcome import PortfolioOutcome
@@ -165,7 +165,7 @@ def _list_flag_words(flag: str, value: object) -> list[str]:
 def _write_fuzz_command(ctx: typer.Context, *further: str) -> str:
     """Return the command that fuzzes from the same state, with some further flags if typed."""
     typed = _list_typed_flags(ctx, ("set_", "until", *further))
-    return " ".join(map(quote, ["playground", "fuzz", ctx.params["target"], *typed]))
+    return join(["playground", "fuzz", ctx.params["target"], *typed])
 
 
 def _write_repeating_command(ctx: typer.Context, outcome: PortfolioOutcome) -> str:
@@ -183,14 +183,14 @@ def _write_repeating_command(ctx: typer.Context, outcome: PortfolioOutcome) -> s
     if outcome.finding and not ctx.params["auth"]:
         fuzz = _write_fuzz_command(ctx, "ask", "property_", "time", "seed", "verbose")
         chosen = () if ctx.params["property_"] else search.options.properties
-        return " ".join([fuzz, *(f"--property {name}" for name in chosen)])
+        return " ".join([fuzz, *(f"--property {quote(name)}" for name in chosen)])
     repeated = ctx.params.keys() - {"target", "save", "force", "as_json"}
     omits_all_inputs = search.options.asks == () and search.auto.inputs > 0
     if outcome.finding or omits_all_inputs:
         options = _list_typed_flags(ctx, repeated)
     else:
         options = _list_reported_flags(ctx, search, repeated - {"auto"})
-    return " ".join(map(quote, ["playground", "search", ctx.params["target"], *options]))
+    return join(["playground", "search", ctx.params["target"], *options])
 
 
 def _list_reported_flags(ctx: typer.Context, search: SearchOutcome, kept: set[str]) -> list[str]:

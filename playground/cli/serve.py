@@ -12,6 +12,7 @@ from playground.cli import names
 from playground.cli.options import argument, option
 from playground.cli.out import escape_controls, print_text
 from playground.text.errors import BadInput
+from playground.text.shell import suggest_install
 
 MAX_SESSIONS = 20
 MAX_FOLLOWERS = 500
@@ -68,7 +69,7 @@ def command(
         check(name)
     check_settings()
     if not (find_spec("aiohttp") and find_spec("textual_serve")):
-        raise BadInput("serve needs the extra 'web': pip install '.[web]'")
+        raise BadInput(f"serve needs the extra 'web': {suggest_install('web')}")
     from playground.web.server.followers import Followers
     from playground.web.server.server import Server
     from playground.web.server.visitors import Visitors

@@ -13,6 +13,7 @@ from tempfile import TemporaryDirectory
 
 from playground.maelstrom import builds, sources
 from playground.maelstrom.errors import CannotRun
+from playground.text.shell import suggest_install
 from playground.values import Map
 
 SIGNAL_PACKAGE = Path(__file__).parent / "shims" / "signal.go"
@@ -30,7 +31,8 @@ func playgroundGetpid() int32"""
 
 def require_wasmtime(program: Path) -> None:
     if util.find_spec("wasmtime") is None:
-        raise CannotRun(f"{program.name} needs wasmtime, from the extra go: pip install '.[go]'")
+        install = suggest_install("go")
+        raise CannotRun(f"{program.name} needs wasmtime, from the extra go: {install}")
 
 
 def find_main(path: Path, workload: str) -> Path:

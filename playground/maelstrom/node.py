@@ -30,6 +30,7 @@ from playground.maelstrom.reactions import SETUP_CLIENT, Past, Program
 from playground.maelstrom.services import SERVICES
 from playground.protocol import Instant, Map, Message, Model, Output, Pid, Role, Timer, stable, upon
 from playground.protocol.display import Pane, describe, label_as
+from playground.text.shell import quote
 
 TIME_UNIT = SECOND // 10
 """One unit of the live schedule's nominal time."""
@@ -71,7 +72,7 @@ def describe_bad_source(src: Pid, message: JsonMessage) -> str:
 
 def describe_bad_destination(dst: Pid, message: JsonMessage) -> str:
     if dst in SERVICES:
-        return f"sent to {dst}, which is not running; add --set services={dst}"
+        return f"sent to {dst}, which is not running; add --set {quote(f'services={dst}')}"
     return f"sent {type(message).__name__} to `{excerpt(dst)}`, which is not a node"
 
 

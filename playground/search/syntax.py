@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import NamedTuple
 
+from playground.text.shell import quote
+
 
 class Syntax(NamedTuple):
     """The syntax of the shell or of the screen, which has no flags.
@@ -19,7 +21,7 @@ class Syntax(NamedTuple):
         return f"--{name}" if self.is_shell else name
 
     def spell_option(self, name: str, value: object) -> str:
-        return f"--{name} {value}" if self.is_shell else f"{name}={value}"
+        return f"--{name} {quote(value)}" if self.is_shell else f"{name}={value}"
 
     @property
     def unit(self) -> str:
@@ -33,7 +35,7 @@ class Syntax(NamedTuple):
 
     def spell_auto_search(self, properties: Iterable[str]) -> str:
         """Write that search for only these properties."""
-        words = (f"--property {name}" if self.is_shell else name for name in properties)
+        words = (f"--property {quote(name)}" if self.is_shell else name for name in properties)
         return " ".join([self.auto, *words])
 
 

@@ -8,6 +8,7 @@ from typing import Literal, get_args, get_origin, get_type_hints
 from playground.catalog.catalog import ProtocolFile
 from playground.session.simulate import Plan
 from playground.text.errors import BadInput, describe_unknown
+from playground.text.shell import quote
 from playground.text.syntax_trees import split_items
 
 
@@ -27,7 +28,7 @@ def variations(plan: Plan, vary: str) -> dict[str, Plan]:
     if not equals:
         values = list_values(plan.protocol, name)
     if not values:
-        raise BadInput(f"--vary {name} needs values, as in --vary {name}=3,5")
+        raise BadInput(f"--vary {name} needs values, as in --vary {quote(f'{name}=3,5')}")
     plans = {f"{name}={v}": replace(plan, setup={**plan.setup, name: v}) for v in values}
     if name == "bug" and "none" in values:  # the protocol without any bug
         plans["bug=none"] = plan

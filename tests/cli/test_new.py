@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+import shlex
 import subprocess
 import sys
 from pathlib import Path
@@ -9,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from tests.cli.running import Cli, environment
+from tests.systems import posix_only
 
 
 @pytest.fixture
@@ -63,3 +66,19 @@ def test_what_it_suggests_to_try_works(cli: Cli, folder: Path) -> None:
     ]
     assert len(suggested) == 5
     assert [cli(*words).status for words in suggested] == [0] * 5
+
+
+@posix_only
+@pytest.mark.parametrize(
+    "arguments",
+    [["protocol"], ["scenario"], ["change"], ["change", "--method", "promise"], ["programs"]],
+    ids=" ".join,
+)
+def test_a_suggested_path_is_one_word(cli: Cli, folder: Path, arguments: list[str]) -> None:
+    awkward = "Ann's (old) [1]"
+    (folder / awkward).mkdir()
+    made = cli("new", *arguments, f"{awkward}/mine")
+    commands = re.findall(r"^  ((?:playground|python) .*)", made.out, re.MULTILINE)
+    assert commands
+    for command in commands:
+        assert any(f"{awkward}/" in word for word in shlex.split(command)), command

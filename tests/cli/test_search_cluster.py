@@ -12,6 +12,7 @@ import pytest
 
 from tests.cli.running import ROOT, Cli, environment
 from tests.cli.samples import RAISING
+from tests.systems import posix_only
 
 TWO = ("--ask", "p1 Propose value=A", "--ask", "p2 Propose value=B", "--timers", "0")
 LONG = ("consensus/paxos", *TWO, "--time", "150")
@@ -132,9 +133,10 @@ def test_bad_input_is_one_clear_sentence(cli: Cli, options: tuple[str, ...], sen
 def test_without_dask_the_extra_is_named(cli: Cli, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(sys.modules, "distributed", None)
     ran = cli("search", "consensus/paxos", "--cluster", "127.0.0.1:8786")
-    assert ran.status == 2 and "pip install 'protocol-playground[cluster]'" in ran.err
+    assert ran.status == 2 and 'pip install ".[cluster]"' in ran.err
 
 
+@posix_only
 @pytest.mark.slow
 def test_a_terminal_sees_how_far_it_is_and_ctrl_c_reports_what_was_covered(cluster: str) -> None:
     command = ["-m", "playground", "search", *LONG, "--cluster", cluster]

@@ -32,6 +32,7 @@ from tests.cli.installations import edit, install
 from tests.cli.running import environment
 from tests.helpers import session
 from tests.model_checker.models import Proposer, agreement, paxos
+from tests.systems import posix_only
 
 ROOT = Path(__file__).parents[2]
 ANY = Faults()  # any timer may fire at any time
@@ -139,6 +140,7 @@ def test_the_lowest_numbered_walk_reports_its_violation(cluster: str) -> None:
     assert there.violation is not None and there.violation == here.violation
 
 
+@posix_only
 @pytest.mark.slow
 def test_a_worker_that_is_killed_costs_work_and_not_the_result(
     local_cluster: Any, cluster: str
@@ -154,6 +156,7 @@ def test_a_worker_that_is_killed_costs_work_and_not_the_result(
     assert facts(there) == facts(search(paxos(), [agreement], ANY, walks=2_000))
 
 
+@posix_only
 def test_a_suspended_worker_is_named_and_does_not_block_the_end(local_cluster, cluster):
     address, victim = next((w.worker_address, w.pid) for w in local_cluster.workers.values())
 
@@ -225,7 +228,7 @@ def test_an_invalid_address_gives_a_one_sentence_error(
 
 def test_without_dask_the_extra_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(sys.modules, "distributed", None)
-    with pytest.raises(SearchError, match=r"pip install 'protocol-playground\[cluster\]'"):
+    with pytest.raises(SearchError, match=r'pip install "\.\[cluster\]"'):
         search(paxos(), [agreement], ANY, cluster="127.0.0.1:8786")
 
 

@@ -10,6 +10,7 @@ from playground.formats.jepsen.model import parse_initial_state
 from playground.formats.timeline.labels import TOKEN, format_value, is_empty, parse_value
 from playground.formats.timeline.timeline import NOTHING, Bar, Call, Initial, Timeline, Value
 from playground.text.errors import BadInput, describe_unknown
+from playground.text.shell import quote
 from playground.values import Map
 
 FORMS = "`initially 0`, `initially x = 0, y = 1` or, for a queue, `initially [a, b]`"
@@ -72,7 +73,8 @@ def parse_option(words: str) -> Initial:
         by_key: dict[str | None, Value] = {bare_name(k): _convert(v) for k, v in given.items()}
         return Initial("option", by_key=by_key)
     if isinstance(given, str) and "=" in given:
-        raise BadInput("--init gives a value for each key as in '{:x 0 :y 1}'")
+        example = quote("{:x 0 :y 1}")
+        raise BadInput(f"--init gives a value for each key as in {example}")
     return Initial("option", _convert(given))
 
 

@@ -60,7 +60,8 @@ class DaskScheduler(Scheduler):
         try:
             self._dask: Any = import_module("distributed")
         except ImportError as error:
-            message = "a search on a cluster needs Dask: pip install 'protocol-playground[cluster]'"
+            # The model checker cannot import `text.shell`, and every shell reads these quotes.
+            message = 'a search on a cluster needs Dask: pip install ".[cluster]"'
             raise SearchError(message) from error
         self.address = address
         self._client: Any = None

@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from playground.text.english import format_count
 from playground.text.errors import BadInput
+from playground.text.shell import quote
 
 if TYPE_CHECKING:
     from playground.catalog.scenario import Answer, ScenarioFile
@@ -224,5 +225,5 @@ def _permissions(challenge: ChallengeRef) -> AbstractContextManager[None]:
     """Return a context in which an untrusted challenge can load no Python file."""
     from playground.catalog.modules import refuse_files
 
-    advice = f"if this challenge is your own, pass --challenge {challenge.name}"
+    advice = f"if this challenge is your own, pass --challenge {quote(challenge.name)}"
     return nullcontext() if challenge.trusted else refuse_files(advice)

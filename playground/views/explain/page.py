@@ -26,6 +26,7 @@ from playground.text.errors import BadInput
 from playground.text.native import to_json
 from playground.text.notation import fields_of
 from playground.text.property_names import short_titles
+from playground.text.shell import quote, requote
 from playground.text.value_types import describe_type
 from playground.values import text
 from playground.views.explain.model_text import name_group
@@ -194,7 +195,8 @@ def _recorded_search(name: str) -> dict[str, Any] | None:
     covered = load_searches().get(name)
     if covered is None:
         return None
-    return {"search": f"playground search {name} {covered.options}", "states": covered.states}
+    command = f"playground search {quote(name)} {requote(covered.options)}"
+    return {"search": command, "states": covered.states}
 
 
 def _is_on_page(role: type[Role], module: str) -> bool:

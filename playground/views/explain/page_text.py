@@ -9,6 +9,7 @@ from playground.catalog.rules import RULES_LABEL, find_rules_section, read_rules
 from playground.protocol.model import EVERYTHING, TRUST, Model
 from playground.text.english import join_words
 from playground.text.property_names import caption, distinct_label, literature_ids
+from playground.text.shell import quote
 from playground.views.explain.model_text import model_sentences
 from playground.views.explain.page import EventPage, PropertyPage, ProtocolPage, RolePage
 
@@ -259,7 +260,8 @@ def _render_strategies(page: ProtocolPage) -> Iterator[str]:
 def _render_measures(page: ProtocolPage) -> Iterator[str]:
     if page.measures:
         first = next(iter(page.measures))
-        yield f"`playground simulate {page.name} --histogram {first}` plots a distribution."
+        command = f"playground simulate {quote(page.name)} --histogram {quote(first)}"
+        yield f"`{command}` plots a distribution."
         yield "\n".join(
             f"- **{name}**: {_render_inline(doc)}" for name, doc in page.measures.items()
         )

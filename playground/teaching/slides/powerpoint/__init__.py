@@ -14,13 +14,15 @@ from pathlib import Path
 from playground.teaching.slides.page import Page
 from playground.teaching.slides.powerpoint.signature import check_replaceable
 from playground.text.errors import BadInput
+from playground.text.shell import suggest_install
 from playground.text.writing import write_bytes
 
 
 def check_installed() -> None:
     """Raise BadInput if python-pptx is missing."""
     if not find_spec("pptx"):
-        raise BadInput("--to pptx needs python-pptx, from the extra 'pptx': pip install '.[pptx]'")
+        install = suggest_install("pptx")
+        raise BadInput(f"--to pptx needs python-pptx, from the extra 'pptx': {install}")
 
 
 def write_presentation(pages: Sequence[Page], path: Path, force: bool = False) -> None:
