@@ -121,7 +121,9 @@ def _is_used(owner: Any, name: str) -> bool:
     codes = {_find_code(each) for each in (*top_level, *methods, *property_checks)}
     codes.discard(_find_code(vars(owner).get(name)))
     file = inspect.getfile(owner)
-    return any(name in list_names(code) for code in codes if code and code.co_filename == file)
+    in_file = [code for code in codes if code and code.co_filename == file]
+    # From Python 3.14 on, a class has a function that evaluates its annotations, and so names them.
+    return any(name in list_names(code) for code in in_file if code.co_name != "__annotate__")
 
 
 def list_names(code: CodeType) -> set[object]:

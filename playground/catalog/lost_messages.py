@@ -13,6 +13,8 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from inspect import get_annotations
 from pathlib import Path
 from types import ModuleType
 
@@ -111,6 +113,7 @@ def _list_carried(module: ModuleType, calls: list[ast.Call]) -> set[str]:
     for kind in vars(module).values():
         if isinstance(kind, type):
             # An annotation may be a type or a string. Printed, both contain the names.
-            field_types = vars(kind).get("__annotations__", {}).values()
-            carried.update(re.findall(r"\w+", str([*field_types])))
+            with suppress(NameError):  # Python 3.14 evaluates a library's annotations only now
+                field_types = get_annotations(kind).values()
+                carried.update(re.findall(r"\w+", str([*field_types])))
     return carried

@@ -210,6 +210,20 @@ def test_messages_that_would_be_lost_get_a_warning(feed, edit, warning):
         load(str(feed(edit)))
 
 
+def test_a_class_that_prints_as_an_address_gets_a_warning_at_its_line(feed):
+    declared = "class Box: pass\nclass Go(Input): box: Box | None = None"
+    path = feed(("class Go(Input): pass", declared), ("def go(self)", "def go(self, box)"))
+    with pytest.warns(UserWarning, match="Box does not print its contents") as warned:
+        load(str(path))
+    assert warned[0].lineno == 4
+
+
+def test_a_message_in_the_type_of_a_field_is_not_lost(feed):
+    declared = "class Note(Message): pass\nclass Box(Message): note: Note\nclass Again(Timer)"
+    built = 'note = Note()\n        self.send(Add(1), to="log")'
+    load(str(feed(("class Again(Timer)", declared), ('self.send(Add(1), to="log")', built))))
+
+
 @pytest.mark.filterwarnings("error")
 def test_no_copy_of_an_included_protocol_gets_a_warning():
     for protocol in map(load, names()):

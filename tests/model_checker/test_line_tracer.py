@@ -35,6 +35,13 @@ def list_unreturned(tracer):
     return {word for word in WORDS if f'return "{word}"' in texts}
 
 
+def test_the_declaration_of_a_field_is_no_line_that_could_run():
+    class Counter(Role):
+        count: int = 0
+
+    assert LineTracer([Counter("c")]).unrun == frozenset()
+
+
 def test_a_later_tracer_sees_the_lines_that_an_earlier_one_saw():
     for _ in range(3):
         tracer = LineTracer([NODE])

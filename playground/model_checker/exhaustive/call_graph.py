@@ -17,7 +17,10 @@ from types import CodeType, FunctionType
 
 from playground.protocol import Role
 
-_GENERATED_METHODS = frozenset({"__init__", "__eq__", "__hash__", "__repr__", "__replace__"})
+_GENERATED_METHODS = frozenset(
+    {"__init__", "__eq__", "__hash__", "__repr__", "__replace__", "__annotate_func__"}
+)
+"""What `dataclass` adds to a class, and the function with its annotations (Python 3.14)."""
 
 _IMPLICIT_METHODS = frozenset({"__getattr__", "__getattribute__", "__setattr__"})
 

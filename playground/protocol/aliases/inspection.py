@@ -9,7 +9,7 @@ from __future__ import annotations
 import dis
 from collections.abc import Iterator
 from dataclasses import MISSING, Field
-from inspect import signature, unwrap
+from inspect import get_annotations, signature, unwrap
 from itertools import pairwise
 from numbers import Number
 from types import CodeType
@@ -32,7 +32,7 @@ def list_defined(cls: type) -> dict[str, Any]:
     """Return what a class body defines, with MISSING for a field that has no default."""
     # Only the descriptors that `linking` has added to the class have a `member`.
     members = {name: each for name, each in vars(cls).items() if not hasattr(each, "member")}
-    return dict.fromkeys(vars(cls).get("__annotations__", ()), MISSING) | members
+    return dict.fromkeys(get_annotations(cls), MISSING) | members
 
 
 def can_replace(member: Any, inherited: Any) -> bool:

@@ -30,7 +30,7 @@ import sys
 from collections.abc import Mapping
 from dataclasses import Field
 from functools import cache
-from inspect import getattr_static
+from inspect import get_annotations, getattr_static
 from typing import Any
 from warnings import warn_explicit
 
@@ -136,7 +136,7 @@ class Reading:
         """Check for `@override` on a method, or `Annotated[..., override]` on a field."""
         if getattr(get_function(self._members[name]), "__override__", False):
             return _OWN
-        annotation = vars(self._cls).get("__annotations__", {}).get(name, "")
+        annotation = get_annotations(self._cls).get(name, "")
         return re.search(r"\boverride\b", str(annotation)) is not None
 
     # ---- step 2: the rest of the class

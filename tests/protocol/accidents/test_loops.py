@@ -95,7 +95,7 @@ def test_a_picture_that_loops_is_replaced_by_a_note(tmp_path):
         "k = 0\nwhile k < 3 * 10**6: k += 1",
         "todo = [0] * 3_000_000\nwhile todo: todo.pop()",
         "for row in range(3000):\n    it = iter(range(1, 1000))\n    while next(it, 0): pass",
-        "while True:\n    [k for k in range(3_000_000) if k < 0]\n    break",
+        "while True:\n    list(k for k in range(3_000_000) if k < 0)\n    break",  # one long call
     ],
 )
 def test_a_slow_handler_that_is_sure_to_end_is_not_stopped(cli, tmp_path, monkeypatch, code):
