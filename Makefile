@@ -3,9 +3,16 @@
 
 VENV ?= .venv
 PYTHON ?= .ci/python
+VERSIONS ?= 3.11 3.12 3.13 3.14
 BIN := $(VENV)/bin
 
-.PHONY: help play test lint check coverage slow mutants bench docs clean
+# On Windows, run make from Git Bash. The tests read and write text as UTF-8.
+ifeq ($(OS),Windows_NT)
+BIN := $(VENV)/Scripts
+export PYTHONUTF8 := 1
+endif
+
+.PHONY: help play test lint check coverage slow pythons this-python mutants bench docs clean
 
 help:
 	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  make %-8s %s\n", $$1, $$2 }' Makefile
@@ -17,7 +24,7 @@ test: $(VENV)/.dev ## set up and test
 	"$(BIN)/python" -m pytest -n auto $(ARGS)
 
 lint: $(VENV)/.dev ## style, formatting, types, and import contracts
-	PATH="$(abspath $(BIN)):$$PATH" .ci/lint
+	PATH="$$(cd "$(BIN)" && pwd):$$PATH" .ci/lint
 
 check: lint test ## lint, and test: what a change must pass
 
@@ -26,6 +33,12 @@ coverage: $(VENV)/.dev ## test, and name the lines that no test covers
 
 slow: $(VENV)/.dev ## the tests that `make test` leaves out
 	"$(BIN)/python" -m pytest -n auto -m slow --timeout 1200 $(ARGS)
+
+pythons: ## the tests that depend on Python's version, on each of VERSIONS="3.11 3.12 3.13 3.14"
+	@MAKE="$(MAKE_COMMAND)" .ci/pythons "$(VENV)/pythons" "$(VERSIONS)" $(ARGS)
+
+this-python: $(VENV)/.dev # one version's part of `make pythons`
+	@"$(BIN)/python" -m pytest -n auto $(ARGS)
 
 mutants: $(VENV)/.dev ## changes in a protocol that its tests do not notice: ARGS=consensus/paxos
 	"$(BIN)/python" -m tests.mutants $(ARGS)

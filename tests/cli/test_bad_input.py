@@ -314,3 +314,16 @@ def test_escape_codes_in_json_are_escaped(cli: Cli, tmp_path: Path) -> None:
     ran = cli("play", path, "--json")
     assert ran.json["state"]["p1"]["value"] == "\x1b[31m\x9b"
     assert "\x1b" not in ran.out and "\x9b" not in ran.out
+
+
+@pytest.mark.parametrize(
+    ("broken", "status", "place"),
+    [(None, 3, "locate.py"), (lambda: 1 / 0, 2, "test_bad_input.py")],
+    ids=["in the playground", "elsewhere"],
+)
+def test_an_unexpected_exception_names_its_line(cli: Cli, monkeypatch, broken, status, place):
+    monkeypatch.setattr("playground.cli.locate._locate_paths", broken)
+    ran = cli("locate")
+    [line] = ran.err.splitlines()
+    assert ran.status == status
+    assert f"{place}:" in line
