@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+import pytest
+
+pytest.importorskip("resource", reason="the benchmarks measure with the means of POSIX")
+
 from benchmarks import measure, startup, step
 from benchmarks.measure import Figure
 

@@ -18,6 +18,7 @@ from playground.tui.search_job import SearchTask, SessionSnapshot
 from playground.web.server.child import run_child
 from tests.cli.running import ROOT, environment
 from tests.helpers import session
+from tests.systems import posix_only
 
 NAMES = {*sys.stdlib_module_names, "msgspec", "playground", "psutil", "sitecustomize", "textual"}
 
@@ -67,7 +68,7 @@ def probe_program() -> None:
     [
         grade,
         use_cluster,
-        probe_program,
+        pytest.param(probe_program, marks=posix_only),
         *(pytest.param(each, marks=pytest.mark.slow) for each in (search_from_screen, serve)),
     ],
 )

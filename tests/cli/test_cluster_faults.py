@@ -20,6 +20,9 @@ import pytest
 from playground.model_checker.cluster import connection
 from tests.cli.installations import EDITS, edit, install
 from tests.cli.running import ROOT, environment, process
+from tests.systems import posix_only
+
+pytestmark = posix_only
 
 COMMANDS = {"search": ("search",), "walks": ("search", "--walks", "10000000"), "fuzz": ("fuzz",)}
 

@@ -11,6 +11,7 @@ INVALID = ["theme = ", "motion = 3", "colour = 1", 'theme = "nope"', '[keys]\n"n
 @pytest.fixture
 def file(tmp_path, monkeypatch):
     monkeypatch.setenv("XDG_CONFIG_HOME", str(tmp_path))
+    monkeypatch.setenv("WIN_PD_OVERRIDE_LOCAL_APPDATA", str(tmp_path))  # the same on Windows
     monkeypatch.setenv("PLAYGROUND_DATA", str(tmp_path))
     config.config_path().parent.mkdir(parents=True)
     return config.config_path()

@@ -8,6 +8,7 @@ from playground.catalog import scenarios
 from playground.cli.export import FORMATS
 from playground.session.playback.save import file_of
 from playground.text.writing import write_text
+from tests.systems import posix_only
 
 SEARCH = ["search", "paxos", "--set", "bug=decide_on_accept", "--timers", "0"]
 CONTROLS = r"a\u001b[2J\u009b\u007f\u0007\r\u202e\u2028b"
@@ -49,6 +50,7 @@ def test_an_export_replaces_a_diagram_that_begins_with_a_partition(cli):
         assert cli("export", name, "--to", kind, "-o", "out").status == 0
 
 
+@posix_only
 def test_an_export_to_a_redirected_stream_keeps_its_other_output(cli):
     with Path("log").open("wb", buffering=0) as log:
         log.write(b"before\n")
@@ -76,6 +78,7 @@ def test_quotes_are_not_part_of_a_saved_name(typed):
     assert file_of(typed) == Path("my run.toml")
 
 
+@posix_only
 def test_writing_keeps_links_and_permissions():
     file, link = Path("file"), Path("link")
     file.write_text("old")

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from tests.cli.running import environment, process
+from tests.systems import linux_only, posix_only
 
 
 def imported(*arguments: str) -> set[str]:
@@ -120,6 +121,7 @@ def test_a_session_is_not_resumed_without_a_terminal() -> None:
     assert ran.err == "playground: a session can only be resumed on a terminal\n"
 
 
+@posix_only
 @pytest.mark.parametrize("line", ["list", "play px_duel px_happy", "explain paxos", "--help"])
 def test_a_pipe_that_is_closed_early_ends_it_quietly(line: str) -> None:
     command = f"{sys.executable} -m playground {line} | head -1"
@@ -132,6 +134,7 @@ def test_a_pipe_that_is_closed_early_ends_it_quietly(line: str) -> None:
     assert done.returncode in (0, 141)  # 0: it was faster than head
 
 
+@linux_only
 def test_a_full_disk_is_reported_in_one_sentence() -> None:
     with Path("/dev/full").open("w") as full:
         done = subprocess.run(
@@ -142,11 +145,13 @@ def test_a_full_disk_is_reported_in_one_sentence() -> None:
     assert done.stderr == "playground: the output can't be used: No space left on device\n"
 
 
+@posix_only
 def test_an_output_that_was_closed_from_the_start_is_no_bug() -> None:
     command = f"{sys.executable} -m playground locate >&-"
     assert subprocess.run(command, shell=True, env=environment(), check=False).returncode == 0
 
 
+@posix_only
 def test_ctrl_c_in_playback_reports_how_far_it_came() -> None:
     playing = subprocess.Popen(
         [sys.executable, "-m", "playground", "play", "px_duel", "--speed", "2"],

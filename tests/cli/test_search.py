@@ -12,6 +12,7 @@ import pexpect
 import pytest
 
 from tests.cli.running import ROOT, Cli, environment, process
+from tests.systems import posix_only
 
 BUG = ("consensus/paxos", "--set", "bug=decide_on_accept", "--timers", "0")
 TWO = ("--ask", "p1 Propose value=A", "--ask", "p2 Propose value=B")
@@ -360,6 +361,7 @@ def test_it_finds_the_same_under_every_hash_seed() -> None:
 LONG = ("consensus/paxos", *TWO, "--timers", "2")
 
 
+@posix_only
 def test_a_terminal_shows_progress_and_ctrl_c_reports_what_was_covered() -> None:
     command = ["-m", "playground", "search", *LONG, "--time", "150"]
     screen = pexpect.spawn(

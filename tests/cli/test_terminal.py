@@ -11,6 +11,9 @@ import pexpect
 import pytest
 
 from tests.cli.running import environment
+from tests.systems import posix_only
+
+pytestmark = posix_only
 
 
 def terminal(*arguments: str, before: Sequence[str] = (), **env: str) -> str:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+
 from textual.events import Paste
 
 from playground.session.journal.command_history import load_lines, path
@@ -69,7 +71,7 @@ async def test_the_next_session_remembers_what_was_typed() -> None:
         await d.press("colon", "up", "up", "enter")
         assert d.log()[-1] == "run fifo 2"
     assert load_lines() == ["crash a1", "run fifo 2"]
-    assert path().stat().st_mode & 0o077 == 0
+    assert os.name == "nt" or path().stat().st_mode & 0o077 == 0
 
 
 @on_screen

@@ -12,9 +12,12 @@ import pytest
 
 from playground.session.journal import journal
 from playground.session.journal.last_session import find_latest
+from tests.systems import posix_only
 from tests.tui.driver import PATIENCE
 from tests.tui.reports import take_reports
 from tests.tui.terminals import ended, start
+
+pytestmark = posix_only
 
 ON, OFF = "\x1b[?1049h", "\x1b[?1049l"  # the alternate screen
 MOUSE_OFF = "\x1b[?1000l"
@@ -65,8 +68,9 @@ AutoRun._tick = tick
 """Creates a file when a live run has had 60 occasions to draw a frame."""
 
 
-@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP])
-def test_a_signal_restores_the_terminal(number: signal.Signals) -> None:
+@pytest.mark.parametrize("name", ["SIGTERM", "SIGHUP"])
+def test_a_signal_restores_the_terminal(name: str) -> None:
+    number = signal.Signals[name]
     child = start(before=PATIENT)
     child.expect_exact(" help")
     child.kill(number)
@@ -75,10 +79,9 @@ def test_a_signal_restores_the_terminal(number: signal.Signals) -> None:
     assert status == 128 + number
 
 
-@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP])
-def test_a_signal_ends_an_app_that_is_blocked_on_a_closed_terminal(
-    number: signal.Signals,
-) -> None:
+@pytest.mark.parametrize("name", ["SIGTERM", "SIGHUP"])
+def test_a_signal_ends_an_app_that_is_blocked_on_a_closed_terminal(name: str) -> None:
+    number = signal.Signals[name]
     child = start("detectors/heartbeat", before=GONE)
     child.expect_exact(" help")
     child.send("sss")

@@ -10,6 +10,7 @@ from time import monotonic, sleep
 import pexpect
 import pytest
 
+from tests.systems import posix_only
 from tests.tui.driver import PATIENCE, on_screen, playing
 
 WATCHED = """
@@ -46,6 +47,7 @@ def modules(noted: Path) -> set[str]:
     return set(noted.read_text(encoding="utf-8").split())
 
 
+@posix_only
 @pytest.mark.parametrize("arguments", [["px_duel"], []])
 def test_what_the_first_screen_does_not_need_is_loaded_after_it(
     tmp_path: Path, arguments: list[str]

@@ -8,6 +8,7 @@ import os
 import signal
 from pathlib import Path
 
+import psutil
 import pytest
 
 from playground.cli.scaffold import echo
@@ -16,6 +17,7 @@ from playground.tui.dialogs.pick_screen import PickList
 from playground.tui.gestures.valence import IDLE_SECONDS
 from playground.tui.widgets.property_bar import PropertyBar
 from playground.tui.widgets.prose import Log
+from tests.systems import posix_only
 from tests.tui.driver import Driver, on_screen, playing
 
 with_valence = pytest.mark.usefixtures("valence")
@@ -142,6 +144,7 @@ async def test_the_key_that_begins_a_search_stops_it_and_only_one_runs_at_a_time
         assert "Search stopped" in d.notices()
 
 
+@posix_only
 @on_screen
 async def test_a_killed_search_process_is_reported() -> None:
     async with playing() as d:
@@ -327,11 +330,7 @@ async def test_no_process_outlives_the_session() -> None:
 
 
 def alive(pid: int | None) -> bool:
-    try:
-        os.kill(pid or 0, 0)
-    except ProcessLookupError:
-        return False
-    return True
+    return psutil.pid_exists(pid or 0)  # on Windows, signal 0 would be Ctrl-C
 
 
 @with_valence

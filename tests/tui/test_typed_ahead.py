@@ -11,6 +11,7 @@ from textual.widgets import Input, Static
 from playground.session.journal import journal
 from playground.session.journal.last_session import find_latest
 from playground.tui.app import Playground
+from tests.systems import posix_only
 from tests.tui.driver import Driver, on_screen, playing, starting
 from tests.tui.terminals import ended, start
 
@@ -24,6 +25,7 @@ async def at_once(d: Driver, keys: str) -> None:
     await d.until(lambda: d.app._turn == last and not d.app._busy)
 
 
+@posix_only
 def test_a_command_that_arrives_in_one_burst_is_executed() -> None:
     child = start(before="from playground.tui import typed_ahead; typed_ahead.TIMEOUT = 150")
     child.expect_exact(" help")

@@ -15,6 +15,7 @@ from playground.session.journal.last_session import find_latest, is_alive
 from playground.text.errors import BadInput
 from tests.catalog.samples import DUEL
 from tests.helpers import ROOT, playback, session
+from tests.systems import posix_only
 
 LINES = ["ask p1 Propose value=A", "deliver Prepare p1>a1", "hold m2", "undo 2", "drop m3"]
 
@@ -82,6 +83,7 @@ def test_a_resumed_session_goes_on_in_the_same_journal(tmp_path: Path) -> None:
     assert three.state == two.state and three.state.step == 2
 
 
+@posix_only
 def test_kill_minus_nine_loses_nothing(tmp_path: Path) -> None:
     program = f"""
 import os, signal
@@ -213,6 +215,7 @@ def test_a_file_that_is_no_journal_is_reported(tmp_path: Path, content: str) -> 
     assert find_latest(tmp_path) is None
 
 
+@posix_only
 def test_journals_are_for_their_owner_only(tmp_path: Path) -> None:
     one = session()
     book = Journal.begin(one, None, tmp_path)
