@@ -135,7 +135,7 @@ class Reading:
     def _is_marked_as_override(self, name: str) -> bool:
         """Check for `@override` on a method, or `Annotated[..., override]` on a field."""
         if getattr(get_function(self._members[name]), "__override__", False):
-            return _OWN
+            return True
         annotation = get_annotations(self._cls).get(name, "")
         return re.search(r"\boverride\b", str(annotation)) is not None
 
