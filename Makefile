@@ -1,5 +1,5 @@
 # `make play` needs Python 3.11 or newer, and nothing else: what it installs goes into .venv.
-# ARGS is passed on:  make play ARGS=consensus/paxos    make test ARGS="-k paxos"
+# ARGS is passed on:  make play ARGS=consensus/paxos    make test ARGS=tests/protocols/test_paxos.py
 
 VENV ?= .venv
 PYTHON ?= .ci/python
@@ -12,7 +12,7 @@ BIN := $(VENV)/Scripts
 export PYTHONUTF8 := 1
 endif
 
-.PHONY: help play test lint check coverage slow pythons this-python mutants bench docs manual clean
+.PHONY: help play test thorough lint check coverage slow pythons mutants bench docs manual clean
 
 help:
 	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  make %-8s %s\n", $$1, $$2 }' Makefile
@@ -20,25 +20,28 @@ help:
 play: $(VENV)/.play ## set up and run
 	@"$(BIN)/playground" $(ARGS)
 
-test: $(VENV)/.dev ## set up and test
-	"$(BIN)/python" -m pytest -n auto $(ARGS)
+# If ARGS selects tests, by a path or with -k, their thorough cases run too.
+QUICK = $(if $(findstring tests,$(ARGS))$(filter -k%,$(ARGS)),,-m "not slow and not thorough")
+
+test: $(VENV)/.dev ## set up, and run the quick tests, or those in ARGS=PATH
+	"$(BIN)/python" -m pytest -n auto $(QUICK) $(ARGS)
+
+thorough: $(VENV)/.dev ## the tests that are neither quick nor slow
+	"$(BIN)/python" -m pytest -n auto -m thorough $(ARGS)
 
 lint: $(VENV)/.dev ## style, formatting, types, and import contracts
 	PATH="$$(cd "$(BIN)" && pwd):$$PATH" .ci/lint
 
-check: lint test ## lint, and test: what a change must pass
+check: lint test thorough ## lint, test and thorough: what a change must pass
 
-coverage: $(VENV)/.dev ## test, and name the lines that no test covers
+coverage: $(VENV)/.dev ## the quick and thorough tests, and the lines that none covers
 	"$(BIN)/python" -m pytest -n auto --cov $(ARGS)
 
-slow: $(VENV)/.dev ## the tests that `make test` leaves out
-	"$(BIN)/python" -m pytest -n auto -m slow --timeout 1200 $(ARGS)
+slow: $(VENV)/.dev ## the tests that `make check` leaves out; ARGS=--resume goes on after a stop
+	"$(BIN)/python" -m pytest -n auto -m slow -p tests.resuming --timeout 1200 $(ARGS)
 
 pythons: ## the tests that depend on Python's version, on each of VERSIONS="3.11 3.12 3.13 3.14"
 	@MAKE="$(MAKE_COMMAND)" .ci/pythons "$(VENV)/pythons" "$(VERSIONS)" $(ARGS)
-
-this-python: $(VENV)/.dev # one version's part of `make pythons`
-	@"$(BIN)/python" -m pytest -n auto $(ARGS)
 
 mutants: $(VENV)/.dev ## changes in a protocol that its tests do not notice: ARGS=consensus/paxos
 	"$(BIN)/python" -m tests.mutants $(ARGS)

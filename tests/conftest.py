@@ -5,19 +5,16 @@ from __future__ import annotations
 import gc
 import logging
 import os
-import re
 import signal
 import sys
-from collections import defaultdict
 from collections.abc import Iterator
-from hashlib import blake2b
 from pathlib import Path
 from typing import Any
 
 import pytest
 from hypothesis import HealthCheck, settings
 
-from tests.sampling import CORE
+from tests.sampling import assign_groups
 
 # These helpers hold long checks, whose failures should show the values involved.
 pytest.register_assert_rewrite("tests.tui.inspection", "tests.why.wait_claims")
@@ -60,35 +57,14 @@ LONG_RUNS = (
 """Coverage would make these tests two or three times as slow, and other tests cover their lines."""
 
 
-_CORE_CASE = re.compile(rf"\b({'|'.join(CORE)})\b")
-
-
 @pytest.hookimpl(tryfirst=True)  # before `-m` selects by marker
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    sweeps = defaultdict(list)
     paths = {item.path for item in items}
     long = {path for path in paths if any(map(path.is_relative_to, LONG_RUNS))}
     for item in items:
         if item.path in long:
             item.add_marker("no_cover")
-        if item.get_closest_marker("sampled") and not item.get_closest_marker("slow"):
-            sweeps[item.nodeid.partition("[")[0]].append(item)
-    for cases in sweeps.values():
-        chosen = sample([case.name for case in cases])
-        for case in cases:
-            if case.name not in chosen:
-                case.add_marker("slow")
-
-
-def sample(cases: list[str]) -> set[str]:
-    """Choose the cases of a sweep that name a core protocol, and a third of the others.
-
-    The choice depends on a case's name, so a new protocol displaces no other, and each sweep takes
-    a different third.
-    """
-    rank = {name: blake2b(name.encode(), digest_size=1).digest()[0] for name in cases}
-    chosen = {name for name in cases if _CORE_CASE.search(name) or rank[name] % 3 == 0}
-    return chosen or {min(cases, key=rank.__getitem__)}
+    assign_groups(items)
 
 
 def pytest_collection_finish() -> None:

@@ -294,6 +294,7 @@ def test_the_wheel_contains_all_of_playground_protocols_and_scenarios(
     assert files - set(wheel.namelist()) == set()
 
 
+@pytest.mark.flagship
 def test_the_wheel_finds_its_protocols_from_any_directory(
     wheel: zipfile.ZipFile, tmp_path: Path
 ) -> None:

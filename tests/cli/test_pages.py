@@ -121,6 +121,22 @@ def test_the_first_commands_of_the_readme_set_up_and_run_and_set_up_and_test() -
     assert first[:2] == ["make play", "make test"]
 
 
+def list_readme_examples() -> list[str]:
+    """Return the arguments of each command that the README suggests in its text."""
+    readme = (ROOT / "README.md").read_text(encoding="utf-8")
+    return re.findall(r"`(?:make play ARGS=|\.venv/bin/playground )([^`]+)`", readme)
+
+
+@pytest.mark.flagship
+def test_every_example_in_the_readme_runs(cli: Cli, folder: Path) -> None:
+    examples = list_readme_examples()
+    assert {"px_duel", "semester", "search paxos"} < {*examples}
+    for example in examples:
+        ran = cli(*shlex.split(example))
+        assert ran.status == 0, example
+        assert ran.out or ran.err, example
+
+
 def test_the_handlers_in_the_readme_are_those_of_the_acceptor() -> None:
     [shown] = [block.text for block in blocks("README.md") if block.title == "acceptor.py"]
     source = inspect.getsource(load("paxos").module.Acceptor)

@@ -108,6 +108,7 @@ def test_a_loop_over_a_set_has_the_same_order_under_every_hash_seed(tmp_path: Pa
     assert len(runs) == 1 and runs.pop().status == 0
 
 
+@pytest.mark.flagship
 def test_without_a_terminal_the_dueling_leaders_play_as_text() -> None:
     ran = process()
     assert ran.status == 0 and ran.err == ""

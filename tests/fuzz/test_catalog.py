@@ -52,6 +52,7 @@ def second_size(protocol):
 
 
 @pytest.mark.parametrize("name", names())
+@pytest.mark.flagship
 def test_a_short_campaign_finds_nothing(name):
     fuzz(load(name), steps=200).check()
 

@@ -31,6 +31,7 @@ def echo(folder, right, wrong):
         ("raft", {"bug": "any_log_wins"}, "ElectionTimeout"),
     ],
 )
+@pytest.mark.flagship
 def test_a_safety_bug_is_found_shrunk_and_replayable(name, setup, needs):
     found = fuzz(load(name), 50_000, setup=setup).violation
     assert found.kind == "safety" and found.minimal and len(found.trace) < 25

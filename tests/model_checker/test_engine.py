@@ -293,6 +293,7 @@ def last_systems(result: Result) -> list[World]:
 @each_instance
 @settings(max_examples=5)
 @given(seed=st.integers(0, 2**32))
+@pytest.mark.flagship
 def test_on_random_walks_each_packed_step_matches_the_core(instance: Instance, seed: int) -> None:
     """This also checks that packing is lossless."""
     random = Random(seed)

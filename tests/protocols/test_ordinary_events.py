@@ -71,6 +71,7 @@ def stalls_without(name: str, pid: Pid) -> bool:
 
 @pytest.mark.sampled
 @pytest.mark.parametrize("name", protocols_where(lambda m: m.crashes))
+@pytest.mark.flagship
 def test_the_goals_are_reached_after_the_crash_of_any_one_node(name: str) -> None:
     pids = session(name).world.rules.pids
     assert {pid for pid in pids if stalls_without(name, pid)} == NEEDED.get(name, set())

@@ -21,6 +21,7 @@ POISON = ("forge Store a>b n=7", "deliver m1")
 
 
 @pytest.mark.parametrize("name", names())
+@pytest.mark.flagship
 def test_a_few_attacks_break_nothing(name):
     assert faults(name, 2, scenarios=False) == []
 

@@ -29,6 +29,7 @@ SIGNS = re.compile("[\x00-\x09\x0b-\x1f\u2190-\u21ff\u2500-\u27bf`]|\\*\\*")
 
 
 @pytest.mark.parametrize("name", NAMES)
+@pytest.mark.flagship
 def test_a_scenario_meets_its_expectations_follows_the_rules_and_prints_plain_text(
     name: str, capsys: pytest.CaptureFixture[str]
 ) -> None:

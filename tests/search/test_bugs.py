@@ -18,6 +18,7 @@ def is_quick(row: bugs.Row) -> bool:
 
 
 @pytest.mark.parametrize("row", [slow_unless(is_quick(r), r, id=name_of(r)) for r in ROWS])
+@pytest.mark.flagship
 def test_a_bug_is_found_as_the_page_says(row: bugs.Row, monkeypatch: pytest.MonkeyPatch) -> None:
     count_walks_as_time(monkeypatch)
     found = bugs.searched(row.protocol, row.bug, row.property, row.options)

@@ -376,6 +376,7 @@ async def test_pasted_text_goes_to_the_command_line_of_a_comparison() -> None:
 
 
 @on_screen
+@pytest.mark.flagship
 async def test_a_projector_shows_all_four_stores_and_the_question() -> None:
     async with starting(beside(), (100, 30)) as d:
         await d.press(*["space"] * 4)

@@ -144,6 +144,7 @@ def play_at_random(name, seed, presses):
 
 @pytest.mark.sampled
 @pytest.mark.parametrize("name", catalog.names())
+@pytest.mark.flagship
 def test_every_offered_key_works_and_the_panes_agree(name):
     play_at_random(name, 0, 25)
 

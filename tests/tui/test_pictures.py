@@ -105,7 +105,13 @@ SCENES = {
     "lanes": Scene("compare/cap_tour", ("space",) * 12, "unavailable", sizes=MIDDLE),
 }
 PICTURES = [
-    pytest.param(scene, size, theme, id=f"{name}-{size[0]}x{size[1]}-{theme}")
+    pytest.param(
+        scene,
+        size,
+        theme,
+        id=f"{name}-{size[0]}x{size[1]}-{theme}",
+        marks=pytest.mark.flagship if size in SMALL else (),
+    )
     for name, scene in SCENES.items()
     for size in scene.sizes
     for theme in (DARK, LIGHT)

@@ -31,6 +31,7 @@ def assert_explained_truthfully(label, session):
 
 @pytest.mark.sampled
 @pytest.mark.parametrize("name", PROTOCOLS)
+@pytest.mark.flagship
 def test_claims_about_a_few_random_runs_are_true(name):
     for label, session in list_runs(name, range(2)):
         assert_explained_truthfully(label, session)

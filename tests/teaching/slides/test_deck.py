@@ -56,6 +56,7 @@ def check_script(path: Path) -> None:
 
 
 @pytest.mark.parametrize("name", EXAMPLES)
+@pytest.mark.flagship
 def test_the_slides_of_an_example_fit(name: str) -> None:
     check_script(comparisons.find(name))
 

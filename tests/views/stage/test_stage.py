@@ -47,6 +47,7 @@ def area(chip):
 
 @pytest.mark.sampled
 @pytest.mark.parametrize("name", catalog.names())
+@pytest.mark.flagship
 def test_every_chip_is_whole_and_under_its_receiver_and_no_card_moves(name):
     places = {}
     for frame in list_frames(name, scripted=False, most=2):
