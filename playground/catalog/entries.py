@@ -7,7 +7,7 @@ would take seconds.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from functools import cache
 from pathlib import Path
 from typing import NamedTuple
@@ -51,10 +51,10 @@ INDEX_LABEL = "slide index"
 NORMAL_SUFFIXES = ("_happy", "_basic", "_normal", "_steady")
 """The endings of the names of lessons that usually show a run without faults."""
 
-STRING = r'"(?:[^"\\\n]|\\.)*"' + r"|'[^'\n]*'"
+STRING = r'"[^"\\\n]*(?:\\.[^"\\\n]*)*"' + r"|'[^'\n]*'"
 """The pattern of a TOML string on one line."""
 
-TEXT = r'"""(?s:.*?)"""' + rf"|'''(?s:.*?)'''|{STRING}"
+TEXT = r'"""[^"]*(?:"(?!"")[^"]*)*"""' + rf"|'''(?s:.*?)'''|{STRING}"
 """The pattern of a TOML string on any number of lines."""
 
 _IMPOSSIBLE_KEY = r"""[\n{,.]\s*["']?impossible["']?\s*="""
@@ -145,7 +145,7 @@ def list_installed() -> list[Entry]:
     for name, path in sorted(comparisons.files().items()):
         found.append(_describe_comparison(name, path))
     for name, path in scenarios.challenges().items():
-        found.append(_describe_scenario(name, path, scenarios.CHALLENGES))
+        found.append(_describe_scenario(name, path, scenarios.CHALLENGES, {}))
     return found
 
 
@@ -161,11 +161,10 @@ def _list_lessons(protocols: list[Entry]) -> list[Entry]:
     """Return the installed scenarios, each with the full name of its protocol."""
     # Of several protocols with one short name, the first stays.
     full_names = {entry.short_name: entry.name for entry in reversed(protocols)}
-    lessons = []
-    for name, path in scenarios.files().items():
-        lesson = _describe_scenario(name, path, family=name.split("/")[0])
-        lessons.append(lesson._replace(protocol=full_names.get(lesson.protocol, lesson.protocol)))
-    return lessons
+    return [
+        _describe_scenario(name, path, name.split("/")[0], full_names)
+        for name, path in scenarios.files().items()
+    ]
 
 
 def _arrange_family(family: str, protocols: list[Entry], lessons: list[Entry]) -> list[Entry]:
@@ -194,7 +193,7 @@ def describe_file(name: str, family: str) -> Entry:
         return _describe_course(name, path)._replace(name=name, family=family)
     if comparisons.exists(name):
         return _describe_comparison(name, path)._replace(name=name, family=family)
-    return _describe_scenario(name, path, family)
+    return _describe_scenario(name, path, family, {})
 
 
 def group_lessons(entries: Iterable[Entry]) -> dict[str, list[Entry]]:
@@ -241,14 +240,25 @@ def _describe_protocol(name: str, path: Path | None, family: str) -> Entry:
     return Entry("protocol", name, family, title, about, name, aliases=aliases, source=source)
 
 
-def _describe_scenario(name: str, path: Path, family: str) -> Entry:
-    entry, top = _describe_script("scenario", name, path, family)
-    expectations = entry.source.partition("\n[end]\n")[2]
-    more = " ".join([*_read_list(top, "seeds"), expectations])
-    topics = read_topics().get(name, ())
-    if re.search(_IMPOSSIBLE_KEY, entry.source):
-        entry = entry._replace(about="")  # the lesson would say whether the goal is possible
-    return entry._replace(protocol=_read_value(top, "protocol"), more=more, topics=topics)
+def _describe_scenario(name: str, path: Path, family: str, full_names: Mapping[str, str]) -> Entry:
+    """Describe a scenario. Its protocol is given its full name, if that is in `full_names`."""
+    source, top = _read_script(path)
+    protocol = _read_value(top, "protocol")
+    expectations = source.partition("\n[end]\n")[2]
+    # The pattern has no fixed first character, so searching with it is slow.
+    asks_if_possible = "impossible" in source and re.search(_IMPOSSIBLE_KEY, source)
+    return Entry(
+        "scenario",
+        name,
+        family,
+        title=_read_value(top, "title") or path.stem,
+        about="" if asks_if_possible else _read_value(top, "lesson"),  # which would answer that
+        protocol=full_names.get(protocol, protocol),
+        more=" ".join([*_read_list(top, "seeds"), expectations]),
+        aliases=_read_list(top, "aliases"),
+        source=source,
+        topics=read_topics().get(name, ()),
+    )
 
 
 @cache
@@ -274,13 +284,19 @@ def _describe_course(name: str, path: Path) -> Entry:
 
 
 def _describe_script(kind: str, name: str, path: Path, family: str) -> tuple[Entry, str]:
-    """Return what all TOML files have in common, and the text above the first table."""
-    source = try_read_text(path)
-    top = f"\n{source}".partition("\n[")[0]  # also where the first line begins a table
+    """Return what comparisons and courses have in common, and the text above the first table."""
+    source, top = _read_script(path)
     title = _read_value(top, "title") or path.stem
     about = _read_value(top, "lesson")
     aliases = _read_list(top, "aliases")
     return Entry(kind, name, family, title, about, aliases=aliases, source=source), top
+
+
+def _read_script(path: Path) -> tuple[str, str]:
+    """Return the text of a TOML file, and its part above the first table after a line break."""
+    source = try_read_text(path)
+    top = f"\n{source}".partition("\n[")[0]  # also where the first line begins a table
+    return source, top
 
 
 def read_values(source: str, keys: str) -> list[str]:
@@ -288,15 +304,23 @@ def read_values(source: str, keys: str) -> list[str]:
 
     A key must follow a line break, so one in the first line is not found.
     """
-    return [*map(_unquote, re.findall(rf"\n(?:{keys})\s*=\s*({TEXT})", source))]
+    return [*map(_unquote, _compile_assignment(keys).findall(source))]
+
+
+@cache
+def _compile_assignment(keys: str) -> re.Pattern[str]:
+    return re.compile(rf"\n(?:{keys})\s*=\s*({TEXT})")
 
 
 def _read_value(top: str, key: str) -> str:
-    return next(iter(read_values(top, key)), "")
+    found = _compile_assignment(key).search(top)
+    return _unquote(found[1]) if found else ""
 
 
 def _read_list(top: str, key: str) -> tuple[str, ...]:
     """Return the strings of the array under a key, skipping the comments between them."""
+    if f"\n{key}" not in top:
+        return ()
     # From the opening bracket, take strings, comments and commas; a string may contain "]".
     array = re.search(rf"\n{key}\s*=\s*\[((?:{STRING}|#.*\n|[\s,])*)", top)
     # A comment is matched outside the group, so it gives "" even if it contains quotes.

@@ -6,7 +6,7 @@ Comparisons and courses are found by `ScriptKind`. Their modules add their own r
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple
 
@@ -70,14 +70,16 @@ def files() -> dict[str, Path]:
     """Return the file of each scenario by name, without comparisons, courses and bundled
     challenges.
     """
-    bundled = (path for path in ROOT.glob("*/*.toml") if _is_family(path.parent))
-    lessons = (path for path in bundled if path.parent.name != CHALLENGES)
-    return dict(sorted((_index_by_name(lessons) | plugin_files()).items()))
+    lessons: dict[str, Path] = {}
+    for folder in ROOT.iterdir():
+        if _is_family(folder) and folder.name != CHALLENGES:
+            lessons |= _index_folder(folder)
+    return dict(sorted((lessons | plugin_files()).items()))
 
 
 def challenges() -> dict[str, Path]:
     """Return the file of each bundled challenge, by name."""
-    return _index_by_name(sorted((ROOT / CHALLENGES).glob("*.toml")))
+    return dict(sorted(_index_folder(ROOT / CHALLENGES).items()))
 
 
 def installed_files() -> dict[str, Path]:
@@ -85,8 +87,9 @@ def installed_files() -> dict[str, Path]:
     return challenges() | plugin_files()
 
 
-def _index_by_name(paths: Iterable[Path]) -> dict[str, Path]:
-    return {f"{path.parent.name}/{path.stem}": path for path in paths}
+def _index_folder(folder: Path) -> dict[str, Path]:
+    family = folder.name
+    return {f"{family}/{path.stem}": path for path in folder.glob("*.toml")}
 
 
 def plugin_files() -> dict[str, Path]:

@@ -45,7 +45,7 @@ def command(words: Filter = None, unfold: All = False, as_json: JSON = False) ->
         return
     if not found:
         raise BadInput(_describe_miss(query, installed))
-    if caveat := _describe_caveat(query, installed):
+    if query and (caveat := _describe_caveat(query, installed)):
         print_notice(caveat)
     _print_rows([*_arrange(found, installed, unfold or bool(query))], by_family=not query)
     if not query and not unfold:

@@ -65,7 +65,9 @@ def _dispatch(arguments: list[str]) -> int:
         return opening.open_screen(arguments[0] if arguments else None)
     from playground.cli import app
 
-    gc.enable()  # `main` has disabled it for the imports
+    if not gc.isenabled():  # `main` has disabled it for the imports
+        gc.freeze()  # what they created lives until the end, so no collection need look at it
+        gc.enable()
     return app.main(arguments)
 
 

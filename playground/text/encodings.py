@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import codecs
+from io import FileIO
 from pathlib import Path
 
 from playground.text.errors import BadInput, Place
 
 MAX_BYTES = 100_000_000
 
-FIRST_READ_BYTES = 50_000
-"""Enough for most files. A read allocates all that it asks for, so the limit is not asked first."""
+CHUNK_BYTES = 50_000
+"""Enough for most files. A read allocates all that it asks for, so the limit is not asked for."""
 
 SAMPLE_BYTES = 200
 """The start of a file from which its encoding is guessed."""
@@ -27,10 +28,7 @@ BYTE_ORDER_MARKS = {
 def read_text(path: Path) -> str:
     """Read a text file, normalising its line endings. Raises BadInput."""
     try:
-        with path.open("rb") as file:
-            content = file.read(FIRST_READ_BYTES)
-            if file.peek():
-                content += file.read(MAX_BYTES)
+        content = _read_bounded(path)
     except OSError as error:
         raise BadInput(f"{path} can't be read: {error.strerror}") from None
     if len(content) > MAX_BYTES:
@@ -38,7 +36,20 @@ def read_text(path: Path) -> str:
     return _unify_line_endings(decode(content, str(path)))
 
 
+def _read_bounded(path: Path) -> bytes:
+    """Read a file to its end, or until it exceeds the limit."""
+    chunks = []
+    size = 0
+    with FileIO(path) as file:  # a buffer would double the system calls for a small file
+        while size <= MAX_BYTES and (chunk := file.read(CHUNK_BYTES)):
+            chunks.append(chunk)
+            size += len(chunk)
+    return b"".join(chunks)
+
+
 def _unify_line_endings(text: str) -> str:
+    if "\r" not in text:  # much faster than a replacement that finds nothing
+        return text
     return text.replace("\r\n", "\n").replace("\r", "\n")
 
 
@@ -52,7 +63,7 @@ def try_read_text(path: Path) -> str:
 
 def decode(content: bytes, file: str) -> str:
     """Decode the content of a file. Raises BadInput, with the location."""
-    mark = next((mark for mark in BYTE_ORDER_MARKS if content.startswith(mark)), b"")
+    mark = next(filter(content.startswith, BYTE_ORDER_MARKS), b"")
     encoding = BYTE_ORDER_MARKS[mark] if mark else _guess_encoding(content)
     content = content[len(mark) :]
     try:

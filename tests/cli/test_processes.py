@@ -10,7 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.cli.running import environment, process
+from playground.catalog import resolver
+from tests.cli.running import Cli, environment, process
 
 
 def imported(*arguments: str) -> set[str]:
@@ -33,6 +34,13 @@ def test_help_and_list_import_nothing_heavy(arguments: list[str]) -> None:
     assert {
         m for m in modules if m.startswith((*heavy, "protocols.", "playground.protocol"))
     } == set()
+
+
+def test_list_without_a_filter_compares_no_names(cli: Cli, monkeypatch: pytest.MonkeyPatch) -> None:
+    spelt: list[str] = []
+    monkeypatch.setattr(resolver, "make_keys", lambda name: spelt.append(name) or frozenset())
+    assert cli("list").status == 0
+    assert spelt == []
 
 
 @pytest.mark.parametrize("arguments", [["play", "px_happy"], ["simulate", "paxos"], ["schema"]])
