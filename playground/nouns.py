@@ -1,4 +1,10 @@
-"""Counts and articles of nouns. The core and `--help` both need them, so this imports nothing."""
+"""Counts and articles of nouns, and the separator in labels.
+
+The core needs them, but so do `--help` and the menu, so this imports nothing.
+"""
+
+SEPARATOR = " · "
+"""The separator between parts of a label. When space is short, the last parts are dropped."""
 
 
 def format_count(number: int, one: str, many: str = "", zero: str = "0") -> str:

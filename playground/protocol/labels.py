@@ -17,6 +17,7 @@ from fractions import Fraction
 from string import Formatter
 from typing import Any, TypeVar
 
+from playground.nouns import SEPARATOR as SEPARATOR
 from playground.nouns import format_count
 from playground.protocol.accidents.calls import supervise_display
 from playground.protocol.containment import EndlessLoop
@@ -25,9 +26,6 @@ from playground.protocol.events import Event, Message
 from playground.values import Map, Record, names_of, naturally, parts_of, replace, text
 
 T = TypeVar("T")
-
-SEPARATOR = " · "
-"""The separator between parts of a label. When space is short, the last parts are dropped."""
 
 MAX_ITEMS = 24
 """The maximum number of entries formatted for a pane; no pane is wide enough for more."""

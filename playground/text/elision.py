@@ -20,8 +20,9 @@ Only the changed word of `fit_change` and `fit_entry` is ever cut, if it alone i
 from __future__ import annotations
 
 import re
+from typing import TYPE_CHECKING
 
-from playground.protocol.labels import SEPARATOR, Listing
+from playground.nouns import SEPARATOR
 from playground.text.styled_text import (
     Line,
     line_width,
@@ -30,6 +31,9 @@ from playground.text.styled_text import (
     slice_line,
     width,
 )
+
+if TYPE_CHECKING:  # the menu shortens text too, and should not wait for the vocabulary
+    from playground.protocol.labels import Listing
 
 _WORD = re.compile(r"(?:\([^()\s]*\)|\{[^{}\s]*\}|[^\s,])+")
 """Text up to a space or comma.  A tuple such as the ballot (1,p2) counts as one word."""

@@ -16,11 +16,9 @@ from typing import Any, Literal, NamedTuple
 
 from playground.core import Ask, World, perform
 from playground.protocol import Input, Output, Pid
-from playground.protocol.history_picture import FETCHES
 from playground.protocol.labels import describe
 from playground.protocol.replies import expects_reply, payload_field, reply_rule
 from playground.protocol.roles import variables
-from playground.protocol.services import Call, Returned
 from playground.session.requests import ClientRequest, can_be_answered
 from playground.session.schedule import why_not_deliverable
 from playground.session.state import State
@@ -260,9 +258,7 @@ def _explain_ignored(world: World, pid: Pid, asked: Input) -> str:
 @lru_cache(maxsize=128)
 def _format_replies(request: ClientRequest, traitors: frozenset[Pid]) -> str:
     """Format each distinct reply to a request, with the nodes that gave it."""
-    asked = request.input
-    # The result None of a read means that there was no value. Other calls just have no result.
-    if isinstance(asked, Call) and asked.f not in FETCHES and request.reply == Returned(None):
+    if _lacks_result(request):
         return "completed"
     nodes = group_by(lambda pid: request.replies[pid].output, naturally(request.replies))
     parts = []
@@ -270,6 +266,18 @@ def _format_replies(request: ClientRequest, traitors: frozenset[Pid]) -> str:
         is_excused = len(nodes) > 1 and traitors.issuperset(pids)
         parts.append(_format_reply(output, pids) + (" (Byzantine)" if is_excused else ""))
     return " · ".join(parts)
+
+
+def _lacks_result(request: ClientRequest) -> bool:
+    """Check whether a request is a call to a service that has returned nothing."""
+    asked = request.input
+    if not hasattr(asked, "f"):  # no call, so spare the slow import of the consistency checkers
+        return False
+    from playground.protocol.history_picture import FETCHES
+    from playground.protocol.services import Call, Returned
+
+    # The result None of a read means that there was no value. Other calls just have no result.
+    return isinstance(asked, Call) and asked.f not in FETCHES and request.reply == Returned(None)
 
 
 def _format_reply(output: Output, pids: Sequence[Pid] = ()) -> str:

@@ -8,9 +8,7 @@ declares which of these members are renamed methods.
 from __future__ import annotations
 
 import sys
-import tomllib
 from functools import cache
-from importlib.resources import files
 from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
@@ -58,6 +56,9 @@ def load_record() -> dict[str, dict[int, list[str]]]:
     """Return the members of each included role by the number of the release that introduced them.
     The first number is that of the role's first release.
     """
+    import tomllib  # imported late, since only users' roles need the record
+    from importlib.resources import files
+
     record = tomllib.loads(files(__package__).joinpath("members.toml").read_text("utf-8"))
     releases = record.pop("releases")
     return {

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING, ClassVar
 
-from textual import on
+from textual import events, on
 from textual.app import ComposeResult
 from textual.binding import BindingType
 from textual.containers import Container
@@ -73,6 +73,7 @@ class Families(CursorLines, can_focus=False):
 
 class Menu(ActionScreen):
     CSS_PATH = "menu.tcss"
+    AUTO_FOCUS = ""  # `on_mount` focuses the filter
     ACTIONS = MENU_ACTIONS
     BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(ACTIONS, priority=True)]
 
@@ -129,6 +130,10 @@ class Menu(ActionScreen):
         self._filter()
         self.query_one(EntryList).highlight(self._chosen)
         self.set_timer(PREVIEW_DELAY, self._start_previews)
+
+    def on_screen_resume(self, event: events.ScreenResume) -> None:
+        """Skip the slow restyling on resume; theme changes already reach covered screens."""
+        event.refresh_styles = False
 
     def on_resize(self) -> None:
         fit_terminal(self, self.app.size)
