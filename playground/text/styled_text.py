@@ -60,7 +60,8 @@ ZERO_WIDTH_JOINER = "\u200d"
 
 def line(*cells: str | Cell) -> Line:
     """Build a line, as in `line("a ", ("b", "now"))`. Plain strings become untagged cells."""
-    return tuple((c, "") if isinstance(c, str) else c for c in cells if c and c[0])
+    # A key builds hundreds of lines, and a list is filled faster than a generator is drained.
+    return tuple([(c, "") if isinstance(c, str) else c for c in cells if c and c[0]])
 
 
 def merge_cells(cells: Iterable[Cell]) -> list[Cell]:
@@ -128,7 +129,10 @@ def split_characters(string: str) -> Sequence[str]:
 
 
 def line_width(cells: Line) -> int:
-    return sum(width(t) for t, _ in cells)
+    columns = 0
+    for string, _ in cells:  # `width` is inlined, since a key measures a thousand cells
+        columns += len(string) if string.isascii() else _measure(string)
+    return columns
 
 
 def clip(string: str, columns: int) -> str:
@@ -146,6 +150,7 @@ def clip(string: str, columns: int) -> str:
     return f"{head}…"
 
 
+@lru_cache(maxsize=1_000)  # each key clips the same texts again
 def _fitting_prefix(string: str, columns: int) -> str:
     used = 0
     characters = split_characters(string)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import gc
 import os
 import subprocess
@@ -12,6 +13,7 @@ from functools import partial
 from importlib import import_module
 from typing import Any
 
+from textual import events
 from textual.app import App, SystemCommand
 from textual.filter import LineFilter
 from textual.screen import Screen
@@ -32,9 +34,14 @@ GC_THRESHOLD = 20_000
 """The garbage collector's allocation threshold. The default would trigger it several times per key.
 """
 
+KEY_SECONDS = 0.1
+"""The seconds after a key for which that threshold is doubled, so that a collection that is due
+waits until the key's frame has been drawn.
+"""
+
 WARM_UP_DELAY = 0.5
 PAUSE_SECONDS = 0.02
-"""The delay in seconds before lazy modules are loaded, and the pause between two of them."""
+"""The seconds without a key before lazy modules are loaded, and the pause between two of them."""
 
 
 class BaseApp(TypedAhead, RecoveringApp):
@@ -48,6 +55,7 @@ class BaseApp(TypedAhead, RecoveringApp):
             self.animation_level = "none"
         self._ascii = [AsciiFilter()] if self.config.wants_ascii else []
         self._print_warning = warnings.showwarning
+        self._last_key: events.Key | None = None
         for theme in themes():
             self.register_theme(theme)
         configured = wanted(self.config, sorted(self.available_themes))
@@ -70,7 +78,14 @@ class BaseApp(TypedAhead, RecoveringApp):
         on_termination(self.exit)  # restores the terminal
         warnings.showwarning = self._show_warning
         gc.set_threshold(GC_THRESHOLD)
-        self.set_timer(WARM_UP_DELAY, partial(self._warm_up, load()))
+        self._schedule_warm_up(WARM_UP_DELAY, load())
+
+    async def on_event(self, event: events.Event) -> None:
+        if isinstance(event, events.Key) and not event.is_forwarded:
+            self._last_key = event
+            gc.set_threshold(2 * GC_THRESHOLD)
+            asyncio.get_running_loop().call_later(KEY_SECONDS, gc.set_threshold, GC_THRESHOLD)
+        await super().on_event(event)
 
     def get_screen(self, screen: Any, screen_class: Any = None) -> Any:
         """Load a screen's style sheet when Textual looks the screen up, before it is mounted.
@@ -86,6 +101,7 @@ class BaseApp(TypedAhead, RecoveringApp):
         return found
 
     def on_unmount(self) -> None:
+        gc.set_threshold(GC_THRESHOLD)  # the last key may have doubled it
         warnings.showwarning = self._print_warning
 
     def _show_warning(
@@ -95,16 +111,28 @@ class BaseApp(TypedAhead, RecoveringApp):
         if category is UserWarning:
             self.notify(make_visible(str(message)), severity="warning", markup=False)
 
-    def _warm_up(self, rest: Iterator[None]) -> None:
-        """Load lazy modules between key presses, then freeze the heap to reduce GC work."""
+    def _schedule_warm_up(self, delay: float, rest: Iterator[None]) -> None:
+        self.set_timer(delay, partial(self._warm_up, rest, self._last_key))
+
+    def _warm_up(self, rest: Iterator[None], key_before: events.Key | None) -> None:
+        """Load a lazy module, unless a key was pressed during the delay.
+
+        An import cannot be interrupted, and may take as long as ten keys. Modules live until the
+        end, so the heap is frozen to keep them out of garbage collections.
+        """
+        if not gc.isenabled():  # start-up has disabled it
+            gc.freeze()
+            gc.enable()
+        if self._last_key is not key_before:
+            self._schedule_warm_up(WARM_UP_DELAY, rest)
+            return
         try:
             next(rest)  # imports one module
         except StopIteration:
-            gc.enable()  # start-up has disabled it
             gc.collect()
             gc.freeze()
         else:
-            self.set_timer(PAUSE_SECONDS, partial(self._warm_up, rest))
+            self._schedule_warm_up(PAUSE_SECONDS, rest)
 
     def copy_to_clipboard(self, text: str) -> None:
         """Copy through the terminal (OSC 52) and, as not all terminals support that, through

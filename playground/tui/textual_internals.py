@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from textual._xterm_parser import XTermParser
     from textual.app import ComposeResult
     from textual.driver import Driver
-    from textual.geometry import Size
+    from textual.geometry import Region, Size
     from textual.message import Message
     from textual.notifications import Notification
     from textual.screen import Screen
@@ -154,10 +154,27 @@ class GuardedApp(HookedApp):
 
 
 class HookedScrollView(ScrollView):
-    """A scroll view with a hook for every layout."""
+    """A scroll view without scrollbars, and with a hook for every layout."""
 
     def laid_out(self, resized: bool) -> None:
         """Called whenever a layout has given the widget its size."""
+
+    def repaint(self, *regions: Region) -> None:
+        """Repaint these regions in the next frame. `refresh` takes two more messages to do so."""
+        self._set_dirty(*regions)
+        screen = self.screen
+        screen._dirty_widgets.add(self)
+        screen.check_idle()
+
+    def repaint_with_layout(self) -> None:
+        """Repaint the widget in the frame of the current layout. `refresh` waits for the next."""
+        self._set_dirty()
+        self.screen._compositor.update_widgets({self})
+
+    def _refresh_scrollbars(self) -> None:
+        """Do nothing. Textual would mount a scrollbar even of size 0, and lay out the screen again
+        whenever the content begins or ceases to fit.
+        """
 
     def _size_updated(
         self, size: Size, virtual_size: Size, container_size: Size, layout: bool = True

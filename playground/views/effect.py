@@ -27,7 +27,7 @@ from playground.values import Record
 from playground.views.event_text import event_text, is_refusal
 from playground.views.grouping import group_by
 from playground.views.node_rows import VariableRow, fit_value
-from playground.views.node_view import node_view
+from playground.views.node_view import NodeView, node_view
 from playground.views.partitions import node_list
 
 VALUE_COLUMNS = 28
@@ -115,8 +115,9 @@ def describe_trial(session: Session, trial: TriedStep, columns: int) -> Line:
     alarm = _describe_alarm(trial.step, trial.caveat)
     room = columns - line_width(alarm)
     subject = line((trial.pid, "name"), " would ")
+    view = node_view(trial.pid, trial.before, trial.after)
     for detail in DETAIL_LEVELS:
-        clauses = _list_clauses(trial, trial.step, detail)
+        clauses = _list_clauses(trial, trial.step, view, detail)
         sentence = line(*subject, *_join_clauses(clauses), ".")
         if line_width(sentence) <= room:
             return sentence + alarm
@@ -139,12 +140,14 @@ def _describe_alarm(step: StepRecord, caveat: str) -> Line:
     return line((" This breaks an assumption.", "warn")) if step.outside else ()
 
 
-def _list_clauses(trial: TriedStep, step: StepRecord, detail: Detail) -> list[Clause]:
+def _list_clauses(
+    trial: TriedStep, step: StepRecord, view: NodeView, detail: Detail
+) -> list[Clause]:
     if step.rejected:
         return [Clause(line(("reject it", "refusal"), ": its tag does not verify"))]
     if step.discarded:
         return [Clause(line(("discard it", "refusal"), ": its handler fails"))]
-    clauses = _describe_changes(trial, step, detail.fields)
+    clauses = _describe_changes(trial, step, view, detail.fields)
     clauses += map(Clause, _describe_sends(step, detail.spelt))
     if step.told:
         _, output = step.told[0]
@@ -158,17 +161,19 @@ def _list_clauses(trial: TriedStep, step: StepRecord, detail: Detail) -> list[Cl
     return [Clause(line(_describe_timers(trial, step)))]
 
 
-def _describe_changes(trial: TriedStep, step: StepRecord, most: int) -> list[Clause]:
+def _describe_changes(
+    trial: TriedStep, step: StepRecord, view: NodeView, most: int
+) -> list[Clause]:
     """Name the changes that the card shows, or else the first one that it hides.
 
     Of the fields, at most `most` are named. Those that grew come first, as in "add p2 to votes",
     and the others share one clause, as in "set term to 2 and leader to p1".
     """
-    view = node_view(trial.pid, trial.before, trial.after)
     if not view.up:  # the crash has reset its card
         return []
     clauses = []
-    if becomes := _describe_status(node_view(trial.pid, None, trial.before).status, view.status):
+    was = node_view(trial.pid, None, trial.before) if view.status_changed else view
+    if becomes := _describe_status(was.status, view.status):
         clauses.append(Clause(becomes))
     changed = [row for row in view.rows if row.was is not None]
     grown = [row for row in changed[:most] if row.grew]

@@ -105,7 +105,9 @@ def fit_pictures(pictures: Drawings, columns: int, rows: int) -> tuple[list[Line
 
     The last pictures are left out if the others would otherwise be too small to read.
     """
-    parts = [_render_with_note(now, then, columns) for now, then in pictures]
+    figures = [draw_figure(now, then, columns) for now, then in pictures]
+    notes = [note_lines(now, columns) for now, _ in pictures]
+    parts = [[*figure, *map(FigureRow, note)] for figure, note in zip(figures, notes, strict=True)]
     omitted = 0
     while len(parts) > 1 and len(_stack(part[:MIN_SHARED_ROWS] for part in parts)) > rows:
         omitted += len(parts.pop())
@@ -115,7 +117,7 @@ def fit_pictures(pictures: Drawings, columns: int, rows: int) -> tuple[list[Line
     for done, n in enumerate(shortest_first):
         share = max(room // (len(parts) - done), 0)
         if len(parts[n]) > share:
-            parts[n], more = _render_within(*pictures[n], columns, share)
+            parts[n], more = _render_within(*pictures[n], figures[n], columns, share)
             omitted += more
         room -= len(parts[n])
     stacked = _stack(part for part in parts if part)
@@ -123,9 +125,9 @@ def fit_pictures(pictures: Drawings, columns: int, rows: int) -> tuple[list[Line
 
 
 def _render_within(
-    now: Drawing, then: Drawing, columns: int, rows: int
+    now: Drawing, then: Drawing, figure: list[FigureRow], columns: int, rows: int
 ) -> tuple[list[FigureRow], int]:
-    """Fit a drawing into `rows`, and return its rows and the number of omitted ones.
+    """Fit a drawing's whole `figure` into `rows`. Return its rows and the number of omitted ones.
 
     The note below the drawing is shown only if it is highlighted and fits in a third of the rows.
     Its rows never count as omitted.
@@ -133,7 +135,8 @@ def _render_within(
     below = note_lines(now, columns) if mark_of(now.note) else []
     if 3 * len(below) > rows:
         below = []
-    figure = draw_figure(now, then, columns, rows - len(below))
+    if isinstance(now, Network):  # the only kind of drawing that can shrink
+        figure = draw_figure(now, then, columns, rows - len(below))
     kept = _abridge(figure, rows - len(below), headed=isinstance(now, Table))
     return [*kept, *map(FigureRow, below)], len(figure) - len(kept)
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import subprocess
 import sys
 from pathlib import Path
 from time import monotonic, sleep
@@ -10,32 +11,30 @@ from time import monotonic, sleep
 import pexpect
 import pytest
 
+from tests.cli.running import environment
 from tests.tui.driver import PATIENCE, on_screen, playing
 
 WATCHED = """
 import gc, sys
 from pathlib import Path
-from threading import Thread
-from time import sleep
 from textual.app import App
 from playground.cli import main
 
-def watch():
-    while not gc.isenabled():
-        sleep(0.02)
+def collect():
+    assert gc.isenabled()
     Path({settled!r}).write_text(" ".join(sys.modules))
 
 def display(self, screen, drawn, display=App._display):
     display(self, screen, drawn)
     if drawn is not None and not Path({first!r}).exists():
         Path({first!r}).write_text(" ".join(sys.modules))
-        Thread(target=watch, daemon=True).start()
 
 App._display = display
+gc.collect = collect
 sys.argv[1:] = {arguments!r}
 main()
 """
-"""Records the imported modules at the first frame, and once the garbage collector is re-enabled."""
+"""Records the imported modules at the first frame, and at the collection after the warm-up."""
 
 
 def modules(noted: Path) -> set[str]:
@@ -74,6 +73,22 @@ def test_what_the_first_screen_does_not_need_is_loaded_after_it(
     child.expect(pexpect.EOF)
     child.close()
     assert child.exitstatus == 0
+
+
+@pytest.mark.parametrize(
+    ("screen", "needless"),
+    [("menu", "playground.protocol"), ("play", "playground.protocol.consistency")],
+)
+def test_a_first_screen_does_not_import_what_only_protocols_need(
+    screen: str, needless: str
+) -> None:
+    code = (
+        f"import playground.tui.launch, playground.tui.screens.{screen}, sys; print(*sys.modules)"
+    )
+    done = subprocess.run(
+        [sys.executable, "-c", code], env=environment(), capture_output=True, text=True, check=True
+    )
+    assert needless not in done.stdout.split()
 
 
 @on_screen

@@ -183,7 +183,9 @@ class Play(QuizScreen, CommandScreen):
 
     def end_motion(self, key: str) -> None:
         self.gestures.script.waves.interrupt(key)
-        (self.lecture or self).stage_panes.stage.end_motion()
+        front = self.lecture or self
+        front.stage_panes.stage.end_motion()
+        front.verdicts.postpone()
 
     # ---- what the gestures ask of the screen (see PlayView)
 

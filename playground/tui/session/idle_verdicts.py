@@ -26,9 +26,13 @@ from playground.views.violation import lead_with_violation
 IDLE_SECONDS = 0.15
 """The idle time in seconds before slow verdicts are computed."""
 
-SLICE_SECONDS = 0.005
-PAUSE_SECONDS = 0.002
-"""The length in seconds of one slice of work, and of the pause for keys and drawing after it."""
+SLICE_SECONDS = 0.001
+PAUSE_SECONDS = 0.001
+"""The length in seconds of one slice of work, and of the pause for keys and drawing after it.
+
+A key that arrives during a slice waits for its end, so a slice is much shorter than a key's work.
+Textual shortens each pause by half a millisecond, so that one of that length would be none.
+"""
 
 
 class IdleVerdicts:
@@ -43,6 +47,7 @@ class IdleVerdicts:
         self._outlook = Outlook({})
         self._work: Computation[Outlook] | None = None
         self._situation: object = None  # the faults, requests and goals of `_state`
+        self._is_postponed = False
 
     def list_notes(self) -> list[Cell]:
         return list_notes(self._state, self._outlook)
@@ -109,6 +114,10 @@ class IdleVerdicts:
         self._outlook = run_to_end(self._judge())
         self._show()
 
+    def postpone(self) -> None:
+        """Wait for another idle period, so that no slice comes between a key and its effect."""
+        self._is_postponed = True
+
     def cancel(self) -> None:
         self._work = None
         self._timer.stop()
@@ -125,6 +134,7 @@ class IdleVerdicts:
         `only_in`. With None, it goes on while the run takes steps.
         """
         self._work = work
+        self._is_postponed = False
         self._timer.set(self._screen.set_timer(delay, partial(self._compute, work, only_in)))
 
     def _compute(self, work: Computation[Outlook], only_in: State | None) -> None:
@@ -132,6 +142,9 @@ class IdleVerdicts:
         if work is not self._work:  # a timer that was stopped may already have queued this call
             return
         self._timer.stop()
+        if self._is_postponed:
+            self._start(IDLE_SECONDS, work, only_in)
+            return
         until = perf_counter() + SLICE_SECONDS
         while only_in is None or self._session.state is only_in:
             try:

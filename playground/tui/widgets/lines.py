@@ -215,7 +215,7 @@ class Lines(InstantScrollView):
 
     def on_idle(self) -> None:
         """Refresh the rows that differ, once all pending updates have been applied."""
-        if self.hidden:
+        if self.hidden or not self.is_attached:
             return
         rows = self._current_rows()
         old_viewport, old_rows = self._painted
@@ -225,7 +225,7 @@ class Lines(InstantScrollView):
         elif rows is not old_rows:
             pairs = enumerate(zip(old_rows, rows, strict=True))
             if differ := [y for y, (was, now) in pairs if was is not now]:
-                self.refresh(*(Region(0, y, self.outer_size.width, 1) for y in differ))
+                self.repaint(*(Region(0, y, self.outer_size.width, 1) for y in differ))
 
     def _current_rows(self) -> list[_Row]:
         """Return the rows to show. Unchanged rows keep their identity."""
@@ -293,6 +293,10 @@ class Lines(InstantScrollView):
         """Detect a resize or reappearance."""
         if self.is_mounted and (self.hidden or resized):
             self._appear()
+            # Left to `on_idle`, the new size would cost a second frame.
+            rows = self._current_rows()
+            self._painted = self._viewport, rows
+            self.repaint_with_layout()
 
     def on_show(self) -> None:
         if self.hidden:  # it was not mounted yet when it got its place

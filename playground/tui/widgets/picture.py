@@ -38,6 +38,7 @@ class PicturePane(Lines):
         self._whole: list[Line] = []  # the cached lines of the unabridged pictures
         self._is_whole_cut = False  # whether a text or a column did not fit into those lines
         self._whole_columns = 0  # the width for which they were drawn; 0 if there are none
+        self._fitted: object = None  # the drawings, the size and the focus of the lines on screen
 
     def draw(self, before: State, state: State) -> None:
         """Take the pictures of `state`, marking changes since `before`. Then call `fit_to_size`."""
@@ -80,6 +81,10 @@ class PicturePane(Lines):
         if self.hidden or not self.columns:
             return
         pictures = self.drawings
+        fitted = pictures, self.outer_size, self.has_focus
+        if fitted == self._fitted:  # as after most steps
+            return
+        self._fitted = fitted
         whole = self._stack(self.columns)
         parts = split_wide_tables(pictures, self.columns)
         if self.has_focus:

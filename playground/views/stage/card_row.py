@@ -11,6 +11,7 @@ first of them.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import lru_cache
 from itertools import pairwise
 from typing import NamedTuple
 
@@ -61,6 +62,12 @@ def arrange_cards(count: int, columns: int, rows: int) -> CardPlaces | None:
     margin = (columns - width * count - gap * gaps) // 2
     lefts = [margin + n * (width + gap) for n in range(count)]
     return CardPlaces(lefts, width, rows) if width >= MIN_CARD_COLUMNS else None
+
+
+@lru_cache(maxsize=512)  # a step changes few rows
+def _fill_row(left: str, cells: Line, filler: str, columns: int, right: str) -> Line:
+    filling = filler * (columns - line_width(cells))
+    return line((left, "wire"), *cells, (filling, "wire"), (right, "wire"))
 
 
 class CardRow:
@@ -139,12 +146,7 @@ class CardRow:
     def _frame(self, cells: Line, inner: int, strokes: str) -> Line:
         """Fill a card's row. Without colours, `strokes` has its two edges around a filler."""
         left, filler, right = list(strokes if self._scene.look.plain else "   ")
-        return line(
-            (left * self._left_margin, "wire"),
-            *cells,
-            (filler * (inner - line_width(cells)), "wire"),
-            (right * self._right_margin, "wire"),
-        )
+        return _fill_row(left * self._left_margin, cells, filler, inner, right * self._right_margin)
 
     def _label_sides(self) -> None:
         """Name the walls and the sides above the cards, or list the cuts that have no wall."""

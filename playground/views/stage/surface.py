@@ -39,10 +39,14 @@ class Surface:
         if self.plain:
             fill = "inverse" if fill in INVERTED_FILLS else ""
         chars, tags = _spread_line(cells, fill)
-        start, end = max(x, 0), min(x + len(chars), self.columns)
-        if start < end:
-            self._write(y, start, chars[start - x : end - x])
-            self._tags[y][start:end] = tags[start - x : end - x]
+        if x < 0 or x + len(chars) > self.columns:
+            visible = slice(max(-x, 0), max(self.columns - x, 0))
+            chars = chars[visible]
+            tags = tags[visible]
+            x = max(x, 0)
+        if chars:
+            self._write(y, x, chars)
+            self._tags[y][x : x + len(chars)] = tags
 
     def _write(self, y: int, start: int, chars: Sequence[str]) -> None:
         """Overwrite columns, and blank the other half of any wide character that this splits."""
@@ -82,7 +86,7 @@ class Surface:
         for chip in chips:
             for y, cells in enumerate(chip.lines, chip.y):
                 copy.put(chip.x, y, cells, chip.fill)
-        return [*map(_join_runs, copy._chars, copy._tags)]
+        return [*map(_join_runs, map(tuple, copy._chars), map(tuple, copy._tags))]
 
 
 @lru_cache(maxsize=2048)
@@ -112,7 +116,8 @@ def _split_columns(text: str) -> Sequence[str]:
     return columns
 
 
-def _join_runs(chars: list[str], tags: list[str]) -> Line:
+@lru_cache(maxsize=256)  # a step changes few rows, and moves those of the history
+def _join_runs(chars: tuple[str, ...], tags: tuple[str, ...]) -> Line:
     cells = []
     start = 0
     for tag, run in groupby(tags):

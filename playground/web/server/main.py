@@ -18,7 +18,7 @@ from playground.web.visitor.page import Arrival, Page
 
 
 def main() -> None:
-    gc.disable()  # until the app has loaded its modules
+    gc.disable()  # until the app has started
     # Private copies, so that a protocol that prints or reads can't disturb the exchange.
     requests = os.fdopen(os.dup(0), "rb")
     replies = os.fdopen(os.dup(1), "wb")
