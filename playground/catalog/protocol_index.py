@@ -16,6 +16,9 @@ PROTOCOLS = ROOT / "protocols"
 
 ALIASES_LABEL = "Aliases"
 
+_DOCSTRING_START = re.compile(r'(?:\s|#.*\n)*[rR]?"""')
+"""The opening quotes of a module's docstring, after blank lines and comments."""
+
 
 def names() -> list[str]:
     """Return the name of every protocol, as family/name."""
@@ -86,8 +89,11 @@ def parse_title(source: str, default: str) -> str:
 
 def parse_docstring(source: str) -> str:
     """Return a module's docstring, without compiling the module."""
-    opening = re.match(r'(?:\s|#.*\n)*[rR]?"""', source)  # after blank lines and comments
-    return source[opening.end() :].partition('"""')[0] if opening else ""
+    opening = _DOCSTRING_START.match(source)
+    if not opening:
+        return ""
+    end = source.find('"""', opening.end())  # `partition` would copy the whole file
+    return source[opening.end() : end if end >= 0 else None]
 
 
 def parse_aliases(source: str) -> tuple[str, ...]:

@@ -56,7 +56,9 @@ def all_entries() -> list[Entry]:
     """
     journals = [*find_all()]
     done = read_completed()
-    packaged = {e.name: e._replace(done=e.name in done) for e in entries.list_installed()}
+    packaged = {entry.name: entry for entry in entries.list_installed()}
+    for name in packaged.keys() & done:
+        packaged[name] = packaged[name]._replace(done=True)
     weeks = [*_list_weeks(packaged)]
     deeper = {entry.name for entry in weeks if entry.is_deeper}
     return [
