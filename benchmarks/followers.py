@@ -39,10 +39,13 @@ async def _lecture(followers: Sequence[Follower]) -> None:
     """Step through a script; each step waits until every follower has got it."""
     opened = OpenSession.open("px_duel", 0)
     narrator = ScriptNarrator(opened)
+    script = opened.playback
+    assert script is not None
     while opened.scripted:
-        step = opened.finish(opened.begin())
+        opened.finish(opened.begin())
         publish_run(opened, narrator, opened.began)
-        await asyncio.gather(*(_sees(each, f"{step.number} of ") for each in followers))
+        position = script.numbering.place(script.done)
+        await asyncio.gather(*(_sees(each, position) for each in followers))
         await asyncio.sleep(0.3)
     opened.close()
 
@@ -94,9 +97,9 @@ def main() -> int:
         for what, unit, many, single in zip(
             ("CPU", "memory"), ("s", "MB"), cost(sizes), one, strict=True
         ):
-            measured, floor = f"{many:.3g} {unit}", f"{single:.3g} {unit}"
+            measured, baseline = f"{many:.3g} {unit}", f"{single:.3g} {unit}"
             figures.append(
-                Figure(f"100 followers, {name}: {what}", measured, floor, many / single, TARGET)
+                Figure(f"100 followers, {name}: {what}", measured, baseline, many / single, TARGET)
             )
     print(HEADING, *figures, sep="\n")
     return not all(figure.met for figure in figures)

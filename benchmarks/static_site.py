@@ -1,7 +1,7 @@
 """`python -m benchmarks.static_site [RUNS]`: the site's first screen, against Pyodide's own start.
 
 Both are timed from the request of the page, in turns, in new profiles of headless Chromium.  The
-floor is Pyodide as npm ships it, in a worker, until it has evaluated one expression.
+baseline is Pyodide as npm ships it, in a worker, until it has evaluated one expression.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from tests.web.browser import PATIENCE, chromium, hosting
 TARGET = 1.6
 PAGES = {"menu": "", "px_duel": "?open=px_duel"}
 
-FLOOR = {
+BASELINE = {
     "index.html": b"""<div id="cover"></div><script>
         new Worker("worker.js", {type: "module"}).onmessage = () => cover.hidden = true</script>""",
     "worker.js": b"""import { loadPyodide } from "./pyodide.mjs";
@@ -46,11 +46,11 @@ def seconds(browser: Any, address: str) -> float:
 def main(runs: int = 5) -> int:
     with TemporaryDirectory() as folder:
         size = build(Path(folder, "site"), SharedFiles(), print)
-        write_all(Path(folder, "floor"), read_npm_package(runtime.PYODIDE) | FLOOR)
+        write_all(Path(folder, "baseline"), read_npm_package(runtime.PYODIDE) | BASELINE)
         print(f"The site has {size / 1e6:.1f} MB.  Wall time, median of {runs}.\n\n{HEADING}")
-        paths = {"floor": "floor/"} | {name: f"site/{link}" for name, link in PAGES.items()}
+        paths = {"baseline": "baseline/"} | {name: f"site/{link}" for name, link in PAGES.items()}
         with hosting(Path(folder), typed=True) as address, chromium() as browser:
-            seconds(browser, f"{address}floor/")  # the browser's own first start
+            seconds(browser, f"{address}baseline/")  # the browser's own first start
             rounds = [
                 {name: seconds(browser, address + path) for name, path in paths.items()}
                 for _ in range(runs)
@@ -59,8 +59,8 @@ def main(runs: int = 5) -> int:
         Figure(
             f"first screen: {name}",
             f"{median(each[name] for each in rounds):.1f} s",
-            f"{median(each['floor'] for each in rounds):.1f} s",
-            median(each[name] / each["floor"] for each in rounds),
+            f"{median(each['baseline'] for each in rounds):.1f} s",
+            median(each[name] / each["baseline"] for each in rounds),
             TARGET,
         )
         for name in PAGES
