@@ -59,8 +59,9 @@ def test_no_released_lesson_is_gone() -> None:
 def test_the_check_notices_a_step_that_ends_elsewhere_and_a_buried_climax() -> None:
     parts = lessons.measure("rpc_at_most_once")
     parts[-1] = lessons.Part(events=31, chain=1, after_climax=6, fingerprint=0)
-    moved, crowded, buried = lessons.find_faults("rpc_at_most_once", parts)
+    moved, moved_part, crowded, buried = lessons.find_faults("rpc_at_most_once", parts)
     assert "step 4 does not end where" in moved
+    assert "step 4c does not end where" in moved_part
     assert "31 events" in crowded and "6 events after" in buried
 
 
