@@ -185,6 +185,10 @@ class FifoQueue(Sequential[tuple[Hashable, ...]]):
     def pure(self, call: Invocation, result: Any) -> bool:
         return call.f == "dequeue" and result is None
 
+    def specialise_for(self, history: History) -> FifoQueue:
+        enqueued = [op.value for op in _effective_ops(history, "enqueue")]
+        return _QueueWithNone(self.initial) if None in [*self.initial, *enqueued] else self
+
     def outlook(self, history: History) -> Lookahead:
         """Return pruning rules for the search: unique values must be enqueued in the order in which
         they were dequeued.
@@ -208,6 +212,13 @@ class FifoQueue(Sequential[tuple[Hashable, ...]]):
             unexplained=min(unexplained, default=NO_POSITION),
             needless=_make_needless_rule(history),
         )
+
+
+class _QueueWithNone(FifoQueue):
+    """A queue that may hold None, so that a dequeue with this result may have removed a value."""
+
+    def pure(self, call: Invocation, result: Any) -> bool:
+        return False
 
 
 def _make_needless_rule(history: History) -> Callable[[Operation], bool]:

@@ -141,6 +141,7 @@ class Frontier:
         reuse: bool = False,
     ) -> None:
         self.reuse = reuse
+        obj = obj.specialise_for(history)
         self.steps = StepTable(obj, outlook or obj.outlook(history))
         self.deadline = deadline
         relevant = [op for op in history if op.outcome != "fail" and not _is_idle(obj, op)]

@@ -57,6 +57,10 @@ class Sequential(Generic[S]):
         """Return whether the call leaves unchanged every state in which it has this result."""
         return False
 
+    def specialise_for(self, history: History) -> Sequential[S]:
+        """Return an object with the same behavior, whose `pure` is right for this history."""
+        return self
+
     def outlook(self, history: History) -> Lookahead:
         """Return the pruning that this history's responses allow; see `lookahead`."""
         return Lookahead()

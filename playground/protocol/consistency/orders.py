@@ -181,7 +181,9 @@ def find_order(
     Operations of unknown outcome may be omitted, and no operation waits for them. Raises OutOfTime
     or GaveUp.
     """
-    steps = StepTable(obj, Lookahead())
+    chains = list(chains)
+    operations = [op for chain in chains for op in chain]
+    steps = StepTable(obj.specialise_for(operations), Lookahead())
     tasks, mandatory = _build_tasks(chains, steps)
     seen: set[tuple[int, int]] = set()
     stack = [_Node(0, steps.number(obj.initial), None)]

@@ -211,3 +211,11 @@ def test_a_refutation_stands_without_time_to_find_the_culprit() -> None:
     assert [op.result for op in sequential(ops, Register()).operations] == [None]
     result = sequential(ops, Register(), most=8)
     assert result.holds is False and result.operations == ()
+
+
+def test_a_dequeue_that_returns_none_may_have_removed_an_enqueued_none() -> None:
+    ops = history("c: [enqueue nil] [enqueue 1] [dequeue =nil] [dequeue =1]")
+    assert linearizable(ops, FifoQueue()).holds
+    assert sequential(ops, FifoQueue()).holds
+    twice = history("c: [enqueue nil] [enqueue 1] [dequeue =nil] [dequeue =nil]")
+    assert linearizable(twice, FifoQueue()).holds is False
