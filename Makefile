@@ -21,7 +21,7 @@ play: $(VENV)/.play ## set up and run
 	@"$(BIN)/playground" $(ARGS)
 
 # If ARGS selects tests, by a path or with -k, their thorough cases run too.
-QUICK = $(if $(findstring tests,$(ARGS))$(filter -k%,$(ARGS)),,-m "not slow and not thorough")
+QUICK = $(if $(filter tests% ./tests% $(CURDIR)/% -k%,$(ARGS)),,-m "not slow and not thorough")
 
 test: $(VENV)/.dev ## set up, and run the quick tests, or those in ARGS=PATH
 	"$(BIN)/python" -m pytest -n auto $(QUICK) $(ARGS)
@@ -32,7 +32,7 @@ thorough: $(VENV)/.dev ## the tests that are neither quick nor slow
 lint: $(VENV)/.dev ## style, formatting, types, and import contracts
 	PATH="$$(cd "$(BIN)" && pwd):$$PATH" .ci/lint
 
-check: lint test thorough ## lint, test and thorough: what a change must pass
+check: lint test $(if $(QUICK),thorough) ## lint, test and thorough: what a change must pass
 
 coverage: $(VENV)/.dev ## the quick and thorough tests, and the lines that none covers
 	"$(BIN)/python" -m pytest -n auto --cov $(ARGS)

@@ -61,6 +61,7 @@ def test_a_killed_run_resumes_with_the_case_that_it_was_in(run):
     assert (status, ran) == (0, ["b", "c"])
     assert "Passed in earlier parts: 1, of which 0 before the last change" in output
     assert run("--resume")[:2] == (0, [])
+    assert run("--resume", "-k", "misspelt")[0] == pytest.ExitCode.NO_TESTS_COLLECTED
 
 
 def test_a_failure_a_skip_and_an_error_in_teardown_are_run_again(run):
@@ -68,12 +69,17 @@ def test_a_failure_a_skip_and_an_error_in_teardown_are_run_again(run):
     assert run("--resume")[:2] == (0, ["a", "b", "c"])
 
 
-def test_a_run_of_some_tests_amends_the_record_and_a_run_of_all_replaces_it(run, tmp_path):
+def test_a_run_withdraws_the_earlier_passes_of_just_the_cases_that_it_selects(run, tmp_path):
     run()
     run("tests/test_cases.py::test_b", FAIL="b")
     (tmp_path / "tests/changed.py").touch()
     _, ran, output = run("--resume")
     assert ran == ["b"]
     assert "Passed in earlier parts: 2, of which 2 before the last change" in output
-    run(KILL="a")
+    run("-k", "test_a or test_b", KILL="a")
+    assert run("--resume")[1] == ["a", "b"]
+
+
+def test_a_case_whose_body_has_not_run_has_not_passed(run):
+    run("--setup-only")
     assert run("--resume")[1] == ["a", "b", "c"]

@@ -95,4 +95,5 @@ def test_make_check_runs_each_group_once_and_a_path_selects_both(monkeypatch):
         monkeypatch.delenv(inherited, raising=False)
     assert list_selections("check") == ["not slow and not thorough", "thorough"]
     assert list_selections("test", "ARGS=-x") == ["not slow and not thorough"]
-    assert list_selections("test", "ARGS=tests/core") == [""]
+    assert list_selections("test", "ARGS=--ignore=tests/web") == ["not slow and not thorough"]
+    assert list_selections("check", "ARGS=tests/core") == [""]
