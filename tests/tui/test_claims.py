@@ -30,7 +30,7 @@ async def test_the_screen_and_the_saved_claim_are_the_same_for_both_answers():
             assert not d.play.opened.solvers_allowed
             await d.command("save mine.toml")
             assert "does not solve" not in d.notices()
-        entry = entries._describe_scenario("task.toml", Path("task.toml"), "yours")
+        entry = entries.describe_file("task.toml", "yours")
         preview = [*map(plain_text, _describe_scenario(entry._replace(done=True))), entry.about]
         seen.append((asked, claimed, Path("mine.toml").read_text(), *preview))
         Path("mine.toml").unlink()

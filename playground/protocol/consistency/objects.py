@@ -302,6 +302,9 @@ class Keyed(Sequential[Map[Hashable, Any]]):
     def pure(self, call: Invocation, result: Any) -> bool:
         return self.each.pure(call, result)
 
+    def specialise_for(self, history: History) -> Keyed:
+        return replace(self, each=self.each.specialise_for(history))
+
     def at(self, key: Hashable) -> Sequential[Any]:
         return replace(self.each, initial=self.initial.get(key, self.each.initial))
 
