@@ -1,6 +1,6 @@
 """Which known bugs a user finds without hints: `python -m benchmarks.verdicts SUITE`.
 
-development  a seeded sample of 40 known bugs, each with only the settings that it `needs`
+development  a random sample of 40 known bugs, each with only the settings that it `needs`
 held-out     40 others, which are not to be run while the commands are being tuned
 correct      the included protocols, where nothing should be found
 
@@ -15,15 +15,14 @@ import re
 import shlex
 import subprocess
 import sys
+import tomllib
 from collections import Counter
-from random import Random
+from pathlib import Path
 from typing import Any
 
 from playground.catalog import catalog
 
-SAMPLE_SIZE = 40
-
-SEED = 2026
+SAMPLES = Path(__file__).with_name("known_bugs.toml")
 
 COMMANDS = {"search": "search", "auto": "search --auto", "fuzz": "fuzz --jobs 1"}
 
@@ -37,13 +36,13 @@ def list_targets(suite: str) -> list[str]:
     """Return the arguments that select each protocol or bug of a suite."""
     if suite == "correct":
         return list(catalog.names())
-    bugs = [
-        f"{file.name} --set bug={bug} {file.find_mask({'bug': bug}).spell()}".strip()
-        for file in map(catalog.load, sorted(catalog.names()))
-        for bug in sorted(file.bugs)
-    ]
-    drawn = Random(SEED).sample(bugs, 2 * SAMPLE_SIZE)
-    return sorted(drawn[:SAMPLE_SIZE] if suite == "development" else drawn[SAMPLE_SIZE:])
+    samples = tomllib.loads(SAMPLES.read_text(encoding="utf-8"))
+    return [select_bug(*entry.split(":")) for entry in samples[suite]]
+
+
+def select_bug(protocol: str, bug: str) -> str:
+    needed_settings = catalog.load(protocol).find_mask({"bug": bug}).spell()
+    return f"{protocol} --set bug={bug} {needed_settings}".strip()
 
 
 def run_command(arguments: str) -> tuple[str, str]:

@@ -6,7 +6,7 @@ import pytest
 
 pytest.importorskip("resource", reason="the benchmarks measure with the means of POSIX")
 
-from benchmarks import measure, startup, step
+from benchmarks import measure, startup, step, verdicts
 from benchmarks.measure import Figure
 
 
@@ -39,3 +39,9 @@ def test_the_bare_programs_have_commands_to_show() -> None:
     assert startup.COMMAND.format(i=3).count("def command3") == 1
     compile(startup.HELP + startup.COMMAND.format(i=3), "bare.py", "exec")
     compile(startup.LIST.format(root="."), "bare.py", "exec")
+
+
+def test_no_held_out_bug_is_used_for_tuning() -> None:
+    development = verdicts.list_targets("development")
+    held_out = verdicts.list_targets("held-out")
+    assert len({*development, *held_out}) == 80
