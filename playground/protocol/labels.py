@@ -20,7 +20,6 @@ from typing import Any, TypeVar
 from playground.nouns import SEPARATOR as SEPARATOR
 from playground.nouns import format_count
 from playground.protocol.accidents.calls import supervise_display
-from playground.protocol.containment import EndlessLoop
 from playground.protocol.crypto import Signed
 from playground.protocol.events import Event, Message
 from playground.values import Map, Record, names_of, naturally, parts_of, replace, text
@@ -125,7 +124,7 @@ def _find_string_label(value: Any) -> str | None:
     if isinstance(value, str):
         for pattern, label in _STRING_LABELS.items():
             if pattern.fullmatch(value):
-                with suppress(EndlessLoop):
+                with suppress(Exception):  # a forged string may match, yet be malformed
                     return supervise_display(label, value)
     return None
 
