@@ -358,6 +358,8 @@ def _check(session: Session, request: SearchRequest) -> None:
         case "way":
             goal(session, request)
     known = default_limits(session, request)
+    if "timers" in request.given and "timers" not in known and "horizon" in known:
+        raise BadInput("with clocks, time limits the timeouts; use horizon= instead of timers=")
     for name in request.given:
         _require_known("bound", name, [each for each in SCREEN_OPTIONS if each in known])
 

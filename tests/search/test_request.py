@@ -215,3 +215,8 @@ def test_a_held_message_is_released_along_the_path() -> None:
     run = played("consensus/paxos", "ask p1 Propose value=A", "hold Prepare p1>a1")
     found = run_request(run, read(run, "way a1.promised == (1, p1)"))
     assert found.trace == ("release Prepare p1>a1", "deliver Prepare p1>a1")
+
+
+def test_a_bound_on_timeouts_with_clocks_is_refused_with_the_bound_that_applies() -> None:
+    with pytest.raises(BadInput, match="use horizon= instead of timers="):
+        read(session("lease_service"), "search timers=0")
