@@ -421,3 +421,11 @@ def test_the_search_reports_an_unguaranteed_property_and_continues(cli: Cli) -> 
     assert [each["property"] for each in found["not_promised"]] == ["accuracy"]
     named = cli(*search, "--property", "accuracy", "--json")
     assert named.status == 1 and not named.json["violation"]["bug"]
+
+
+def test_the_lines_that_the_inputs_of_a_goals_search_run_count_as_run(cli: Cli) -> None:
+    options = ["--set", "participants=1", "--property", "decided", "--json"]
+    report = cli("search", "two_phase_commit", *options).json
+    assert report["verdict"] == "complete"
+    assert report["lines_never_run"]
+    assert "start_voting" not in str(report["lines_never_run"])

@@ -78,6 +78,7 @@ def search_dead_end(query: DeadEndQuery, most_down: int) -> Result:
     behaviour = query.behaviour
     initial = list(initial_states(behaviour.start, query.faults))
     behaviour.note(initial[0].node_steps)
+    behaviour.repeat_prelude = lambda: list(initial_states(behaviour.start, query.faults))
     later_faults = replace(query.faults, extra=())  # the initial states have had the inputs
     widths = Widths()
     while True:

@@ -148,6 +148,8 @@ class Behaviour:
 
         # Records for the report of coverage and assumptions.
         self.earlier: list[Behaviour] = []  # of the same search with other traitors
+        # Repeats the steps that a search has taken before its first state, without this cache.
+        self.repeat_prelude: Callable[[], object] = lambda: None
         self.effective: set[tuple[type[Role], type[Event]]] = set()
         self.forged: set[type[Message]] = set()
         self.collisions = Collisions()
@@ -286,6 +288,7 @@ class Behaviour:
         An ordinary one only has its handlers called, through `run`, which is cheap. Any other is
         performed in a world of its own, as `trace(function, *arguments)`.
         """
+        trace(self.repeat_prelude)
         for i, number, action, now in [*self._cached_calls, *self._remote_calls]:
             body = self.bodies[i][number]
             if not body.program and (found := self._find_call(body, action, now)):

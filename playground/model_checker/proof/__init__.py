@@ -51,8 +51,9 @@ in a region may be unreachable, yet is no longer listed as never reached.
 
 The argument fails where it matters which messages are still in flight, or in which order. There is
 no proof for FIFO links, capacities, properties of messages in flight, shared memory, bounded delays
-or fixed time steps, nor for a `between` property that reads clocks. In rounds there is none with
-crashes or losses, or if nodes send, sign or add to the history between ticks. A proof need not
-terminate: it is abandoned if each of MAX_DUPLICATES duplicates of a message leads to a new
+or fixed time steps, nor for a `between` property that reads clocks. Neither is there one for a
+failure detector's reports, or for more crashes than a group may have at once. In rounds there is
+none with crashes or losses, or if nodes send, sign or add to the history between ticks. A proof
+need not terminate: it is abandoned if each of MAX_DUPLICATES duplicates of a message leads to a new
 state, and otherwise only shares its time with the search (`prover`).
 """
