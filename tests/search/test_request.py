@@ -68,7 +68,7 @@ def test_a_bound_may_be_lifted(name: str) -> None:
     ("protocol", "line", "why"),
     [
         ("consensus/paxos", "search horizon=3", "unknown bound 'horizon'"),
-        ("leases/lease_service", "search timers=3", "unknown bound 'timers'"),
+        ("leases/lease_service", "search timers=3", "use horizon= instead of timers="),
         ("leases/lease_service", "search drifts=1", "unknown bound 'drifts'"),
     ],
 )
@@ -215,8 +215,3 @@ def test_a_held_message_is_released_along_the_path() -> None:
     run = played("consensus/paxos", "ask p1 Propose value=A", "hold Prepare p1>a1")
     found = run_request(run, read(run, "way a1.promised == (1, p1)"))
     assert found.trace == ("release Prepare p1>a1", "deliver Prepare p1>a1")
-
-
-def test_a_bound_on_timeouts_with_clocks_is_refused_with_the_bound_that_applies() -> None:
-    with pytest.raises(BadInput, match="use horizon= instead of timers="):
-        read(session("lease_service"), "search timers=0")
