@@ -39,14 +39,15 @@ These are the searches that find them. To see a run, put the options after the n
 
     playground search consensus/paxos --set bug=no_log_round ...
 
-Where the options begin with the name of a scenario, use it in place of the protocol.
+Where the options begin with the name of a scenario, use it in place of the protocol. The search then
+starts where `--until` stops the script, and steps are counted from there.
 Some bugs [need other settings](#masked-bugs) than the defaults.
 
 | Column | Meaning |
 |---|---|
 | steps | the length of the run, which is a shortest one |
 | 0 | the goal is unreachable from the start |
-| ~ | found by random walks; no step of the run can be left out |
+| ~ | not known to be a shortest run: it is a shrunk random walk, or a livelock whose length depends on the time allowed |
 | ° | the model does not promise the property in this run, but the correct protocol satisfies it |
 | states | how many states the search had visited by then |
 
@@ -75,11 +76,11 @@ Silence is no promise: a cluster smaller than the default, such as `n=1`, masks 
 
 LIMIT = "--states 400000 --time 600"
 
-ENDLESS = "views grow forever, so no search can show that the goal is unreachable"
+ENDLESS = "views grow forever, so no search can show that the goal is unreachable; see `hs_stuck`"
 BEYOND: dict[tuple[str, str, str], str] = {
     ("byzantine/hotstuff", "no_or", "answered"): ENDLESS,
 }
-"""The bugs that no search finds, with the reason. Scripts in `tests/protocols` show them."""
+"""The bugs that no search finds, with the reason and a lesson that shows them."""
 
 
 class Row(NamedTuple):
@@ -180,7 +181,7 @@ def page(renewed: Collection[str] = ()) -> str:
             if needs := file.find_mask({"bug": name}).spell():
                 text += f"- {file.name} {name}: `{needs}`\n"
     text += "\n## Beyond these searches\n\n"
-    text += "Scripts in `tests/protocols` show these:\n\n"
+    text += "Lessons show these:\n\n"
     for (protocol, bug, broken), why in BEYOND.items():
         text += f"- {protocol} {bug} ({label_of(protocol, broken)}): {why}\n"
     return text

@@ -45,15 +45,17 @@ says how far the search got:
 
 | Cell | Meaning |
 |---|---|
-| – | no violation with up to `--forgeries` forgeries: the search was complete |
+| – | no violation within the bounds that the options set, such as `--forgeries 1 --timers 0`: the search was complete |
 | … | no violation in the first {STATES:,} states, or in `--states` of them |
 
 The traitor is one node, usually the one that the external attacker impersonates, so a dash says
 nothing about other traitors. `mac` and `sig` are searched where the protocol assumes them, and
 otherwise repeat the column to their left.
 
-The last columns show the external attacker's messages, a lesson on the attack if there is one, and
-the search that finds it. With `--save FILE`, that search writes a scenario.
+The last columns show the external attacker's messages, a lesson in which such an attacker breaks
+the protocol, and the options of the search. The lesson may show another attack. With `--save FILE`, a
+search that finds a violation writes a scenario. The searches for a traitor use the same bounds,
+[with some exceptions](#other-options-for-traitors).
 
 `python -m docs.generate.forgeries` runs these searches and writes this page.
 """
@@ -61,6 +63,13 @@ the search that finds it. With `--save FILE`, that search writes a scenario.
 TABLE = """
 | protocol | `none` | `channel` | `mac` | `sig` | external attack | lesson | `search` options |
 |---|---|---|---|---|---|---|---|
+"""
+
+TRAITOR_OPTIONS = """
+## Other options for traitors
+
+These protocols' columns `channel`, `mac` and `sig` come from searches with other options:
+
 """
 
 PROOFS = """
@@ -259,7 +268,8 @@ def page(renewed: Collection[str] = ()) -> str:
     old = {line.split(" | ")[0].removeprefix("| "): line for line in known()} if renewed else {}
     kept = {protocol: line for protocol, line in old.items() if protocol not in renewed}
     table = "".join(f"{kept.get(name) or row(name)}\n" for name in names())
-    return HEAD + TABLE + table + PROOFS
+    liars = "".join(f"- {name}: `{options}`\n" for name, options in sorted(LIARS.items()))
+    return HEAD + TABLE + table + TRAITOR_OPTIONS + liars + PROOFS
 
 
 def known() -> list[str]:

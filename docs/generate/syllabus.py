@@ -28,9 +28,9 @@ INTRODUCTION = """\
 
 The course `semester` is one path through the lessons: {weeks} weeks, {parts} lessons and exercises,
 and about {hours} hours. Each week goes from the normal case to a failure, its fix and exercises.
-Each protocol's first lesson states its rules, and `=` shows them at any time. The exercises are of
-the kinds that exams set: build a run from a given state or under a changed rule, or say whether one
-is possible.
+Each protocol's first lesson states its rules, and `=` shows them, unless they would give away an
+answer. The exercises are of the kinds that exams set: build a run from a given state or under a
+changed rule, or say whether one is possible.
 
 | To | Run |
 | --- | --- |
@@ -39,7 +39,7 @@ is possible.
 | go deeper after a week | `playground course NAME` |
 
 It assumes programming, and no knowledge of distributed systems. `playground tutorial` teaches the
-keys that the exercises need. `N` opens the next lesson. The
+basic keys. `N` opens the next lesson. The
 [menu](screen.md#choose-something-to-play) remembers what you have finished, shows each week's
 score, and [asks missed questions again](progress.md).
 To test an answer of your own, see [Check an exam question](exam_questions.md).
