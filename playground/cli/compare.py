@@ -108,7 +108,7 @@ def comparison_json(
                 earlier_part = steps.pop()
                 step["expectations"] = earlier_part["expectations"] + step["expectations"]
             steps.append(step)
-        ended = side_by_side.end() if side_by_side.done == side_by_side.total else []
+        ended = side_by_side.conclude()
     except KeyboardInterrupt:
         sentence = f"Interrupted at step {side_by_side.place}."
         raise PartialResult(sentence, _report(script, side_by_side, steps, [])) from None

@@ -80,7 +80,7 @@ class ComparisonPrinter:
                 print_conclusion(self._out, lanes.comparison.lesson)
             _print_phases(lanes.rows)
             tail = [each for row in lanes.play(until) for each in row.expectations]
-            end = lanes.end() if lanes.done == lanes.total else []
+            end = lanes.conclude()
         except KeyboardInterrupt:
             raise KeyboardInterrupt(f"Interrupted at step {lanes.place}.") from None
         print()

@@ -39,7 +39,7 @@ def canonical_key(world: World) -> tuple[Any, ...]:
     only the set of messages that may arrive next.
     """
     messages = _list_reachable(world)
-    ranks = {number: rank for rank, number in enumerate(_numbers_in_use(world), start=1)}
+    ranks = {number: rank for rank, number in enumerate(numbers_in_use(world), start=1)}
 
     def rename(part: Any, pid: Pid) -> Any:
         now = world.time.local(pid) if world.time else TIME_ORIGIN
@@ -90,7 +90,7 @@ def is_overtaking(before: World, after: World) -> bool:
 
 
 def _list_gaps(world: World) -> list[int]:
-    return [high - low for low, high in pairwise(_numbers_in_use(world))]
+    return [high - low for low, high in pairwise(numbers_in_use(world))]
 
 
 def _list_reachable(world: World) -> list[Envelope]:
@@ -104,7 +104,7 @@ def _list_reachable(world: World) -> list[Envelope]:
 
 
 @lru_cache(maxsize=4096)
-def _numbers_in_use(world: World) -> tuple[int, ...]:
+def numbers_in_use(world: World) -> tuple[int, ...]:
     """Return the distinct ranked numbers in the world, in ascending order."""
     messages = (envelope.message for envelope in _list_reachable(world))
     parts = [*world.nodes.values(), *messages, *(timer for _, timer in world.timers)]

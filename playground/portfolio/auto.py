@@ -180,12 +180,14 @@ def _list_separate_goals(session: Session, options: SearchOptions) -> list[str]:
 def _add_goals(found: SearchOutcome, goals: RisingBounds) -> SearchOutcome:
     """Add what the goals' series has covered to the outcome of the main one."""
     assert found.auto is not None
+    report = goals.conclude().auto
+    assert report is not None
     untried = found.result.untried
-    if goals.completed:  # it has looked for dead ends, which leaves only cycles without progress
+    if report.completed:  # it has looked for dead ends, which leaves only cycles without progress
         untried = (
             *(gap for gap in untried if gap != SkippedCheck.LIVENESS),
             SkippedCheck.LIVELOCKS,
         )
     excused = (*found.result.not_promised, *goals.excused.values())
     result = replace(found.result, untried=untried, not_promised=excused)
-    return replace(found, result=result, auto=found.auto._replace(goals=goals.conclude().auto))
+    return replace(found, result=result, auto=found.auto._replace(goals=report))

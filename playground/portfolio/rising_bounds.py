@@ -74,6 +74,8 @@ class RisingBounds:
     queue       the points to search, each with its limit on states
     known       the points that have left the queue, which no other point may queue again
     completed   the searches that have ended without a violation
+    undecided   those among them that sought dead ends and met the user's depth: they prove nothing,
+                since a dead end shows only when all states behind it are explored
     excluded    those whose violation is outside the model
     unfinished  the last one that the user's limit has stopped, and `stopped` that limit
     best        the largest completed search that includes the plain one, or else the plain one
@@ -96,13 +98,15 @@ class RisingBounds:
         if not kinds and all(p.kind == "eventually" for p in session.properties):
             kinds = {p.kind for p in session.properties}
         ladders = list_ladders(session.world, options, "eventually" in kinds)
-        if kinds == {"eventually"}:  # a search for dead ends fires timers without limit
+        self.has_only_goals = kinds == {"eventually"}
+        if self.has_only_goals:  # a search for dead ends fires timers without limit
             ladders = [ladder for ladder in ladders if ladder.name != "timers"]
         self.ladders = ladders
         self.origin = tuple(ladder.start for ladder in self.ladders)
         self.queue = {self.origin: FIRST_STATES}
         self.known: set[Point] = set()
         self.completed: dict[Point, AutoAttempt] = {}
+        self.undecided: set[Point] = set()
         self.excluded: dict[Point, AutoAttempt] = {}
         self.unfinished: AutoAttempt | None = None
         self.best: SearchOutcome | None = None
@@ -236,6 +240,8 @@ class RisingBounds:
         result = found.result
         is_complete = result.stopped in (None, "depth")  # the series never raises the depth
         self._update_best(point, found, is_complete)
+        if result.stopped == "depth" and self.has_only_goals:
+            self.undecided.add(point)
         if is_complete:
             self.completed[point] = self._summarize(found)
             limit = max(FIRST_STATES, GROWTH * result.states)
@@ -357,10 +363,11 @@ class RisingBounds:
 
     def _list_largest_completed(self) -> tuple[AutoAttempt, ...]:
         """Return the completed searches that no other includes, those with most inputs first."""
+        decided = [point for point in self.completed if point not in self.undecided]
         largest = [
-            attempt
-            for point, attempt in self.completed.items()
-            if not any(other != point and _is_within(point, other) for other in self.completed)
+            self.completed[point]
+            for point in decided
+            if not any(other != point and _is_within(point, other) for other in decided)
         ]
         return tuple(sorted(largest, key=lambda attempt: (-attempt.inputs, -attempt.states)))
 

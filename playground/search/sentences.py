@@ -171,7 +171,7 @@ def describe_series(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentence]:
     if found.result.violation:
         yield from series.describe_success()
         return
-    yield from series.describe_completed()
+    yield from series.describe_completed(found.options.bounds.depth)
     yield from series.describe_goals()
     yield from series.describe_known_bugs(lists_each=bool(found.session.changes))
     yield series.describe_end(found.options.bounds)
@@ -190,9 +190,12 @@ class _Series(NamedTuple):
         if attempt.bug:
             yield Sentence(f"These are the bounds of the known bug {attempt.bug}.")
 
-    def describe_completed(self) -> Iterator[Sentence]:
+    def describe_completed(self, depth: int | None) -> Iterator[Sentence]:
         completed = self.report.completed
-        largest = "The largest bounds that it completed:" if completed else "It completed none."
+        extent = "" if depth is None else f" up to {self.syntax.spell_option('depth', depth)}"
+        largest = f"The largest bounds that it completed{extent}:"
+        if not completed:
+            largest = "It completed none."
         yield Sentence(f"{self.syntax.auto} ran {self._format_searches()}. {largest}")
         for attempt in completed[:MAX_COMPLETED_BOUNDS]:
             yield Sentence(self._format_attempt(attempt), indent=2)

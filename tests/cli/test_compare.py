@@ -75,6 +75,37 @@ def test_two_protocols_are_compared_by_lines_of_a_file(cli: Cli, tmp_path: Path)
     assert ran.status == 0 and "Step 4 of 4. finish." in ran.out
 
 
+HASTY = """
+title = "Deciding too early"
+
+[[lane]]
+name = "right"
+protocol = "consensus/paxos"
+
+[[lane]]
+name = "hasty"
+protocol = "consensus/paxos"
+setup = { bug = "decide_on_accept" }
+
+[[step]]
+do = ["ask p1 Propose value=A", "deliver Prepare p1>*", "deliver Promise *>p1"]
+
+[[step]]
+do = ["deliver Accept p1>a1"]
+
+[[step]]
+do = ["finish"]
+"""
+
+
+@pytest.mark.parametrize("form", [(), ("--json",)])
+@pytest.mark.parametrize(("until", "status"), [(1, 0), (2, 1)])
+def test_an_unexpected_bug_fails_a_script_that_is_cut_short(cli, tmp_path, until, status, form):
+    script = tmp_path / "hasty.toml"
+    script.write_text(HASTY)
+    assert cli("compare", script, f"--until={until}", *form).status == status
+
+
 @pytest.mark.parametrize(
     ("arguments", "sentence"),
     [

@@ -14,7 +14,7 @@ from playground.model_checker.liveness.goals import find_dead_end, find_liveness
 from playground.model_checker.liveness.livelock import find_livelock
 from playground.model_checker.result import Bounds
 from playground.model_checker.valency import find_valence
-from playground.protocol import Instant, Message, Model, Role, System, Verdict, eventually
+from playground.protocol import Instant, Message, Model, Role, System, Verdict, eventually, upon
 from playground.search.find import compute_valence, find_path, find_violation
 from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
@@ -153,6 +153,17 @@ def test_two_leaders_starve_each_other_for_ever() -> None:
     length = int(found.why().split("last ")[1].split()[0])
     begins = walked(duel.world, found.trace[:-length])
     assert canonical_key(begins) == canonical_key(found.world) and begins != found.world
+    assert found.why().endswith("apart from higher ballot numbers")
+
+
+def test_a_livelock_without_ballots_speaks_of_none() -> None:
+    class Echo(Counter):
+        @upon(Number)
+        def answer(self, src: str, n: int) -> None:
+            self.send(Number(n), src)
+
+    found = find_livelock(begin([Echo("a", 1), Echo("b", 0)]), success)
+    assert found is not None and found.why().endswith("the last 2 steps return to the same state")
 
 
 def test_a_session_that_replays_the_cycle_reports_a_livelock() -> None:

@@ -232,3 +232,11 @@ def test_it_raises_no_alarm_from_the_screens_first_state(name):
     asks = () if session.state.asks else parse_inputs(session)
     options = SearchOptions(auto=True, asks=asks, bounds=Bounds(seconds=2))
     assert check_protocol(session, options).result.violation is None
+
+
+def test_a_search_that_met_the_depth_proves_no_goal(cli):
+    command = ["search", "2pc", "--set=participants=1", "--auto", "--depth=1", "--crashes=0"]
+    said = cli(*command).out
+    assert "The largest bounds that it completed up to --depth 1:" in said
+    assert "No search of the goals was complete" in said and "liveness not checked" in said
+    assert cli(*command, "--json").json["auto"]["goals"]["completed"] == []

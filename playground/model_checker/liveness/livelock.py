@@ -33,6 +33,7 @@ from playground.core.client_programs import required_inputs
 from playground.core.cycles import CycleDetector
 from playground.core.enabled import next_inputs
 from playground.core.perfect_detector import crash_reports
+from playground.core.ranks import numbers_in_use
 from playground.model_checker.alarm import pause_alarms
 from playground.model_checker.result import Bounds, Violation
 from playground.protocol import Choice, Clash, Property
@@ -56,10 +57,11 @@ oldest. Order lets one exchange finish, and the remaining steps let a timer inte
 
 
 class Lasso(NamedTuple):
-    """A trace whose last `length` steps form a cycle."""
+    """A trace whose last `length` steps form a cycle, in which ballot numbers may rise."""
 
     trace: tuple[Action, ...]
     length: int
+    raises_ballots: bool
 
 
 def find_livelock(
@@ -88,9 +90,11 @@ def find_livelock(
     if best is None:
         return None
     message = f"livelock: the last {best.length} steps return to the same state"
+    if best.raises_ballots:
+        message += ", apart from higher ballot numbers"
     with pause_alarms():
         found = Violation.of(start, goal, best.trace, "circle")
-    return replace(found, verdict=Clash(f"{message}, apart from higher ballot numbers"))
+    return replace(found, verdict=Clash(message))
 
 
 def _walk(start: World, goal: Property, random: Random, steps: int) -> Lasso | None:
@@ -115,7 +119,8 @@ def _walk(start: World, goal: Property, random: Random, steps: int) -> Lasso | N
         worlds.append(world)
         first = cycles.visit(n, world).since
         if first is not None and _is_fair(worlds[first], actions[first:]):
-            return Lasso(tuple(actions), n - first)
+            raises_ballots = numbers_in_use(worlds[first]) != numbers_in_use(world)
+            return Lasso(tuple(actions), n - first, raises_ballots)
     return None
 
 

@@ -209,11 +209,21 @@ class SideBySide:
         """Check each lane's final expectations, and report any bug that it does not expect."""
         found: list[tuple[str, Expectation]] = []
         for lane in self.lanes:
-            session = self.sessions[lane.name]
             found += self._compare(lane.name, lane.end, 0)
-            bugs = expectations.unexpected_bugs(session, self.list_expectations(lane))
-            found += [(lane.name, e) for e in bugs]
+            found += self._find_surprises(lane)
         return found
+
+    def conclude(self) -> list[tuple[str, Expectation]]:
+        """Return what can be checked where the script has stopped. Before its end, the final
+        expectations do not apply yet, but an unexpected bug counts.
+        """
+        if self.done == self.total:
+            return self.end()
+        return [each for lane in self.lanes for each in self._find_surprises(lane)]
+
+    def _find_surprises(self, lane: Lane) -> list[tuple[str, Expectation]]:
+        bugs = expectations.unexpected_bugs(self.sessions[lane.name], self.list_expectations(lane))
+        return [(lane.name, bug) for bug in bugs]
 
     def warnings(self) -> list[str]:
         """Describe outdated expectations, and the bugs besides those that each lane expects."""
