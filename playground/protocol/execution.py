@@ -331,4 +331,4 @@ def _assign_first_values(node: Role, names: tuple[str, ...]) -> None:
         value = node._first_values[name](node)
         if type(value) in MUTABLE_TYPES:
             raise make_mutable_field_error(node, name, value)
-        node.__dict__[name] = value
+        node.__dict__[name] = fixed(value)

@@ -143,3 +143,10 @@ def test_a_misspelt_assumption_is_named(needs: set[str]) -> None:
         @always(needs=needs)
         def wrong(system: System) -> Verdict:
             return True
+
+
+def test_an_initial_set_has_a_fixed_order() -> None:
+    class Spelling(Role):
+        letters: frozenset[str] = initially(lambda self: frozenset("qwertyuiop"))
+
+    assert list(Spelling("a").letters) == sorted("qwertyuiop")
