@@ -45,7 +45,7 @@ says how far the search got:
 
 | Cell | Meaning |
 |---|---|
-| – | no violation within the bounds that the options set, such as `--forgeries 1 --timers 0`: the search was complete |
+| – | no violation within the bounds, such as `--forgeries 1 --timers 0`: the search was complete |
 | … | no violation in the first {STATES:,} states, or in `--states` of them |
 
 The traitor is one node, usually the one that the external attacker impersonates, so a dash says
@@ -53,8 +53,8 @@ nothing about other traitors. `mac` and `sig` are searched where the protocol as
 otherwise repeat the column to their left.
 
 The last columns show the external attacker's messages, a lesson in which such an attacker breaks
-the protocol, and the options of the search. The lesson may show another attack. With `--save FILE`, a
-search that finds a violation writes a scenario. The searches for a traitor use the same bounds,
+the protocol, and the options of the search. The lesson may show another attack. With `--save FILE`,
+a search that finds a violation writes a scenario. The searches for a traitor use the same bounds,
 [with some exceptions](#other-options-for-traitors).
 
 `python -m docs.generate.forgeries` runs these searches and writes this page.
