@@ -23,6 +23,7 @@ from playground.core import (
     Replay,
     SetClock,
     Tick,
+    World,
 )
 from playground.protocol import Event as ProtocolEvent
 from playground.protocol import Message, Pid
@@ -296,16 +297,25 @@ def _find_mishap(
     if step.discarded:
         return "discarded", "; ".join(map(str, step.discarded))
     if step.lost:
-        # Messages to crashed nodes stay in flight until a round ends or their deadline passes.
-        time_passes = isinstance(result.action, Tick | Elapse)
-        how = "their receivers are down" if time_passes else "across the partition"
-        return "lost", f"{len(step.lost)} lost: {how}"
+        return "lost", _describe_losses(before.world, result)
     if isinstance(result.action, Deliver) and not step.node_steps:
         return "ignored", "ignored"
     went_down = naturally(result.state.world.down - before.world.down)
     if went_down and not isinstance(result.action, Crash):
         return "crashed", f"{', '.join(went_down)} crashed in the middle of this step"
     return None, _describe_hidden_effect(result)
+
+
+def _describe_losses(before: World, result: Transition) -> str:
+    """Count the messages that a step has lost, by their cause."""
+    lost = result.step.lost
+    # Messages to crashed nodes stay in flight until a round ends or their deadline passes. The
+    # messages of the next round are new, so only a partition drops them.
+    time_passes = isinstance(result.action, Tick | Elapse)
+    waiting = set(before.network) if time_passes else set()
+    waited = sum(envelope in waiting for envelope in lost)
+    causes = {"their receivers are down": waited, "across the partition": len(lost) - waited}
+    return "; ".join(f"{count} lost: {cause}" for cause, count in causes.items() if count)
 
 
 def _describe_hidden_effect(result: Transition) -> str:

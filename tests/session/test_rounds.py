@@ -37,6 +37,24 @@ def test_a_round_is_one_delay_even_for_a_node_that_receives_nothing() -> None:
     assert (cost(run.state)["delays"], run.state.decisions["p1"].depth) == (2, 2)
 
 
+@pytest.mark.parametrize(
+    ("lines", "detail"),
+    [
+        (["tick", "crash p3", "tick"], "2 lost: their receivers are down"),
+        (["cut p1>p2", "tick"], "1 lost: across the partition"),
+        (
+            ["tick", "deliver * p1>p2", "cut p1>p2", "crash p3", "tick"],
+            "2 lost: their receivers are down; 1 lost: across the partition",
+        ),
+    ],
+)
+def test_a_new_round_says_why_it_loses_messages(lines, detail) -> None:
+    run = Session(load("flood_set"), model=Model(timing="rounds", crashes=1, partitions="drop"))
+    for line in (*PROPOSALS, *lines):
+        run.say(line)
+    assert run.last().detail == detail
+
+
 def test_a_tick_that_is_cut_short_at_one_node_is_whole_at_the_others() -> None:
     run = flooded("tick", "crash p1 after=1")
     assert [f"{f.envelope.src}>{f.envelope.dst}" for f in run.state.in_flight()] == [

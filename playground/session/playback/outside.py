@@ -13,12 +13,13 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Callable, Sequence
 
-from playground.core import Action, Crash, Drop, Edit, World, step
+from playground.core import Action, Crash, Drop, Edit, Tick, World, step
 from playground.core.assumptions import Breach, find_breaches, merge_breaches
 from playground.core.step import Step, perform
 from playground.core.world import Rules
 from playground.session.history import History
 from playground.session.session import Session
+from playground.session.state import Outside
 from playground.session.transitions import CrashInStep
 from playground.values import replace
 
@@ -74,8 +75,16 @@ def lists_former_breaches(entries: Sequence[str], session: Session) -> bool:
     2. The same, and the faults of clients count too.
     3. The present rules, except that a node is correct again once it has recovered from a crash
        that counted as Byzantine. The first two have this as well.
+
+    All of them missed the messages that a partition drops as a round begins, and so did a version
+    that otherwise had the present rules.
     """
     history = session.history
+    noticed = [
+        each.breach for each in session.state.outside if not _is_loss_in_round(each, history)
+    ]
+    if lists_exactly(entries, noticed):
+        return True
     rules = session.world.rules
     model = dataclasses.replace(rules.model, partitionable=False, clock_error=None)
     with_clients = dataclasses.replace(model, among=None)
@@ -87,6 +96,11 @@ def lists_former_breaches(entries: Sequence[str], session: Session) -> bool:
     if session.state.rebooted:
         return lists_exactly(entries, _replay_as_formerly(history, rules, perform))
     return False
+
+
+def _is_loss_in_round(outside: Outside, history: History) -> bool:
+    is_loss = outside.breach.assumption == "reliable links"
+    return is_loss and isinstance(history.action(outside.step), Tick)
 
 
 def _replay_as_formerly(
@@ -106,6 +120,8 @@ def _replay_as_formerly(
         count = len(found)
         if result.action is not None:
             done = apply(world, result.action)
+            if isinstance(result.action, Tick):
+                done = replace(done, lost=())
             found += find_breaches(world, result.action, done)
             world = done.world
     return found

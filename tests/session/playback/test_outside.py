@@ -101,6 +101,7 @@ def test_a_running_total_may_be_expected_with_its_earlier_values(outside, ok) ->
 
 
 HELD = "cut {p1} | {p2}; ask p1 Learn; tick; choose p1 Call pid=p2; tick"
+CUT_ROUND = f"cut {{p1}} | {{p2,p3}}; {FULL_ROUND}"
 OVERTAKEN = f"{PAID}; ask p1 Snapshot; edit m1 amount=1; deliver m2"
 INTERRUPTED = "ask p1 Propose value=A; crash p1 after=2; hold m1; crash a1"
 
@@ -110,6 +111,7 @@ INTERRUPTED = "ask p1 Propose value=A; crash p1 after=2; hold m1; crash a1"
     [
         ("two_phase_commit", 'setup.bug = "two_faced"', "ask c Begin", [], ["byzantine bound"]),
         ("gossip", 'model.partitions = "hold"', HELD, ["1 message late for the round"], []),
+        ("flood_set", 'model.partitions = "drop"', CUT_ROUND, [], ["reliable links"]),
         ("raft_joint", "model.crashes = 1", "crash p4; crash p5", ["2 crashes > 1"], []),
         ("paxos", "", INTERRUPTED, ["crash bound"], []),
         ("abd_atomic", "", "crash S1; crash w1", ["2 crashes > 1"], []),
