@@ -2,7 +2,7 @@
 
 A safety property holds or is violated.  A goal has one of these verdicts:
 
-    reached   it holds, or has held
+    reached   it holds
     blocked   even a fair continuation does not reach it: the run ends, or continues with only
               retransmissions and ever higher ballots
     livelock  the run has completed a cycle without reaching it: a state recurred, comparing
