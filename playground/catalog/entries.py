@@ -105,7 +105,7 @@ class Entry(NamedTuple):
 
     @property
     def is_normal_case(self) -> bool:
-        named = NORMAL_CASE in " ".join((self.title, *self.aliases))
+        named = NORMAL_CASE in " ".join((self.title, *self.aliases)).lower()
         return self.kind == "scenario" and (named or self.introduces(self.protocol))
 
     def introduces(self, protocol: str) -> bool:

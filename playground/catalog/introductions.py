@@ -111,7 +111,7 @@ def _list_taught(entry: Entry, script: Path) -> list[str]:
     NAME, even if the script plays another one on top of it.
     """
     named = [_identify(name, script.parent) for name in entry.parts]
-    aliases = [alias for alias in entry.aliases if NORMAL_CASE in alias]
+    aliases = [alias for alias in entry.aliases if NORMAL_CASE in alias.lower()]
     keys = {key for alias in aliases for key in make_keys(alias)}
     if not keys:
         return named

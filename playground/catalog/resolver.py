@@ -168,6 +168,7 @@ def find_candidates(
     """Return the entries of these kinds that fit a name best. More than one is an ambiguity."""
     if len(name) > MAX_NAME_LENGTH or is_lacking(name, listed):
         return []
+    listed = _reserve_installed_name(name, listed)
     accepted = [entry for entry in listed if entry.kind in kinds]
     others = [entry for entry in listed if entry.kind not in kinds]
 
@@ -188,6 +189,15 @@ def find_candidates(
     return []
 
 
+def _reserve_installed_name(name: str, listed: Sequence[Entry]) -> Sequence[Entry]:
+    """Leave out the files if an installed entry of any kind has this name or alias. A file must not
+    take it over, since opening the file may run code.
+    """
+    installed = [entry for entry in listed if not is_path(entry.name)]
+    has_files = len(installed) < len(listed)
+    return installed if has_files and _try_matchers(name, installed, NAME_MATCHERS) else listed
+
+
 def _try_matchers(name: str, listed: Sequence[Entry], matchers: Sequence[Matcher]) -> list[Entry]:
     """Return the entries of the first matcher that finds any."""
     for match in matchers:
@@ -198,6 +208,7 @@ def _try_matchers(name: str, listed: Sequence[Entry], matchers: Sequence[Matcher
 
 def match_whole_name(name: str, listed: Sequence[Entry]) -> list[Entry]:
     """Return the entries that have this name, alias, topic or title, best first."""
+    listed = _reserve_installed_name(name, listed)
     matchers = (*NAME_MATCHERS, _match_topic, *TITLE_MATCHERS)
     return [*dict.fromkeys(e for match in matchers for e in match(name, listed))]
 
@@ -291,9 +302,7 @@ def _match_name(name: str, listed: Sequence[Entry]) -> list[Entry]:
 
 
 def _match_alias(name: str, listed: Sequence[Entry]) -> list[Entry]:
-    """Match aliases. A file cannot take over an installed alias, since opening it may run code."""
-    found = _select_by_spelling(name, listed, lambda entry: entry.aliases)
-    return [entry for entry in found if not is_path(entry.name)] or found
+    return _select_by_spelling(name, listed, lambda entry: entry.aliases)
 
 
 def _match_title(name: str, listed: Sequence[Entry]) -> list[Entry]:
