@@ -31,6 +31,7 @@ from playground.model_checker.result import Bounds
 from playground.model_checker.traces.causality import reorder
 from playground.model_checker.walks.tally import Failure
 from playground.protocol import Clash, Property
+from playground.protocol.properties import Excuse
 from playground.search.counterexample import (
     copy_session,
     hint_at_recovery,
@@ -163,11 +164,14 @@ class Finding:
         if violated := list(dict.fromkeys(broken)):
             yield f"The run also violates {join_words(violated)}."
         if down := sorted(self.session.world.down):
-            name = self.property.name
-            yield (
-                f"If the goal is not promised without {join_words(down)}, declare "
-                f'{name} = {name}.unless("permanent crash").'
-            )
+            declaration = declare_excuse(self.property, "permanent crash")
+            yield f"If the goal is not promised without {join_words(down)}, declare {declaration}."
+
+
+def declare_excuse(goal: Property, excuse: Excuse) -> str:
+    """Return the line that adds an excuse to a goal. It repeats those that `unless` replaces."""
+    excuses = ", ".join(f'"{each}"' for each in sorted({*goal.excuses, excuse}))
+    return f"{goal.name} = {goal.name}.unless({excuses})"
 
 
 def confirm_stall(session: Session, stall: Stall) -> StallKind | None:

@@ -69,6 +69,7 @@ def make_plan(session: Session, scope: Scope) -> Plan:
         projections=projections,
         reboots=scope.reboots,
         past_requests=session.state.list_asks(),
+        past_faults=session.state.faults,
     )
     plan = replace(plan, exemptions=_find_exemptions(session, scope, plan))
     return with_workload_goals(plan) if scope.vary and not scope.properties else plan

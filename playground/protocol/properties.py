@@ -143,7 +143,7 @@ class Property:
 
     def unless(self, *excuses: Excuse) -> Property:
         """Return a copy of this goal that the fuzzer does not check in runs with any of the given
-        faults.
+        faults. They replace those of an earlier call.
         """
         if self.kind != "eventually":
             raise TypeError(f"{self.name} is not a goal; for a safety property, use `needs`")

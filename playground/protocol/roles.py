@@ -219,8 +219,8 @@ class Role(RoleBase):
     def choose(self, *options: Choice) -> None:
         """Make a nondeterministic choice, such as a coin toss or a gossip partner.
 
-        One of the options is the node's next event. The user or a seed picks it; a search tries
-        all.
+        One of the options is the node's next event, after its messages to itself. The user or a
+        seed picks it; a search tries all.
         """
         if not options:
             raise ValueError("choose() needs at least one option")

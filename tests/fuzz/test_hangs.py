@@ -104,6 +104,21 @@ def test_a_hang_after_a_loss_says_how_to_allow_it(tmp_path):
     assert fuzz(lossy.load(tmp_path, declaration), 2_000).check().goal_notes == ()
 
 
+def test_the_advice_keeps_the_excuses_that_a_goal_has(tmp_path):
+    lossy = Gathering("none", network="lossy")
+    protocol = lossy.load(tmp_path, 'released = released.unless("traitor")')
+    assert 'released.unless("loss", "traitor")' in str(fuzz(protocol, 2_000))
+
+
+def test_a_fault_before_the_campaign_excuses_a_goal_which_is_then_not_checked(tmp_path):
+    lossy = Gathering("none", network="lossy")
+    session = Session(lossy.load(tmp_path, 'released = released.unless("loss")'))
+    for line in ("ask p1 Join", "ask p2 Join", "drop m1"):
+        session.say(line)
+    result = fuzz_session(session, Scope(asks=()), Budget(steps=500)).check()
+    assert result.unchecked == ["released"]
+
+
 def test_a_hang_without_a_proof_is_a_note_in_every_report(tmp_path, monkeypatch):
     monkeypatch.setattr(dead_ends, "PROOF_STATES", 50)
     protocol = Gathering(poll="idle", network="clocks").load(tmp_path)
