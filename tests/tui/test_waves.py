@@ -9,6 +9,7 @@ from playground.session.playback.save import as_scenario
 from playground.session.waves import split_waves
 from playground.teaching.compare.lanes import SideBySide
 from playground.tui.app import Playground, open_comparison
+from playground.tui.dialogs import long_run_screen
 from playground.tui.screens.audience import Audience
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.waves import WAVE_SECONDS
@@ -87,6 +88,16 @@ async def test_another_key_acts_on_the_result_and_a_click_on_the_footer_finishes
         await d.press("J", "comma")
         await d.click("finish step")
         assert d.play.narrator.open and d.step == 7
+
+
+@on_screen
+async def test_a_slow_step_of_a_comparison_can_be_taken_wave_by_wave(tmp_path, monkeypatch):
+    monkeypatch.setattr(long_run_screen, "run_briefly", lambda _: False)
+    async with opening(tmp_path, COMPARISON) as d:
+        await d.press("comma")
+        await d.until(lambda: "wave 1 of 3" in d.text())
+        await d.press("comma")
+        assert "wave 2 of 3" in d.text()
 
 
 @on_screen

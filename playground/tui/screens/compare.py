@@ -306,7 +306,7 @@ class Compare(QuizScreen, CommandScreen):
             if joined is None:
                 return
             turning = joined
-        self.call_later(self._finish_behind_dialog, turning)
+        self.call_later(self._finish_behind_dialog, turning, by_hand)
 
     def _finish_turn(self, turning: LongTask[Turn], by_hand: bool = False) -> LongTask[Turn] | None:
         """Complete a turn. If the same key press also plays the script's next step, begin and
@@ -318,7 +318,7 @@ class Compare(QuizScreen, CommandScreen):
         self._show_turns(by_hand)
         return None
 
-    def _finish_behind_dialog(self, turning: LongTask[Turn]) -> None:
+    def _finish_behind_dialog(self, turning: LongTask[Turn], by_hand: bool) -> None:
         """Show a progress dialog while a slow command runs in all lanes. Esc stops it there."""
 
         def finish(wrong: str | None) -> None:
@@ -326,8 +326,8 @@ class Compare(QuizScreen, CommandScreen):
                 self.warn(wrong)
                 return
             try:
-                if joined := self._finish_turn(turning):
-                    self._take_turns(joined)
+                if joined := self._finish_turn(turning, by_hand):
+                    self._take_turns(joined, by_hand)
             except BadInput as error:
                 self.warn(error.sentence)
                 return
