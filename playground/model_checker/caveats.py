@@ -12,7 +12,7 @@ from functools import partial
 
 from playground.core import Ask, World
 from playground.core.assumptions import tolerated_traitors
-from playground.core.crash_bounds import tolerated_crashes, total_crashes
+from playground.core.crash_bounds import tolerated_crashes, total_crashes, unbounded_nodes
 from playground.core.perfect_detector import detector_inputs, has_detector
 from playground.core.world import in_flight_indices
 from playground.model_checker.faults import ALL_CRASH_POINTS, Faults
@@ -91,7 +91,7 @@ def count_tolerated_down(start: World) -> int:
 def _describe_crash_bounds(start: World, faults: Faults) -> Iterator[str]:
     model = start.rules.model
     crashes = total_crashes(faults.crashes)
-    allowed = count_tolerated_down(start)
+    allowed = count_tolerated_down(start) + len(unbounded_nodes(start))
     if allowed and not isinstance(faults.crashes, int):  # the search had a bound for each role
         for role, most in faults.crashes.items():
             yield limit_count(most, "crash", "crashes", f" of {role}")

@@ -37,8 +37,8 @@ run, so a violation outside the model is allowed.
 
 HOLDS_ASSERTION = 'run.verdicts[{name!r}] != "violated"'
 
-_REACHABLE_ASSERTION = 'run.verdicts[{name!r}] not in ("blocked", "livelock")'
-"""The assertion for a run after which a goal is unreachable."""
+_REACHABLE_ASSERTION = 'run.verdicts[{name!r}] not in ("blocked", "livelock", "violated")'
+"""The assertion for a run after which a goal is unreachable, or in which a lasting one is lost."""
 
 
 def as_test(found: SearchOutcome, path: Path) -> str:

@@ -150,3 +150,31 @@ def test_so_does_that_of_a_program(tmp_path):
     related = relate_protocol(elsewhere, tmp_path, always=True)
     assert related.startswith("node:echo:../")
     assert related.endswith("/elsewhere/echo.py -- fast")
+
+
+TOGGLE = """
+from playground.protocol import *
+
+class Flip(Input): pass
+
+class Lamp(Role):
+    is_on: bool = False
+
+    @upon(Flip)
+    def flip(self): self.is_on = not self.is_on
+
+def setup(): return [Lamp("l")]
+def model(nodes): return Model()
+def workload(nodes): return [("l", Flip()), ("l", Flip()), ("l", Flip())]
+
+@eventually()
+def lit(system): return system.all(Lamp)[0].is_on
+"""
+
+
+@pytest.mark.parametrize("command", [["search"], ["fuzz", "--jobs", "1"]], ids=lambda c: c[0])
+def test_the_saved_test_of_a_lost_goal_fails(command, cli, project, monkeypatch):
+    (project / "lamp.py").write_text(TOGGLE)
+    ran = cli(*command, project / "lamp.py", "--property", "lit", "--save", "tests/test_lit.py")
+    assert ran.status == 1 and "no longer holds" in ran.out
+    assert_replays_after_a_move(cli, project, monkeypatch, "tests/test_lit.py")

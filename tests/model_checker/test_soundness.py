@@ -175,6 +175,11 @@ def test_the_verdict_names_what_the_model_allows_beyond_the_bounds(capsys):
     assert "liveness not checked" in out and "Add --auto to look further" in out
 
 
+def test_the_verdict_names_the_bound_on_crashes_if_only_clients_may_crash(capsys):
+    run(["search", "abd_regular", "--set", "servers=2", "--timers", "0"])
+    assert "one write, one read, no crashes," in " ".join(capsys.readouterr().out.split())
+
+
 def test_the_verdict_omits_faults_that_the_model_excludes(write):
     source = FORGED + "def model(nodes): return Model()"
     assert report_of(write(source))["untried"] == ["1 input"]
