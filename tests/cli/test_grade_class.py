@@ -11,11 +11,13 @@ import pytest
 
 from playground.catalog import scenarios
 from playground.catalog.scenario import load
+from playground.teaching.grading.grader import warnings
 from playground.teaching.grading.rows import Row, as_csv
 from playground.teaching.grading.submissions import collect, student_name
 from playground.teaching.grading.worker import JobLimits, Worker
 from playground.text.errors import BadInput
 from tests.cli.challenges import BEGIN, GOOD, TASK, WIN, solution, write
+from tests.systems import posix_only
 
 MARKING = "open('ran', 'w').close()\nfrom protocols.coordination.ricart_agrawala import *\n"
 
@@ -65,6 +67,21 @@ def test_a_challenge_matched_by_the_shell_never_judges_silently(cli):
     [warning] = ran.json["warnings"]
     assert warning.startswith("in/one_forged_yes.toml set the goal for 1 solution")
     assert warning in ran.err
+
+
+def test_a_challenge_whose_own_search_has_failed_does_not_judge_silently():
+    task = Row("task.toml", kind="unreadable", judged_by="task.toml")
+    [warning] = warnings([task, Row("s.toml", kind="solution", judged_by="task.toml")])
+    assert warning.startswith("task.toml set the goal for 1 solution")
+
+
+@posix_only
+@pytest.mark.parametrize("argument", ["in", "in/*", "in/*/*.toml", "in/**/*.toml", "./in/**"])
+def test_a_link_to_a_classmates_folder_is_reported_and_not_followed(argument):
+    write({"in/a/s.toml": GOOD})
+    Path("in/b").symlink_to("a")
+    found, _ = collect([argument], lambda _: False)
+    assert [each.file for each in found] == ["in/a/s.toml", "in/b"]
 
 
 @pytest.mark.parametrize(

@@ -82,7 +82,8 @@ def warnings(rows: Sequence[Row]) -> list[str]:
 
     A shell pattern may have matched a student's edited copy of the challenge.
     """
-    given = {row.file for row in rows if row.kind == "challenge"}
+    # A challenge whose own search has failed is "unreadable", but has set the goal all the same.
+    given = {row.file for row in rows if row.kind == "challenge" or row.file == row.judged_by}
     given -= scenarios.installed_files().keys()
     judged = Counter(row.judged_by for row in rows if row.kind == "solution")
     return [

@@ -7,6 +7,7 @@ import os
 import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import takewhile
 from pathlib import Path
 from typing import NamedTuple
 
@@ -112,8 +113,18 @@ def _expand_argument(argument: str) -> list[Path] | None:
     # Brackets are more often part of a name, as in "lab [week 1]/*", than a character class.
     for pattern in (argument.replace("[", "[[]"), argument):
         if names := glob.glob(pattern, recursive=True):  # noqa: PTH207 - it may be absolute
-            return _drop_clutter(map(Path, names))
+            return _drop_clutter({_stop_at_link(Path(name), Path(argument)) for name in names})
     return []
+
+
+def _stop_at_link(match: Path, pattern: Path) -> Path:
+    """Return the first link that a wildcard has led through, or else the match.
+
+    `glob` follows links to folders, and a student's link may lead to a classmate's solution.
+    """
+    typed = len([*takewhile(lambda part: glob.escape(part) == part, pattern.parts)])
+    found = (folder for folder in reversed(match.parents) if len(folder.parts) > typed)
+    return next(filter(os.path.islink, found), match)
 
 
 def _collect_files(entry: Path, skipped: list[Path]) -> list[Path]:
