@@ -184,7 +184,11 @@ class FairRun:
             each election adds to the log, so the run would neither end nor repeat itself
     """
 
-    def __init__(self, enough: Callable[[State], bool] = lambda _: False, seed: int = 0) -> None:
+    def __init__(
+        self, enough: Callable[[State], bool] = lambda _: False, seed: int = 0, reports: bool = True
+    ) -> None:
+        """With `reports`, a fail-stop model's crashes are reported. `run fifo` reports none."""
+        self._reports = reports
         self.period: int | None = None
         self.storm = False
         self._enough = enough
@@ -202,7 +206,8 @@ class FairRun:
         """
         if self._discards is None:
             self._discards = state.discards
-        action = _find_due_report(state) or self._fair.next(state)
+        report = find_due_report(state) if self._reports else None
+        action = report or self._fair.next(state)
         if action is None:
             self.period = 0
         elif is_choice(action):  # the next choice may differ, so this is not a cycle
@@ -244,7 +249,7 @@ class FairRun:
         return self.storm or (stalled and state.world.tampered and isinstance(timer, Fire))
 
 
-def _find_due_report(state: State) -> Ask | None:
+def find_due_report(state: State) -> Ask | None:
     """Return a report that a fail-stop model promises. In other models the user is the detector."""
     world = state.world
     due = world.rules.model.fail_stop and not world.choosing
@@ -384,7 +389,7 @@ class _LivelockDetector:
             return
         key, _, since = self._cycles.visit(step, state.world)
         # A step that changes nothing is no cycle, and a report that is due would end one.
-        if key != self._last_key and since is not None and not _find_due_report(state):
+        if key != self._last_key and since is not None and not find_due_report(state):
             self._note_cycle(since, state)
         self._last_key = key
 

@@ -13,7 +13,7 @@ from playground.session.playback.conditions import read
 from playground.session.schedule import FairSchedule
 from playground.session.session import Session
 from playground.session.transitions import advance
-from playground.session.verdicts import FairRun
+from playground.session.verdicts import FairRun, find_due_report
 from playground.text import commands as c
 from playground.text.errors import BadInput
 
@@ -31,13 +31,14 @@ def look_ahead(session: Session, wanted: str) -> Generator[int, None, c.RunComma
     state = session.state
     # A FairRun stops when the run repeats itself, but a counter in a field may still reach a value.
     may_name_field = "." in wanted
-    run = FairSchedule() if may_name_field else FairRun()
+    run = FairSchedule() if may_name_field else FairRun(reports=False)
     for steps in range(1, MAX_STEPS + 1):
         action = run.next(state)
         if action is None:
             repeats = isinstance(run, FairRun) and run.period
             over = "the run only repeats itself" if repeats else "nothing can happen"
-            raise BadInput(f"{wanted} never holds: after {steps - 1} events {over}")
+            unless = " unless a crash is reported, as by `finish`" if find_due_report(state) else ""
+            raise BadInput(f"{wanted} never holds{unless}: after {steps - 1} events {over}")
         try:
             state = advance(state, action, session.monitor).state
         except CannotStep as error:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+
 import pytest
 
 from playground.catalog.catalog import load
@@ -12,7 +14,7 @@ from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.text.styled_text import plain_text
 from playground.views.moments import branch_lines, compare_states, compare_steps, state_at
-from tests.helpers import find_run_until, played
+from tests.helpers import find_run_until, played, with_workload
 
 
 def paxos(*lines: str) -> Session:
@@ -194,3 +196,22 @@ def test_an_output_is_compared_as_a_value_however_it_is_typed() -> None:
     session.do(find_run_until(session, 'p1.output == Decided( "A" )'))
     typed = ("Decided(A)", "Decided( A )", "Decided(B)", "-")
     assert [compare(session, 0, "p1.output", t)[0].ok for t in typed] == [True, True, False, False]
+
+
+@pytest.mark.parametrize("protocol", ["chain_replication", "paxos", "two_phase_commit"])
+def test_a_goal_that_until_foresees_after_a_crash_is_reached(protocol: str) -> None:
+    for pid in Session(load(protocol)).world.nodes:
+        session = with_workload(load(protocol))
+        session.say(f"crash {pid}")
+        for goal in (p.name for p in session.properties if p.kind == "eventually"):
+            with suppress(BadInput):
+                session.do(find_run_until(session, f"{goal} reached"))
+                assert session.verdicts()[goal] == "reached"
+
+
+def test_until_says_that_a_crash_has_yet_to_be_reported() -> None:
+    session = played("chain_replication", "ask c1 Write value=A", "crash s2")
+    with pytest.raises(BadInput, match="never holds unless a crash is reported"):
+        find_run_until(session, "answered reached")
+    session.say("finish")
+    assert session.verdicts()["answered"] == "reached"
