@@ -105,8 +105,7 @@ def comparison_json(
         for row in side_by_side.play(until):
             step = _row_json(row) | {"step": side_by_side.numbering.number(row.number)}
             if steps and steps[-1]["step"] == step["step"]:  # a further part of that step
-                earlier_part = steps.pop()
-                step["expectations"] = earlier_part["expectations"] + step["expectations"]
+                _add_earlier_part(step, steps.pop())
             steps.append(step)
         ended = side_by_side.conclude()
     except KeyboardInterrupt:
@@ -114,6 +113,13 @@ def comparison_json(
         raise PartialResult(sentence, _report(script, side_by_side, steps, [])) from None
     end = [{"lane": name, **_expectation_json(e)} for name, e in ended]
     return _report(script, side_by_side, steps, end)
+
+
+def _add_earlier_part(step: dict[str, Any], earlier: dict[str, Any]) -> None:
+    """Keep what happened in an earlier part of a step. All else describes the state at its end."""
+    step["expectations"][:0] = earlier["expectations"]
+    for name, lane in step["lanes"].items():
+        lane["refused"][:0] = earlier["lanes"][name]["refused"]
 
 
 def _report(

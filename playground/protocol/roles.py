@@ -213,6 +213,7 @@ class Role(RoleBase):
         """Restart the live schedule's countdown of a running timer, without adding a crash point.
 
         This never moves a deadline on the node's local clock; for that, call `set_timer` again.
+        Like any effect, it separates the writes before it from those after it.
         """
         self._require_handler(Timer, timer).append(RestartTimer(timer))
 

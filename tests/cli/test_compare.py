@@ -75,6 +75,16 @@ def test_two_protocols_are_compared_by_lines_of_a_file(cli: Cli, tmp_path: Path)
     assert ran.status == 0 and "Step 4 of 4. finish." in ran.out
 
 
+def test_a_step_reports_the_refusals_of_all_its_parts(cli: Cli, tmp_path: Path) -> None:
+    lanes = "".join(f'[[lane]]\nname = "{name}"\nprotocol = "paxos"\n' for name in "ab")
+    first = '[[step]]\nsay = "x"\ndo = ["recover a1"]\n'
+    second = '[[step]]\ncontinues = true\nsay = "y"\ndo = ["crash a2"]\n'
+    (tmp_path / "c.toml").write_text(f'title = "t"\n{lanes}{first}{second}')
+    [step] = cli("compare", tmp_path / "c.toml", "--json").json["steps"]
+    [refusal] = step["lanes"]["a"]["refused"]
+    assert "a1 is not down" in refusal
+
+
 HASTY = """
 title = "Deciding too early"
 

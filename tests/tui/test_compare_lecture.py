@@ -14,6 +14,8 @@ from playground.tui.app import Playground
 from playground.tui.dialogs import long_run_screen
 from playground.tui.screens.audience import Audience
 from playground.tui.screens.notes import Notes
+from playground.tui.session.first_lessons import read_completed, record_name
+from tests.parted import COMPARISON, write
 from tests.tui.driver import contents, on_screen, starting
 
 
@@ -53,6 +55,16 @@ async def test_a_lecture_continues_in_the_next_part_of_a_course() -> None:
         assert d.where == "Page"
         await d.press("space")
         await d.until(lambda: d.where == "CompareLecture")
+
+
+@on_screen
+async def test_a_comparison_that_ends_in_a_lecture_is_done(tmp_path: Path) -> None:
+    path = Path(write(tmp_path, COMPARISON))
+    async with starting(Playground(lanes=SideBySide(path)), (80, 24)) as d:
+        await d.press("L", "space")
+        assert record_name(path) not in read_completed()
+        await d.press(*["space"] * 8)
+        assert d.where == "CompareLecture" and record_name(path) in read_completed()
 
 
 @on_screen

@@ -232,7 +232,8 @@ class Recorder:
             run = run._replace(beat=run.beat + 1, before=paused.state, paused=paused)
             track.beats.append(beat._replace(last=answered - 1))
         track.beats.append(beat)
-        run = self._add_verdicts(run, expected, last or not words.isdisjoint(STUCK_WORDS))
+        may_be_stuck = last or any(word.lower() in STUCK_WORDS for word in words)
+        run = self._add_verdicts(run, expected, may_be_stuck)
         self._before = session.state
         self._branch = session.history.branch
         return run._replace(words=words | list_words(step.ask.why if step.ask else ""))

@@ -161,10 +161,13 @@ class Compare(QuizScreen, CommandScreen):
 
     # ---- showing the current state
 
+    def record_if_finished(self) -> None:
+        if self.narrator.finished:
+            record_completed(self.side_by_side.path)
+
     def sync(self) -> None:
         lanes = self.side_by_side
-        if self.narrator.finished:
-            record_completed(lanes.path)
+        self.record_if_finished()
         title = (f" {make_visible(lanes.comparison.title)}", "strong")
         place = line(f"step {self.narrator.add_wave(lanes.place)} ")
         self.query_one(Title).set_content(line(title, (" · side by side", "dim")), place)

@@ -112,6 +112,7 @@ class CompareLecture(ComparisonView):
     def redraw(self) -> None:
         self.board.follow_step()
         super().redraw()
+        self._compare.record_if_finished()
         self._compare.board.adopt_choice(self.board)
         look = self.look._replace(alone=self.board.alone, selected=self.board.chosen)
         publish_lanes(self.place, self.side_by_side, self.narrator, look)
