@@ -84,6 +84,15 @@ def test_a_link_to_a_classmates_folder_is_reported_and_not_followed(argument):
     assert [each.file for each in found] == ["in/a/s.toml", "in/b"]
 
 
+@posix_only
+@pytest.mark.parametrize("link", ["lab", "lab [week 1]"])
+def test_a_link_that_the_pattern_spells_out_is_followed(link):
+    write({"in/a/s.toml": GOOD})
+    Path(link).symlink_to("in")
+    found, _ = collect([f"{link}/*/*.toml"], lambda _: False)
+    assert [each.file for each in found] == [f"{link}/a/s.toml"]
+
+
 @pytest.mark.parametrize(
     "names",
     [

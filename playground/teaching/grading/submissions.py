@@ -7,7 +7,6 @@ import os
 import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from itertools import takewhile
 from pathlib import Path
 from typing import NamedTuple
 
@@ -122,8 +121,9 @@ def _stop_at_link(match: Path, pattern: Path) -> Path:
 
     `glob` follows links to folders, and a student's link may lead to a classmate's solution.
     """
-    typed = len([*takewhile(lambda part: glob.escape(part) == part, pattern.parts)])
-    found = (folder for folder in reversed(match.parents) if len(folder.parts) > typed)
+    # A folder was typed if the pattern begins with it. A student may also call a link "*".
+    typed = {folder for folder in pattern.parents if not re.search(r"[*?]", str(folder))}
+    found = (folder for folder in reversed(match.parents) if folder not in typed)
     return next(filter(os.path.islink, found), match)
 
 
