@@ -130,7 +130,7 @@ def _fuzz_protocol(
         workers=campaign.workers,
         busy_workers=campaign.busy,
         faults=tuple(list_fault_kinds(fuzzer.limits)),
-        checked=fuzzer.plan.list_checked(),
+        checked=tuple(dict.fromkeys(p.name for p in fuzzer.plan.properties)),
         workload_goals=tuple(sorted(fuzzer.plan.workload_goals)),
         reached=None if found or reach is None else summarize_reach(start, fuzzer, reach),
         cluster_problems=problems,

@@ -19,6 +19,14 @@ from playground.session.session import Session
 from playground.session.state import State
 
 
+def is_excused_for_good(state: State, goal: Property) -> bool:
+    """Check whether a fault so far excuses this goal in every run from here. A node that is down
+    may still recover, so it is no permanent crash.
+    """
+    faults = state.faults | list_excuses((), began_down=(), down=(), corrupt=state.world.corrupt)
+    return bool(faults & goal.excuses)
+
+
 def find_past_exemptions(state: State, properties: Iterable[Property]) -> dict[str, Exemption]:
     """Return the goals that may need a further request because of the run so far, each with the
     reason: a fault that excuses the goal, a node that has failed, or a request that was refused.

@@ -11,7 +11,7 @@ from playground import values
 from playground.core import Ask, Corrupt, Envelope, World
 from playground.core.assumptions import counted_nodes, tolerated_traitors
 from playground.core.crash_bounds import reliable_nodes
-from playground.fuzz.past import find_past_exemptions, lacks_requests
+from playground.fuzz.past import find_past_exemptions, is_excused_for_good, lacks_requests
 from playground.fuzz.runs.inputs import Inputs
 from playground.fuzz.runs.limits import Limits
 from playground.fuzz.runs.plan import Acquittal, Plan
@@ -52,6 +52,7 @@ class Scope:
 def make_plan(session: Session, scope: Scope) -> Plan:
     world = session.world
     properties = _select_properties(session, scope.properties)
+    properties = tuple(p for p in properties if not is_excused_for_good(session.state, p))
     lasting_goals = [p for p in properties if p.kind == "eventually" and p.lasting]
     properties += tuple(map(_stability_property, lasting_goals))
     declared = vars(session.protocol.module).values()
@@ -69,7 +70,6 @@ def make_plan(session: Session, scope: Scope) -> Plan:
         projections=projections,
         reboots=scope.reboots,
         past_requests=session.state.list_asks(),
-        past_faults=session.state.faults,
     )
     plan = replace(plan, exemptions=_find_exemptions(session, scope, plan))
     return with_workload_goals(plan) if scope.vary and not scope.properties else plan

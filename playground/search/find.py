@@ -120,8 +120,9 @@ def _is_owed_dead_end(found: SearchOutcome, missed: Violation) -> bool:
     violated = {each.breach.assumption for each in found.session.state.outside}
     start = found.result.start
     asks = (*_list_past_asks(found.session, start.corrupt), *found.options.asks)
-    is_excused_by_session = bool(violated & missed.property.needs)  # before the search began
-    return not is_excused_by_session and is_owed(start, missed, asks)
+    goal = missed.property
+    is_excused_by_past = violated & goal.needs or found.session.state.faults & goal.excuses
+    return not is_excused_by_past and is_owed(start, missed, asks)
 
 
 def find_path(

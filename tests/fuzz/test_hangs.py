@@ -14,6 +14,8 @@ from playground.fuzz.runs.inputs import Inputs
 from playground.model_checker.liveness import dead_ends
 from playground.model_checker.walks.tally import Tally
 from playground.protocol.registers import Get
+from playground.search.find import find_violation
+from playground.search.options import SearchOptions
 from playground.search.request import read
 from playground.search.snapshot import SessionSnapshot
 from playground.search.syntax import SHELL
@@ -117,6 +119,8 @@ def test_a_fault_before_the_campaign_excuses_a_goal_which_is_then_not_checked(tm
         session.say(line)
     result = fuzz_session(session, Scope(asks=()), Budget(steps=500)).check()
     assert result.unchecked == ["released"]
+    found = find_violation(session, SearchOptions(properties=["released"]))
+    assert found.result.violation and not found.bug
 
 
 def test_a_hang_without_a_proof_is_a_note_in_every_report(tmp_path, monkeypatch):

@@ -169,8 +169,8 @@ def _stop_faults(adversary: Adversary) -> None:
 
 def _list_owed_goals(run: Run, limits: Limits) -> list[Check]:
     """Return the goals that neither the run's faults nor its inputs excuse."""
+    excuses = _list_run_excuses(run)
     plan = limits.plan
-    excuses = _list_run_excuses(run) | plan.past_faults
     goals = [goal for goal in run.checker.goals if not goal.property.excuses & excuses]
     if plan.inputs.is_exceeded_by(run.log):
         return [goal for goal in goals if goal.property.name not in plan.workload_goals]

@@ -11,7 +11,6 @@ from playground.fuzz.runs.inputs import Inputs
 from playground.model_checker.liveness.dead_ends import Exemption
 from playground.protocol import Pid, Property, Role
 from playground.protocol.projections import Projection
-from playground.protocol.properties import Excuse
 
 Acquittal = Exemption | Literal["other_inputs", "reachable", "unproved"]
 """Why a hang is no failure: an exemption, inputs that differ from the workload, or no dead end."""
@@ -29,7 +28,6 @@ class Plan:
     reboots           a node with stable fields may crash even if the model's bound is 0
     exemptions        for each goal, why any run from `start` may need further requests
     past_requests     the requests before `start`
-    past_faults       the kinds of fault before `start`, which some goals accept as an excuse
     """
 
     start: World
@@ -43,9 +41,3 @@ class Plan:
     workload_goals: frozenset[str] = frozenset()
     exemptions: Mapping[str, Acquittal] = field(default_factory=dict)
     past_requests: tuple[Ask, ...] = ()
-    past_faults: frozenset[Excuse] = frozenset()
-
-    def list_checked(self) -> tuple[str, ...]:
-        """Return the names of the properties, except goals that a past fault excuses in any run."""
-        excused = {p.name for p in self.properties if p.excuses & self.past_faults}
-        return tuple(dict.fromkeys(p.name for p in self.properties if p.name not in excused))

@@ -200,13 +200,15 @@ def test_an_output_is_compared_as_a_value_however_it_is_typed() -> None:
 
 @pytest.mark.parametrize("protocol", ["chain_replication", "paxos", "two_phase_commit"])
 def test_a_goal_that_until_foresees_after_a_crash_is_reached(protocol: str) -> None:
+    verdicts = set()
     for pid in Session(load(protocol)).world.nodes:
         session = with_workload(load(protocol))
         session.say(f"crash {pid}")
         for goal in (p.name for p in session.properties if p.kind == "eventually"):
             with suppress(BadInput):
                 session.do(find_run_until(session, f"{goal} reached"))
-                assert session.verdicts()[goal] == "reached"
+                verdicts.add(session.verdicts()[goal])
+    assert verdicts == {"reached"}
 
 
 def test_until_says_that_a_crash_has_yet_to_be_reported() -> None:
