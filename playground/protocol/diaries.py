@@ -31,8 +31,7 @@ class _StateHistory(Trace[Any]):
 
 
 def diary(role: type[R], entry: Callable[[R, Event | None], Any]) -> Trace[Any]:
-    """Observe `(pid, entry(node, event))` after each event at a node of this role.
-
-    An entry that is None, or equal to the node's previous entry, is not recorded.
+    """Observe `(pid, entry(node, event))` after each event at a node of this role, unless the
+    entry is None or equals the node's previous one.
     """
     return _StateHistory(role, entry=entry)

@@ -23,7 +23,7 @@ from playground.text.encodings import read_text
 from playground.text.errors import BadInput
 
 SUFFIXES = (".toml", ".py")
-FILE_KEYS = ("protocol", "setup", "play", "beside")
+FILE_KEYS = ("protocol", "setup", "play", "beside", "deeper")
 """The keys of a TOML file whose values may name other files."""
 
 

@@ -117,3 +117,11 @@ def test_the_storage_gets_a_visitors_changes_but_not_the_lecturers_files(home: P
     Path("data/2.journal").write_bytes(b"b\n\xff\n")
     assert storage.changes() == {"data/1.journal": None, "data/2.journal": "b\n\xff\n"}
     assert storage.changes() == {}
+
+
+def test_a_course_for_further_study_is_shared_too(tmp_path):
+    part = '[[part]]\nminutes = 1\nplay = "px_happy"\n'
+    week = '[[week]]\ntitle = "W"\ndeeper = ["more.toml"]\n'
+    (tmp_path / "more.toml").write_text(f'title = "More"\n{part}')
+    (tmp_path / "main.toml").write_text(f'title = "Main"\n{week}{part}week = 1\n')
+    assert set(collect([str(tmp_path / "main.toml")]).files) == {"main.toml", "more.toml"}
