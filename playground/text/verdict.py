@@ -1,0 +1,98 @@
+"""The first line of every verdict, on the screen, on slides and in the reports of all commands.
+
+Readers often stop after a verdict's first words, so those must be true by themselves. A verdict has
+one *word*, which the evidence decides: a doubt changes the word, and adds no caveat. The word comes
+before the subject, because the name of a missed goal, such as "Value chosen", reads as a success.
+The manual defines the words in `docs/verdicts.md`.
+"""
+
+from __future__ import annotations
+
+from typing import Literal, NamedTuple
+
+from playground.text.english import add_full_stop, capitalise, join_words
+
+Word = Literal[
+    "violated",  # a run breaks a safety property
+    "blocked",  # a goal is not reached, even if the run goes on
+    "livelock",  # the same, in a cycle that no repair of an outstanding fault ends
+    "possible",  # a run reaches a condition
+    "impossible",  # no run within the bounds does
+    "complete",  # no run within the bounds fails
+    "not found",  # some runs were tried, and none fails
+    "unknown",  # the question was not decided, or not exercised
+    # Nothing has failed in one run so far:
+    "holds",
+    "reached",
+    "open",
+]
+
+SIGNS: dict[Word, str] = {
+    "violated": "✗",
+    "blocked": "⊘",
+    "livelock": "↻",
+    "unknown": "?",
+    "holds": "✓",
+    "reached": "✓",
+    "open": "…",
+}
+"""The signs of the words that a single run can get."""
+
+STUCK: frozenset[Word] = frozenset({"blocked", "livelock"})
+"""The words for a goal that a run misses."""
+
+
+class Verdict(NamedTuple):
+    """A word, what it is said of, and how far it reaches.
+
+    subjects  properties under the names that this reader knows, or a phrase such as a condition
+    scope     follows the word, as "at event 7", "until c recovers" or "within bounds" do
+    detail    what the reader asks next, such as the values that clash. It never weakens the word.
+    """
+
+    word: Word
+    subjects: tuple[str, ...] = ()
+    scope: str = ""
+    detail: str = ""
+
+    @property
+    def sign(self) -> str:
+        return SIGNS[self.word]
+
+    def format_word(self) -> str:
+        """Return "blocked until c recovers", for a table whose row already names the subject."""
+        return f"{self.word} {self.scope}".rstrip()
+
+    def format_claim(self) -> str:
+        """Return the verdict without its detail, in one of these forms:
+
+        Agreement is violated at event 7
+        Blocked until c recovers: Termination not reached
+        No violation found with one crash
+        Impossible within bounds: p3.state == leader
+        """
+        subject = join_words(self.subjects)
+        if self.word == "violated":
+            verb = "are" if len(self.subjects) > 1 else "is"
+            return f"{subject} {verb} {self.format_word()}"
+        if self.word == "not found":
+            return f"No {subject or 'violation'} found {self.scope}".rstrip()
+        opening = capitalise(self.format_word())
+        if not subject:
+            return opening
+        outcome = " not reached" if self.word in STUCK else ""
+        return f"{opening}: {subject}{outcome}"
+
+    def format_detail(self) -> str:
+        """Return the detail as it follows the claim, or ""."""
+        if not self.detail:
+            return ""
+        has_colon = bool(self.subjects) and self.word not in ("violated", "not found")
+        return f"{';' if has_colon else ':'} {self.detail}"
+
+    def format_line(self) -> str:
+        """Return the claim and its detail, without a full stop."""
+        return self.format_claim() + self.format_detail()
+
+    def format_sentence(self) -> str:
+        return add_full_stop(self.format_line())
