@@ -49,6 +49,7 @@ from playground.session.verdicts import (
     FAIR_STEPS,
     LIVE_STEPS,
     Computation,
+    Judgement,
     Status,
     run_to_end,
     verdicts,
@@ -95,7 +96,7 @@ class Session:
             refuse_violations(protocol, setup, self.state, self.properties)
         self._resolver = Resolver(self.protocol, world)
         self.seed = 0  # for the choices that the fair schedule makes for nodes
-        self._verdicts: tuple[State, dict[str, Status]] | None = None
+        self._verdicts: tuple[State, Judgement] | None = None
         self._last_run: tuple[Schedule, State] | None = None  # a schedule and where it stopped
         self.transcript: list[Entry] = []
         self.listeners: list[Callable[[str], None]] = []  # called with each executed command
@@ -202,13 +203,18 @@ class Session:
 
         Do not resume the generator after the session has moved.
         """
+        judgement = yield from self.judge()
+        return dict(judgement.statuses)
+
+    def judge(self) -> Computation[Judgement]:
+        """Work like `judging`, and also tell which open goals are undecided."""
         if self._verdicts is None or self._verdicts[0] is not self.state:
             workload = []
             with suppress(BadInput):  # a script runs even if the workload does not fit its set-up
                 workload = self.protocol.workload(self.nodes)
-            statuses = yield from verdicts(self.history, self.properties, workload)
-            self._verdicts = self.state, statuses
-        return dict(self._verdicts[1])
+            judgement = yield from verdicts(self.history, self.properties, workload)
+            self._verdicts = self.state, judgement
+        return self._verdicts[1]
 
     def outside(self, state: State | None = None) -> list[str]:
         """Return the assumptions that the run has violated so far or by `state`, in order."""

@@ -27,11 +27,12 @@ from playground.core.client_programs import required_inputs
 from playground.core.cycles import CycleDetector
 from playground.core.monitor import Monitor
 from playground.core.perfect_detector import crash_reports
-from playground.protocol import Property
+from playground.protocol import Map, Property
 from playground.protocol.detector import Oracle
 from playground.session.blame import Blame as Blame
 from playground.session.blame import blame as blame
 from playground.session.blame import is_guaranteed as is_guaranteed
+from playground.session.budget import Budget
 from playground.session.environment import unsubmitted_requests
 from playground.session.history import History
 from playground.session.live import SettlingSchedule
@@ -86,15 +87,27 @@ def run_to_end(computation: Generator[object, None, T]) -> T:
             return found
 
 
+class Judgement(NamedTuple):
+    """The status of each property, with what a status cannot tell.
+
+    unknown  the open goals that the lookahead has neither reached nor found to be stuck
+    cycles   for each goal that the run itself has missed in a cycle, the steps of the latest one
+    """
+
+    statuses: Mapping[str, Status]
+    unknown: frozenset[str] = frozenset()
+    cycles: Mapping[str, range] = Map()
+
+
 def verdicts(
     history: History, properties: tuple[Property, ...], workload: Sequence[protocol.Ask] = ()
-) -> Computation[dict[str, Status]]:
+) -> Computation[Judgement]:
     """Compute the verdict of each property on the run so far."""
     state = history.state
     statuses = quick_verdicts(state, properties)
     unreached = [p for p in properties if statuses[p.name] == "open"]
     if not (state.step and unreached):  # at step 0 there has been no input yet
-        return statuses
+        return Judgement(statuses)
     future = yield from look_ahead(state, properties)
     livelocked = yield from livelocked_goals(history, {p.name for p in unreached}, future.goals)
     waiting: set[str] = set()
@@ -105,7 +118,9 @@ def verdicts(
         requests = (yield from unsubmitted_requests(history, workload)) if missed else []
         waiting = yield from _reached_with_inputs(future.state, missed, requests)
     not_waiting = (p for p in unreached if p.name not in waiting)
-    return statuses | {p.name: future.goal_status(p, p.name in livelocked) for p in not_waiting}
+    statuses |= {p.name: future.goal_status(p, p.name in livelocked) for p in not_waiting}
+    still_open = (name for name, status in statuses.items() if status == "open")
+    return Judgement(statuses, frozenset(filter(future.is_undecided, still_open)), livelocked)
 
 
 def quick_verdicts(state: State, properties: Iterable[Property]) -> dict[str, Status]:
@@ -146,7 +161,11 @@ def _reached_with_inputs(
 
 
 def look_past_inputs(
-    state: State, asks: Sequence[Ask], goals: tuple[Property, ...], watch: Watcher | None = None
+    state: State,
+    asks: Sequence[Ask],
+    goals: tuple[Property, ...],
+    watch: Watcher | None = None,
+    budget: Budget | None = None,
 ) -> Computation[Continuation | None]:
     """Submit inputs and continue fairly. Return None if there are none, or one is refused."""
     if not asks:
@@ -160,7 +179,7 @@ def look_past_inputs(
         if watch:
             watch(state, ask, result)
         state = result.state
-    return (yield from look_ahead(state, goals, watch))
+    return (yield from look_ahead(state, goals, watch, budget))
 
 
 def bugs(state: State, properties: tuple[Property, ...]) -> list[BrokenProperty]:
@@ -266,6 +285,10 @@ class Continuation(NamedTuple):
     def goals(self) -> Mapping[str, int]:
         return self.state.goals
 
+    def is_undecided(self, goal: str) -> bool:
+        """Check whether it was given up before it reached the goal, ended or repeated itself."""
+        return goal not in self.goals and self.period is None
+
     def goal_status(self, p: Property, cycle: bool) -> Status:
         """Return the verdict of an unreached goal, given whether the run so far has a cycle.
 
@@ -287,7 +310,10 @@ Watcher = Callable[[State, SessionAction, Transition], None]
 
 
 def look_ahead(
-    state: State, properties: tuple[Property, ...], watch: Watcher | None = None
+    state: State,
+    properties: tuple[Property, ...],
+    watch: Watcher | None = None,
+    budget: Budget | None = None,
 ) -> Computation[Continuation]:
     """Continue fairly from a state, releasing held messages but keeping crashes and partitions.
 
@@ -299,12 +325,12 @@ def look_ahead(
     monitor = Monitor(goals, state.world.rules.observed)
     state = release_held(state, monitor)
     run = FairRun(lambda state: names <= set(state.goals))
-    end = yield from run_schedule(run, state, monitor, FAIR_STEPS, watch)
+    end = yield from run_schedule(run, state, monitor, FAIR_STEPS, watch, budget)
     keeps_changing = run.period is not None and run.period > 1
     if run.storm or (end.clock.hinted and keeps_changing):  # hinted: it uses `restart_timer`
         # The fair run kept deposing healthy leaders, which says nothing about the protocol.
         live = SettlingSchedule(properties, lambda s: names <= set(s.goals), by_rank=True)
-        end = yield from run_schedule(live, state, monitor, LIVE_STEPS, watch)
+        end = yield from run_schedule(live, state, monitor, LIVE_STEPS, watch, budget)
         # A live run that has settled counts as a cycle in which the nodes do not change.
         return Continuation(1 if live.is_steady(end) else run.period, end)
     return Continuation(run.period, end)
@@ -318,11 +344,20 @@ def release_held(state: State, monitor: Monitor) -> State:
 
 
 def run_schedule(
-    schedule: Schedule, state: State, monitor: Monitor, steps: int, watch: Watcher | None
+    schedule: Schedule,
+    state: State,
+    monitor: Monitor,
+    steps: int,
+    watch: Watcher | None = None,
+    budget: Budget | None = None,
 ) -> Computation[State]:
-    """Return the state after up to `steps` steps of a schedule."""
+    """Return the state after up to `steps` steps of a schedule, or once the budget is spent."""
     for _ in range(steps):
         yield
+        if budget:
+            if budget.is_spent:
+                break
+            budget.spend(state)
         action = schedule.next(state)
         if action is None:
             break
@@ -338,8 +373,9 @@ def run_schedule(
 
 def livelocked_goals(
     history: History, goals: set[str], reachable: Iterable[str] = ()
-) -> Computation[set[str]]:
-    """Return the goals that have not been reached since the run completed a cycle without them.
+) -> Computation[dict[str, range]]:
+    """Return the goals that have not been reached since the run completed a cycle without them,
+    each with the steps of the latest such cycle.
 
     `reachable` are the goals that a fair continuation would reach. Some cycles do not count against
     those, such as that of a heartbeat while the message that they need is still in flight.
@@ -362,7 +398,7 @@ class _LivelockDetector:
     """
 
     def __init__(self, first: int, world: World, goals: set[str], reachable: set[str]) -> None:
-        self.livelocked: set[str] = set()
+        self.livelocked: dict[str, range] = {}
         self._goals = goals
         self._reachable = reachable
         self._has_rounds = world.rules.model.timing == "rounds"
@@ -375,13 +411,13 @@ class _LivelockDetector:
 
     def observe(self, step: int, action: SessionAction, state: State) -> None:
         self._last_held |= dict.fromkeys(state.goals, step)
-        self.livelocked -= set(state.goals)
+        self._acquit(state.goals)
         self._note_changes(step, state.world)
         if isinstance(action, Ask):
             self._last_input = step
             # A report that changes its node may end the livelock, until a state recurs despite it.
             if isinstance(action.input, Oracle) and self._last_change[action.pid] == step:
-                self.livelocked -= self._reachable
+                self._acquit(self._reachable)
         if not is_progress(action):
             self._cycles.clear()
             self.livelocked.clear()
@@ -393,6 +429,10 @@ class _LivelockDetector:
             self._note_cycle(since, state)
         self._last_key = key
 
+    def _acquit(self, goals: Iterable[str]) -> None:
+        for goal in goals:
+            self.livelocked.pop(goal, None)
+
     def _note_changes(self, step: int, world: World) -> None:
         if world.nodes is not self._nodes:
             for pid, node in world.nodes.items():
@@ -403,7 +443,8 @@ class _LivelockDetector:
     def _note_cycle(self, since: int, state: State) -> None:
         """Count the cycle from step `since` to now against the goals that did not hold in it."""
         missed = self._goals - self._reachable if self._is_harmless(since, state) else self._goals
-        self.livelocked |= {goal for goal in missed if self._last_held.get(goal, -1) < since}
+        cycle = range(since + 1, state.step + 1)
+        self.livelocked |= {goal: cycle for goal in missed if self._last_held.get(goal, -1) < since}
 
     def _is_harmless(self, since: int, state: State) -> bool:
         """Check whether the cycle from step `since` says nothing against a reachable goal.
