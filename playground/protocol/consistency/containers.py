@@ -226,13 +226,17 @@ def _make_needless_rule(history: History) -> Callable[[Operation], bool]:
     returned. A search would try such enqueues in every order.
 
     In a linearization, the value stays queued, or a dequeue of unknown outcome removes it. Leaving
-    out both changes no result. That fails if a dequeue surely took effect but has no known result.
+    out both changes no result. But a *blind* dequeue, which surely took effect and has no known
+    result, may need a value to remove. Any of these will do, and an older enqueue fits wherever a
+    later one does. So the oldest are kept, one for each blind dequeue.
     """
     dequeues = _effective_ops(history, "dequeue")
-    if any(op.outcome == "ok" and op.result is UNKNOWN for op in dequeues):
-        return lambda op: False
     returned = {op.result for op in dequeues}
-    return lambda op: op.f == "enqueue" and op.outcome == "info" and op.value not in returned
+    blind = [op for op in dequeues if op.outcome == "ok" and op.result is UNKNOWN]
+    lost = [op for op in history if op.f == "enqueue" and op.outcome == "info"]
+    unseen = sorted((op for op in lost if op.value not in returned), key=lambda op: op.invoked)
+    needless = set(unseen) - set(unseen[: len(blind)])
+    return lambda op: op.outcome == "info" and op in needless
 
 
 def _find_predecessors(dequeues: list[Operation]) -> dict[Hashable, Operation]:

@@ -406,6 +406,27 @@ def test_a_lost_enqueue_may_explain_a_dequeue_whose_result_is_unknown() -> None:
     assert linearizable(ops, FifoQueue()).holds
 
 
+def test_a_dequeue_whose_result_is_unknown_needs_only_one_lost_enqueue() -> None:
+    lost = (f"p{n}: [enqueue {n}" for n in range(7))
+    ops = history(*lost, "c:      [dequeue] [enqueue a] [dequeue =nil]")
+    judged = linearizable(ops, FifoQueue())
+    assert judged.holds is False
+    assert judged.tried < 10
+
+
+@pytest.mark.parametrize(("column", "holds"), [(5, True), (30, False)])
+def test_dequeues_whose_results_are_unknown_get_the_oldest_lost_enqueues(
+    column: int, holds: bool
+) -> None:
+    ops = history(
+        "p: [enqueue x",
+        f"q:{' ' * column}[enqueue y",
+        f"r:{' ' * 40}[enqueue z",
+        "c:        [enqueue a] [dequeue] [dequeue] [dequeue =a]",
+    )
+    assert linearizable(ops, FifoQueue()).holds is holds
+
+
 def test_an_explanation_counts_the_lost_enqueues_that_the_verdict_did_not_need() -> None:
     ops = history("p: [enqueue x", "c:    [enqueue a] [dequeue =nil]")
     assert set(linearizable(ops, FifoQueue()).possible) == {("a",), ("x", "a"), ("a", "x")}
