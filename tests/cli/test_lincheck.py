@@ -8,6 +8,7 @@ import pytest
 
 from playground.cli.lincheck import MODELS
 from playground.formats.jepsen.models import MODELS as READERS
+from playground.protocol.consistency import step_table
 from tests.cli.running import Cli
 
 STALE = """\
@@ -124,6 +125,18 @@ def test_what_is_not_known_in_time_gives_3(cli: Cli, tmp_path: Path) -> None:
     assert ran.status == 3
     assert ran.out.splitlines()[1].startswith("Unknown: there was no answer within 0.2 seconds")
     assert cli("lincheck", file, "--time", "0.2", "--json").json["verdict"] == "unknown"
+
+
+def test_what_does_not_fit_in_memory_gives_3(
+    cli: Cli, fine: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(step_table, "MAX_BYTES", 0)
+    ran = cli("lincheck", fine)
+    assert (ran.status, ran.err) == (3, "")
+    assert ran.out.splitlines()[1] == (
+        "Unknown: the states of this register need more than 1 GB of memory."
+    )
+    assert cli("lincheck", fine, "--json").json["verdict"] == "unknown"
 
 
 def test_keys_are_drawn_alone(cli: Cli, tmp_path: Path) -> None:

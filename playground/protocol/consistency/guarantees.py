@@ -8,7 +8,7 @@ from time import monotonic
 from typing import Any
 
 from playground.protocol.consistency import causality, orders, registers
-from playground.protocol.consistency.errors import BadHistory
+from playground.protocol.consistency.errors import BadHistory, TooLarge
 from playground.protocol.consistency.history import CheckResult, History
 from playground.protocol.consistency.linear import linearizable
 from playground.protocol.consistency.objects import Keyed, Sequential
@@ -97,8 +97,8 @@ def check_guarantee(
     guarantee = GUARANTEES[name]
     began = monotonic()
     if name == "linearizable":
-        return linearizable(history, obj, seconds)
-    if guarantee.weaker and linearizable(history, obj, seconds / 2):
+        return _check_linearizable(history, obj, seconds)
+    if guarantee.weaker and _check_linearizable(history, obj, seconds / 2):
         return CheckResult(True)
     if len(history) > guarantee.most:
         raise BadHistory(
@@ -107,3 +107,11 @@ def check_guarantee(
         )
     seconds_left = seconds - (monotonic() - began)
     return guarantee.check(history, obj, max(seconds_left, MIN_SECONDS))
+
+
+def _check_linearizable(history: History, obj: Sequential[Any], seconds: float) -> CheckResult:
+    """Check linearizability. The verdict is unknown if the search reaches its memory limit."""
+    try:
+        return linearizable(history, obj, seconds)
+    except TooLarge as error:
+        return CheckResult(None, str(error))  # not `exhausted`, which suggests more time
