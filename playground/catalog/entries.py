@@ -60,6 +60,12 @@ TEXT = r'"""[^"]*(?:"(?!"")[^"]*)*"""' + rf"|'''(?s:.*?)'''|{STRING}"
 _IMPOSSIBLE_KEY = r"""[\n{,.]\s*["']?impossible["']?\s*="""
 """The key `impossible` of a challenge, also in an inline table, after a dot or in quotes."""
 
+_CHALLENGE_TABLE = r"""\n[ \t]*\[ *["']?challenge["']? *]"""
+"""The header `[challenge]`, also with spaces or quotes."""
+
+_CHALLENGE_KEY = r"""\n[ \t]*["']?challenge["']? *(= *\{|\. *["']?goal["']? *=)"""
+"""The same table without a header: `challenge = {...}` or `challenge.goal = ...`."""
+
 
 class Entry(NamedTuple):
     """A protocol, scenario, comparison or course. The menu adds runs, of the kind "continue", and
@@ -101,7 +107,7 @@ class Entry(NamedTuple):
 
     @property
     def is_challenge(self) -> bool:
-        return self.kind == "scenario" and "\n[challenge]" in self.source
+        return self.kind == "scenario" and _has_challenge(self.source)
 
     @property
     def is_normal_case(self) -> bool:
@@ -297,6 +303,12 @@ def _read_script(path: Path) -> tuple[str, str]:
     source = try_read_text(path)
     top = f"\n{source}".partition("\n[")[0]  # also where the first line begins a table
     return source, top
+
+
+def _has_challenge(source: str) -> bool:
+    if "challenge" not in source:  # as in most lessons, and much faster than the patterns
+        return False
+    return bool(re.search(f"{_CHALLENGE_TABLE}|{_CHALLENGE_KEY}", f"\n{source}"))
 
 
 def read_values(source: str, keys: str) -> list[str]:

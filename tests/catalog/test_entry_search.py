@@ -166,6 +166,24 @@ def test_a_key_in_the_first_line_of_a_file_counts(tmp_path) -> None:
     assert search([describe_file(str(path), "yours")], "zebra")
 
 
+@pytest.mark.parametrize(
+    ("source", "is_challenge"),
+    [
+        ('challenge = { goal = "reach chosen" }\ntitle = "Mine"\n', True),
+        ('challenge.goal = "reach chosen"\ntitle = "Mine"\n', True),
+        ('title = "Mine"\n  [ challenge ]\ngoal = "reach chosen"\n', True),
+        ('title = "Mine"\n["challenge"]\ngoal = "reach chosen"\n', True),
+        ('title = "Mine"\n# [challenge]\n', False),
+        ('title = "Mine"\nlesson = """Now try the\nchallenge. It is hard."""\n', False),
+        ('title = "Mine"\n[setup]\nchallenge = 7\n', False),
+    ],
+)
+def test_a_challenge_is_noticed_however_its_table_is_written(
+    source: str, is_challenge: bool
+) -> None:
+    assert lesson("Mine")._replace(source=source).is_challenge is is_challenge
+
+
 @pytest.mark.parametrize("line", ['bug = "forgetful"', 'bug="forgetful"'])
 def test_a_known_bug_is_noticed_with_or_without_spaces(line: str) -> None:
     assert lesson("Mine")._replace(source=f"[setup]\n{line}\n").has_bug
