@@ -23,21 +23,20 @@ from playground.cli.out import EXIT_FAILED, EXIT_OK, print_table
 from playground.cli.styled_out import StyledPrinter
 from playground.cli.trace_text import pause
 from playground.session.playback.expectations import Expectation
+from playground.teaching.compare.differences import goal_facts, violation_facts
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.partition_status import PartitionStatus, phases
-from playground.teaching.compare.summaries import GOAL_PHRASES, ComparisonRow, LaneSummary
+from playground.teaching.compare.summaries import ComparisonRow, LaneSummary
 from playground.text.english import add_full_stop, join_words
 from playground.text.styled_text import Line, line, make_visible, width
 from playground.views.event_trace import VIOLATION_MARK
 from playground.views.grouping import group_by_fact
 from playground.views.hues import Hues
 from playground.views.lesson_rules import LessonRules
-from playground.views.property_rows import WAIVED_VERDICT
 
 MAX_LANE_COLUMNS = 26
 """The widest that the column of lane names gets. A longer name shifts the rest of its own line."""
 
-GOAL_STYLES = {"reached": "good", "open": "dim"}
 ANSWERS = {True: "yes", False: "no", None: "-"}
 
 
@@ -157,12 +156,7 @@ class ComparisonPrinter:
 
 def _list_facts(view: LaneSummary) -> list[list[Line]]:
     """Return a lane's verdicts and last outputs, and then a row for each side of the partition."""
-    facts = [(f"{view.short_title(name)}: violated", "bad") for name in view.alarms]
-    facts += [(f"{view.short_title(name)}: {WAIVED_VERDICT}", "dim") for name in view.waived]
-    facts += [
-        (f"{view.short_title(goal)}: {GOAL_PHRASES.get(word, word)}", GOAL_STYLES.get(word, "warn"))
-        for goal, word in view.goals
-    ]
+    facts = [*violation_facts(view), *goal_facts(view.goal_rows)]
     facts += [(f"{who} {what}", "") for who, what in group_by_fact(view.output_labels)]
     facts += [(f"{pid} waits", "warn") for pid in view.partition_status.waiting]
     facts += [(f"refused: {why}", "refusal") for why in view.refused]

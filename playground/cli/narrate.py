@@ -24,7 +24,7 @@ def describe_expectation(e: Expectation) -> str:
     if e.what == "refused" and e.ok:
         return f"As expected, {e.expected} is refused: {e.reason}."
     text = _describe_expected(e)
-    return f"As expected, {text}." if e.ok else f"Expected: {text}; found: {e.got}."
+    return f"As expected, {text}." if e.ok else f"Expected: {text}; found: {e.word or e.got}."
 
 
 def print_expectation(out: StyledPrinter, e: Expectation, verbose: bool, lane: str = "") -> None:
@@ -94,7 +94,8 @@ def _describe_expected(e: Expectation) -> str:
         return f"{e.what} is {e.expected}"
     if e.what.isidentifier() and e.expected in get_args(Status):  # a field's name has a dot
         title = quote_full_title(e.what, e.label)
-        if e.expected == "livelock":
+        word = e.word if e.ok and e.word else e.expected
+        if word == "livelock":
             return f"a livelock keeps the run from reaching the goal {title}"
-        return f"{title} holds" if e.expected == "holds" else f"{title} is {e.expected}"
+        return f"{title} holds" if word == "holds" else f"{title} is {word}"
     return f"{e.what} is {spell_out(e.expected)}"

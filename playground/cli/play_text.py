@@ -27,10 +27,9 @@ from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import Playback, PlayedStep
 from playground.session.session import Session
 from playground.session.state import cost
-from playground.session.verdicts import FAILURES
 from playground.session.waiting import list_unanswered, summarize_unanswered
 from playground.text.english import add_full_stop, capitalise, join_words
-from playground.text.property_names import full_titles
+from playground.text.property_names import full_title, quote_full_title
 from playground.text.shell import quote
 from playground.text.styled_text import line, make_visible, plain_text
 from playground.views.event_text import event_text
@@ -39,7 +38,9 @@ from playground.views.hues import Hues
 from playground.views.lesson_rules import LessonRules
 from playground.views.narration import narrate
 from playground.views.picture_export import picture_lines
-from playground.views.property_rows import WAIVED_VERDICT, property_rows
+from playground.views.progress import judge_rows
+from playground.views.property_rows import WAIVED_VERDICT, group_rows
+from playground.views.violation import lead_with_violation
 from playground.why.analysis import MAX_STEPS
 
 
@@ -190,22 +191,21 @@ class PlaybackPrinter:
 
 
 def _describe_verdicts(session: Session) -> Iterator[tuple[str, str]]:
-    """Yield sentences with their styles. Properties with the same verdict share a sentence, except
-    that each violation has its own, which says what is to blame.
+    """Yield sentences with their styles, the failures first. Properties with the same verdict share
+    a sentence, except that each violation has its own, which says what is to blame.
     """
-    titles = full_titles(session.properties)
-    by_verdict: dict[str, list[str]] = {}
-    for name, verdict in session.verdicts().items():
-        if verdict != "violated":
-            by_verdict.setdefault(verdict, []).append(titles[name])
-    for word, properties in by_verdict.items():
-        style = "warn" if word in ("blocked", "livelock") else ""
-        yield f"{word.capitalize()}: {join_words(properties)}.", style
-    rows = property_rows(session, session.verdicts())
-    for row in rows:
+    rows = judge_rows(session)
+    for row in lead_with_violation(rows, session.state):
         if row.is_alarm:
-            yield f"Violated: {titles[row.name]}, {row.blame.clause()}.", "bad"
-    if waived := [titles[row.name] for row in rows if row.waived]:
+            verdict = row.make_verdict([quote_full_title(row.name, row.label)])
+            yield f"{verdict.format_claim()}. {capitalise(row.blame.clause())}.", "bad"
+    groups = group_rows(row for row in rows if row.word != "violated")
+    for group in sorted(groups, key=lambda group: not group[0].is_missed):
+        first = group[0]
+        name = full_title if first.tag == "good" else quote_full_title
+        verdict = first.make_verdict([name(row.name, row.label) for row in group])
+        yield f"{verdict.format_claim()}.", "warn" if first.is_missed else ""
+    if waived := [row.title for row in rows if row.waived]:
         yield f"{capitalise(WAIVED_VERDICT)}: {join_words(waived)}.", ""
 
 
@@ -216,8 +216,7 @@ def _spell_why_command(playback: Playback) -> str:
     if path.suffix.lower() != ".toml":  # a protocol's default workload has no file
         return ""
     alarms = session.state.list_alarms()
-    rows = property_rows(session, session.verdicts())
-    has_failed = any(row.word in FAILURES and not row.waived for row in rows)
+    has_failed = any(row.has_failed and not row.waived for row in judge_rows(session))
     steps_to_explain = alarms[0].step if alarms else session.state.step
     if not has_failed or steps_to_explain > MAX_STEPS:
         return ""

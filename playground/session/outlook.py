@@ -1,24 +1,28 @@
-"""Whom a stuck goal affects: the requests that stay unanswered if the run goes on as it is.
+"""What a run's statuses leave unsaid: why a goal is stuck, and which requests stay unanswered.
+
+A status says that a goal is stuck if the run goes on as it is. Its `Stall` adds the cause, which is
+what would release it. A cycle that a repair ends is only the nodes' way of waiting for that repair,
+so such a goal is called blocked, although its status is "livelock".
 
 A goal is about the whole system, so one node that is cut off blocks it while all clients are
-served. The verdict also ignores failure detectors, which report in a live run. So the screen looks
-ahead once more, with the live schedule, before it calls a run stuck.
+served. To tell who is affected, the outlook also lets the run settle under the live schedule.
 
 A `Computation` is a generator that pauses for other work; `yield from` gives its result.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping
-from functools import partial
-from typing import NamedTuple, TypeVar
+from collections.abc import Collection, Iterable, Mapping
+from typing import Literal, NamedTuple
 
-from playground.core import Ask, CannotStep, World
+from playground.core import CannotStep, Deliver, World
 from playground.core.client_programs import required_inputs
 from playground.core.monitor import Monitor
-from playground.protocol import Pid, Property
-from playground.protocol.detector import Oracle
+from playground.protocol import Map, Pid, Property
+from playground.session.budget import Budget
+from playground.session.history import History
 from playground.session.live import SettlingSchedule
+from playground.session.release import Release, Reports, Trials
 from playground.session.requests import ClientRequest
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition
@@ -27,94 +31,191 @@ from playground.session.verdicts import (
     LIVE_STEPS,
     Computation,
     FairRun,
+    Judgement,
     Status,
-    Watcher,
     look_ahead,
     quick_verdicts,
     release_held,
     run_schedule,
 )
+from playground.text.verdict import STUCK
 from playground.values import replace
 
-T = TypeVar("T")
 
-STUCK: frozenset[Status] = frozenset({"blocked", "livelock"})
+class Attempt(NamedTuple):
+    """A kind of message that a node keeps sending in a cycle, as on each timeout."""
 
-MAX_WORK = 150_000
-STEP_WORK = 100
-"""The limit of one lookahead, in messages in flight summed over its steps, and a step's own cost.
+    pid: Pid
+    kind: str
 
-Behind a partition, retransmissions can pile up without end, and each step then costs more.
-"""
+
+class Stall(NamedTuple):
+    """Why a goal is stuck. At most one of the causes is given, and none if the trials gave up.
+
+    until     repairs after which a fair continuation reaches the goal
+    despite   the ends of all outstanding faults, if it misses the goal even after those
+    attempts  what keeps the cycle of a livelock going
+    """
+
+    word: Literal["blocked", "livelock"]
+    until: Release | None = None
+    despite: Release | None = None
+    attempts: tuple[Attempt, ...] = ()
+
+    @property
+    def awaits_only_reports(self) -> bool:
+        return self.until is not None and self.until.repairs == (Reports(),)
 
 
 class Outlook(NamedTuple):
-    """The verdicts on a state, and what a live run would make of it.
+    """The statuses of a state's properties, and what trial runs make of them.
 
-    words       the verdict of each property, by its name
-    unanswered  the pending requests that it would never answer
-    detected    the stuck goals that it would reach after reports of a failure detector
-    partial     those that it would reach if the nodes that are cut off did not count
+    unknown     the open goals on which the lookahead gave up
+    stalls      the cause of each stuck goal
+    unanswered  the pending requests that a live run would never answer
+    settled     the world in which that run ends, if it was needed and does end
     """
 
-    words: Mapping[str, Status]
+    statuses: Mapping[str, Status] = Map()
+    unknown: frozenset[str] = frozenset()
+    stalls: Mapping[str, Stall] = Map()
     unanswered: tuple[ClientRequest, ...] = ()
-    detected: frozenset[str] = frozenset()
-    partial: frozenset[str] = frozenset()
+    settled: World | None = None
+
+    def is_reached_without(self, goal: Property, pids: Collection[Pid]) -> bool:
+        """Check whether a live run reaches the goal if these nodes do not count."""
+        world = self.settled
+        if world is None:
+            return False
+        monitor = Monitor([goal], world.rules.observed)
+        try:
+            verdicts = monitor.first(replace(world, down=world.down.union(pids)))
+        except CannotStep:  # no run leads to this world, so a goal need not be defined in it
+            return False
+        return all(holds for _, holds in verdicts)
 
 
 def foresee(
+    history: History, properties: tuple[Property, ...], judgement: Judgement
+) -> Computation[Outlook]:
+    """Compute the outlook of a run, given the judgement of it."""
+    attempts = {}
+    for goal, cycle in judgement.cycles.items():
+        steps = history.walk(cycle[0], cycle[-1])
+        attempts[goal] = _list_attempts(result for _, result in steps)
+    return (yield from _complete(history.state, properties, judgement, attempts))
+
+
+def foresee_from(state: State, properties: tuple[Property, ...]) -> Computation[Outlook]:
+    """Compute an outlook that needs no history, which a live run changes meanwhile."""
+    statuses = quick_verdicts(state, properties)
+    open_goals = [p for p in properties if statuses[p.name] == "open"]
+    unknown: frozenset[str] = frozenset()
+    if open_goals:
+        future = yield from look_ahead(state, properties, budget=Budget())
+        unknown = frozenset(p.name for p in open_goals if future.is_undecided(p.name))
+        if not required_inputs(future.state.world):  # else it only waits for the user
+            statuses |= {p.name: future.goal_status(p, cycle=False) for p in open_goals}
+    return (yield from _complete(state, properties, Judgement(statuses, unknown), {}))
+
+
+def _complete(
     state: State,
     properties: tuple[Property, ...],
-    cut_off: Collection[Pid],
-    words: Mapping[str, Status] | None = None,
+    judgement: Judgement,
+    attempts: Mapping[str, tuple[Attempt, ...]],
 ) -> Computation[Outlook]:
-    """Compute the outlook from the verdicts `words`, or else from the state alone."""
-    if words is None:
-        words = yield from _predict_verdicts(state, properties)
-    stuck = {name for name, word in words.items() if word in STUCK}
+    """`attempts` are those in the cycles that the run itself has completed, by goal."""
+    statuses = judgement.statuses
+    stuck = tuple(p for p in properties if statuses[p.name] in STUCK)
+    trials = Trials(state, properties, stuck)
+    stalls = {}
+    for goal in stuck:
+        if statuses[goal.name] == "livelock":
+            stall = yield from _explain_cycle(trials, goal, attempts.get(goal.name))
+        else:
+            stall = yield from _explain_block(trials, goal.name)
+        stalls[goal.name] = stall
+    outlook = Outlook(statuses, judgement.unknown, stalls)
     if not (stuck or has_requests_at_risk(state)):
-        return Outlook(words)
-    monitor = Monitor([p for p in properties if p.name in stuck], state.world.rules.observed)
-    has_reported = False
-
-    def watch(_: State, action: SessionAction, __: Transition) -> None:
-        nonlocal has_reported
-        if isinstance(action, Ask) and isinstance(action.input, Oracle):
-            has_reported = True
-
-    end = yield from _settle(state, properties, stuck, monitor, watch)
+        return outlook
+    end = yield from _settle(state, properties, stuck)
     if end is None:
-        return Outlook(words)
-    return Outlook(
-        words,
-        unanswered=_list_still_pending(state, end),
-        detected=frozenset(stuck.intersection(end.goals) if has_reported else ()),
-        partial=frozenset(_list_reached_without(cut_off, end.world, monitor) if cut_off else ()),
-    )
+        return outlook
+    return outlook._replace(unanswered=_list_still_pending(state, end), settled=end.world)
+
+
+def _explain_block(trials: Trials, goal: str) -> Computation[Stall]:
+    if release := (yield from trials.find_release(goal)):
+        return Stall("blocked", until=release)
+    ends = trials.fault_ends
+    repaired = (yield from trials.run(ends.repairs)) if ends.repairs else None
+    is_in_vain = repaired is not None and not repaired.is_undecided(goal)
+    return Stall("blocked", despite=ends if is_in_vain else None)
+
+
+def _explain_cycle(
+    trials: Trials, goal: Property, attempts: tuple[Attempt, ...] | None
+) -> Computation[Stall]:
+    """Call a cycle a livelock only if it is known to outlast the outstanding faults.
+
+    `attempts` is None if only a fair continuation has the cycle, and the run itself not yet.
+    """
+    if attempts is not None and (yield from trials.reaches(goal.name, ())):
+        return Stall("livelock", attempts=attempts)  # nothing but the order of events keeps it up
+    block = yield from _explain_block(trials, goal.name)
+    if block.until:
+        return block
+    ends = trials.fault_ends.repairs
+    future = yield from trials.run(ends)
+    keeps_cycling = future is not None and future.goal_status(goal, cycle=False) == "livelock"
+    if ends and not keeps_cycling:
+        return block
+    if attempts is None and future is not None:
+        attempts = yield from _observe_attempts(future.state, goal)
+    return Stall("livelock", attempts=attempts or ())
+
+
+def _observe_attempts(state: State, goal: Property) -> Computation[tuple[Attempt, ...]]:
+    """Go round a cycle once more from one of its states, and return the attempts in it."""
+    results = []
+
+    def record(_: State, __: SessionAction, result: Transition) -> None:
+        results.append(result)
+
+    yield from look_ahead(state, (goal,), record, Budget())
+    return _list_attempts(results)
+
+
+def _list_attempts(results: Iterable[Transition]) -> tuple[Attempt, ...]:
+    """Return what the nodes send unprompted or, if only messages drive the cycle, all they send."""
+    sending = [each for each in results if each.step.sent]
+    unprompted = [each for each in sending if not isinstance(each.action, Deliver)]
+    sent = (envelope for each in unprompted or sending for envelope in each.step.sent)
+    return tuple(dict.fromkeys(Attempt(each.src, type(each.message).__name__) for each in sent))
 
 
 def _settle(
-    state: State,
-    properties: tuple[Property, ...],
-    stuck: set[str],
-    monitor: Monitor,
-    watch: Watcher,
+    state: State, properties: tuple[Property, ...], stuck: tuple[Property, ...]
 ) -> Computation[State | None]:
     """Run live until the stuck goals are reached and all requests answered, or nothing changes any
     more. Return the last state, or None if that takes too long.
     """
 
     def is_settled(now: State) -> bool:
-        return stuck <= set(now.goals) and not any(each.pending for each in now.requests)
+        are_reached = all(goal.name in now.goals for goal in stuck)
+        return are_reached and not any(each.pending for each in now.requests)
 
+    monitor = Monitor(stuck, state.world.rules.observed)
+    budget = Budget()
     live = SettlingSchedule(properties, is_settled, by_rank=True)
-    end = yield from run_schedule(live, release_held(state, monitor), monitor, LIVE_STEPS, watch)
-    if end.step - state.step < LIVE_STEPS:
+    start = release_held(state, monitor)
+    end = yield from run_schedule(live, start, monitor, LIVE_STEPS, budget=budget)
+    if end.step - start.step < LIVE_STEPS and not budget.is_spent:
         return end
     # A live run with clocks never counts as steady, but a state that recurs settles it too.
     fair = FairRun(is_settled)
-    last = yield from _limit_work(partial(run_schedule, fair, end, monitor, FAIR_STEPS))
+    last = yield from run_schedule(fair, end, monitor, FAIR_STEPS, budget=Budget())
     return None if fair.period is None else last  # without a period, it neither ended nor recurred
 
 
@@ -126,44 +227,3 @@ def _list_still_pending(state: State, end: State) -> tuple[ClientRequest, ...]:
 def has_requests_at_risk(state: State) -> bool:
     """Check whether a request is pending while a node is down or a link is cut."""
     return bool(state.world.down or state.world.cuts) and any(r.pending for r in state.requests)
-
-
-def _list_reached_without(pids: Collection[Pid], world: World, monitor: Monitor) -> list[str]:
-    """Return the goals that would hold if these nodes were down."""
-    try:
-        verdicts = monitor.first(replace(world, down=world.down.union(pids)))
-    except CannotStep:  # no run leads to this world, so a goal need not be defined in it
-        return []
-    return [goal.name for goal, holds in verdicts if holds]
-
-
-def _predict_verdicts(
-    state: State, properties: tuple[Property, ...]
-) -> Computation[dict[str, Status]]:
-    """Return the verdicts that need no history, which a live run changes meanwhile."""
-    words = quick_verdicts(state, properties)
-    if "open" not in words.values():
-        return words
-    future = yield from _limit_work(partial(look_ahead, state, properties))
-    if future and not required_inputs(future.state.world):  # else it only waits for the user
-        open_goals = (p for p in properties if words[p.name] == "open")
-        words |= {p.name: future.goal_status(p, cycle=False) for p in open_goals}
-    return words
-
-
-def _limit_work(start: Callable[[Watcher], Computation[T]]) -> Computation[T | None]:
-    """Run a lookahead, and return its result, or None once it exceeds MAX_WORK."""
-    work = 0
-
-    def count(before: State, _: SessionAction, __: Transition) -> None:
-        nonlocal work
-        work += STEP_WORK + len(before.flights)
-
-    running = start(count)
-    while work < MAX_WORK:
-        try:
-            yield next(running)
-        except StopIteration as stop:
-            found: T = stop.value
-            return found
-    return None

@@ -33,6 +33,7 @@ from playground.session.given import add_past, list_timer_steps, read_given, ref
 from playground.session.history import History
 from playground.session.live import LiveSchedule, SettlingSchedule
 from playground.session.moments import MOMENT, find_moment
+from playground.session.outlook import Outlook, foresee
 from playground.session.resolve import Resolver
 from playground.session.schedule import FairSchedule, RandomSchedule, Schedule, why_not_deliverable
 from playground.session.state import InFlightMessage, State
@@ -97,6 +98,7 @@ class Session:
         self._resolver = Resolver(self.protocol, world)
         self.seed = 0  # for the choices that the fair schedule makes for nodes
         self._verdicts: tuple[State, Judgement] | None = None
+        self._outlook: tuple[State, Outlook] | None = None
         self._last_run: tuple[Schedule, State] | None = None  # a schedule and where it stopped
         self.transcript: list[Entry] = []
         self.listeners: list[Callable[[str], None]] = []  # called with each executed command
@@ -215,6 +217,14 @@ class Session:
             judgement = yield from verdicts(self.history, self.properties, workload)
             self._verdicts = self.state, judgement
         return self._verdicts[1]
+
+    def foresee(self) -> Computation[Outlook]:
+        """Work like `judging`, and also find why goals are stuck, and who waits in vain."""
+        if self._outlook is None or self._outlook[0] is not self.state:
+            judgement = yield from self.judge()
+            outlook = yield from foresee(self.history, self.properties, judgement)
+            self._outlook = self.state, outlook
+        return self._outlook[1]
 
     def outside(self, state: State | None = None) -> list[str]:
         """Return the assumptions that the run has violated so far or by `state`, in order."""

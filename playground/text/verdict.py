@@ -41,6 +41,13 @@ SIGNS: dict[Word, str] = {
 STUCK: frozenset[Word] = frozenset({"blocked", "livelock"})
 """The words for a goal that a run misses."""
 
+_MISSES: dict[Word, str] = {
+    "blocked": " not reached",
+    "livelock": " not reached",
+    "open": " not reached yet",
+}
+"""What follows the name of a goal that does not hold."""
+
 
 class Verdict(NamedTuple):
     """A word, what it is said of, and how far it reaches.
@@ -80,8 +87,7 @@ class Verdict(NamedTuple):
         opening = capitalise(self.format_word())
         if not subject:
             return opening
-        outcome = " not reached" if self.word in STUCK else ""
-        return f"{opening}: {subject}{outcome}"
+        return f"{opening}: {subject}{_MISSES.get(self.word, '')}"
 
     def format_detail(self) -> str:
         """Return the detail as it follows the claim, or ""."""

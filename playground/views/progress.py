@@ -1,59 +1,78 @@
-"""Says for whom a run makes progress: which side of a partition is served, and who waits.
+"""Says how a run progresses: why a goal is stuck, which side is served, and who waits.
 
 Red is for a request that cannot be answered, and for a goal that is stuck with every node up and
 connected. A goal that a crash or a partition holds up, with no such request, is a warning.
 
-A goal is *stuck* if its verdict, its `word`, is "blocked" or "livelock". An `Outlook` has the
-verdicts, and what a live run from this state would make of it, such as the requests that it would
-never answer. A side is *served* if its own nodes have answered a request during the partition. A
-running node is *cut off* if its side has fewer servers than another.
+An `Outlook` has the statuses, and what trial runs from this state make of them, such as the
+requests that are never answered. A side is *served* if its own nodes have answered a request during
+the partition. A running node is *cut off* if its side has fewer servers than another.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 
-from playground.protocol import Pid
+from playground.protocol import Pid, Property
 from playground.protocol.replies import reply_rule
-from playground.session.outlook import STUCK, Outlook
+from playground.session.outlook import Outlook
 from playground.session.requests import ClientRequest
+from playground.session.session import Session
 from playground.session.state import State
+from playground.session.verdicts import quick_verdicts, run_to_end
 from playground.text.english import join_words
 from playground.text.styled_text import Cell
+from playground.text.verdict import Verdict
 from playground.values import replace
+from playground.views.causes import describe_cause, name_nodes
 from playground.views.event_text import event_text
 from playground.views.partitions import CUT_OFF_LABEL, list_servers, node_list, partition_of
-from playground.views.property_rows import PropertyRow
+from playground.views.property_rows import PropertyRow, property_rows
 from playground.views.requests import is_refused, request_outcome
 
 SERVICE_VERBS = {"Committed": ("commits", "commit"), "Delivered": ("delivers", "deliver")}
 """What one side and several sides do, by the name of their reply. Others answer requests."""
 
 
-def qualify_rows(rows: Iterable[PropertyRow], state: State, outlook: Outlook) -> list[PropertyRow]:
-    """Add to each stuck goal whom it affects."""
-    found = []
-    for row in rows:
-        if row.word in STUCK:
-            text, is_alarming = _qualify_goal(state, outlook, row.name, row.word)
-            # A mere warning only restates the note on which side is served, if there is one.
-            is_news = is_alarming or not describe_service(state)
-            row = replace(row, qualified=(text, "bad" if is_alarming else "warn"), is_news=is_news)
-        found.append(row)
-    return found
+def judge_rows(session: Session) -> list[PropertyRow]:
+    """Return the verdict on each property after the session's run so far."""
+    return list_rows(session, session.state, run_to_end(session.foresee()))
 
 
-def _qualify_goal(state: State, outlook: Outlook, name: str, word: str) -> tuple[str, bool]:
-    """Return a stuck goal's verdict with its circumstances, and whether it is shown in red."""
+def judge_goals(session: Session) -> dict[str, Verdict]:
+    """Return the verdict on each goal, as the screen states it."""
+    return {row.name: row.verdict for row in judge_rows(session) if row.goal}
+
+
+def list_rows(session: Session, state: State, outlook: Outlook) -> list[PropertyRow]:
+    """Return the verdicts on a state, with what the outlook says of the goals that it misses.
+
+    In a live run, the outlook may be that of an earlier state with the same faults and requests.
+    """
+    rows = property_rows(session, quick_verdicts(state, session.properties))
+    return [
+        _judge_open_goal(row, goal, state, outlook) if row.word == "open" else row
+        for row, goal in zip(rows, session.properties, strict=True)
+    ]
+
+
+def _judge_open_goal(
+    row: PropertyRow, goal: Property, state: State, outlook: Outlook
+) -> PropertyRow:
+    stall = outlook.stalls.get(row.name)
+    if stall is None:
+        return replace(row, word="unknown") if row.name in outlook.unknown else row
+    scope = describe_cause(stall)
+    cut_off = list_cut_off(state)
+    if cut_off and stall.until and stall.until.heals and outlook.is_reached_without(goal, cut_off):
+        scope = f"only for {name_nodes(cut_off)} {scope}"
+    row = replace(row, word=stall.word, scope=scope)
     if waiting := list_unanswerable(state, outlook):
-        return f"{word} for {_name_requests(waiting)}", True
-    if name in outlook.detected:  # a live run would reach it after such reports
-        return f"{word} until the failure detector reports", False
-    if name in outlook.partial:  # it would be reached if the nodes that are cut off did not count
-        return f"waits only for {node_list(list_cut_off(state))} (cut off)", False
-    if faults := _describe_faults(state):
-        return f"{word} while {faults}", False
-    return word, True
+        return replace(row, why=f"no answer to {_name_requests(waiting)}")
+    has_fault = bool(state.world.down or state.world.cuts)
+    if not (has_fault or stall.awaits_only_reports):
+        return row
+    # A mere warning only restates the note on which side is served, if there is one.
+    return replace(row, is_mild=True, is_news=not describe_service(state))
 
 
 def _name_requests(requests: Sequence[ClientRequest]) -> str:
@@ -69,14 +88,13 @@ def list_unanswerable(state: State, outlook: Outlook) -> list[ClientRequest]:
     it counts only if a goal is stuck, or if a crash or a partition is in its way (`obstructed`).
     """
     unanswered = [(each.pid, each.input) for each in outlook.unanswered]
-    is_stuck = not STUCK.isdisjoint(outlook.words.values())
     found = []
     for request in state.requests:
         if request.pending and (request.pid, request.input) in unanswered:
             outcome = request_outcome(request, state)
             awaits_recovery = outcome.fate == "unknown" and request.pid in state.world.down
             is_waiting = outcome.fate == "pending" or awaits_recovery
-            if is_waiting and (is_stuck or outcome.obstructed):
+            if is_waiting and (outlook.stalls or outcome.obstructed):
                 found.append(request)
     return found
 
@@ -85,25 +103,11 @@ def list_notes(state: State, outlook: Outlook) -> list[Cell]:
     """Return what the goals do not tell: who waits in vain, and which side is served."""
     notes = []
     waiting = list_unanswerable(state, outlook)
-    if waiting and STUCK.isdisjoint(outlook.words.values()):
+    if waiting and not outlook.stalls:
         notes.append((f"⊘ {_name_requests(waiting)} cannot be answered", "bad"))
     if service := describe_service(state, waiting):
         notes.append((service, "warn"))
     return notes
-
-
-def _describe_faults(state: State) -> str:
-    world = state.world
-    facts = []
-    if cut_off := list_cut_off(state):
-        facts.append(_state_that(cut_off, CUT_OFF_LABEL))
-    elif partition_of(world).split:
-        facts.append("the network is split")
-    elif world.cuts:
-        facts.append("a link is cut")
-    if down := [pid for pid in world.rules.pids if pid in world.down]:
-        facts.append(_state_that(down, "down"))
-    return " and ".join(facts)
 
 
 def list_cut_off(state: State) -> list[Pid]:

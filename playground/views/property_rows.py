@@ -2,24 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
 from playground.protocol.detector import LETTERS
 from playground.session.session import Session
 from playground.session.verdicts import Blame, Status, blame
-from playground.text.property_names import caption, full_title
+from playground.text.english import join_words
+from playground.text.property_names import caption, full_title, quote_title
 from playground.text.styled_text import Cell, Line
+from playground.text.verdict import SIGNS, STUCK, Verdict, Word
 from playground.values import Record, replace
 
-VERDICT_SYMBOLS: dict[Status, str] = {
-    "holds": "✓",
-    "reached": "✓",
-    "violated": "✗",
-    "blocked": "⊘",
-    "livelock": "↻",
-    "open": "…",
-}
-
+WORD_TAGS: dict[Word, str] = {"holds": "good", "reached": "good", "open": "warn", "unknown": "warn"}
+"""The styles of the words that are no failure."""
 
 WAIVED_VERDICT = "not promised, and not kept"
 
@@ -27,9 +22,11 @@ WAIVED_VERDICT = "not promised, and not kept"
 class PropertyRow(Record):
     """A property with its verdict.
 
-    step, why  the step that violated it, and the explanation
+    word       its status, or what the outlook makes of it (`views.progress`)
+    step, why  the step that violated it, and the explanation; for a stuck goal, who waits in vain
     blame      whether the violation is a bug
-    qualified  for a goal, the verdict with whom it affects (`views.progress`)
+    scope      what a stuck goal waits for
+    is_mild    that is only the end of a fault or a detector's report, and no request waits
     is_news    false for a stuck goal that only restates who is cut off
     waived     it is violated, but that is no failure (see `BrokenProperty`)
     optional   it is a goal that the protocol does not promise, and the lesson is not about it
@@ -38,13 +35,14 @@ class PropertyRow(Record):
     name: str
     ids: tuple[str, ...]
     goal: bool
-    word: Status
+    word: Word
     doc: str
     step: int = 0
     why: str = ""
     blame: Blame = Blame(False)
     label: str = ""
-    qualified: Cell | None = None
+    scope: str = ""
+    is_mild: bool = False
     is_news: bool = True
     waived: bool = False
     optional: bool = False
@@ -54,18 +52,38 @@ class PropertyRow(Record):
         return self.word == "violated" and not self.waived
 
     @property
-    def verdict(self) -> Cell:
-        if self.waived:
-            return WAIVED_VERDICT, "dim"
-        tags = {"holds": "good", "reached": "good", "open": "warn"}
-        text, tag = self.qualified or (self.word, tags.get(self.word, "bad"))
-        if self.optional and tag == "bad":
-            return f"{text} (not promised)", "dim"
-        return text, tag
+    def has_failed(self) -> bool:
+        return self.word == "violated" or self.word in STUCK
+
+    @property
+    def is_missed(self) -> bool:
+        """Whether it is a goal that the run may never reach."""
+        return self.word in STUCK or self.word == "unknown"
+
+    @property
+    def tag(self) -> str:
+        if self.waived or (self.optional and self.word in STUCK):
+            return "dim"
+        return "warn" if self.is_mild else WORD_TAGS.get(self.word, "bad")
 
     @property
     def sign(self) -> str:
-        return "–" if self.waived else VERDICT_SYMBOLS[self.word]
+        return "–" if self.waived else SIGNS[self.word]
+
+    @property
+    def verdict(self) -> Verdict:
+        """The verdict as the screen and slides state it."""
+        return self.make_verdict([quote_title(self.caption)])
+
+    def make_verdict(self, names: Sequence[str]) -> Verdict:
+        """Return this row's verdict for the properties with these names, which all share it."""
+        if self.word == "unknown":
+            return Verdict("unknown", (f"whether the run will reach {join_words(names)}",))
+        if self.word == "violated":
+            when = f"at event {self.step}" if self.step else "from the start"
+            return Verdict("violated", tuple(names), when, self.why)
+        detail = "not promised" if self.optional and self.word in STUCK else self.why
+        return Verdict(self.word, tuple(names), self.scope, detail)
 
     @property
     def caption(self) -> str:
@@ -100,6 +118,19 @@ def property_rows(session: Session, words: Mapping[str, Status]) -> list[Propert
             )
         found.append(row)
     return found
+
+
+def group_rows(rows: Iterable[PropertyRow]) -> list[list[PropertyRow]]:
+    """Group the rows whose verdicts differ only in their subject."""
+    groups: dict[tuple[Verdict, str], list[PropertyRow]] = {}
+    for row in rows:
+        groups.setdefault((row.make_verdict(()), row.tag), []).append(row)
+    return [*groups.values()]
+
+
+def merge_verdicts(group: Sequence[PropertyRow]) -> Verdict:
+    """Return the one verdict of a group of rows."""
+    return group[0].make_verdict([quote_title(row.caption) for row in group])
 
 
 def detector_badges(possible: Sequence[str]) -> Line:

@@ -34,7 +34,7 @@ from playground.session.playback.waivers import list_expected_violations
 from playground.session.resolve import NothingMatches
 from playground.session.session import Session
 from playground.session.state import cost
-from playground.session.verdicts import Status, bugs
+from playground.session.verdicts import Status, bugs, run_to_end
 from playground.text.errors import BadInput, describe_unknown, nearest_name, suggest_choice
 from playground.text.grammar import parse
 from playground.text.property_names import find_property, full_title, name_in_sentence
@@ -57,7 +57,8 @@ class Expectation(Record):
     """An expected value and the actual one. `step` counts from 1; 0 is the end of the scenario.
 
     An outdated expectation passes with a `warning`, and `expected` is then its corrected value.
-    For a line that is refused, `reason` is `got` without a leading "refused: ".
+    For a line that is refused, `reason` is `got` without a leading "refused: ". For a
+    property, `word` is its verdict as a person is told it.
     """
 
     step: int
@@ -68,6 +69,7 @@ class Expectation(Record):
     warning: str = ""
     label: str = ""
     reason: str = ""
+    word: Status | None = None
 
     @property
     def subject(self) -> str:
@@ -128,8 +130,12 @@ def compare(session: Session, step: int, what: str, expected: Any) -> list[Expec
     if split_field_name(session, what):
         return [_compare_field(session, step, what, expected)]
     p = _find_property(session, what)
-    got = session.verdicts()[p.name]
-    return [Expectation(step, what, expected, got, got == expected, label=p.label)]
+    status = session.verdicts()[p.name]
+    # A cycle that a repair ends has the status "livelock", and is shown as blocked. Both are right.
+    word = run_to_end(session.foresee()).stalls[p.name].word if status == "livelock" else status
+    ok = expected in (status, word)
+    got = expected if ok else status
+    return [Expectation(step, what, expected, got, ok, label=p.label, word=word)]
 
 
 def unexpected_bugs(session: Session, tables: Iterable[Mapping[str, Any]]) -> list[Expectation]:

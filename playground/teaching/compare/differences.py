@@ -5,13 +5,12 @@ A *lane* is one protocol's run. A *fact* is a short text with its style, as in (
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from playground.teaching.compare.summaries import ComparisonRow, LaneSummary
-from playground.teaching.compare.verdict_table import VERDICT_TAGS
 from playground.text.styled_text import Cell, Line, line, make_visible
 from playground.views.grouping import group_by_fact
-from playground.views.property_rows import WAIVED_VERDICT
+from playground.views.property_rows import WAIVED_VERDICT, PropertyRow, group_rows, merge_verdicts
 
 
 def describe_differences(row: ComparisonRow) -> list[Line]:
@@ -32,27 +31,34 @@ def describe_differences(row: ComparisonRow) -> list[Line]:
 
 
 def _verdict_facts(lane: LaneSummary, lanes: Sequence[LaneSummary]) -> Iterator[Cell]:
-    if lane.alarms:
-        yield f"{', '.join(map(lane.short_title, lane.alarms))}: violated", "bad"
-    if lane.waived:
-        yield f"{', '.join(map(lane.short_title, lane.waived))}: {WAIVED_VERDICT}", "dim"
+    yield from violation_facts(lane)
     if waiting := lane.partition_status.waiting:
         yield f"{', '.join(waiting)} {'waits' if len(waiting) == 1 else 'wait'}", "warn"
     # To the clients of a register, a wait or a violation says all that its goals could.
     is_register = bool(lane.partition_status.totals)
     if not (is_register and (waiting or lane.broken)):
-        yield from _goal_facts(lane, lanes)
+        yield from goal_facts(_select_goals(lane, lanes))
     for command in lane.refused:
         yield f"refused: {command}", "refusal"
 
 
-def _goal_facts(lane: LaneSummary, lanes: Sequence[LaneSummary]) -> Iterator[Cell]:
-    """Yield a lane's goals that are stuck, or that have another verdict in another lane."""
-    for goal, word in lane.goals:
-        differs = any(dict(other.goals).get(goal, word) != word for other in lanes)
-        is_stuck = word not in VERDICT_TAGS  # those are "reached", "holds" and "open"
-        if differs or is_stuck:
-            yield f"{lane.short_title(goal)}: {word}", VERDICT_TAGS.get(word, "bad")
+def _select_goals(lane: LaneSummary, lanes: Sequence[LaneSummary]) -> Iterator[PropertyRow]:
+    """Yield a lane's goals that are stuck, or that have another word in another lane."""
+    words = {(row.name, row.word) for other in lanes for row in other.goal_rows}
+    for row in lane.goal_rows:
+        if row.has_failed or any(name == row.name and word != row.word for name, word in words):
+            yield row
+
+
+def violation_facts(lane: LaneSummary) -> Iterator[Cell]:
+    if lane.violation:
+        yield lane.violation.format_claim(), "bad"
+    if lane.waived:
+        yield f"{WAIVED_VERDICT}: {', '.join(map(lane.short_title, lane.waived))}", "dim"
+
+
+def goal_facts(rows: Iterable[PropertyRow]) -> list[Cell]:
+    return [(merge_verdicts(group).format_claim(), group[0].tag) for group in group_rows(rows)]
 
 
 def output_facts(lane: LaneSummary) -> tuple[Cell, ...]:

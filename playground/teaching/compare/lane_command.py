@@ -102,7 +102,7 @@ class _TurnRunner:
             for name, session in self._sessions.items():
                 session.listeners.remove(self._turn.lines[name].append)
         for session in self._sessions.values():
-            for _ in session.judging():  # caches the verdicts
+            for _ in session.foresee():  # caches the verdicts
                 with suppress(Cancelled):
                     yield self._done
         return self._turn

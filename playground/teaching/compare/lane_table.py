@@ -6,7 +6,7 @@ out in this order:
 1. The phases of a partition. Early ones are left out if they do not fit even beside shortened names
    and verdicts.
 2. The names, which leave room for brief verdicts, but are not shortened below NAME_COLUMNS.
-3. The verdicts, each of which names its properties if that fits.
+3. The verdicts, each with its cause and its properties as far as they fit.
 4. A column of outputs, if there are no phases.
 
 A row that is still too long is cut at its end.
@@ -15,25 +15,24 @@ A row that is still too long is cut at its end.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from functools import lru_cache
+from typing import Literal, get_args
 
-from playground.session.outlook import foresee
 from playground.session.session import Session
-from playground.session.state import State
-from playground.session.verdicts import run_to_end
 from playground.teaching.compare.differences import join_facts, output_facts
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.summaries import LaneSummary, summarize
 from playground.teaching.compare.verdict_table import Service, tabulate_phases
 from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, line, line_width, make_visible
-from playground.views.partitions import node_list
-from playground.views.progress import list_cut_off, list_unanswerable, qualify_rows
-from playground.views.property_rows import VERDICT_SYMBOLS, property_rows
-from playground.views.violation import find_violation
+from playground.text.verdict import Verdict
+from playground.views.property_rows import group_rows, merge_verdicts
 
 Column = list[Line]
 """A heading, and then a cell for each lane."""
+
+Form = Literal["claim", "scope", "word"]
+FORMS: tuple[Form, ...] = get_args(Form)
+"""How much of a verdict a cell states, the longest form first."""
 
 GAP = 2
 
@@ -70,15 +69,15 @@ def draw_lane_table(lanes: SideBySide, chosen: int, columns: int) -> list[Line]:
     names = _tabulate_names(lanes, chosen, "  available, consistent?" if phases else "")
     # The phases already tell what clients notice, so the worst news is enough beside them.
     max_verdicts = 1 if phases else None
-    brief = _tabulate_verdicts(lanes, summaries, max_verdicts, named=False)
-    full = _tabulate_verdicts(lanes, summaries, max_verdicts, named=True)
+    forms = [_tabulate_verdicts(lanes, summaries, max_verdicts, form) for form in FORMS]
+    brief = forms[-1]
 
     room = columns + GAP  # no gap follows the last column
     phases = _keep_last_phases(phases, brief, room - min(_measure(names), NAME_COLUMNS))
     name_room = max(room - _measure_all([*phases, brief]), NAME_COLUMNS)
     names = [elide_line(name, name_room - GAP) for name in names]
     room -= _measure_all([names, *phases])
-    verdicts = _choose_fitting(full, brief, room)
+    verdicts = _choose_fitting(forms, room)
     room -= _measure(verdicts)
 
     table = [names, *phases, verdicts]
@@ -111,12 +110,12 @@ def _tabulate_services(lanes: SideBySide) -> list[Column]:
 
 
 def _tabulate_verdicts(
-    lanes: SideBySide, summaries: Sequence[LaneSummary], max_verdicts: int | None, named: bool
+    lanes: SideBySide, summaries: Sequence[LaneSummary], max_verdicts: int | None, form: Form
 ) -> Column:
     """Return a column with the worst verdicts of each lane, or all if `max_verdicts` is None."""
     column = [line(("properties", "dim"))]
     for summary, session in zip(summaries, lanes.sessions.values(), strict=True):
-        verdicts = [*list_verdicts(summary, session, named)]
+        verdicts = [*_list_verdicts(summary, session, form)]
         column.append(join_facts(verdicts[:max_verdicts], "  "))
     return column
 
@@ -131,10 +130,12 @@ def _keep_last_phases(phases: list[Column], verdicts: Column, room: int) -> list
     return phases
 
 
-def _choose_fitting(full: Column, brief: Column, room: int) -> Column:
-    """Return the `full` form of each cell if it fits, and otherwise the `brief` one."""
-    pairs = zip(full, brief, strict=True)
-    return [long if _measure([long]) <= room else short for long, short in pairs]
+def _choose_fitting(forms: Sequence[Column], room: int) -> Column:
+    """Return the first form of each cell that fits, or else its last."""
+    return [
+        next((cell for cell in cells if _measure([cell]) <= room), cells[-1])
+        for cells in zip(*forms, strict=True)
+    ]
 
 
 def _join_columns(table: Sequence[Column], columns: int) -> list[Line]:
@@ -154,33 +155,26 @@ def name_lane(index: int, name: str, mark: str) -> Line:
     return line((key, "dim"), (make_visible(name), "name"))
 
 
-def list_verdicts(lane: LaneSummary, session: Session, named: bool) -> Iterator[Cell]:
-    """Yield a lane's verdicts, worst first. With `named`, they name the failed properties."""
-
-    def name_all(properties: Iterable[str]) -> str:
-        return f"{', '.join(map(lane.short_title, properties))}: " if named else ""
-
-    if lane.alarms:
-        yield f"✗ {name_all(_order_alarms(lane, session))}violated", "bad"
-    for word in ("blocked", "livelock"):
-        if goals := [goal for goal, verdict in lane.goals if verdict == word]:
-            text, tag = _qualify_goals(session, session.state)[word]
-            yield f"{VERDICT_SYMBOLS[word]} {name_all(goals)}{text}", tag
+def _list_verdicts(lane: LaneSummary, session: Session, form: Form) -> Iterator[Cell]:
+    """Yield a lane's verdicts, worst first."""
+    if lane.violation:
+        yield _format_verdict(lane.violation, form), "bad"
+    missed = (row for row in lane.goal_rows if row.is_missed)
+    for group in group_rows(missed):
+        yield _format_verdict(merge_verdicts(group), form), group[0].tag
     if session.outside():
-        yield "! outside the model" if named else "! assumption", "warn"
+        yield "! outside the model" if form == "claim" else "! assumption", "warn"
     yield from _list_good_news(lane)
 
 
-def _order_alarms(lane: LaneSummary, session: Session) -> list[str]:
-    """Return the violated properties, first the one that the lane's cards are about."""
-    shown = find_violation(session.state)
-    first = shown.property if shown else None
-    return sorted(lane.alarms, key=lambda name: name != first)
+def _format_verdict(verdict: Verdict, form: Form) -> str:
+    texts = {"claim": verdict.format_claim(), "scope": verdict.format_word(), "word": verdict.word}
+    return f"{verdict.sign} {texts[form]}"
 
 
 def _list_good_news(lane: LaneSummary) -> Iterator[Cell]:
     """Yield the verdicts of a lane in which nothing has failed."""
-    words = {word for _, word in lane.goals}
+    words = {row.word for row in lane.goal_rows}
     if lane.alarms or not words <= {"open", "reached"}:
         return
     yield "✓ safe", "good"
@@ -188,28 +182,6 @@ def _list_good_news(lane: LaneSummary) -> Iterator[Cell]:
         yield "… goals open", "warn"
     elif words:
         yield "✓ goals reached", "good"
-
-
-@lru_cache(maxsize=16)
-def _qualify_goals(session: Session, state: State) -> dict[str, Cell]:
-    """Return the text for each verdict on a goal, such as "blocked for c1".
-
-    It names the nodes whose requests will never be answered, if there are any. This simulates the
-    run ahead, and so is cached by `state`.
-    """
-    verdicts = session.verdicts()
-    outlook = run_to_end(foresee(state, session.properties, list_cut_off(state), verdicts))
-    unanswered = dict.fromkeys(request.pid for request in list_unanswerable(state, outlook))
-    # A node that is down waits for nothing: it is what the others wait for.
-    if waiting := node_list(pid for pid in unanswered if pid not in state.world.down):
-        return {word: (f"{word} for {waiting}", "bad") for word in verdicts.values()}
-    # Any request left is at a node that is down. Without it, the verdict names the circumstances.
-    without_requests = outlook._replace(unanswered=())
-    qualified: dict[str, Cell] = {}
-    for row in qualify_rows(property_rows(session, verdicts), state, without_requests):
-        text, tag = row.verdict
-        qualified[row.word] = text, "bad" if unanswered else tag
-    return qualified
 
 
 def _measure(column: Column) -> int:

@@ -11,19 +11,20 @@ from playground.session.playback.expectations import Expectation
 from playground.session.session import Session
 from playground.session.verdicts import Status
 from playground.teaching.compare.partition_status import PartitionStatus, partition_status
-from playground.text.property_names import caption, full_title
+from playground.text.property_names import caption, quote_full_title, quote_title
+from playground.text.verdict import Verdict
 from playground.values import Map, text
 from playground.views.event_text import event_text
-
-GOAL_PHRASES = {"open": "not reached yet"}
-"""The verdicts on a goal that are unclear as a single word."""
+from playground.views.progress import judge_rows
+from playground.views.property_rows import PropertyRow
+from playground.views.violation import lead_with_violation
 
 
 @dataclass(frozen=True)
 class LaneSummary:
     """A summary of one lane.
 
-    goals    the verdict of each goal
+    goals    the status of each goal; `rows` has the verdicts of all properties for people
     outputs  the last output of each node, in the notation; `output_labels` has them for people
     broken   the violated properties; those in `waived` are not shown as failures
     refused  why commands of the last step were refused
@@ -40,6 +41,7 @@ class LaneSummary:
     labels: Map[str, str] = Map()
     output_labels: tuple[tuple[str, str], ...] = ()
     waived: tuple[str, ...] = ()
+    rows: tuple[PropertyRow, ...] = ()
 
     @property
     def alarms(self) -> list[str]:
@@ -49,17 +51,24 @@ class LaneSummary:
     def short_title(self, name: str) -> str:
         return caption(name, self.labels.get(name, ""))
 
-    def full_title(self, name: str) -> str:
-        return full_title(name, self.labels.get(name, ""))
+    @property
+    def goal_rows(self) -> list[PropertyRow]:
+        return [row for row in self.rows if row.goal and row.word != "violated"]
+
+    @property
+    def violation(self) -> Verdict | None:
+        """The verdict on the `alarms`, first the one that the lane's cards are about."""
+        names = tuple(quote_title(row.caption) for row in self.rows if row.is_alarm)
+        return Verdict("violated", names) if names else None
 
     def __str__(self) -> str:
-        outputs = ", ".join(f"{pid} {what}" for pid, what in self.output_labels)
         parts = [
-            f"{self.full_title(goal)}: {GOAL_PHRASES.get(word, word)}" for goal, word in self.goals
+            row.make_verdict([quote_full_title(row.name, row.label)]).format_claim()
+            for row in self.rows
+            if row.goal or row.has_failed
         ]
-        parts.append(outputs)
+        parts.append(", ".join(f"{pid} {what}" for pid, what in self.output_labels))
         parts += [f"{pid} waits" for pid in self.partition_status.waiting]
-        parts += [f"{self.full_title(name)}: violated" for name in self.broken]
         parts += [f"refused: {line}" for line in self.refused]
         return "; ".join(p for p in parts if p) or "nothing yet"
 
@@ -109,6 +118,7 @@ def summarize(
         refused=refused,
         partition_status=partition_status(session, last.partition_status if last else None),
         labels=Map((p.name, p.label) for p in session.properties),
+        rows=tuple(lead_with_violation(judge_rows(session), session.state)),
     )
 
 

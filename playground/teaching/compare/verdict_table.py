@@ -6,14 +6,11 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from playground.session.session import Session
-from playground.session.verdicts import Status
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.partition_status import phases
-from playground.text.property_names import short_titles
 from playground.text.styled_text import Line, line
-from playground.views.property_rows import VERDICT_SYMBOLS
-
-VERDICT_TAGS = {"reached": "good", "holds": "good", "open": "warn"}
+from playground.views.progress import judge_rows
+from playground.views.property_rows import PropertyRow
 
 Service = tuple[bool | None, bool | None]
 """Whether a register is available, and whether it is consistent; None if nothing shows it."""
@@ -56,12 +53,10 @@ def _ordered_keys(tables: Iterable[Mapping[str, object]]) -> list[str]:
     return [*dict.fromkeys(name for table in tables for name in table)]
 
 
-def _key_verdicts(session: Session) -> dict[str, Status]:
+def _key_verdicts(session: Session) -> dict[str, PropertyRow]:
     """Return the verdicts on agreement, on the goals, and on any violated property."""
-    goals = {p.name for p in session.properties if p.kind == "eventually"}
-    words = session.verdicts().items()
-    titles = short_titles(session.properties)
-    return {titles[n]: w for n, w in words if n == "agreement" or n in goals or w == "violated"}
+    rows = judge_rows(session)
+    return {r.caption: r for r in rows if r.name == "agreement" or r.goal or r.has_failed}
 
 
 def _availability_cell(service: Service) -> Line:
@@ -70,8 +65,7 @@ def _availability_cell(service: Service) -> Line:
     return line(signs[available], " ", signs[consistent])
 
 
-def _verdict_cell(word: Status | None) -> Line:
-    if word is None:
+def _verdict_cell(row: PropertyRow | None) -> Line:
+    if row is None:
         return line(("–", "dim"))
-    tag = VERDICT_TAGS.get(word, "bad")
-    return line((VERDICT_SYMBOLS[word], tag), (f" {word}", tag))
+    return line((f"{row.verdict.sign} {row.word}", row.tag))

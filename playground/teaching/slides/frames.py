@@ -15,7 +15,6 @@ from typing import Any, NamedTuple
 from playground.catalog.joining import list_narrated
 from playground.catalog.parts import Numbering, Until
 from playground.catalog.scenario import FigureName, Question, Scenario, ScenarioStep
-from playground.session.outlook import STUCK
 from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
@@ -29,6 +28,7 @@ from playground.teaching.slides.snapshots import Recorder, ScriptStep, Snapshot
 from playground.text.blocks import Paragraph
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.styled_text import Line, line, plain_text
+from playground.text.verdict import STUCK
 from playground.views.hues import Hues
 from playground.views.property_rows import PropertyRow
 from playground.views.stage.captions import describe_step
@@ -246,21 +246,23 @@ def list_figures(step: ScriptStep) -> Sequence[FigureName]:
 def explain_expected(
     run: Snapshot, expected: Iterable[Mapping[str, Any]], preferred: str = ""
 ) -> Iterator[tuple[Snapshot, Explanation]]:
-    """Explain a violation, or else a goal that is stuck in a way that the script expects.
+    """Explain a violation, or else a stuck goal if the script expects one.
 
     `preferred` is the label of the property to explain if several are violated.
     """
-    # The tables map names to values, as in {"progress": "blocked"}. Any goal with such a verdict
-    # counts, whatever its name.
-    values = {value for table in expected for value in table.values() if isinstance(value, str)}
-    return explain_failure(run, values.intersection(STUCK), preferred)
+    return explain_failure(run, any(map(_expects_stuck_goal, expected)), preferred)
+
+
+def _expects_stuck_goal(table: Mapping[str, Any]) -> bool:
+    """A table maps names to values, as in {"progress": "blocked"}. Any goal's name counts."""
+    return any(word in table.values() for word in STUCK)
 
 
 def explain_failure(
-    run: Snapshot, words: Collection[str] = STUCK, preferred: str = ""
+    run: Snapshot, with_goals: bool = True, preferred: str = ""
 ) -> Iterator[tuple[Snapshot, Explanation]]:
-    """Explain a violation, or else a goal whose verdict is one of `words`."""
-    failed = _choose_failure(run, words, preferred)
+    """Explain a violation, or else a stuck goal if `with_goals`."""
+    failed = _choose_failure(run, STUCK if with_goals else (), preferred)
     if failed is None:
         return
     try:
@@ -308,8 +310,9 @@ def _withhold_stuck_goals(run: Snapshot, expected: Mapping[str, Any]) -> Snapsho
 
     The verdict says what the run would do by itself, while the player may still make other moves.
     """
-    hidden = [word for word in STUCK if word not in expected.values()]
-    return run._replace(verdicts=[row for row in run.verdicts if row.word not in hidden])
+    if _expects_stuck_goal(expected):
+        return run
+    return run._replace(verdicts=[row for row in run.verdicts if row.word not in STUCK])
 
 
 def _add_task(frame: Frame, task: Task, is_narrated: bool) -> Frame:

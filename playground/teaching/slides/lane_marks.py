@@ -9,10 +9,9 @@ boxes. While `asking`, a question is open, and only earlier verdicts are shown.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 
 from playground.session.state import cost
-from playground.session.verdicts import Status
 from playground.teaching.compare.partition_status import BETWEEN_SIDES
 from playground.teaching.slides.lane_answers import Answer, list_stale_reads
 from playground.teaching.slides.lane_standing import LaneStanding, Standing
@@ -20,7 +19,7 @@ from playground.text.english import format_count
 from playground.text.styled_text import Line, line
 from playground.views.grouping import group_by
 from playground.views.partitions import node_list, partition_of
-from playground.views.property_rows import VERDICT_SYMBOLS
+from playground.views.property_rows import PropertyRow
 
 COST_NOUNS = {"total": "message", "delays": "delay"}
 
@@ -37,7 +36,7 @@ def list_marks(
     if standing.has_partition and has_clients:  # what they see says more than the goals
         yield from _judge_availability(standing.previous if asking else standing, index, answers)
     elif failures:
-        yield from _name_stuck_goal(lane, failures)
+        yield from _name_stuck_goal(failures)
     elif not asking:
         yield from _name_contrast(standing, lane)
     yield from _describe_network(lane, answers)
@@ -46,23 +45,23 @@ def list_marks(
 
 
 def _name_violations(
-    standing: Standing, lane: LaneStanding, failures: Mapping[str, Status], asking: bool
+    standing: Standing, lane: LaneStanding, failures: Sequence[PropertyRow], asking: bool
 ) -> Iterator[Line]:
     """Yield the violated properties. In a lesson on CAP, a stale read is just "inconsistent"."""
-    violated = [name for name, word in failures.items() if word == "violated"]
+    violated = [row for row in failures if row.word == "violated"]
     if standing.is_about_cap and list_stale_reads(lane, asking):
         yield line(("✗ inconsistent", "bad"))
     else:
-        yield from (line((f"✗ {lane.summary.short_title(name)}", "bad")) for name in violated)
+        yield from (line((f"✗ {row.caption}", "bad")) for row in violated)
     if violated and lane.run.outside:
         yield line(("! outside the model", "warn"))
 
 
-def _name_stuck_goal(lane: LaneStanding, failures: Mapping[str, Status]) -> Iterator[Line]:
+def _name_stuck_goal(failures: Sequence[PropertyRow]) -> Iterator[Line]:
     """Yield the first goal that is stuck, unless a violation outweighs it."""
-    if "violated" not in failures.values():
-        goal, word = next(iter(failures.items()))
-        yield line((f"{VERDICT_SYMBOLS[word]} {lane.summary.short_title(goal)}: {word}", "bad"))
+    first = failures[0]
+    if first.word != "violated":
+        yield line((f"{first.sign} {first.verdict.format_claim()}", "bad"))
 
 
 def _judge_availability(

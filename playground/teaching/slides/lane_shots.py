@@ -136,7 +136,7 @@ def _needs_overview(standing: Standing, featured: Sequence[int]) -> bool:
     others = [n for n in range(len(standing.lanes)) if n not in featured]
     if others and standing.has_own_lanes and not standing.twins:
         return True
-    fails = any(standing.lanes[n].failures != standing.recall_failures(n) for n in others)
+    fails = any(len(standing.lanes[n].failures) > len(standing.recall_failures(n)) for n in others)
     return fails or standing.is_split
 
 

@@ -18,16 +18,16 @@ from typing import NamedTuple
 from playground.core import World
 from playground.protocol.consistency.history import History
 from playground.protocol.services import Executed
-from playground.session.outlook import STUCK
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verbs import StepVerb
-from playground.session.verdicts import Status
 from playground.teaching.compare.partition_status import build_history, read_register_events
 from playground.teaching.compare.summaries import LaneSummary
 from playground.teaching.slides.lane_store import Store
 from playground.teaching.slides.snapshots import Snapshot, Track
+from playground.text.verdict import STUCK
 from playground.views.partitions import partition_of
+from playground.views.property_rows import PropertyRow
 
 
 @dataclass
@@ -124,10 +124,10 @@ class LaneStanding(NamedTuple):
         return any(last_timeouts.get(request.pid, 0) > request.step for request in unanswered)
 
     @property
-    def failures(self) -> dict[str, Status]:
+    def failures(self) -> list[PropertyRow]:
         """The violated properties, and the goals that are stuck where the script is about that."""
-        violated: dict[str, Status] = dict.fromkeys(self.summary.alarms, "violated")
-        return violated | {row.name: row.word for row in self.run.verdicts if row.word in STUCK}
+        violated = [row for row in self.summary.rows if row.is_alarm]
+        return violated + [row for row in self.run.verdicts if row.word in STUCK]
 
 
 class Standing(NamedTuple):
@@ -189,7 +189,8 @@ class Standing(NamedTuple):
             yield standing
             standing = standing.previous
 
-    def recall_failures(self, index: int) -> dict[str, Status]:
+    def recall_failures(self, index: int) -> list[PropertyRow]:
         """Return those of a lane's failures that it had after the step before, too."""
-        earlier = self.previous.lanes[index].failures.items() if self.previous else ()
-        return dict(pair for pair in self.lanes[index].failures.items() if pair in earlier)
+        earlier = self.previous.lanes[index].failures if self.previous else ()
+        lasting = {(row.name, row.word) for row in self.lanes[index].failures}
+        return [row for row in earlier if (row.name, row.word) in lasting]

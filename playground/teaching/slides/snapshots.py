@@ -22,19 +22,20 @@ from playground.catalog.scenario import Question, ScenarioStep
 from playground.core import Envelope
 from playground.protocol import Pid
 from playground.session.events import StepRecord, step_record
-from playground.session.outlook import STUCK
 from playground.session.playback.expectations import flatten
 from playground.session.playback.fields import split_field_name
 from playground.session.session import Session
 from playground.session.state import State
-from playground.session.verdicts import Status
+from playground.session.verdicts import quick_verdicts
 from playground.teaching.slides.diagram.events import Step
 from playground.teaching.slides.diagram.pages import Diagram, order_lanes
 from playground.teaching.slides.diagram.record import Move, record_run
 from playground.teaching.slides.diagram.summary import Beat, list_words
+from playground.text.verdict import STUCK
 from playground.views.event_text import event_text
 from playground.views.hues import Hues
 from playground.views.node_view import node_view
+from playground.views.progress import judge_rows
 from playground.views.property_rows import PropertyRow, property_rows
 
 ScriptStep = ScenarioStep | ComparisonStep
@@ -304,14 +305,13 @@ class Recorder:
         session = self.session
         hints = [*expected.values(), *(row.word for row in self._verdicts)]
         seeks_stuck = may_be_stuck or any(word in hints for word in STUCK)
-        words = session.verdicts() if seeks_stuck else _read_known_verdicts(session)
-        for row in property_rows(session, words):
-            has_failed = row.word in ("violated", *STUCK)
+        quick = property_rows(session, quick_verdicts(session.state, session.properties))
+        for row in judge_rows(session) if seeks_stuck else quick:
             reached_at = session.state.goals.get(row.name, 0)
             is_just_reached = row.word == "reached" and reached_at > self._before.step
             is_expected = not expected.keys().isdisjoint((row.name, row.label, *row.ids))
-            is_certain = seeks_stuck or not row.goal  # otherwise an open goal has a placeholder
-            if has_failed or is_just_reached or (is_expected and is_certain):
+            is_certain = seeks_stuck or not row.goal  # otherwise an open goal may be stuck
+            if row.has_failed or is_just_reached or (is_expected and is_certain):
                 yield row
 
 
@@ -319,11 +319,3 @@ def _spells(record: StepRecord, answer: frozenset[str], nodes: Collection[Pid]) 
     """Check whether an output has all words of an answer. With `nodes`, it must be theirs."""
     outputs = (output for pid, output in record.told if pid in nodes or not nodes)
     return any(answer <= list_words(event_text(output).lower()) for output in outputs)
-
-
-def _read_known_verdicts(session: Session) -> dict[str, Status]:
-    """Return the verdicts that need no simulation. An open goal gets "holds"."""
-    words: dict[str, Status] = dict.fromkeys((p.name for p in session.properties), "holds")
-    words |= dict.fromkeys(session.state.goals, "reached")
-    words |= dict.fromkeys((broken.property for broken in session.state.broken), "violated")
-    return words

@@ -9,16 +9,15 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 
-from playground.session.outlook import STUCK, foresee
-from playground.session.verdicts import Status, run_to_end
 from playground.teaching.slides.names import quote_values
 from playground.teaching.slides.prose import space_out
 from playground.teaching.slides.snapshots import Snapshot
 from playground.text.english import join_words
 from playground.text.property_names import quote_title
 from playground.text.styled_text import Line, line
-from playground.views.property_rows import VERDICT_SYMBOLS, PropertyRow
-from playground.why.summary import describe_stuck, is_noun, name_assumptions
+from playground.text.verdict import STUCK, Verdict
+from playground.views.property_rows import PropertyRow, group_rows, merge_verdicts
+from playground.why.summary import name_assumptions
 
 VERDICT_SPACING = 5
 """The spaces between verdicts that share a line."""
@@ -37,8 +36,9 @@ def describe_alarms(run: Snapshot | None, unmet: Sequence[str]) -> list[Line]:
         return alarms
     explained = None if run.violation in run.known else run.violation  # the new one, if any
     if explained:
-        headline = f"✗ {quote_title(explained.caption)} is violated"
-        account = quote_values(line(f": {explained.why}"), run.track.hues)
+        verdict = explained.verdict._replace(scope="")  # a slide does not number its events
+        headline = f"{verdict.sign} {verdict.format_claim()}"
+        account = quote_values(line(verdict.format_detail()), run.track.hues)
         alarms.append(line((headline, "bad"), *account))
     if others := _name_other_failures(run, explained):
         alarms.append(space_out(others, VERDICT_SPACING))
@@ -52,7 +52,7 @@ def has_failed(run: Snapshot) -> bool:
 
 
 def _list_failing(run: Snapshot) -> list[PropertyRow]:
-    return [row for row in run.verdicts if row.word in ("violated", *STUCK)]
+    return [row for row in run.verdicts if row.has_failed]
 
 
 def _name_other_failures(run: Snapshot, explained: PropertyRow | None) -> list[Line]:
@@ -61,9 +61,8 @@ def _name_other_failures(run: Snapshot, explained: PropertyRow | None) -> list[L
     new = [row for row in failing if row not in run.known]
     promised = [row for row in failing if _is_promised(row) and row is not explained]
     return [
-        *_name_violated(promised, "Also violated" if explained else "Violated"),
-        *_name_stuck(promised, "livelock", run),
-        *_name_stuck(promised, "blocked", run),
+        *_name_violated(promised),
+        *_name_stuck(promised),
         *_name_unpromised(new),
         *_name_broken_assumptions(new, run),
     ]
@@ -87,37 +86,29 @@ def _find_waiting_goals(run: Snapshot) -> Collection[str]:
     Either the run has not begun, or its failure detector has yet to report.
     """
     state = run.state
-    blocked = {row.name: row.word for row in run.verdicts if row.word == "blocked"}
-    has_faults = state.faults or state.outside or state.world.down or state.world.cuts
-    if not blocked or has_faults:
+    blocked = [row for row in run.verdicts if row.word == "blocked"]
+    if state.faults or state.outside or state.world.down or state.world.cuts:
         return ()
     has_begun = state.asks or state.numbers  # any input, or any message
-    if not has_begun:
-        return blocked
-    outlook = run_to_end(foresee(state, run.session.properties, (), blocked))
-    return outlook.detected  # the goals that reports of the failure detector would unblock
+    return [row.name for row in blocked if row.is_mild or not has_begun]
 
 
 def _is_promised(row: PropertyRow) -> bool:
     return not (row.waived or row.optional)
 
 
-def _name_violated(rows: Sequence[PropertyRow], heading: str) -> Iterator[Line]:
-    if titles := [row.caption for row in rows if row.word == "violated"]:
-        yield line((f"✗ {heading}: {', '.join(titles)}", "bad"))
+def _name_violated(rows: Sequence[PropertyRow]) -> Iterator[Line]:
+    if titles := tuple(quote_title(row.caption) for row in rows if row.word == "violated"):
+        yield _draw(Verdict("violated", titles))
 
 
-def _name_stuck(rows: Sequence[PropertyRow], verdict: Status, run: Snapshot) -> Iterator[Line]:
-    """Yield a line for the goals with this verdict, if there are any.
+def _name_stuck(rows: Sequence[PropertyRow]) -> Iterator[Line]:
+    for group in group_rows(row for row in rows if row.word in STUCK):
+        yield _draw(merge_verdicts(group))
 
-    If none of them is new, it names only those whose title is a plain term, such as "Termination".
-    """
-    goals = [row for row in rows if row.word == verdict]
-    titles = [row.caption for row in goals]
-    if all(row in run.known for row in goals):
-        titles = [*filter(is_noun, titles)]
-    if goals:
-        yield line((f"{VERDICT_SYMBOLS[verdict]} {describe_stuck(verdict, titles)}", "bad"))
+
+def _draw(verdict: Verdict) -> Line:
+    return line((f"{verdict.sign} {verdict.format_claim()}", "bad"))
 
 
 def _name_unpromised(rows: Sequence[PropertyRow]) -> Iterator[Line]:

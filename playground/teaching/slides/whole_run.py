@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from playground.catalog.scenario import ScenarioStep
-from playground.session.outlook import STUCK
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.slides import figures
@@ -33,7 +32,7 @@ from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.svg import render_figure
 from playground.teaching.slides.verdicts import VERDICT_SPACING, describe_alarms
 from playground.text.styled_text import Line, line
-from playground.views.property_rows import property_rows
+from playground.views.progress import judge_rows
 
 TITLE_SIZE = 40
 SPACING = 16
@@ -88,12 +87,10 @@ def _add_run(elements: list[Element], run: Snapshot, y: int) -> int:
 
 def _wrap_passed(run: Snapshot) -> list[Row]:
     """Return the verdicts that are no failures. Unlike a slide, this figure stands alone."""
-    rows = property_rows(run.session, run.session.verdicts())
-    passed = [row for row in rows if row.word not in ("violated", *STUCK)]
+    passed = [row for row in judge_rows(run.session) if not row.has_failed]
     lines: list[Line] = []
     for row in passed:
-        _, tag = row.verdict
-        verdict = line((f"{row.sign} {row.caption}: {row.word}", tag))
+        verdict = line((f"{row.sign} {row.verdict.format_claim()}", row.tag))
         joined = space_out([*lines[-1:], verdict], VERDICT_SPACING)
         if measure(joined, MIN_SIZE) <= TEXT_WIDTH:
             lines[-1:] = [joined]

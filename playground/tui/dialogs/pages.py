@@ -22,7 +22,7 @@ from playground.views.event_text import event_text
 from playground.views.moments import branch_lines, compare_steps
 from playground.views.node_rows import VariableRow, pane_error
 from playground.views.node_view import NodeView, node_view
-from playground.views.property_rows import PropertyRow
+from playground.views.property_rows import WAIVED_VERDICT, PropertyRow
 from playground.views.requests import request_lines
 from playground.views.tree import format_named, summary, tree_lines
 
@@ -52,7 +52,7 @@ def verdict_page(session: Session, rows: Sequence[PropertyRow]) -> list[Item]:
 
 def _property_items(row: PropertyRow) -> list[Item]:
     """Describe a property and its verdict. Choosing a violated one goes to its event."""
-    verdict, tag = row.verdict
+    tag = row.tag
     is_violated = row.word == "violated"
     value = f":goto {row.step}" if is_violated else ""
     ids = "".join(f" {each}" for each in literature_ids(row.label, row.ids))
@@ -60,8 +60,10 @@ def _property_items(row: PropertyRow) -> list[Item]:
         (f"{row.sign} {row.word:<9}", tag), (make_visible(row.title), "strong"), (ids, "dim")
     )
     items = [Item(head, value)]
-    if verdict != row.word:  # it says more, such as whom it affects
-        items.append(Item(line("    ", (verdict, tag))))
+    if row.waived:
+        items.append(Item(line("    ", (WAIVED_VERDICT, tag))))
+    elif row.is_missed:
+        items.append(Item(line("    ", (make_visible(row.verdict.format_line()), tag))))
     if is_violated:
         items.append(Item(line("    ", (make_visible(row.why), tag)), value))
         blame = f"    {row.blame.clause()}; enter goes to event {row.step}"

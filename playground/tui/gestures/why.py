@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING, NamedTuple
 from playground.session.branch import Branch
 from playground.session.history import History
 from playground.session.long_run import LongTask
-from playground.session.verdicts import FAILURES
 from playground.session.waiting import list_unanswered
 from playground.text.property_names import short_titles
 from playground.text.styled_text import Cell, line, make_visible
@@ -85,7 +84,7 @@ class Why(GesturePart):
     def has_answer(self, rows: Iterable[PropertyRow]) -> bool:
         """Check whether there is a failure to explain, or an earlier answer to open again."""
         is_kept = bool(self._current or self._flipped)
-        failures = (row for row in rows if row.word in FAILURES)
+        failures = (row for row in rows if row.has_failed)
         failed = is_kept or any(row.is_news and not row.waived for row in failures)
         return failed and self.opened.solvers_allowed
 

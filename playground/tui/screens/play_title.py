@@ -24,8 +24,7 @@ def summarize_verdicts(rows: Sequence[PropertyRow], outside: Sequence[str]) -> C
         noun = "properties" if violated > 1 else "property"
         return f"✗ {violated} {noun} violated", "bad"
     for row in rows:
-        _, tag = row.verdict
-        if tag == "bad":  # a goal that is stuck
+        if row.tag == "bad":  # a goal that is stuck
             return f"{row.sign} {row.word}", "bad"
     if outside:
         return f"{format_count(len(outside), 'assumption')} broken", "warn"

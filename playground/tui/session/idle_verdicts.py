@@ -13,14 +13,14 @@ from time import perf_counter
 
 from textual.screen import Screen
 
-from playground.session.outlook import STUCK, Outlook, foresee, has_requests_at_risk
+from playground.session.outlook import Outlook, foresee_from, has_requests_at_risk
 from playground.session.state import State
 from playground.session.verdicts import Computation, quick_verdicts, run_to_end
 from playground.text.styled_text import Cell
 from playground.tui.session.open_session import OpenSession
 from playground.tui.timers import TimerSlot
-from playground.views.progress import list_cut_off, list_notes, qualify_rows
-from playground.views.property_rows import PropertyRow, property_rows
+from playground.views.progress import list_notes, list_rows
+from playground.views.property_rows import PropertyRow
 from playground.views.violation import lead_with_violation
 
 IDLE_SECONDS = 0.15
@@ -44,7 +44,7 @@ class IdleVerdicts:
         self._show = show
         self._timer = TimerSlot()
         self._state = opened.session.state
-        self._outlook = Outlook({})
+        self._outlook = Outlook()
         self._work: Computation[Outlook] | None = None
         self._situation: object = None  # the faults, requests and goals of `_state`
         self._is_postponed = False
@@ -54,11 +54,7 @@ class IdleVerdicts:
 
     def list_rows(self) -> list[PropertyRow]:
         """Return the quick verdicts, with each open goal that the outlook finds stuck marked so."""
-        words = quick_verdicts(self._state, self._session.properties)
-        for name, word in self._outlook.words.items():
-            if word in STUCK and words[name] == "open":
-                words[name] = word
-        rows = qualify_rows(property_rows(self._session, words), self._state, self._outlook)
+        rows = list_rows(self._session, self._state, self._outlook)
         return lead_with_violation(rows, self._state)
 
     def follow(self, state: State, moving: bool = False) -> None:
@@ -83,21 +79,21 @@ class IdleVerdicts:
         """Start the computation for a run that stands still. A kept outlook shows until it ends."""
         self.cancel()
         if not keeps_outlook:
-            self._outlook = Outlook({})
+            self._outlook = Outlook()
         if self._needs_outlook(state):
-            self._start(IDLE_SECONDS, self._judge(), only_in=state)
+            self._start(IDLE_SECONDS, self._session.foresee(), only_in=state)
 
     def _follow_moving(self, state: State, is_faulty: bool, keeps_outlook: bool) -> None:
         """Compute one outlook for all steps of a live run until a fault, a request or a goal
         changes. It needs none while all nodes are up and connected.
         """
-        if keeps_outlook and (self._timer or self._outlook.words):
+        if keeps_outlook and (self._timer or self._outlook.statuses):
             return  # it is being computed, or known
         self.cancel()
         if not keeps_outlook:
-            self._outlook = Outlook({})
+            self._outlook = Outlook()
         if is_faulty and self._needs_outlook(state):
-            work = foresee(state, self._session.properties, list_cut_off(state))
+            work = foresee_from(state, self._session.properties)
             self._start(IDLE_SECONDS, work, only_in=None)
 
     def _needs_outlook(self, state: State) -> bool:
@@ -111,7 +107,7 @@ class IdleVerdicts:
         """Compute the verdicts on the current state at once."""
         self.cancel()
         self._state = self._session.state
-        self._outlook = run_to_end(self._judge())
+        self._outlook = run_to_end(self._session.foresee())
         self._show()
 
     def postpone(self) -> None:
@@ -121,13 +117,6 @@ class IdleVerdicts:
     def cancel(self) -> None:
         self._work = None
         self._timer.stop()
-
-    def _judge(self) -> Computation[Outlook]:
-        """Compute the full verdicts on the session's state, and from them its outlook."""
-        words = yield from self._session.judging()
-        state = self._session.state
-        properties = self._session.properties
-        return (yield from foresee(state, properties, list_cut_off(state), words))
 
     def _start(self, delay: float, work: Computation[Outlook], only_in: State | None) -> None:
         """Schedule a slice of `work`, which is abandoned once the session has left the state

@@ -1,8 +1,8 @@
 """The bar with the verdicts on a run's properties.
 
-A violation fills the bar with its details. Otherwise a *complete* bar has one line with all
-properties, and a last line lists the *trouble*: stuck goals, notes on who is served, and broken
-assumptions. A bar with nothing to say takes no row.
+A violation fills the bar with its details. Otherwise a *complete* bar has one line with the
+properties that have not failed. Then comes the *trouble*: goals that are stuck or unknown, notes on
+who is served, and broken assumptions. A bar with nothing to say takes no row.
 
 A row's `word` is its verdict, such as "holds" or "blocked". A *waived* property is violated, but
 that is no failure. The *valence* says which decisions are still possible, as in "bivalent".
@@ -12,13 +12,11 @@ that is no failure. The *valence* says which decisions are still possible, as in
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING
 
 from textual import events
 
 from playground.text.elision import elide_line
-from playground.text.english import capitalise
-from playground.text.property_names import quote_title
+from playground.text.english import capitalise, format_count
 from playground.text.styled_text import (
     Cell,
     Line,
@@ -32,12 +30,11 @@ from playground.text.styled_text import (
     width,
     wrap,
 )
+from playground.text.verdict import STUCK, Verdict
 from playground.tui.keys.actions import key_of
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import Bar, Buttons
-
-if TYPE_CHECKING:
-    from playground.views.property_rows import PropertyRow
+from playground.views.property_rows import WAIVED_VERDICT, PropertyRow, group_rows, merge_verdicts
 
 GAP: Cell = ("  ", "")
 
@@ -95,18 +92,29 @@ class PropertyBar(Bar):
             lines = self._draw_violation(columns)
         elif self._complete:
             lines = [clip_line(self._draw_properties(columns), columns)]
-        trouble = tuple(self._list_trouble())
+        trouble = self._draw_trouble(columns - 1)
         if trouble or self._badges:
-            badges = self._badges if line_width(trouble + self._badges) < columns else ()
-            lines.append(justify(elide_line(trouble, columns - 1), badges, columns))
+            *upper, last = trouble or [()]
+            badges = self._badges if line_width(last + self._badges) < columns else ()
+            lines += [*upper, justify(last, badges, columns)]
         return lines
 
-    def _list_trouble(self) -> list[Cell]:
-        """Return what has gone wrong, as far as the lines above do not say so."""
+    def _draw_trouble(self, columns: int) -> list[Line]:
+        """Give each verdict on goals a line, and add the remarks to the last if they fit there."""
+        shows_all = self._complete and not self.violated
+        missed = (row for row in self._rows if row.is_missed and (row.is_news or shows_all))
+        lines = [each for group in group_rows(missed) for each in _fit_verdict(group, columns)]
+        remarks = tuple(self._list_remarks())
+        if lines and line_width(lines[-1] + remarks) <= columns:
+            lines[-1] += remarks
+        elif remarks:
+            lines.append(elide_line(remarks, columns))
+        return lines
+
+    def _list_remarks(self) -> list[Cell]:
+        """Return what else has gone wrong, as far as the lines above do not say so."""
         violated = self.violated
-        has_line_of_properties = self._complete and not violated  # which shows the goals
-        trouble = [] if has_line_of_properties else self._list_stuck_goals()
-        trouble += [(f" {make_visible(text)} ", tag) for text, tag in self._notes]
+        trouble = [(f" {make_visible(text)} ", tag) for text, tag in self._notes]
         # A violation that is no bug already names the broken assumptions.
         if self._outside and (not violated or violated[0].blame.bug):
             broken = make_visible(", ".join(self._outside))
@@ -119,25 +127,13 @@ class PropertyBar(Bar):
         rows = [row for row in self._rows if row.waived]
         if not rows:
             return []
-        verdict, tag = rows[0].verdict
         names = ", ".join(make_visible(row.caption) for row in rows)
-        return [(f" {rows[0].sign} {verdict}: {names}", tag)]
-
-    def _list_stuck_goals(self) -> list[Cell]:
-        """Name the stuck goals. Those with the same verdict share it."""
-        goals: dict[tuple[str, Cell], list[str]] = {}
-        for row in self._rows:
-            if row.word in ("blocked", "livelock") and row.is_news:
-                goals.setdefault((row.sign, row.verdict), []).append(make_visible(row.caption))
-        return [
-            (f" {sign} {', '.join(names)}: {text} ", tag)
-            for (sign, (text, tag)), names in goals.items()
-        ]
+        return [(f" {rows[0].sign} {WAIVED_VERDICT}: {names}", rows[0].tag)]
 
     def on_click(self, event: events.Click) -> None:
         event.stop()
-        word = self.word_under(event)
-        if word in ("livelock", "blocked", "bivalent") and not self.violated:
+        word = self.word_under(event).lower()
+        if word in (*STUCK, "unknown", "bivalent") and not self.violated:
             self.explain(word)
         else:
             self.post_message(Buttons.Pressed("properties"))
@@ -145,8 +141,7 @@ class PropertyBar(Bar):
     def _draw_violation(self, columns: int) -> list[Line]:
         """Return two or three lines: what the first violation is, and whether it is a bug."""
         first = self.violated[0]
-        name = quote_title(make_visible(first.caption))
-        sentence = f" ✗ {name} is violated at event {first.step}: {make_visible(first.why)}"
+        sentence = f" ✗ {make_visible(first.verdict.format_line())}"
         others = len(self.violated) - 1
         more = f"{others} more: press {key_of('properties')} " if others else ""
         blame = capitalise(first.blame.clause())
@@ -173,26 +168,32 @@ class PropertyBar(Bar):
         return line(" ", *(cell for entry in entries for cell in (*entry, GAP)))
 
     def _fit_goals(self, columns: int) -> list[Line]:
-        """Return the goals with their full verdicts, or in less room with a word or a sign each."""
-        goals = [row for row in self._rows if row.goal]
-        verdicts = [text for text, _ in (row.verdict for row in goals)]
-        for words in (verdicts, [row.word for row in goals]):
-            entries = self._draw_goals(goals, words)
-            if _measure(entries) <= columns:
-                return entries
-        return self._draw_goals(goals, [""] * len(goals))
+        """Return the reached and the open goals, or in less room their numbers, and the valence."""
+        goals = [row for row in self._rows if row.goal and row.word in ("reached", "open")]
+        groups = group_rows(goals)
+        valence = [line((make_visible(self._valence), "strong"))] if self._valence else []
+        named = [_draw_goals(each, merge_verdicts(each)) for each in groups]
+        if _measure([*named, *valence]) <= columns:
+            return [*named, *valence]
+        counted = [Verdict(each[0].word, (format_count(len(each), "goal"),)) for each in groups]
+        return [*map(_draw_goals, groups, counted), *valence]
 
-    def _draw_goals(self, goals: Iterable[PropertyRow], words: Iterable[str]) -> list[Line]:
-        """Return the goals, each with its verdict in `words`, and the valence."""
-        entries: list[Line] = []
-        for row, word in zip(goals, words, strict=True):
-            _, tag = row.verdict
-            title = make_visible(row.caption)
-            named = [(f"{title}: ", ""), (word, tag)] if word else [(title, "")]
-            entries.append(((f"{row.sign} ", tag), *named))
-        if self._valence:
-            entries.append(((make_visible(self._valence), "strong"),))
-        return entries
+
+def _draw_goals(group: Sequence[PropertyRow], verdict: Verdict) -> Line:
+    return line((f"{verdict.sign} ", group[0].tag), make_visible(verdict.format_claim()))
+
+
+def _fit_verdict(group: Sequence[PropertyRow], columns: int) -> list[Line]:
+    """State a verdict in one line, without the detail or further goals if need be, or wrap it."""
+    verdict = merge_verdicts(group)
+    for text in (verdict.format_line(), verdict.format_claim(), group[0].verdict.format_claim()):
+        cells = line((f" {verdict.sign} {make_visible(text)} ", group[0].tag))
+        if line_width(cells) <= columns:
+            return [cells]
+    text = f" {verdict.sign} {make_visible(verdict.format_line())}"
+    first = plain_text(wrap(line(text), columns)[0])
+    rest = f"   {text.removeprefix(first).strip()} "
+    return [line((first, group[0].tag)), elide_line(line((rest, group[0].tag)), columns)]
 
 
 def _fit_safe(rows: Sequence[PropertyRow], columns: int) -> list[Line]:

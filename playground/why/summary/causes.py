@@ -17,11 +17,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from playground.session.outlook import STUCK
 from playground.session.verbs import StepVerb, inflect
 from playground.text.english import add_full_stop, join_words
 from playground.text.property_names import caption, name_in_sentence, quote_title
 from playground.text.styled_text import line
+from playground.text.verdict import STUCK
 from playground.why.cycles import Preemption
 from playground.why.explanation import Explanation
 from playground.why.lost_state import LostState

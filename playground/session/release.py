@@ -1,0 +1,202 @@
+"""What would release a stuck goal: the repairs of the present state after which a run reaches it.
+
+A protocol does not say what it waits for, so this is found by experiment. A *trial* applies some
+repairs to the state and continues fairly, as the goal's verdict did without them. Every answer is
+therefore a real run, though it names one way out, and not the only one. Ever larger sets of repairs
+are tried, and the first that reaches the goal loses each repair that it does not need.
+
+`why` asks another question, namely which faults of the run's *past* a failure needs.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from playground.core import Ask, CannotStep, Heal, Recover, World
+from playground.core.client_programs import required_inputs
+from playground.core.monitor import Monitor
+from playground.core.network import find_reachable
+from playground.protocol import Input, Pid, Property
+from playground.session.budget import Budget
+from playground.session.live import LiveSchedule
+from playground.session.state import State
+from playground.session.transitions import SessionAction, advance
+from playground.session.verdicts import (
+    LIVE_STEPS,
+    Computation,
+    Continuation,
+    look_ahead,
+    look_past_inputs,
+    run_schedule,
+)
+from playground.values import Record, naturally
+
+
+class Reports(Record):
+    """The failure detector reports the crashes and partitions that remain, as in a live run."""
+
+
+class Repeat(Record):
+    """The unanswered requests of a node are submitted again."""
+
+    owner: Pid
+    inputs: tuple[Input, ...]
+
+
+Repair = Heal | Recover | Reports | Repeat
+
+
+class Release(NamedTuple):
+    """Repairs of the state `world`, in the order in which they are made."""
+
+    world: World
+    repairs: tuple[Repair, ...] = ()
+
+    @property
+    def heals(self) -> bool:
+        return Heal() in self.repairs
+
+    @property
+    def recovers(self) -> list[Pid]:
+        return [each.pid for each in self.repairs if isinstance(each, Recover)]
+
+    @property
+    def reports(self) -> bool:
+        return Reports() in self.repairs
+
+    @property
+    def repeats(self) -> list[Repeat]:
+        return [each for each in self.repairs if isinstance(each, Repeat)]
+
+    def find_repeater(self, owner: Pid) -> Pid | None:
+        """Return the node at which a node's requests are repeated: itself or, if it stays down, the
+        running node of its role that reaches the most others. Return None if there is none.
+        """
+        world = self.world
+        down = world.down.difference(self.recovers)
+        if owner not in down:
+            return owner
+        pids = world.rules.pids
+        cuts = frozenset() if self.heals else world.cuts
+        role = type(world.nodes[owner])
+        peers = [pid for pid in pids if type(world.nodes[pid]) is role and pid not in down]
+        return max(peers, key=lambda pid: len(find_reachable(pid, pids, cuts) - down), default=None)
+
+
+class Trials:
+    """Tries repairs on one state. All its stuck goals share the trials, and one budget."""
+
+    def __init__(
+        self, state: State, properties: tuple[Property, ...], goals: tuple[Property, ...]
+    ) -> None:
+        self._state = state
+        self._properties = properties
+        self._goals = goals
+        self._monitor = Monitor(goals, state.world.rules.observed)
+        self._budget = Budget()
+        self._results: dict[tuple[Repair, ...], Continuation | None] = {}
+        world = state.world
+        heal = (Heal(),) if world.cuts else ()
+        self.fault_ends = Release(world, (*heal, *map(Recover, naturally(world.down))))
+        """The repairs that end all outstanding faults."""
+
+    def find_release(self, goal: str) -> Computation[Release | None]:
+        """Return repairs after which the goal is reached, or None if no trial reaches it."""
+        for repairs in self._list_candidates():
+            if (yield from self.reaches(goal, repairs)):
+                needed = yield from self._keep_needed(goal, repairs)
+                return Release(self._state.world, needed)
+        return None
+
+    def _list_candidates(self) -> Iterator[tuple[Repair, ...]]:
+        """Yield the sets of repairs to try, first those that leave the faults in place.
+
+        Paxos needs another proposer where two-phase commit needs its coordinator back. A recovery
+        releases both, and would hide that difference.
+        """
+        is_report_due = _Oracle(self._properties).next(self._state) is not None
+        reports = (Reports(),) if is_report_due else ()
+        repeats = _list_repeats(self._state)
+        ends = self.fault_ends.repairs
+        # The end of a fault may itself be news to the failure detector.
+        later_reports = (Reports(),) if is_report_due or self._state.reports else ()
+        candidates = [
+            reports,
+            (*reports, *repeats),
+            ends,
+            (*ends, *later_reports),
+            (*ends, *later_reports, *repeats),
+        ]
+        return filter(None, candidates)
+
+    def _keep_needed(
+        self, goal: str, repairs: tuple[Repair, ...]
+    ) -> Computation[tuple[Repair, ...]]:
+        """Leave out one repair at a time while the goal is still reached, recoveries first."""
+        for repair in sorted(repairs, key=lambda each: not isinstance(each, Recover)):
+            fewer = tuple(each for each in repairs if each != repair)
+            if fewer and (yield from self.reaches(goal, fewer)):
+                repairs = fewer
+        return repairs
+
+    def reaches(self, goal: str, repairs: tuple[Repair, ...]) -> Computation[bool]:
+        future = yield from self.run(repairs)
+        return future is not None and goal in future.goals
+
+    def run(self, repairs: tuple[Repair, ...]) -> Computation[Continuation | None]:
+        """Return the fair continuation after these repairs, or None if one can't be made."""
+        if repairs not in self._results:
+            repaired = yield from self._apply(Release(self._state.world, repairs))
+            self._results[repairs] = (yield from self._continue(repaired)) if repaired else None
+        return self._results[repairs]
+
+    def _apply(self, release: Release) -> Computation[State | None]:
+        state = self._state
+        for repair in release.repairs:
+            if isinstance(repair, Reports):
+                oracle = _Oracle(self._properties)
+                state = yield from run_schedule(
+                    oracle, state, self._monitor, LIVE_STEPS, budget=self._budget
+                )
+                continue
+            try:
+                for action in _list_actions(repair, release):
+                    state = advance(state, action, self._monitor).state
+            except CannotStep:
+                return None
+        return state
+
+    def _continue(self, state: State) -> Computation[Continuation]:
+        """Continue fairly, with the inputs that users owe, such as the release of a lock."""
+        future = yield from look_ahead(state, self._goals, budget=self._budget)
+        while future.period is not None and len(future.goals) < len(self._goals):
+            owed = required_inputs(future.state.world)
+            later = yield from look_past_inputs(future.state, owed, self._goals, None, self._budget)
+            if later is None:
+                break
+            future = later
+        return future
+
+
+class _Oracle(LiveSchedule):
+    """Gives the reports that are due in a live run, and takes no other step."""
+
+    def next(self, state: State) -> SessionAction | None:
+        return self.report(state)
+
+
+def _list_actions(repair: Heal | Recover | Repeat, release: Release) -> list[SessionAction]:
+    if not isinstance(repair, Repeat):
+        return [repair]
+    pid = release.find_repeater(repair.owner)
+    return [Ask(pid, asked) for asked in repair.inputs] if pid else []
+
+
+def _list_repeats(state: State) -> list[Repeat]:
+    """Return, for each node, its requests that are pending or that a crash has interrupted."""
+    inputs: dict[Pid, dict[Input, None]] = {}
+    for request in state.requests:
+        if request.pending or (request.crashed and request.reply is None):
+            inputs.setdefault(request.pid, {})[request.input] = None
+    return [Repeat(pid, tuple(inputs[pid])) for pid in naturally(inputs)]

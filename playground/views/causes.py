@@ -1,0 +1,74 @@
+"""Puts the cause of a stuck goal into words: the scope that follows "blocked" or "livelock"."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from playground.protocol import Pid
+from playground.session.outlook import Attempt, Stall
+from playground.session.release import Release
+from playground.text.english import join_words
+from playground.values import naturally
+from playground.views.partitions import node_list
+
+MAX_NAMED = 3
+"""The most nodes, or kinds of message, that a cause names one by one, so that it fits on a line."""
+
+
+def describe_cause(stall: Stall) -> str:
+    """Return a scope such as "until the network heals and c recovers", or "" if none is known."""
+    if stall.until:
+        return _describe_release(stall.until)
+    if stall.despite:
+        return f"even if {join_words(_list_clauses(stall.despite))}"
+    return _describe_attempts(stall.attempts)
+
+
+def _describe_release(release: Release) -> str:
+    down = release.recovers
+    is_only_recovery = len(down) == len(release.repairs)
+    if is_only_recovery and not release.world.rules.model.recovery:  # "until" would promise one
+        return f"while {_state_that(down, 'is', 'are')} down"
+    return f"until {join_words(_list_clauses(release))}"
+
+
+def _list_clauses(release: Release) -> Iterator[str]:
+    if release.heals:
+        yield "the network heals"
+    if release.recovers:
+        yield _state_that(release.recovers, "recovers", "recover")
+    if release.reports:
+        yield "the failure detector reports"
+    if release.repeats:
+        yield _describe_repeats(release)
+
+
+def _describe_repeats(release: Release) -> str:
+    """Return "c1 repeats its request", or "p2 repeats the crashed p1's request"."""
+    owners = [each.owner for each in release.repeats]
+    noun = "requests" if sum(len(each.inputs) for each in release.repeats) > 1 else "request"
+    repeaters = [*dict.fromkeys(release.find_repeater(owner) or owner for owner in owners)]
+    if repeaters == owners:
+        whose = "their" if len(owners) > 1 else "its"
+    elif len(owners) == 1:
+        whose = f"the crashed {owners[0]}'s"
+    else:
+        whose = "the unanswered"
+    return f"{_state_that(repeaters, 'repeats', 'repeat')} {whose} {noun}"
+
+
+def _describe_attempts(attempts: Sequence[Attempt]) -> str:
+    if not attempts:
+        return ""
+    pids = naturally({each.pid for each in attempts})
+    kinds = sorted({each.kind for each in attempts})
+    what = join_words(kinds) if len(kinds) <= MAX_NAMED else "messages"
+    return f"while {_state_that(pids, 'keeps', 'keep')} sending {what}"
+
+
+def _state_that(pids: Sequence[Pid], singular: str, plural: str) -> str:
+    return f"{name_nodes(pids)} {singular if len(pids) == 1 else plural}"
+
+
+def name_nodes(pids: Sequence[Pid]) -> str:
+    return join_words(pids) if len(pids) <= MAX_NAMED else node_list(pids)
