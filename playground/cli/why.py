@@ -30,7 +30,7 @@ def command(
     from playground.cli.why_text import print_explanation, print_rows
     from playground.session.verdicts import run_to_end
     from playground.session.waiting import list_unanswered
-    from playground.why import EVENT_STYLE, describe_no_failure, explain, explain_unanswered
+    from playground.why import describe_no_failure, explain, explain_unanswered
 
     playback = open_playback(scenario, seed)
     playback.numbering.check(until, scenario)
@@ -39,7 +39,7 @@ def command(
     session = playback.session
     found = explain(session, prop)
     if as_json:
-        why = found.to_json(EVENT_STYLE) if found else None
+        why = found.to_json() if found else None
         unanswered = [each._asdict() for each in list_unanswered(session.state)]
         report = {"scenario": scenario, "why": why, "unanswered": unanswered}
         print_json(report | session.mask.report())
@@ -49,6 +49,6 @@ def command(
         else:
             print_text(describe_no_failure(prop))
     else:
-        print_explanation(found, style=EVENT_STYLE)
+        print_explanation(found)
         if found.others and not prop:
             print_text(f"Also failed: {join_words(found.others)}; choose with --property.", "dim")

@@ -26,7 +26,7 @@ from playground.text.english import format_count, join_words
 from playground.text.errors import BadInput
 from playground.text.property_names import full_title
 from playground.text.styled_text import format_short
-from playground.why.rows import EVENT_STYLE, Row
+from playground.why.rows import Row
 
 
 @dataclass(frozen=True)
@@ -67,7 +67,7 @@ class SearchReport:
             lines=tuple(trace_lines(found.session, steps)),
             sentences=tuple(f"{stale[n]}." if n in stale else narration[n] for n in steps),
             first=found.first,
-            why=tuple(explanation.rows(verdict=False, style=EVENT_STYLE)) if explanation else (),
+            why=tuple(explanation.rows(verdict=False)) if explanation else (),
         )
 
 

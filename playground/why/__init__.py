@@ -25,12 +25,10 @@ These terms are used throughout. The module on the right has the details.
 from playground.why.analysis import explain, explain_in_slices
 from playground.why.explanation import Explanation
 from playground.why.replay import MAX_REPLAYED_STEPS
-from playground.why.rows import EVENT_STYLE
 from playground.why.unanswered import explain_unanswered
 from playground.why.wording import describe_no_failure
 
 __all__ = [
-    "EVENT_STYLE",
     "MAX_REPLAYED_STEPS",
     "Explanation",
     "describe_no_failure",

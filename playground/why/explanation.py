@@ -123,5 +123,5 @@ class Explanation:
     def lines(self) -> list[str]:
         return [plain_text(row.text) for row in self.rows()]
 
-    def to_json(self, style: Style = USUAL_STYLE) -> dict[str, Any]:
-        return to_json(self) | {"lines": [plain_text(row.text) for row in self.rows(style=style)]}
+    def to_json(self) -> dict[str, Any]:
+        return to_json(self) | {"lines": self.lines}

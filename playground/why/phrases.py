@@ -68,13 +68,13 @@ EVENT_VERBS = (
 """What a node does with an event that a property has observed. The first matching class counts."""
 
 
-def name_steps(steps: Iterable[int], conjunction: str = "and", unit: str = "step") -> str:
-    """Name steps as in "steps 3 and 7" or "step 3 or 7", and many as in "9 steps from 3 to 40"."""
+def name_steps(steps: Iterable[int], conjunction: str = "and") -> str:
+    """Name steps as in "events 3 and 7", "event 3 or 7" or "9 events from 3 to 40"."""
     numbers = [str(step) for step in sorted(set(steps))]
     if len(numbers) > MAX_STEP_NUMBERS:
         amount = len(numbers) if conjunction == "and" else f"one of {len(numbers)}"
-        return f"{amount} {unit}s from {numbers[0]} to {numbers[-1]}"
-    noun = f"{unit}s" if len(numbers) > 1 and conjunction == "and" else unit
+        return f"{amount} events from {numbers[0]} to {numbers[-1]}"
+    noun = "events" if len(numbers) > 1 and conjunction == "and" else "event"
     return f"{noun} {join_words(numbers, conjunction)}"
 
 

@@ -39,20 +39,15 @@ class Style(NamedTuple):
     no_faults  the clause for a run without faults
     values     the text for the value of a fact, such as a field that a violation rests on
     contrasts  how a variable differs with the bug, as in "is A instead of B"
-    unit       what a step of the run is called: "event" wherever a script has steps of its own
     """
 
     title: str = ""
     no_faults: str = "This run has no faults"
     values: Mapping[Fact, str] = Map()
     contrasts: Mapping[Variable, str] = Map()
-    unit: str = "step"
 
 
 USUAL_STYLE = Style()
-
-EVENT_STYLE = Style(unit="event")
-"""The wording for a scenario and for the screen."""
 
 
 def make_row(*cells: str | Cell, step: int | None = None, indent: int = 2) -> Row:
@@ -69,7 +64,7 @@ def cite(step: int | None, *cells: str | Cell) -> Row:
     return make_row((f"{number:>{MARGIN - 2}}  ", "now"), *cells, step=step, indent=MARGIN)
 
 
-def limit_rows(rows: list[Row], most: int, unit: str = "step") -> list[Row]:
+def limit_rows(rows: list[Row], most: int) -> list[Row]:
     """Keep the first row and the last ones, and count those in between."""
     if len(rows) <= most + 1:  # the count would take the place of a single row
         return rows
@@ -78,6 +73,6 @@ def limit_rows(rows: list[Row], most: int, unit: str = "step") -> list[Row]:
     for row in hidden:
         if row.step is not None:
             steps += [row.step, *row.also]
-    where = f", at {name_steps(steps, unit=unit)}" if steps else ""
+    where = f", at {name_steps(steps)}" if steps else ""
     more = f"… {len(steps or hidden)} more{where}"
     return [rows[0], cite(None, (more, "dim")), *rows[-(most - 1) :]]

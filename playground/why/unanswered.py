@@ -19,7 +19,7 @@ from playground.why.continuation import continue_fairly
 from playground.why.explanation import Explanation
 from playground.why.faults import find_needed, list_faults
 from playground.why.replay import MAX_REPLAYED_STEPS, OutOfSteps, Replayer, Rerun
-from playground.why.rows import EVENT_STYLE, Row, cite, make_heading
+from playground.why.rows import Row, cite, make_heading
 from playground.why.run import RecordedRun, read_run
 from playground.why.stall import explain_stall
 from playground.why.waiting.repairs import MAX_LATE_STEPS
@@ -83,7 +83,7 @@ def _replay(replayer: Replayer) -> Slices[list[Row]]:
             yield from explain_stall(found, replayer, stalled, needed)
     except OutOfSteps:
         found.limit = f"The replays stopped at their limit of {MAX_REPLAYED_STEPS:,} events."
-    return found.rows(verdict=False, style=EVENT_STYLE)
+    return found.rows(verdict=False)
 
 
 def _keeps_changing(stalled: Rerun) -> bool:

@@ -5,9 +5,9 @@ the facts that a violation rests on, the cycle of a livelock, who waits for what
 a known bug matters, the faults that the failure needs, the state that a crash loses, and a race.
 
 `Explanation` describes the findings. Its `stalled` is set if the failure is a goal out of reach, so
-it selects between "reaches the goal" and "avoids the violation". `unit` is the reader's word for a
-step, and `moves` are the steps of the run by number. `ended` is set if a goal failed only for a
-while, and is the step that put an end to that; the verdict is then in the past tense.
+it selects between "reaches the goal" and "avoids the violation". `moves` are the steps of the run
+by number; the reader knows them as events. `ended` is set if a goal failed only for a while, and is
+the step that put an end to that; the verdict is then in the past tense.
 """
 
 from __future__ import annotations
@@ -80,7 +80,7 @@ def _state_failure(found: Explanation, style: Style) -> str:
     title = style.title or name_in_sentence(found.failed)
     when = ""
     if found.verdict == "violated" or found.ended:
-        when = f" at {style.unit} {found.step}" if found.step else " from the start"
+        when = f" at event {found.step}" if found.step else " from the start"
     if found.verdict == "livelock":
         verb = "kept" if found.ended else "keeps"
         return f"A livelock {verb} the run from reaching the {title}{when}"
@@ -92,22 +92,22 @@ def describe_causes(found: Explanation, style: Style) -> Iterator[Row]:
     moves = {move.step: move for move in found.run.moves}
     yield from _describe_facts(found.facts, found.replies, moves, style)
     if found.cycle and not found.waits:
-        yield from _describe_cycle(found.cycle, found.preemptions, style.unit)
+        yield from _describe_cycle(found.cycle, found.preemptions)
     # `escapes` is the length of a fair continuation that reaches the goal, if one does.
     if found.escapes is None:
         yield from _describe_requirements(found, moves, style)
     else:
-        steps = format_count(found.escapes, style.unit)
+        steps = format_count(found.escapes, "event")
         yield make_heading(f"The schedule is the cause: a fair one reaches the goal in {steps}.")
     if found.race:
-        yield from describe_race(found.race, bool(found.stalled), found.step, style.unit)
+        yield from describe_race(found.race, bool(found.stalled), found.step)
     if found.limit:
         yield make_row((found.limit, "warn"))
     if found.ended:
         over = "The goal is no longer blocked"
         if found.verdict == "livelock":
             over = "The run is no longer in a livelock"
-        yield make_heading(f"{over} after this {style.unit}:")
+        yield make_heading(f"{over} after this event:")
         yield cite(found.ended.step, phrases.describe_move(found.ended))
 
 
@@ -116,7 +116,7 @@ def _describe_requirements(
 ) -> Iterator[Row]:
     """Yield what the failure needs: messages, a bug, stale answers, faults, or lost state."""
     if found.stalled:
-        yield from describe_stall(found, style.unit)
+        yield from describe_stall(found)
     if found.bug:
         yield from _describe_bug(found, found.bug, moves, style)
     for heading, texts in (
@@ -126,13 +126,13 @@ def _describe_requirements(
         if texts:
             yield make_heading(heading)
             rows = [cite(n, (text, "warn")) for n, text in texts.items()]
-            yield from limit_rows(rows, MAX_FAULTS, style.unit)
+            yield from limit_rows(rows, MAX_FAULTS)
     yield from _describe_faults(found, style)
     if found.lost:
         outcome = "The goal is reached" if found.stalled else "This schedule avoids the violation"
         what = "the state on any one of these lines" if found.lost[1:] else "this state"
         yield make_heading(f"{outcome} if {what} survives the crash:")
-        yield from limit_rows([_describe_loss(lost) for lost in found.lost], MAX_NODES, style.unit)
+        yield from limit_rows([_describe_loss(lost) for lost in found.lost], MAX_NODES)
 
 
 def _describe_facts(
@@ -154,7 +154,7 @@ def _describe_facts(
         rows.append(cite(step, phrases.describe_facts(same, style.values), (cause, "dim")))
     if rows:
         yield make_heading("The facts that clash:" if len(facts) > 1 else "The fact behind it:")
-        yield from limit_rows(rows, MAX_FACTS, style.unit)
+        yield from limit_rows(rows, MAX_FACTS)
 
 
 def _is_own_cause(fact: Fact) -> bool:
@@ -162,25 +162,25 @@ def _is_own_cause(fact: Fact) -> bool:
     return fact.kind in ("down", "clock") or isinstance(fact.value, Input | Crashed)
 
 
-def _describe_cycle(cycle: list[Move], preemptions: list[Preemption], unit: str) -> Iterator[Row]:
+def _describe_cycle(cycle: list[Move], preemptions: list[Preemption]) -> Iterator[Row]:
     """Yield the steps of a livelock's cycle, with who preempts whom, or else what is sent in it."""
     before, after = cycle[0].before.world, cycle[-1].after.world
     grown = sorted({variable.name for variable, _, _ in list_changes(before, after)})
     apart = f", apart from higher numbers in {join_words(grown)}" if grown else ""
-    span = f"{unit.capitalize()}s {cycle[0].step} to {cycle[-1].step}"
+    span = f"Events {cycle[0].step} to {cycle[-1].step}"
     yield make_heading(f"{span} form a cycle: they end in the state in which they began{apart}.")
     for each in preemptions:
         how = phrases.describe_attempt(each.move) + phrases.describe_answers(each.turned)
         yield cite(each.move.step, (f"{each.pid} preempts {each.victim}", "warn"), f": {how}")
     if preemptions:
         gain = join_words(sorted({_describe_gain(each.gain) for each in preemptions}), "or")
-        proof = f"Without the preempting {unit} and later attempts, the preempted node {gain}."
+        proof = f"Without the preempting event and later attempts, the preempted node {gain}."
         yield cite(None, (proof, "dim"))
         return
     # An attempt sends messages without having received one, as on a timeout.
     attempts = [m for m in cycle if m.result.step.sent and not m.delivered]
     rows = [cite(move.step, phrases.describe_attempt(move)) for move in attempts]
-    yield from limit_rows(rows, MAX_NODES, unit)
+    yield from limit_rows(rows, MAX_NODES)
     if not attempts and (kinds := phrases.name_sent(cycle)):
         yield cite(None, f"the nodes keep sending {kinds}")
 
@@ -207,7 +207,7 @@ def _describe_faults(found: Explanation, style: Style) -> Iterator[Row]:
         yield make_heading(f"This schedule needs no fault: {still} even without {faults}.")
     elif needed:
         yield make_heading(f"This schedule needs {_name_share(len(needed), total)}:")
-        yield from limit_rows([*_group_faults(needed, style.unit)], MAX_FAULTS, style.unit)
+        yield from limit_rows([*_group_faults(needed)], MAX_FAULTS)
 
 
 def _name_share(needed: int, total: int) -> str:
@@ -216,7 +216,7 @@ def _name_share(needed: int, total: int) -> str:
     return {1: "its one fault", 2: "both of its faults"}.get(total, f"all {total} faults")
 
 
-def _group_faults(faults: list[Fault], unit: str) -> Iterator[Row]:
+def _group_faults(faults: list[Fault]) -> Iterator[Row]:
     """Yield a row for each fault. Like faults on one sender's messages of one kind share a row."""
     groups: dict[object, list[Fault]] = {}
     for fault in faults:
@@ -225,7 +225,7 @@ def _group_faults(faults: list[Fault], unit: str) -> Iterator[Row]:
         groups.setdefault(key, []).append(fault)
     for group in groups.values():
         first, *rest = (fault.move.step for fault in group)
-        also = f" (also at {name_steps(rest, unit=unit)})" if rest else ""
+        also = f" (also at {name_steps(rest)})" if rest else ""
         row = cite(first, (phrases.describe_faults(group), "warn"), (also, "dim"))
         yield row._replace(also=tuple(rest))
 
@@ -254,9 +254,9 @@ def _describe_bug(
     if first > found.step:  # the bug matters only in the fair continuation
         yield make_heading(f"From here on, the {code} code {remedy}:")
     else:
-        yield make_heading(f"The decisive {style.unit}, where the {code} code {remedy}:")
+        yield make_heading(f"The decisive event, where the {code} code {remedy}:")
         what = phrases.describe_move(moves[first]) if first else "the nodes start"
-        yield cite(first, what, (_describe_other_steps(bug, found.step, style.unit), "dim"))
+        yield cite(first, what, (_describe_other_steps(bug, found.step), "dim"))
     if bug.results:
         differences = [*phrases.compare_results(*bug.results, found.facts, style.contrasts)]
         if differences:
@@ -266,8 +266,8 @@ def _describe_bug(
         yield from _describe_rule(bug.rule, noun, code)
 
 
-def _describe_other_steps(bug: Decisive, last: int, unit: str) -> str:
-    """Name the decisive steps after the first, as in " (or at step 7, or after this run)".
+def _describe_other_steps(bug: Decisive, last: int) -> str:
+    """Name the decisive steps after the first, as in " (or at event 7, or after this run)".
 
     `bug.needs` says whether "any" one of them must be corrected, "all" of them, or the first and
     every "later" step. `last` is the step of the failure.
@@ -277,7 +277,7 @@ def _describe_other_steps(bug: Decisive, last: int, unit: str) -> str:
     conjunction = "and" if bug.needs == "all" else "or"
     places = []
     if steps := [step for step in bug.steps[1:] if step <= last]:
-        places.append(f"{conjunction} at {name_steps(steps, conjunction, unit)}")
+        places.append(f"{conjunction} at {name_steps(steps, conjunction)}")
     if bug.steps[-1] > last:
         places.append(f"{conjunction} after this run")
     return f" ({', '.join(places)})" if places else ""

@@ -105,7 +105,7 @@ def test_an_isolated_candidate_waits_for_votes_and_not_for_requests():
 
 def test_faults_that_are_only_counted_add_up():
     assert len(explain(lesson("3pc_two_leaders")).needed) == 9  # four of them are listed
-    assert "5 more, at steps 13, 14, 17, 20 and 30" in text("3pc_two_leaders")
+    assert "5 more, at events 13, 14, 17, 20 and 30" in text("3pc_two_leaders")
 
 
 def test_an_override_under_a_former_name_is_compared_with_the_renamed_rule():

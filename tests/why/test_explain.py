@@ -146,7 +146,7 @@ def test_a_forgery_needs_the_traitor_that_keeps_it_inside_the_model():
         ("pb_lease", "p1 waits for Heartbeat from p2"),
         ("mk_deadlock", "p1, p2 and p3 wait for the result of Enter"),
         ("gossip_rumor", "the goal would hold without p3"),
-        ("px_duel", "a fair one reaches the goal in 5 steps"),
+        ("px_duel", "a fair one reaches the goal in 5 events"),
     ],
 )
 def test_a_goal_out_of_reach_says_who_waits_for_what(name, sentence):
@@ -198,7 +198,7 @@ def test_a_users_missing_stable_field_is_found_without_a_correct_twin(tmp_path):
     assert found.lost[0].fields == (("vote", "A"),)
     assert (
         found.lines[0]
-        == 'The property one_vote is violated at step 5: it requires "A voter votes once".'
+        == 'The property one_vote is violated at event 5: it requires "A voter votes once".'
     )
     assert "\x1b" not in "".join(found.lines)
 

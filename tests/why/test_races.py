@@ -140,7 +140,7 @@ def race_lines(session, name=None):
 def test_a_users_race_is_named_without_a_known_fix(booking):
     """What follows from the two messages changes places too, on its FIFO link."""
     assert race_lines(booking(*ABANDONED, "run fifo 3")) == [
-        "2 Hold from agent to desk is sent, but arrives only at step 5",
+        "2 Hold from agent to desk is sent, but arrives only at event 5",
         "4 the violation is avoided if it arrives just before desk receives Free from c",
         "then desk would first send Seat held to plane, and only later send Seat not held to plane",
     ]
@@ -148,7 +148,7 @@ def test_a_users_race_is_named_without_a_known_fix(booking):
 
 def test_a_blocked_run_may_end_before_its_late_message_is_sent(booking):
     late, rival, _ = race_lines(booking("ask c Book", "ask c Abandon", "deliver Free *"), "freed")
-    assert late == "Hold from agent to desk has not been sent by step 3"
+    assert late == "Hold from agent to desk has not been sent by event 3"
     assert rival.startswith("3 the goal is reached if it is sent and arrives just before desk")
 
 
@@ -206,19 +206,19 @@ def test_the_steps_of_a_race_are_not_folded_away(booking):
 @pytest.mark.parametrize(
     ("name", "late", "rival", "difference"),
     [
-        ("lease_old_release", "Release epoch 1 from h1 to g is sent, but arrives only at step 8; "
-         "meanwhile a later LeaseReq overtakes it at step 6", "g receives LeaseReq",
+        ("lease_old_release", "Release epoch 1 from h1 to g is sent, but arrives only at event 8; "
+         "meanwhile a later LeaseReq overtakes it at event 6", "g receives LeaseReq",
          "g would send LeaseGrant to h1, in which epoch is 2 instead of 1"),
-        ("fd_adaptive", "has not arrived by step 8", "p1's timer Check p2 fires",
+        ("fd_adaptive", "has not arrived by event 8", "p1's timer Check p2 fires",
          "p1 would not output Suspect p2"),
         ("bully_slow", "Election from p2 to p3", "the messages that follow (Ok and Coordinator to "
          "p2) arrive just before p2's timer NoAnswer fires", "p2 would not output Elected p2"),
         ("lease_from_receipt", "LeaseGrant", "time passes", "h1.expiry is 10 instead of 19"),
-        ("pb_late_update", "meanwhile p1 crashes at step 2", "p2 receives", "Committed"),
+        ("pb_late_update", "meanwhile p1 crashes at event 2", "p2 receives", "Committed"),
         ("gm_install_crash", "Install view 2", "p2 receives Pack", "would not output Installed"),
-        ("ra_untagged", "is duplicated, but the copy arrives only at step 13", "Enter", "Entered"),
+        ("ra_untagged", "is duplicated, but the copy arrives only at event 13", "Enter", "Entered"),
         ("cs_lost_ring", "Update p1=lost", "it and Update p1=found", "output Returned"),
-        ("vr_state_transfer", "is lost at step 9", "p3 receives Commit", "p3"),
+        ("vr_state_transfer", "is lost at event 9", "p3 receives Commit", "p3"),
     ],
 )  # fmt: skip
 def test_each_kind_of_race_is_named(name, late, rival, difference):

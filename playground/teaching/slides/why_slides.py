@@ -21,7 +21,7 @@ from playground.teaching.slides.slide import MIN_SIZE
 from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.stage import draw_stage
 from playground.text.styled_text import Line, plain_text
-from playground.why import EVENT_STYLE, Explanation
+from playground.why import Explanation
 from playground.why.summary import Point, list_causes, state_failure
 
 MAX_ROWS = 3
@@ -48,7 +48,7 @@ def make_why_pages(
 
 
 def list_why_notes(explanation: Explanation) -> list[Line]:
-    return [row.text for row in explanation.rows(style=EVENT_STYLE)]
+    return [row.text for row in explanation.rows()]
 
 
 def _choose_lines(

@@ -147,7 +147,7 @@ class Why(GesturePart):
         self.report(self._commands.wait_for(work, show))
 
     def _open(self, found: why.Explanation) -> None:
-        items = _list_items(found.rows(style=why.EVENT_STYLE))
+        items = _list_items(found.rows())
         titles = short_titles(self.session.properties)
         if self.session.state.step >= found.step:  # the others may not have failed before that
             for other in found.others:

@@ -3,7 +3,7 @@
 A race is a *late* message and its *rival*, the step that it had to precede (see `race`). It is told
 in three rows, such as:
 
-    4  Commit from c to p1 is sent, but arrives only at step 9
+    4  Commit from c to p1 is sent, but arrives only at event 9
     7  the violation is avoided if it arrives just before p1's timer Timeout fires
        then p1 would not output Aborted
 
@@ -26,14 +26,14 @@ from playground.why.rows import MAX_DIFFERENCES, Row, cite, make_heading
 from playground.why.run import Move
 
 
-def describe_race(race: Race, blocked: bool, last: int, unit: str) -> Iterator[Row]:
+def describe_race(race: Race, blocked: bool, last: int) -> Iterator[Row]:
     """Yield a heading, the late message, the step that it had to precede, and the difference.
 
     `last` is the last step of the run.
     """
     first = race.late[0]
     yield make_heading("A race that this schedule needs:")
-    fate = f" {_describe_fate(first, last, unit)}{_describe_context(race, unit)}"
+    fate = f" {_describe_fate(first, last)}{_describe_context(race)}"
     row = cite(first.sent, (_name_messages([first.envelope]), "warn"), fate)
     yield row._replace(also=tuple(sorted(race.steps - {first.sent})))
     outcome = "the goal is reached" if blocked else "the violation is avoided"
@@ -59,27 +59,27 @@ def _name_messages(envelopes: Sequence[Envelope]) -> str:
     return f"{what} from {name_nodes(senders)} to {name_nodes(receivers)}"
 
 
-def _describe_fate(late: LateMessage, last: int, unit: str) -> str:
+def _describe_fate(late: LateMessage, last: int) -> str:
     """Say what becomes of a late message in the run."""
     if late.sent is None:
-        return f"has not been sent by {unit} {last}"
+        return f"has not been sent by event {last}"
     start = "is duplicated, but the copy" if late.is_duplicate else "is sent, but"
     if late.arrives is not None:
-        return f"{start} arrives only at {unit} {late.arrives}"
+        return f"{start} arrives only at event {late.arrives}"
     if late.lost is not None:
-        return f"{start} is lost at {unit} {late.lost}"
-    return f"{start} has not arrived by {unit} {last}"
+        return f"{start} is lost at event {late.lost}"
+    return f"{start} has not arrived by event {last}"
 
 
-def _describe_context(race: Race, unit: str) -> str:
-    """Say what else happens while the message is late, as in "; meanwhile p2 crashes at step 5"."""
+def _describe_context(race: Race) -> str:
+    """Say what happens while the message is late, as in "; meanwhile p2 crashes at event 5"."""
     clauses = {}
     if race.meanwhile:
         clauses[race.meanwhile.step] = _describe_move(race.meanwhile)
     if race.overtaker and race.overtaker.delivered:
         kind = type(race.overtaker.delivered.message).__name__
         clauses[race.overtaker.step] = f"a later {kind} overtakes it"
-    listed = [f"{clause} at {unit} {step}" for step, clause in sorted(clauses.items())]
+    listed = [f"{clause} at event {step}" for step, clause in sorted(clauses.items())]
     return f"; meanwhile {', and '.join(listed)}" if listed else ""
 
 

@@ -35,7 +35,7 @@ STATE_COLUMNS = 72
 """The width to which a node's state is shortened, so that it takes about one row."""
 
 
-def describe_stall(found: Explanation, unit: str) -> Iterator[Row]:
+def describe_stall(found: Explanation) -> Iterator[Row]:
     """Yield the deadlock, the waits or else the nodes' states, and what the clients lack."""
     standstill = found.standstill
     if standstill is None:  # the replays ran out before
@@ -46,7 +46,7 @@ def describe_stall(found: Explanation, unit: str) -> Iterator[Row]:
     yield from _describe_waits(found.waits, standstill)
     if not (found.waits or found.deadlock):
         yield from _describe_standstill(found, standstill)
-    yield from _describe_forgotten(standstill, unit)
+    yield from _describe_forgotten(standstill)
     if found.missing_inputs and not found.ended:  # `ended`: the run itself got past the block
         yield make_heading("The goal is reached after further inputs:")
         yield from limit_rows([*map(_describe_input, found.missing_inputs)], MAX_NODES)
@@ -85,7 +85,7 @@ def _describe_waits(waits: list[Wait], standstill: Standstill) -> Iterator[Row]:
         yield from limit_rows(rows, MAX_FACTS)
 
 
-def _describe_forgotten(standstill: Standstill, unit: str) -> Iterator[Row]:
+def _describe_forgotten(standstill: Standstill) -> Iterator[Row]:
     """Name the requests that have no answer, and whose clients have restarted since."""
     state = standstill.state
     gets = inflect(StepVerb.ASK).present
@@ -97,7 +97,7 @@ def _describe_forgotten(standstill: Standstill, unit: str) -> Iterator[Row]:
     ]
     if rows:
         yield make_heading("Unanswered when its client crashed:")
-        yield from limit_rows(rows, MAX_NODES, unit)
+        yield from limit_rows(rows, MAX_NODES)
 
 
 def _describe_deadlock(deadlock: Deadlock) -> Iterator[Row]:
