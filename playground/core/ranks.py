@@ -14,23 +14,15 @@ equivalent.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
-from functools import lru_cache
+from collections.abc import Iterable
+from functools import lru_cache, partial
 from itertools import pairwise
-from typing import Annotated, Any, get_args, get_origin
+from typing import Any
 
-from playground.core.faults import why_unreachable
+from playground.core.marks import TIME_ORIGIN, normalise, survey
 from playground.core.network import Bag, Envelope
 from playground.core.world import World
-from playground.protocol import Instant, Pid, Role, Timer, ranked
-from playground.protocol.events import deadline, moment
-from playground.protocol.typed_values import list_parts, select_member
-from playground.values import Map, names_of
-
-TIME_ORIGIN = Instant(0)
-
-Rename = Callable[[Any, Any], Any]
-"""A function from a number or time, and its type, to its canonical value."""
+from playground.protocol import Instant, Pid, Timer
 
 
 @lru_cache(maxsize=4096)  # a run is scanned again after each step
@@ -39,12 +31,11 @@ def canonical_key(world: World) -> tuple[Any, ...]:
     only the set of messages that may arrive next.
     """
     messages = _list_reachable(world)
-    ranks = {number: rank for rank, number in enumerate(numbers_in_use(world), start=1)}
+    numbers = _list_numbers(_list_parts(world, messages))
+    ranks = {number: rank for rank, number in enumerate(numbers, start=1)}
 
     def rename(part: Any, pid: Pid) -> Any:
-        now = world.time.local(pid) if world.time else TIME_ORIGIN
-        # Passing only the part's own numbers lets worlds share the cached result.
-        return _normalise(now, tuple((n, ranks[n]) for n in _ranked_numbers(part)), part)
+        return normalise(part, ranks, world.time.local(pid) if world.time else TIME_ORIGIN)
 
     return (
         tuple(rename(node, pid) for pid, node in world.nodes.items()),
@@ -65,11 +56,10 @@ def shift_invariant_key(world: World, period: int) -> tuple[Any, ...]:
     """
     flying = sorted(world.network, key=lambda e: (e.src, e.dst))
     parts = [*world.nodes.values(), *(e.message for e in flying), *(t for _, t in world.timers)]
-    lowest = min((n for part in parts for n in _ranked_numbers(part)), default=1)
+    numbers = _list_numbers(parts)
+    lowest = min(numbers, default=1)
     shift = (lowest - 1) // period * period  # the largest that keeps all numbers positive
-
-    def lower(part: Any) -> Any:
-        return _normalise(TIME_ORIGIN, tuple((n, n - shift) for n in _ranked_numbers(part)), part)
+    lower = partial(normalise, numbers={number: number - shift for number in numbers})
 
     return (
         tuple(map(lower, world.nodes.values())),
@@ -96,86 +86,33 @@ def _list_gaps(world: World) -> list[int]:
 def _list_reachable(world: World) -> list[Envelope]:
     """Return the distinct messages that may arrive next.
 
-    A `Bag` is read without `heads`, which would first sort all that piles up for a crashed node.
+    Thousands may pile up behind a crash or a partition. So a `Bag` is read without `heads`, which
+    would sort them, and without `why_unreachable`, which would describe each one's obstacle.
     """
     network = world.network
     heads = network.counts if isinstance(network, Bag) else network.heads()
-    return [envelope for envelope in heads if why_unreachable(world, envelope) is None]
+    down = world.down
+    cuts = world.cuts
+    return [e for e in heads if e.dst not in down and (e.src, e.dst) not in cuts]
 
 
 @lru_cache(maxsize=4096)
 def numbers_in_use(world: World) -> tuple[int, ...]:
     """Return the distinct ranked numbers in the world, in ascending order."""
-    messages = (envelope.message for envelope in _list_reachable(world))
-    parts = [*world.nodes.values(), *messages, *(timer for _, timer in world.timers)]
-    return tuple(sorted({n for part in parts for n in _ranked_numbers(part)}))
+    return _list_numbers(_list_parts(world, _list_reachable(world)))
 
 
-@lru_cache(maxsize=4096)  # a step changes one node, and leaves most messages as they are
-def _ranked_numbers(part: Any) -> frozenset[int]:
-    """Return the ranked numbers in a node, message or timer."""
-    return frozenset(n for n in _find_numbers(part, type(part)) if n > 0)
+def _list_parts(world: World, envelopes: Iterable[Envelope]) -> list[Any]:
+    """Return the nodes and timers of a world, and the messages in these envelopes."""
+    messages = (envelope.message for envelope in envelopes)
+    return [*world.nodes.values(), *messages, *(timer for _, timer in world.timers)]
 
 
-@lru_cache(maxsize=4096)
-def _normalise(now: Instant, renumbering: tuple[tuple[int, int], ...], part: Any) -> Any:
-    """Replace the ranked numbers in a node, message or timer, and its times by offsets from `now`.
-
-    `renumbering` pairs each number with its replacement: its rank, or its shifted value.
-    """
-    new_numbers = dict(renumbering)
-
-    def rename(value: Any, kind: Any) -> Any:
-        if _has_mark(deadline, kind):
-            return max(value - now, 0)
-        if _has_mark(moment, kind):
-            return value - now
-        return new_numbers.get(value, value)
-
-    return _rename_value(part, type(part), rename)
+def _list_numbers(parts: Iterable[Any]) -> tuple[int, ...]:
+    return tuple(sorted({number for part in parts for number in survey(part).numbers}))
 
 
 def _time_until_due(world: World, pid: Pid, timer: Timer) -> Instant | None:
     """Return the local time until the timer is due, or None in an untimed model."""
     time = world.time
     return max(time.due[pid, timer] - time.local(pid), Instant(0)) if time else None
-
-
-def _find_numbers(value: Any, kind: Any) -> Iterator[int]:
-    """Yield the ranked numbers in a value whose declared type is `kind`."""
-    kind = select_member(value, kind)
-    if _has_mark(ranked, kind):
-        if isinstance(value, int):
-            yield value
-        return
-    for _, part, part_kind in list_parts(value, kind, keys=True):
-        yield from _find_numbers(part, part_kind)
-
-
-def _rename_value(value: Any, kind: Any, rename: Rename) -> Any:
-    """Return a hashable stand-in for a value, with its ranked numbers and times renamed."""
-    kind = select_member(value, kind)  # of a union, the type that the value has
-    is_marked = _has_mark(ranked, kind) if isinstance(value, int) else _is_time(kind)
-    if is_marked:
-        return rename(value, kind)
-    parts = tuple(
-        _rename_value(part, part_kind, rename)
-        for _, part, part_kind in list_parts(value, kind, keys=True)
-    )
-    # A collection whose type does not declare its parts lists none, and stays as it is.
-    match value:
-        case frozenset():
-            return frozenset(parts) if parts else value
-        case tuple() | Map():
-            return parts or value
-        case _ if isinstance(value, Role) or names_of(type(value)) is not None:
-            return type(value).__name__, parts
-    return value
-
-
-def _has_mark(mark: str, kind: Any) -> bool:
-    return get_origin(kind) is Annotated and mark in get_args(kind)[1:]
-
-
-def _is_time(kind: Any) -> bool:
-    return _has_mark(moment, kind) or _has_mark(deadline, kind)

@@ -1,4 +1,4 @@
-"""Takes values apart by their declared types, to find marked numbers or to forge one part.
+"""Takes values apart by their declared types, for example to forge one part.
 
 A value alone does not show that an int is a ballot: only the annotation of the field that holds it
 does. So these functions pass a value's declared type, its `kind`, along with it, and derive the
@@ -72,9 +72,9 @@ def strip_type(value: Any, kind: Any) -> Any:
     return strip_type(value, get_args(kind)[0]) if get_origin(kind) is Annotated else kind
 
 
-def list_parts(value: Any, kind: Any, keys: bool = False) -> Iterator[tuple[Any, Any, Any]]:
+def list_parts(value: Any, kind: Any) -> Iterator[tuple[Any, Any, Any]]:
     """Yield (place, part, declared type) for the direct parts of a value. The place is an index, a
-    member, a key or a field name. With `keys`, each key of a map precedes its value.
+    member, a key or a field name.
     """
     if not isinstance(value, (tuple, frozenset, Map)):
         for name, declared in fields_of(type(value)).items():
@@ -88,10 +88,7 @@ def list_parts(value: Any, kind: Any, keys: bool = False) -> Iterator[tuple[Any,
         case frozenset() if args:
             yield from ((member, member, args[0]) for member in value)
         case Map() if args:
-            for key, held in value.items():
-                if keys:
-                    yield key, key, args[0]
-                yield key, held, args[1]
+            yield from ((key, held, args[1]) for key, held in value.items())
 
 
 def replace_part(whole: Any, place: Any, new: Any) -> Any:

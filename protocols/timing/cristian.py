@@ -29,19 +29,22 @@ Aliases  clock synchronization, clock sync, probabilistic clock synchronization
 """
 
 from fractions import Fraction
+from typing import Annotated
 
 from playground.protocol import Instant, Message, Model, Nodes, Pid, Role, Timer, pids, upon
-from playground.protocol import Clash, System, Verdict, between
+from playground.protocol import Clash, Deadline, Moment, System, Verdict, between, ranked
 from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, label_as
 from playground.protocol.pictures import on_the_clock
 from protocols.timing import _clock_reading
 from protocols.timing._clock_reading import ClockReader, Sync, list_offsets
 
+Attempt = Annotated[int, ranked]
+
 
 # fmt: off
-class TimeRequest(Message): attempt: int
-class TimeReply(Message):   attempt: int; time: Instant
+class TimeRequest(Message): attempt: Attempt
+class TimeReply(Message):   attempt: Attempt; time: Moment
 class Retry(Timer):         pass
 # fmt: on
 
@@ -49,8 +52,8 @@ class Retry(Timer):         pass
 class Client(ClockReader):
     """A client that reads the server's clock."""
 
-    attempt: int = 0
-    sent_at: Instant = Instant(0)
+    attempt: Attempt = 0
+    sent_at: Deadline = Instant(0)  # its age matters only during an attempt, when Retry shows it
     read_at: Instant = Instant(0)
     reading_error: Instant = Instant(0)  # the bound at read_at
 

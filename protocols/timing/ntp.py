@@ -25,7 +25,7 @@ Aliases  Network Time Protocol, NTPv4, RFC 5905
 from fractions import Fraction
 
 from playground.protocol import Instant, Message, Model, Nodes, Pid, Record, Role, Timer, pids, upon
-from playground.protocol import Clash, System, Verdict, between, sent
+from playground.protocol import Clash, Moment, System, Verdict, between, sent
 from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_log, label_as
 from playground.protocol.pictures import on_the_clock
@@ -36,10 +36,10 @@ FILTER_STAGES = 8
 
 
 # fmt: off
-class Request(Message): t1: Instant
-class Reply(Message):   t1: Instant; t2: Instant; t3: Instant
+class Request(Message): t1: Moment
+class Reply(Message):   t1: Moment; t2: Moment; t3: Moment
 class Retry(Timer):     pass
-class Transmit(Timer):  client: Pid; t1: Instant; t2: Instant
+class Transmit(Timer):  client: Pid; t1: Moment; t2: Moment
 class Sample(Record):   offset: Instant; delay: Instant
 # fmt: on
 
@@ -47,7 +47,7 @@ class Sample(Record):   offset: Instant; delay: Instant
 class Client(ClockReader):
     """A client with one server."""
 
-    xmt: Instant | None = None  # T1 of the pending request
+    xmt: Moment | None = None  # T1 of the pending request
     samples: tuple[Sample, ...] = ()
 
     @upon(Sync)

@@ -30,11 +30,6 @@ def test_a_part_has_its_declared_type_and_is_replaced_at_its_place(kind, value, 
     assert replace_part(value, part[0], 2) == changed
 
 
-def test_the_keys_of_a_map_are_parts_on_request():
-    parts = list_parts(Map({1: "A"}), Map[Round, str], keys=True)
-    assert [(part, kind) for _, part, kind in parts] == [(1, Round), ("A", str)]
-
-
 def test_scalars_and_containers_without_an_item_type_have_no_parts():
     for value in (1, None, "ab", (1,), frozenset({1}), Map({1: 2})):
         assert [*list_parts(value, type(value))] == []
