@@ -175,7 +175,8 @@ def _examine_replays(session: Session, found: Explanation) -> Slices[None]:
     found.needed = needed
     if found.stalled:
         yield from explain_stall(found, replayer, found.stalled, needed, _read_workload(session))
-    clues = Clues(needed, decisive=found.bug.steps if found.bug else ())
+    decisive = found.bug.steps if found.bug else ()
+    clues = Clues(needed, decisive, clashing={fact.step for fact in found.facts})
     for fault in _list_relevant_crashes(found.faults, clues):
         if lost := (yield from find_lost_state(replayer, fault)):
             found.lost.append(lost)

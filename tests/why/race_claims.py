@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from playground.core import Ask, Crash, Cut, Deliver, Recover
+from playground.core import Ask, Crash, Cut, Deliver, Fire, Recover
 from playground.protocol.events import Emit, Send
 from playground.protocol.roles import variables
 from playground.session.session import Session
@@ -26,6 +26,8 @@ def assert_race_is_true(session, found):
     fork = assert_same_schedule_up_to_the_race(history, other.history, race)
     assert_difference(history, other.history, race, fork, found.step)
     assert_failure_is_avoided(session, other, found)
+    if found.verdict == "violated":
+        assert_skipped_work_is_the_harm(history, race, found.facts)
 
 
 def names(late, envelope):
@@ -108,6 +110,18 @@ def assert_difference(history, other, race, fork, last):
     for field in race["fields"]:
         assert (field["field"], field["is"]) in read(history.at(field["step"]))
         assert (field["field"], field["would_be"]) in seen
+
+
+def assert_skipped_work_is_the_harm(history, race, facts):
+    """Check that a missing message does more than keep a node from work that harms nobody."""
+    is_timeout = isinstance(history.action(race["before"]), Fire)
+    if race["late"][0]["arrives"] or is_timeout or race["would"] or not race["would_not"]:
+        return
+    results = [result for fact in facts for _, result in history.walk(fact.step or 1, fact.step)]
+    received = [result.action.envelope for result in results if isinstance(result.action, Deliver)]
+    harm = list_effects(results, race["node"])
+    harm += [{"message": text(each.message), "to": each.dst} for each in received]
+    assert any(effect in harm for effect in race["would_not"])
 
 
 def assert_failure_is_avoided(session, other, found):

@@ -189,15 +189,15 @@ class _NodeComparison:
         self._pid = pid
         self.shown = [taken for taken in shown if taken.move >= rival]
         self._repeated = {taken.repeats: taken for taken in self.shown}
-        self._in_run = {*_list_effects(moves[rival:], pid)}
-        self._in_replay = {*_list_effects([t for t in steps if t.move >= rival], pid)}
+        self._in_run = {*list_effects(moves[rival:], pid)}
+        self._in_replay = {*list_effects([t for t in steps if t.move >= rival], pid)}
 
     def compare_effects(
         self, moves: Sequence[Move], steps: Sequence[ReplayedStep]
     ) -> Difference | None:
         """Find the effects of `moves` that the replay lacks, and of `steps` that the run lacks."""
-        replayed = _list_effects(steps, self._pid)
-        actual = _list_effects(moves, self._pid)
+        replayed = list_effects(steps, self._pid)
+        actual = list_effects(moves, self._pid)
         gained = dict.fromkeys(effect for effect in replayed if effect not in self._in_run)
         spared = dict.fromkeys(effect for effect in actual if effect not in self._in_replay)
         return Difference(self._pid, (*gained,), (*spared,)) if gained or spared else None
@@ -211,10 +211,10 @@ class _NodeComparison:
 
         That is the only difference at a node that merely passes the two messages on.
         """
-        actual = [*_list_effects(self._moves[self._rival :], self._pid)]
-        other = [*_list_effects(self.shown, self._pid)]
-        of_arrival = _list_effects([self._moves[arrival]], self._pid)
-        of_rival = _list_effects([self._moves[self._rival]], self._pid)
+        actual = [*list_effects(self._moves[self._rival :], self._pid)]
+        other = [*list_effects(self.shown, self._pid)]
+        of_arrival = list_effects([self._moves[arrival]], self._pid)
+        of_rival = list_effects([self._moves[self._rival]], self._pid)
         for first, second in product(of_arrival, of_rival):
             if _is_ordered(other, first, second) and _is_ordered(actual, second, first):
                 return Difference(self._pid, order=(first, second))
@@ -248,7 +248,7 @@ class _NodeComparison:
         }
 
 
-def _list_effects(steps: Sequence[Move | ReplayedStep], pid: Pid) -> Iterator[Effect]:
+def list_effects(steps: Sequence[Move | ReplayedStep], pid: Pid) -> Iterator[Effect]:
     """Yield a node's outputs, and its messages to other nodes."""
     handled = (each for step in steps for each in step.result.step.node_steps if each.pid == pid)
     for effect in (effect for each in handled for effect in each.effects):

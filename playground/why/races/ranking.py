@@ -2,8 +2,9 @@
 
 A race is a message and a move that it could have preceded, its *rival*. A minimal counterexample
 needs every one of its steps, so several races may each avoid the failure in their other order. The
-ranking prefers the order that an author least expects. Above all, that is a message which was
-*overtaken*: p sends to q and then to r, r forwards to q, and r's message arrives first.
+ranking prefers the order that an author least expects: a message that was *overtaken*, as when p
+sends to q and then to r, r forwards to q, and r's message arrives first. Among equals, it prefers
+the message that does the harm, whose late arrival sets off one of the facts that clash.
 
 Ranks compare field by field, and the highest wins. They only decide which candidates are tried, and
 in which order. Whether a race is real is decided by a replay (see `search`), so a poor rank can
@@ -36,9 +37,9 @@ class Rank(NamedTuple):
 
     under_way  the message, or one that led to it, was in flight, so that no timer must fire sooner
     overtaken  a move that led to the message also led to the rival, by as many messages or more
-    on_link    a younger message of the same sender arrived first
     at_fault   the race is with a crash or suspicion that the schedule needs, or with a known bug
     direct     the rival is a move of the receiver
+    harms      its arrival establishes a clashing fact, itself or through the messages that follow
     older      the message was sent before the one that the rival delivers, if any
     arrives    the message does arrive in the run, so it is late and not merely missing
     delay      the number of moves from the sending to the rival
@@ -46,9 +47,9 @@ class Rank(NamedTuple):
 
     under_way: bool
     overtaken: bool
-    on_link: bool
     at_fault: bool
     direct: bool
+    harms: bool
     older: bool
     arrives: bool
     delay: int
@@ -72,21 +73,19 @@ class Clues(NamedTuple):
 
     needed    the faults that the schedule needs
     decisive  the steps at which the correct code avoids the failure
+    clashing  the steps that establish the facts that clash
     """
 
     needed: Sequence[Fault]
     decisive: Collection[int]
+    clashing: Collection[int]
 
 
 def list_candidates(order: CausalOrder, rivals: range, clues: Clues) -> list[Candidate]:
     """Return the races with a move in `rivals`, the best first, and on a tie the latest first."""
     ranker = _Ranker(order, rivals, clues)
-    candidates = []
-    for rival in rivals:
-        for message in _list_racing(order, rival):
-            rank = ranker.rank(message, rival)
-            candidates.append(Candidate(rank, message, rival, relayed=not rank.direct))
-    telling = (each for each in candidates if ranker.adds_to_clues(each.rank))
+    races = (ranker.rank(each, rival) for rival in rivals for each in _list_racing(order, rival))
+    telling = filter(ranker.adds_to_clues, races)
     return sorted(telling, key=lambda each: (each.rank, each.rival), reverse=True)
 
 
@@ -160,34 +159,39 @@ class _Ranker:
         self._decisive = {index for index in rivals if moves[index].step in clues.decisive}
         self._has_bug = bool(clues.decisive)
         self._end = rivals.stop
+        facts = [index for index in rivals if moves[index].step in clues.clashing]
+        self._harmful = set(facts).union(*(order.trace_back(moves[i].message) for i in facts))
 
-    def adds_to_clues(self, rank: Rank) -> bool:
+    def adds_to_clues(self, candidate: Candidate) -> bool:
         """Check whether a race is worth naming. If a known bug or a fault explains the run, it must
         involve that, or have a message that was plainly late.
         """
+        rank = candidate.rank
         if self._has_bug:
-            return rank.at_fault or rank.on_link
+            overtaker = self._order.find_overtaker(candidate.message, candidate.rival)
+            return rank.at_fault or (rank.overtaken and overtaker is not None)
         return rank.at_fault or rank.overtaken or not self._faults
 
-    def rank(self, message: Origin, rival: int) -> Rank:
+    def rank(self, message: Origin, rival: int) -> Candidate:
         order = self._order
         move = order.moves[rival]
         direct = find_node(move) in (message.route.dst, None)  # None if no one node takes it
         later_causes = (order.moves[index] for index in order.past(message.move) if index > rival)
         under_way = not any(map(is_timeout, later_causes))
-        overtaken = under_way and direct and _is_overtaken(order, message, rival)
+        arrival = order.arrival.get(message, self._end)
         # A delivery is as old as its message.
         rival_began = move.message.move if move.message else rival
-        return Rank(
+        rank = Rank(
             under_way=under_way,
-            overtaken=overtaken,
-            on_link=overtaken and order.find_overtaker(message, rival) is not None,
+            overtaken=under_way and direct and _is_overtaken(order, message, rival),
             at_fault=self._is_at_fault(message, rival),
             direct=direct,
+            harms=arrival in self._harmful,
             older=message.move < rival_began,
-            arrives=order.arrival.get(message, self._end) < self._end,
+            arrives=arrival < self._end,
             delay=rival - message.move,
         )
+        return Candidate(rank, message, rival, relayed=not direct)
 
     def _is_at_fault(self, message: Origin, rival: int) -> bool:
         """Check whether a race involves a step where the known bug matters, or else a fault."""

@@ -10,6 +10,9 @@ A race is reported only if it is confirmed: its replay keeps the assumptions tha
 avoids the failure, and violates no other promise. The limits below trade finding a race against the
 time that `why` takes, and cannot make it report a wrong one.
 
+A race must also concern the facts that clash. Almost any failure is avoided if some message that
+never arrives keeps a node from doing its work, so such a race is passed over (`_only_skips_work`).
+
 For example, p1's timer fires while the reply that would cancel it is in flight. The flip delivers
 the reply just before the timeout. If the replay then keeps the property, that is the race.
 
@@ -27,9 +30,15 @@ from playground.session.long_run import Slices
 from playground.session.session import Session
 from playground.why.change import Change, Flip
 from playground.why.races.causal_order import CausalOrder, find_node
-from playground.why.races.other_order import OtherOrder
+from playground.why.races.other_order import Effect, OtherOrder, list_effects
 from playground.why.races.race import Race, read_race
-from playground.why.races.ranking import Candidate, Clues, could_precede, list_candidates
+from playground.why.races.ranking import (
+    Candidate,
+    Clues,
+    could_precede,
+    is_timeout,
+    list_candidates,
+)
 from playground.why.replay import Replayer
 from playground.why.run import Origin, add_deliveries
 
@@ -53,14 +62,11 @@ ATTACKS = frozenset({"forge", "edit", "replay", "corrupt"})
 
 
 def find_race(session: Session, replayer: Replayer, clues: Clues) -> Slices[Race | None]:
-    """Return the most telling race that replays confirm, or None. Raises OutOfSteps.
-
-    `clues` are the needed faults, and the steps at which a known bug matters.
-    """
+    """Return the most telling race that replays confirm, or None. Raises OutOfSteps."""
     if not replayer.run.moves or any(fault.kind in ATTACKS for fault in clues.needed):
         return None
-    search = _RaceSearch(session, replayer)
-    candidates = search.list_candidates(clues)
+    search = _RaceSearch(session, replayer, clues)
+    candidates = search.list_candidates()
     if not candidates or not (yield from search.fails_unchanged()):
         return None
     if (yield from search.fails_promptly()):  # then no delay is to blame, at most a longer path
@@ -106,11 +112,12 @@ class _RaceSearch:
     _tried     the replay of each flip so far, or None if it does not confirm a race
     """
 
-    def __init__(self, session: Session, replayer: Replayer) -> None:
+    def __init__(self, session: Session, replayer: Replayer, clues: Clues) -> None:
         run = replayer.run
         failed = replayer.property
         blocked = replayer.blocked
         self._session = session
+        self._clues = clues
         self._blocked = blocked
         self._rivals = range(max(len(run.moves) - MAX_RIVALS, 0), len(run.moves))
         self._broken = {b.property for b in session.state.broken if b.step <= run.last.step}
@@ -124,8 +131,8 @@ class _RaceSearch:
         self._limit = replayer.spent + MAX_RACE_STEPS
         self._tried: dict[Flip, OtherOrder | None] = {}
 
-    def list_candidates(self, clues: Clues) -> list[Candidate]:
-        candidates = list_candidates(self._order, self._rivals, clues)
+    def list_candidates(self) -> list[Candidate]:
+        candidates = list_candidates(self._order, self._rivals, self._clues)
         return [each for each in candidates if not self.only_escapes_a_fault(each)]
 
     def only_escapes_a_fault(self, candidate: Candidate) -> bool:
@@ -261,5 +268,22 @@ class _RaceSearch:
         return completes and len({message.route.kind for message in flipped.flip.messages}) == 1
 
     def read(self, flipped: OtherOrder) -> Race | None:
-        """Return the race for the reader, or None if it shows no difference or cannot be played."""
-        return read_race(self._session, self._order, flipped, self._rivals.stop)
+        """Return the race for the reader, or None if it is irrelevant or cannot be shown."""
+        race = read_race(self._session, self._order, flipped, self._rivals.stop)
+        return None if race is None or self._only_skips_work(flipped.flip, race) else race
+
+    def _only_skips_work(self, flip: Flip, race: Race) -> bool:
+        """Check whether a missing message would merely keep a node from sending something.
+
+        That is news only if the node's work is the harm itself: a timeout that fires too early, or
+        a message or output of a step that establishes a clashing fact.
+        """
+        difference = race.difference
+        is_missing = flip.messages[0] not in self._order.arrival
+        if not is_missing or is_timeout(race.rival) or difference.gained or not difference.spared:
+            return False
+        facts = [move for move in self._order.moves if move.step in self._clues.clashing]
+        harm = {*list_effects(facts, difference.pid)}
+        received = (move.delivered for move in facts if move.delivered)
+        harm |= {Effect(each.message, each.dst) for each in received if each.src == difference.pid}
+        return harm.isdisjoint(difference.spared)
