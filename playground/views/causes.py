@@ -48,13 +48,12 @@ def _describe_repeats(release: Release) -> str:
     owners = [each.owner for each in release.repeats]
     noun = "requests" if sum(len(each.inputs) for each in release.repeats) > 1 else "request"
     repeaters = [*dict.fromkeys(release.find_repeater(owner) or owner for owner in owners)]
+    repeat = _state_that(repeaters, "repeats", "repeat")
     if repeaters == owners:
-        whose = "their" if len(owners) > 1 else "its"
-    elif len(owners) == 1:
-        whose = f"the crashed {owners[0]}'s"
-    else:
-        whose = "the unanswered"
-    return f"{_state_that(repeaters, 'repeats', 'repeat')} {whose} {noun}"
+        return f"{repeat} {'their' if len(owners) > 1 else 'its'} {noun}"
+    if len(release.repairs) == 1:
+        return f"{repeat} the crashed {owners[0]}'s {noun}"
+    return "clients retry"  # beside other repairs, who takes over from whom would not fit
 
 
 def _describe_attempts(attempts: Sequence[Attempt]) -> str:

@@ -61,13 +61,12 @@ def _judge_open_goal(
     stall = outlook.stalls.get(row.name)
     if stall is None:
         return replace(row, word="unknown") if row.name in outlook.unknown else row
-    scope = describe_cause(stall)
-    cut_off = list_cut_off(state)
-    if cut_off and stall.until and stall.until.heals and outlook.is_reached_without(goal, cut_off):
-        scope = f"only for {name_nodes(cut_off)} {scope}"
-    row = replace(row, word=stall.word, scope=scope)
+    row = replace(row, word=stall.word, scope=describe_cause(stall))
     if waiting := list_unanswerable(state, outlook):
         return replace(row, why=f"no answer to {_name_requests(waiting)}")
+    cut_off = list_cut_off(state)
+    if cut_off and outlook.is_reached_without(goal, cut_off):
+        row = replace(row, why=f"it would hold without {name_nodes(cut_off)}")
     has_fault = bool(state.world.down or state.world.cuts)
     if not (has_fault or stall.awaits_only_reports):
         return row

@@ -23,7 +23,7 @@ class PropertyRow(Record):
     """A property with its verdict.
 
     word       its status, or what the outlook makes of it (`views.progress`)
-    step, why  the step that violated it, and the explanation; for a stuck goal, who waits in vain
+    step, why  the step that violated it, and the explanation; for a stuck goal, whom it affects
     blame      whether the violation is a bug
     scope      what a stuck goal waits for
     is_mild    that is only the end of a fault or a detector's report, and no request waits

@@ -30,7 +30,7 @@ from playground.views.property_rows import group_rows, merge_verdicts
 Column = list[Line]
 """A heading, and then a cell for each lane."""
 
-Form = Literal["claim", "scope", "word"]
+Form = Literal["claim", "first subject", "scope", "word"]
 FORMS: tuple[Form, ...] = get_args(Form)
 """How much of a verdict a cell states, the longest form first."""
 
@@ -163,12 +163,17 @@ def _list_verdicts(lane: LaneSummary, session: Session, form: Form) -> Iterator[
     for group in group_rows(missed):
         yield _format_verdict(merge_verdicts(group), form), group[0].tag
     if session.outside():
-        yield "! outside the model" if form == "claim" else "! assumption", "warn"
+        yield "! assumption" if form == "word" else "! outside the model", "warn"
     yield from _list_good_news(lane)
 
 
 def _format_verdict(verdict: Verdict, form: Form) -> str:
-    texts = {"claim": verdict.format_claim(), "scope": verdict.format_word(), "word": verdict.word}
+    texts = {
+        "claim": verdict.format_claim(),
+        "first subject": verdict._replace(subjects=verdict.subjects[:1]).format_claim(),
+        "scope": verdict.format_word(),
+        "word": verdict.word,
+    }
     return f"{verdict.sign} {texts[form]}"
 
 
