@@ -32,6 +32,7 @@ from playground.text.english import add_full_stop, capitalise, join_words
 from playground.text.property_names import full_title, quote_full_title
 from playground.text.shell import quote
 from playground.text.styled_text import line, make_visible, plain_text
+from playground.text.verdict import Verdict
 from playground.views.event_text import event_text
 from playground.views.event_trace import VIOLATION_MARK
 from playground.views.hues import Hues
@@ -197,8 +198,7 @@ def _describe_verdicts(session: Session) -> Iterator[tuple[str, str]]:
     rows = judge_rows(session)
     for row in lead_with_violation(rows, session.state):
         if row.is_alarm:
-            verdict = row.make_verdict([quote_full_title(row.name, row.label)])
-            yield f"{verdict.format_claim()}. {capitalise(row.blame.clause())}.", "bad"
+            yield f"{Verdict(row.word, (row.title,)).format_list()}, {row.blame.clause()}.", "bad"
     groups = group_rows(row for row in rows if row.word != "violated")
     for group in sorted(groups, key=lambda group: not group[0].is_missed):
         first = group[0]

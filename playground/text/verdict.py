@@ -70,6 +70,10 @@ class Verdict(NamedTuple):
         """Return "blocked until c recovers", for a table whose row already names the subject."""
         return f"{self.word} {self.scope}".rstrip()
 
+    def format_list(self) -> str:
+        """Return "Violated: Agreement and Validity", for a summary that goes word by word."""
+        return f"{capitalise(self.format_word())}: {join_words(self.subjects)}"
+
     def format_claim(self) -> str:
         """Return the verdict without its detail, in one of these forms:
 
@@ -84,10 +88,9 @@ class Verdict(NamedTuple):
             return f"{subject} {verb} {self.format_word()}"
         if self.word == "not found":
             return f"No {subject or 'violation'} found {self.scope}".rstrip()
-        opening = capitalise(self.format_word())
         if not subject:
-            return opening
-        return f"{opening}: {subject}{_MISSES.get(self.word, '')}"
+            return capitalise(self.format_word())
+        return self.format_list() + _MISSES.get(self.word, "")
 
     def format_detail(self) -> str:
         """Return the detail as it follows the claim, or ""."""

@@ -98,17 +98,14 @@ def _is_promised(row: PropertyRow) -> bool:
 
 
 def _name_violated(rows: Sequence[PropertyRow]) -> Iterator[Line]:
-    if titles := tuple(quote_title(row.caption) for row in rows if row.word == "violated"):
-        yield _draw(Verdict("violated", titles))
+    verdict = Verdict("violated", tuple(row.caption for row in rows if row.word == "violated"))
+    if verdict.subjects:
+        yield line((f"{verdict.sign} {verdict.format_list()}", "bad"))
 
 
 def _name_stuck(rows: Sequence[PropertyRow]) -> Iterator[Line]:
-    for group in group_rows(row for row in rows if row.word in STUCK):
-        yield _draw(merge_verdicts(group))
-
-
-def _draw(verdict: Verdict) -> Line:
-    return line((f"{verdict.sign} {verdict.format_claim()}", "bad"))
+    for verdict in map(merge_verdicts, group_rows(row for row in rows if row.word in STUCK)):
+        yield line((f"{verdict.sign} {verdict.format_claim()}", "bad"))
 
 
 def _name_unpromised(rows: Sequence[PropertyRow]) -> Iterator[Line]:

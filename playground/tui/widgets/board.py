@@ -124,8 +124,10 @@ class LanePane(Tiles):
 
     def show_name(self, name: Line, summary: LaneSummary | None, columns: int) -> None:
         """Draw a rule with the name, and with what the stage may be too small to show."""
-        facts = ((f"  {make_visible(text)}", tag) for text, tag in self._list_facts(summary))
-        cells = elide_line(line(("── ", "wire"), *name, *facts), columns - 1)
+        cells = line(("── ", "wire"), *name, *_space_out(self._list_facts(summary)))
+        if summary:
+            cells += _fit_stuck_goal(summary, columns - 1 - line_width(cells))
+        cells = elide_line(cells, columns - 1)
         rule = "─" * (columns - line_width(cells) - 1)
         self._heading.show([line(*cells, (f" {rule}", "wire"))])
 
@@ -293,6 +295,20 @@ class Board(Tiles):
         summary = comparison.rows[-1].views[name] if comparison.rows and not wave else None
         mark = "▶ " if index == self.chosen else ""
         lane.show_name(name_lane(index, name, mark), summary, columns)
+
+
+def _space_out(facts: Iterable[Cell]) -> Line:
+    return tuple((f"  {make_visible(text)}", tag) for text, tag in facts)
+
+
+def _fit_stuck_goal(summary: LaneSummary, columns: int) -> Line:
+    """Say why a lane's first stuck goal is stuck, if that fits. The table may lack the room."""
+    row = next((row for row in summary.goal_rows if row.has_failed), None)
+    if row is None:
+        return ()
+    texts = row.verdict.format_claim(), row.verdict.format_word()
+    forms = (_space_out([(f"{row.sign} {text}", row.tag)]) for text in texts)
+    return next((form for form in forms if line_width(form) <= columns), ())
 
 
 def _list_cells(grid: LaneGrid, area: Region, usual_rows: int) -> list[Region]:
