@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
-from typing import Any
+from typing import Any, get_args
 
 import typer.main
 
@@ -20,6 +20,7 @@ from playground.search.option_table import OPTIONS, screen_defaults
 from playground.text.command_help import NOTATION_HELP, SCREEN_HELP
 from playground.text.grammar import COMMAND_WORDS
 from playground.text.terms import TERMS
+from playground.text.verdict import Word
 from playground.tui.dialogs.help_pages import SYMBOL_HELP
 from playground.tui.keys.actions import (
     COMPARE_ACTIONS,
@@ -52,6 +53,8 @@ allows a crash only while the model does, and limits timers only in a `search`.
 In Python, options are arguments of [`search()`](search.md#in-your-own-tests) or fields of its
 `Faults` and `Bounds`, which have [defaults of their own](testing.md#faults-and-bounds).
 """
+
+VERDICT_LINK = "A [verdict](verdicts.md#the-words)."
 
 REFERENCE = """\
 # Reference
@@ -130,7 +133,10 @@ def _option_rows() -> Iterator[tuple[str, ...]]:
 
 def reference() -> str:
     """Return the text of docs/reference.md."""
-    terms = [(word, term.meaning, f"`{term.scenario}`") for word, term in sorted(TERMS.items())]
+    terms = [
+        (word, VERDICT_LINK if word in get_args(Word) else term.meaning, f"`{term.scenario}`")
+        for word, term in sorted(TERMS.items())
+    ]
     parts = [
         REFERENCE,
         "## Commands\n",

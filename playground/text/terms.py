@@ -19,14 +19,19 @@ class Term(NamedTuple):
 
 TERMS = {
     "livelock": Term(
-        "Nodes keep exchanging messages but never reach the goal: a fair run returns to an "
-        "earlier state.",
+        "The run misses the goal in a cycle: the nodes keep working, but return to an earlier "
+        "state. No repair of an outstanding fault ends that cycle.",
         "consensus/px_duel",
     ),
     "blocked": Term(
-        "Nodes wait for an event that may never occur. The goal is not reached even if there are "
-        "no further failures.",
+        "The run does not reach the goal if it goes on as it is. After the repairs that follow "
+        '"until", it does.',
         "commit/tpc_block",
+    ),
+    "unknown": Term(
+        "The goal is not reached yet. A copy of the run that went on neither reached it, ended nor "
+        "repeated itself within a fixed amount of work.",
+        "consensus/px_duel",
     ),
     "open": Term("The goal is not reached yet, but is still reachable.", "consensus/px_duel"),
     "bivalent": Term(
@@ -205,7 +210,7 @@ TERMS = {
 
 TERM_OF_FORM = {form: word for word, term in TERMS.items() for form in (word, *term.forms.split())}
 
-EVERYDAY_WORDS = {"open", "outside", "violated", "fair"}
+EVERYDAY_WORDS = {"open", "outside", "unknown", "violated", "fair"}
 """Terms that are not linked in narration, where they usually have their everyday meaning."""
 
 

@@ -43,7 +43,7 @@ def test_slides_cite_events_and_no_steps(name: str) -> None:
 def test_a_comparison_numbers_only_its_own_steps_and_separates_titles_from_verdicts(cli) -> None:
     printed = cli("compare", "cap_tour").out
     assert "Step 8b of 8" in printed and not find_foreign_steps(printed, 8)
-    assert "Linearizability: violated" in printed and "Termination: livelock" in printed
+    assert "Linearizability is violated" in printed and "Blocked until the network" in printed
 
 
 @pytest.mark.parametrize(

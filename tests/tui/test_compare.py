@@ -49,18 +49,18 @@ async def test_each_side_of_a_partition_shows_availability_and_consistency(
     async with starting(beside(), size) as d:
         assert "space starts the script" in d.text()
         await go_on(d, 10)
-        unnamed = [
-            re.sub(r"(?<=[⊘↻] ).*: |(?<=✗ )[A-Z].* (?=violated)", "", row) for row in verdicts(d)
-        ]
-        table = [
+        words = [re.sub(r"✗ [A-Z].* violated$", "✗ violated", row) for row in verdicts(d)]
+        blocked = "⊘ blocked"
+        if size[0] > 80:
+            blocked = "⊘ Blocked until the network heals: Termination not reached"
+        assert words == [
             "available, consistent? before side 1 side 2 properties",
-            "▶ 1 ABD (CP) ✓ both ✗ unavailable ✓ both ⊘ blocked for w1,r1",
+            f"▶ 1 ABD (CP) ✓ both ✗ unavailable ✓ both {blocked}",
             "2 Causal store (AP) ✓ both ✗ inconsistent ✓ both ✗ violated",
             "3 Read one, write all (CA) ✓ both ✗ inconsistent ✓ both ✗ violated",
-            "4 Paxos (CP) ✓ both ✗ unavailable ✓ both ↻ livelock for c1,c2",
+            f"4 Paxos (CP) ✓ both ✗ unavailable ✓ both {blocked}",
         ]
-        narrow = [re.sub(r" before|(?<=\)) ✓ both", "", row) for row in table]
-        assert unnamed == (table if size[0] > 80 else narrow)
+        assert "blocked until the network heals" in d.text().lower()
         one, two = d.pane("lane-1").split("partition  ↑ side 1  ↓ side 2")
         assert "w1, r1 wait" in one and "… Write B waits" in one and "… Read waits" in one
         assert "✓ Written C" in two and "wait" not in two
@@ -88,8 +88,8 @@ async def test_long_verdicts_do_not_push_a_side_off_a_narrow_screen() -> None:
 async def test_other_protocols_show_failed_properties_and_outputs() -> None:
     async with starting(Playground(lanes=open_comparison("pbft_vs_paxos", 3))) as d:
         _, paxos, pbft = verdicts(d)
-        assert "✗ Log Agreement, " in paxos and "⊘ Progress: blocked ! outside the model" in paxos
-        assert pbft == "▶ 2 PBFT ✓ safe ✓ goals reached"
+        assert "✗ Log Agreement is violated ⊘ Blocked: Progress not reached ! outside" in paxos
+        assert pbft.startswith("▶ 2 PBFT ✓ safe ✓ goals reached")
         assert "outside the model: 1 traitor > 0" in d.pane("lane-1")
     async with starting(Playground(lanes=open_comparison("where_votes_are", 4))) as d:
         assert "Decided abort" in verdicts(d)[1] and "Decided commit" in verdicts(d)[2]

@@ -84,8 +84,8 @@ def test_only_expected_or_promised_properties_raise_an_alarm(name: str) -> None:
 @on_screen
 async def test_a_goal_that_is_given_up_is_not_drawn_as_a_failure() -> None:
     async with playing("gossip_rumor", until=99) as d:
-        await d.until(lambda: "(not promised)" in d.text())
-        assert all(row.verdict[1] != "bad" for row in d.play.verdicts.list_rows())
+        await d.until(lambda: "; not promised" in d.text())
+        assert all(row.tag != "bad" for row in d.play.verdicts.list_rows())
 
 
 def test_a_property_that_only_lacks_an_assumption_raises_an_alarm() -> None:

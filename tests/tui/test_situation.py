@@ -15,7 +15,7 @@ async def settle(d):
 
 
 def list_tags(d):
-    return {row.verdict[1] for row in d.play.verdicts.list_rows()}
+    return {row.tag for row in d.play.verdicts.list_rows()}
 
 
 @on_screen
@@ -71,7 +71,7 @@ async def test_red_is_for_a_request_that_cannot_be_answered_running_or_paused():
         await d.command("ask p1 Submit command=Y")
         for _ in ("paused", "running"):
             await settle(d)
-            assert "Progress: blocked for p1's Submit Y" in d.pane("verdicts")
+            assert "heals: Progress not reached; no answer to p1's Submit Y" in d.pane("verdicts")
             assert "! why" in d.pane("keys") and "bad" in list_tags(d)
             await d.press("r")
             await asyncio.sleep(1)

@@ -251,7 +251,7 @@ async def test_a_blocked_goal_replaces_safe_so_far(size):
         for command in ("deliver Prepare *", "crash c", "finish"):
             await d.command(command)
         await d.until(lambda: "blocked" in d.pane("title"))
-        assert ": blocked" in d.pane("verdicts") and "safe so far" not in d.text()
+        assert "⊘ Blocked " in d.pane("verdicts") and "safe so far" not in d.text()
 
 
 @both_sizes

@@ -36,8 +36,8 @@ def test_a_label_is_shown_unless_it_repeats_the_name(name: str, label: str, titl
 
 
 def test_the_verdict_bar_gives_a_property_one_name_at_every_size() -> None:
-    assert bar(80, COMPLETE, GOAL) == "✓ Leader Completeness … Obstruction-free Termination: open"
-    assert bar(56, COMPLETE, GOAL) == "✓ Leader Completeness … Obstruction-free Termination"
+    assert bar(80, COMPLETE, GOAL) == "✓ Leader Completeness … Open: Obstruction-free Termination"
+    assert bar(56, COMPLETE, GOAL) == "✓ Leader Completeness … Open: 1 goal"
 
 
 def test_a_violation_gives_the_label() -> None:

@@ -162,7 +162,7 @@ class PropertyBar(Bar):
             return line((" this protocol declares no properties", "dim"))
         room = columns - 1  # after the left margin
         safe = [row for row in self._rows if not (row.goal or row.waived)]
-        reserved = len(f"✓ {len(safe)} properties hold") if safe else 0
+        reserved = len(f"✓ {len(safe)} properties hold  ") if safe else 0
         goals = self._fit_goals(room - reserved)
         entries = [*_fit_safe(safe, room - _measure(goals)), *goals]
         return line(" ", *(cell for entry in entries for cell in (*entry, GAP)))
@@ -180,7 +180,7 @@ class PropertyBar(Bar):
 
 
 def _draw_goals(group: Sequence[PropertyRow], verdict: Verdict) -> Line:
-    return line((f"{verdict.sign} ", group[0].tag), make_visible(verdict.format_claim()))
+    return line((f"{verdict.sign} ", group[0].tag), make_visible(verdict.format_list()))
 
 
 def _fit_verdict(group: Sequence[PropertyRow], columns: int) -> list[Line]:

@@ -16,8 +16,8 @@ def after(name: str, steps: int) -> list[str]:
 def test_only_the_differing_verdicts_are_listed() -> None:
     abd, causal, *_ = after("cap_tour", 9)
     assert abd == "ABD (CP): w1, r1 wait"
-    given_up = "Regular Register: not promised, and not kept"
-    assert causal == f"Causal store (AP): Linearizability: violated; {given_up}"
+    given_up = "not promised, and not kept: Regular Register"
+    assert causal == f"Causal store (AP): Linearizability is violated; {given_up}"
 
 
 def test_outputs_are_compared_while_the_verdicts_are_the_same() -> None:

@@ -414,7 +414,7 @@ def test_the_overview_follows_a_diagram_only_for_a_new_failure_elsewhere(tmp_pat
     ]
     pages = make_pages(write_script(tmp_path, lanes, steps))
     assert [page.title for page in pages] == ["T · X", "T · X", "T"]
-    assert "⊘ Termination: blocked" in read_figure(pages[-1])
+    assert "⊘ Blocked until c recovers: Termination not reached" in " ".join(read_figure(pages[-1]))
 
 
 def test_indistinguishable_runs_share_a_slide_and_the_question_has_no_mark():

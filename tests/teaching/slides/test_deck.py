@@ -236,7 +236,7 @@ def test_an_overview_blames_no_crashed_node_for_waiting_and_hides_no_single_row(
     _, first, second, *_ = map(read_figure, make_slides(tmp_path, lane=lanes, step=steps))
     assert "phase: waiting" in first and "locks: held" in first
     assert (
-        "Termination: blocked" in second
+        "Blocked until c recovers" in second
         and "down\nc" in second
         and "c: Begin → waits" not in second
     )
