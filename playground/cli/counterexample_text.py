@@ -42,7 +42,7 @@ def describe_length(found: Counterexample) -> str:
     steps = len(found.steps)
     commands = len(found.script)
     folded = f" in {format_count(commands, 'command')}" if commands < steps else ""
-    return format_count(steps, "step") + folded
+    return format_count(steps, "event") + folded
 
 
 def print_trace(found: Counterexample, verbose: bool) -> None:

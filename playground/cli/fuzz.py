@@ -75,7 +75,7 @@ Asks = Annotated[
         "Use exactly these inputs, once each, instead of the varied workload. Repeatable.",
     ),
 ]
-Steps = Annotated[int | None, option("--steps N", "Stop after about N steps.", min=1)]
+Steps = Annotated[int | None, option("--steps N", "Stop after about N events.", min=1)]
 Seed = Annotated[int, option("--seed N", "Random seed. The same seed gives the same runs.", min=0)]
 Jobs = Annotated[
     int | None,
@@ -271,6 +271,6 @@ def _print_result(result: FuzzResult, save: Path | None, verbose: bool) -> None:
             print_text(line, hang=12)
     if save and not found.is_shown:
         print_text()
-        print_text(f"Saved as {save}, with the steps of that replay, which may not show the bug.")
+        print_text(f"Saved as {save}, with the events of that replay, which may not show the bug.")
     else:
         shared.print_saved(save)

@@ -51,7 +51,7 @@ Challenges = Annotated[
 ]
 CSV = Annotated[bool, typer.Option("--csv", help="Print a gradebook as CSV.")]
 Seconds = Annotated[float, option("--time S", "CPU seconds per file.", min=0.1)]
-Steps = Annotated[int, option("--steps N", "Maximum steps per solution.", min=1)]
+Steps = Annotated[int, option("--steps N", "Maximum events per solution.", min=1)]
 Memory = Annotated[int, option("--memory MB", "Memory limit per file.", min=100, max=10**9)]
 
 

@@ -174,7 +174,7 @@ def format_progress(p: Progress) -> str:
     from playground.model_checker.result import FuzzingProgress
 
     if isinstance(p, FuzzingProgress):
-        return f"random runs, {p.transitions:,} steps"
+        return f"random runs, {p.transitions:,} events"
     return f"{p.states:,} states, {p.rate:,.0f} a second, depth {p.depth}, {p.frontier:,} queued"
 
 
@@ -221,12 +221,12 @@ def print_exception(failing: FailingRun, save: Path | None, verbose: bool, as_js
     with redirect_stdout(sys.stderr):
         print_text("The run that leads to the exception:")
         print_trace(failing.run, verbose)
-        print_text(f"Step {failing.run.steps.stop} raises it: {failing.trace[-1]}")
+        print_text(f"Event {failing.run.steps.stop} raises it: {failing.trace[-1]}")
         if failing.run.session.given:
             print_text(MAYBE_UNREACHABLE, "warn")
         if save is not None and try_saving(lambda path: save_failing_run(failing, path), save):
             print_text(
-                f"Saved as {save}, without the last step; playground {quote(str(save))} opens it."
+                f"Saved as {save}, without the last event; playground {quote(str(save))} opens it."
             )
     return status
 

@@ -190,7 +190,7 @@ def route_effects(
             todo.append(iter(more))
             if len(todo) > MAX_LAYER_ANSWERS:
                 problem = f"it and its layers answered each other {MAX_LAYER_ANSWERS:,} times"
-                raise RecursionError(f"{problem} in one step")
+                raise RecursionError(f"{problem} in one event")
     return node, done
 
 

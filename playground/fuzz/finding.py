@@ -350,7 +350,7 @@ def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Findi
         session = after_faults
         ending = []
         sequel = live.lines
-    no_progress = f"no progress in {live.steps:,} steps after the faults stopped"
+    no_progress = f"no progress in {live.steps:,} events after the faults stopped"
     return Finding(
         kind="dead_end" if is_dead else "no_progress",
         property=goal,

@@ -85,7 +85,7 @@ class GoalNote:
 
     def format_run(self) -> list[str]:
         """Return the commands up to the hang, and those that end it, as one line each."""
-        trace = "; ".join(self.run.trace) or "no further step"
+        trace = "; ".join(self.run.trace) or "no further event"
         return [f"The run: {trace}", f"Reached after: {'; '.join(self.sequel)}"]
 
     def report(self) -> dict[str, Any]:

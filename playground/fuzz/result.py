@@ -162,7 +162,7 @@ class FuzzResult:
         effort = self.effort
         counts = {
             "run": effort.runs,
-            "step": effort.steps,
+            "event": effort.steps,
             "liveness check": effort.liveness_checks,
         }
         work = join_words(

@@ -227,9 +227,9 @@ class Process:
         if len(self._output) < LIMITS.messages:  # too short for either limit
             return
         if self._output.count(b"\n") > LIMITS.messages:
-            failure = f"sent over {LIMITS.messages:,} messages in one step (a message storm)"
+            failure = f"sent over {LIMITS.messages:,} messages in one event (a message storm)"
         elif len(self._output) > LIMITS.output_bytes:
-            failure = f"wrote over {LIMITS.output_bytes / 1e6:g} MB to stdout in one step"
+            failure = f"wrote over {LIMITS.output_bytes / 1e6:g} MB to stdout in one event"
         else:
             return
         # Quote the last complete line, or the unfinished one if there is no other.

@@ -58,8 +58,8 @@ def answer_request(
     found = check_protocol(session, make_options(session, request, asks), progress)
     verdict = describe_verdict(found, SCREEN)
     if found.lesson:  # its run belongs to another session, so the screen can't walk it
-        steps = (Sentence(line, indent=2) for line in found.search.trace)
-        return SearchReport("", verdict[0].text, (*verdict[1:], *steps), bug=True)
+        events = (Sentence(line, indent=2) for line in found.search.trace)
+        return SearchReport("", verdict[0].text, (*verdict[1:], *events), bug=True)
     if found.finding is None:
         return report_search(session, request, found.search, verdict)
     grounds = (*list_warnings(session, request), *verdict[1:])
@@ -86,7 +86,7 @@ def _describe_clean_runs(runs: RandomRuns | None) -> Iterator[Sentence]:
         yield Sentence(f"Random runs beyond these bounds did not finish: {runs.obstacle}.", "warn")
         return
     effort = runs.result.effort
-    work = f"random runs of {effort.steps:,} steps in all"
+    work = f"random runs of {effort.steps:,} events in all"
     early = ", until they were interrupted" if runs.is_interrupted else ""
     yield Sentence(f"Beyond these bounds, {work} found no violation{early}. That is no proof.")
     if outside := runs.result.outside:

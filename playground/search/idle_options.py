@@ -13,7 +13,7 @@ from playground.session.session import Session
 
 _IDLE_FOR_GOALS = {
     "reports": "for a goal, a failure detector always reports",
-    "exact": "the search for a goal omits no step in any case",
+    "exact": "the search for a goal omits no event in any case",
     "symmetry": "the search for a goal tells all nodes apart",
     "cluster": "a goal is searched on this machine",
 }

@@ -84,8 +84,8 @@ DEFAULT_HORIZON = 30
 BUDGETS = (
     Option(
         "crashes", "N|ROLE=N,..", "0",
-        "Maximum crashes per run, or per role. Includes crashes in the middle of a step.",
-        "Faults.crashes", "including mid-step crashes", parse=parse_by_role, screen_default=1,
+        "Maximum crashes per run, or per role. Includes crashes in the middle of an event.",
+        "Faults.crashes", "including mid-event crashes", parse=parse_by_role, screen_default=1,
     ),
     Option(
         "recoveries", "N", None,
@@ -140,8 +140,8 @@ BUDGETS = (
 
 EFFORT = (
     Option(
-        "depth", "N", None, "Maximum steps per run.",
-        "Bounds.depth", "maximum steps per run", lifts=True,
+        "depth", "N", None, "Maximum events per run.",
+        "Bounds.depth", "maximum events per run", lifts=True,
     ),
     Option(
         "states", "N", None, "Stop after about N states.",
@@ -164,7 +164,7 @@ METHOD = (
         "Look for any bug within --time: raise the bounds that are not given, and fuzz.",
         "auto",
     ),
-    Option("exact", "", False, "Turn off reductions: explore even redundant steps.", "exact"),
+    Option("exact", "", False, "Turn off reductions: explore even redundant events.", "exact"),
     Option(
         "symmetry", "ROLE|auto", "",
         "Treat the nodes of this role as interchangeable; auto detects such roles.", "symmetry",

@@ -30,7 +30,7 @@ MAX_VALUE_LENGTH = 200
 def build_scenario(found: Counterexample, title: str, lesson: str) -> Scenario:
     """Return the run from its initial state as a scenario."""
     before = trace_lines(found.session, range(1, found.first + 1))
-    start = [ScenarioStep(say="The steps before the search.", do=before)] if before else []
+    start = [ScenarioStep(say="The events before the search.", do=before)] if before else []
     script = _narrate_script(found)
     end = _expect_verdicts(found)
     earlier = copy_session(found.session)

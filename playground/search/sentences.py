@@ -104,7 +104,7 @@ def _format_budget(name: str, most: int | None) -> str:
 
 def describe_effort(found: SearchOutcome) -> Iterator[Sentence]:
     result = found.result
-    unit = "steps" if found.options.walks else "states"
+    unit = "events" if found.options.walks else "states"
     workers = f", {format_count(result.workers, 'worker')}" if result.workers else ""
     yield Sentence(
         f"{result.states:,} {unit}, {result.transitions:,} transitions, depth {result.depth}, "
@@ -121,7 +121,7 @@ def describe_verdict(
 
     beyond  what else was tried, and what to try next
     """
-    passed = [*_describe_passed_violations(found, syntax)]
+    passed = [*_describe_passed_violations(found)]
     idle = list_idle_options(found.session, found.options, found.result).items()
     remarks = [
         *describe_cluster(found.result.cluster_problems),
@@ -330,7 +330,7 @@ def _describe_ignored_inputs(found: SearchOutcome, end: World) -> Iterator[Sente
         )
 
 
-def _describe_passed_violations(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentence]:
+def _describe_passed_violations(found: SearchOutcome) -> Iterator[Sentence]:
     """Describe the violations that the search went past, because they are not guaranteed.
 
     `session.changes` are the user's own edits of a protocol. A lemma of the original need not hold
@@ -341,25 +341,25 @@ def _describe_passed_violations(found: SearchOutcome, syntax: Syntax) -> Iterato
         if is_changed and found.auto and broken.property.kind == "eventually":
             continue  # an excused goal would seem to be a result of the change
         if not (broken.property.lemma and is_changed):
-            yield _describe_excused_failure(broken, syntax)
+            yield _describe_excused_failure(broken)
         elif not found.result.violation:
             name = name_in_sentence(broken.property, short=True)
-            steps = format_count(len(broken.trace), syntax.unit)
-            fact = f"The {name} is violated after {steps}: {broken.why()}."
+            events = format_count(len(broken.trace), "event")
+            fact = f"The {name} is violated after {events}: {broken.why()}."
             yield Sentence(f"{fact} It is only a lemma, so the search went on.", "warn")
 
 
-def _describe_excused_failure(broken: Violation, syntax: Syntax) -> Sentence:
+def _describe_excused_failure(broken: Violation) -> Sentence:
     name = f"The {name_in_sentence(broken.property)}"
-    steps = format_count(len(broken.trace), syntax.unit)
+    events = format_count(len(broken.trace), "event")
     if broken.property.kind == "eventually":
         nameable = (a for a in broken.trace if not isinstance(a, Forge | SetClock))
         faults = [format_action(a) for a in nameable if isinstance(a, FaultAction)]
-        run = f"{steps} with {join_words(faults)}" if faults else steps
+        run = f"{events} with {join_words(faults)}" if faults else events
         why = "its assumptions exclude that run, or a recovery or a new request unblocks it"
         return Sentence(f"{name} is blocked after {run}. Not a bug: {why}.")
     return Sentence(
-        f"{name} is not guaranteed here, and is violated after {steps}: {broken.why()}."
+        f"{name} is not guaranteed here, and is violated after {events}: {broken.why()}."
     )
 
 
@@ -375,9 +375,7 @@ def _describe_clean_result(found: SearchOutcome, syntax: Syntax) -> Iterator[Sen
             states = f"{result.shifted:,} states"
             yield Sentence(f"{states} were merged with others up to a shift of ballots.")
         if result.cycle:
-            cycle = (
-                f"A run can repeat {result.cycle} {syntax.unit}s forever without reaching the goal"
-            )
+            cycle = f"A run can repeat {result.cycle} events forever without reaching the goal"
             yield Sentence(f"{cycle}, but the goal always remains reachable.", "warn")
     elif found.options.walks:
         early = ""

@@ -24,11 +24,6 @@ class Syntax(NamedTuple):
         return f"--{name} {quote(value)}" if self.is_shell else f"{name}={value}"
 
     @property
-    def unit(self) -> str:
-        """What a run consists of. On the screen, "step" is reserved for scripts."""
-        return "step" if self.is_shell else "event"
-
-    @property
     def auto(self) -> str:
         """The name of the search that chooses its own bounds."""
         return "--auto" if self.is_shell else ":search auto"

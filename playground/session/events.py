@@ -302,7 +302,7 @@ def _find_mishap(
         return "ignored", "ignored"
     went_down = naturally(result.state.world.down - before.world.down)
     if went_down and not isinstance(result.action, Crash):
-        return "crashed", f"{', '.join(went_down)} crashed in the middle of this step"
+        return "crashed", f"{', '.join(went_down)} crashed in the middle of this event"
     return None, _describe_hidden_effect(result)
 
 

@@ -199,7 +199,7 @@ def run(plan: Plan, seed: int = 0) -> RunResult:
     except MeasureFailed as error:
         raise BadInput(f"in the run with seed {seed}: {error}") from error
     except (BadInput, CannotStep) as error:
-        where = f"in the run with seed {seed}, at step {session.state.step + 1}"
+        where = f"in the run with seed {seed}, at event {session.state.step + 1}"
         raise BadInput(f"{where}: {error}") from error
     return RunResult(
         seed,

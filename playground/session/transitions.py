@@ -441,7 +441,7 @@ def _record_goal(state: State, p: Property, holds: bool) -> State:
         return state
     if not p.lasting:
         return replace(state, goals=state.goals.delete(p.name))
-    return _record_violation(state, p, f"it was reached at step {since} but no longer holds")
+    return _record_violation(state, p, f"it was reached at event {since} but no longer holds")
 
 
 def _record_violation(state: State, p: Property, why: str) -> State:

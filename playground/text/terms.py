@@ -51,7 +51,7 @@ TERMS = {
         "consensus/px_decide_on_accept",
     ),
     "safety": Term(
-        "Something bad never happens. A violation shows in a finite run, and no later step can "
+        "Something bad never happens. A violation shows in a finite run, and no later event can "
         "undo it.",
         "consensus/px_decide_on_accept",
     ),

@@ -157,7 +157,7 @@ def _list_clauses(
     if clauses:
         return clauses
     if step.note and not step.unheard:  # a program's own account of the step
-        return [Clause(line("take a step: ", make_visible(step.note)))]
+        return [Clause(line("act: ", make_visible(step.note)))]
     return [Clause(line(_describe_timers(trial, step)))]
 
 

@@ -134,9 +134,9 @@ def describe_node_action(step: StepRecord) -> str:
     does = inflect(step.action).present
     match step.done:
         case CrashInStep(_, after):
-            return f"{does} after {format_count(after, 'effect')} of that step"
+            return f"{does} after {format_count(after, 'effect')} of that event"
         case Crash(_, int(after)):
-            return f"will crash after {format_count(after, 'effect')} of its next step"
+            return f"will crash after {format_count(after, 'effect')} of its next event"
         case Recover(_, amnesia) if amnesia:
             return f"{does} with an empty disk"
     if step.corruption and step.corruption.to:

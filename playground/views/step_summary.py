@@ -19,7 +19,7 @@ def summarize_step(event: StepRecord) -> str:
     # A failed handler comes first, so that a narrow line shows it.
     parts = [event.note, *effects] if event.discarded else [*effects, event.note]
     if isinstance(event.done, Crash) and event.done.after is not None:
-        parts.append(f"{event.pid} will crash during its next step")
+        parts.append(f"{event.pid} will crash during its next event")
     parts += [f"outside the model: {what}" for what in event.outside]
     parts += [f"violates {quote_title(name)}: {why}" for name, why in event.alarms]
     return " · ".join(filter(None, parts))

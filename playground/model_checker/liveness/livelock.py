@@ -89,7 +89,7 @@ def find_livelock(
             break
     if best is None:
         return None
-    message = f"livelock: the last {best.length} steps return to the same state"
+    message = f"livelock: the last {best.length} events return to the same state"
     if best.raises_ballots:
         message += ", apart from higher ballot numbers"
     with pause_alarms():

@@ -203,7 +203,7 @@ class RegionChecker:
         worlds = (before, after) if p.kind == "between" else (before,)
         verdict, read = self._reads.evaluate(p, space, *worlds)
         if p.kind == "between" and read & space.now.mask:
-            raise UnsupportedModel(f"{p.name} compares clocks before and after a step")
+            raise UnsupportedModel(f"{p.name} compares clocks before and after an event")
         shared = self._shared_read | (read & (space.history | space.now.mask))
         if (shared, fields) != (self._shared_read, self._reads.fields):
             self._shared_read = shared

@@ -276,7 +276,7 @@ class Symmetry:
             reached = self.space.after(before, move)
             if self.canonical(reached) == after:
                 return move, reached
-        raise CoreMismatch("a step of the search cannot be reconstructed")
+        raise CoreMismatch("an event of the search cannot be reconstructed")
 
     def _canonical_order(self, world: int) -> tuple[Pid, ...] | None:
         """Return the members in canonical order, or None if they already are."""

@@ -40,7 +40,7 @@ def find_move(space: Space, before: int, after: int) -> Move:
     for move in space.moves(before):
         if space.after(before, move) == after:
             return move
-    raise CoreMismatch("a step of the search cannot be reconstructed")
+    raise CoreMismatch("an event of the search cannot be reconstructed")
 
 
 def actions_of(space: Space, moves: Sequence[Move]) -> tuple[Action, ...]:

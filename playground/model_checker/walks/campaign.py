@@ -123,11 +123,11 @@ class Status(NamedTuple):
 
     def __str__(self) -> str:
         if self.shrinking is not None:
-            return f"found a failure; shrinking it, now {self.shrinking:,} steps"
+            return f"found a failure; shrinking it, now {self.shrinking:,} events"
         found = "; found a failure, still looking for a safety violation" if self.failed else ""
         if self.decided:
             found = "; found a violation, finishing the earlier runs (Ctrl-C skips them)"
-        return f"{self.effort.runs:,} runs, {self.effort.steps:,} steps{found}"
+        return f"{self.effort.runs:,} runs, {self.effort.steps:,} events{found}"
 
 
 class _Enough(Exception):

@@ -212,7 +212,7 @@ class Task:
         except BadInput as error:
             return Grade(0, self.challenge.par, f"it can't be replayed: {error.sentence}")
         if session.state.step > step_limit:
-            raise BadInput(f"over the limit of {max_steps:,} steps (--steps)")
+            raise BadInput(f"over the limit of {max_steps:,} events (--steps)")
         return self.grade_session(session)
 
     def _execute_until_goal(self, session: Session, line: str, step_limit: int) -> bool:

@@ -37,7 +37,7 @@ SYMBOL_HELP = (
     ("↺ 3×", "a message from a node to itself; three equal messages"),
     ("✖ ┊", "a crashed node"),
     ("☠", "a Byzantine node, whose keys you hold; a forged or edited message"),
-    ("✂", "a node that will crash in the middle of its next step"),
+    ("✂", "a node that will crash in the middle of its next event"),
     ("● ○", "a node ran; it ignored or rejected the message"),
     ("╌", "a message that was overtaken, or has missed its round"),
     ("×", "a lost message"),

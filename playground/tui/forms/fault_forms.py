@@ -57,8 +57,8 @@ def crash_form(session: Session, values: Values) -> Form:
     pid = choice_field("pid", "node", session.world.rules.pids, values, steers=True)
     if pid.value in session.world.down:
         return _build_recovery(pid, values)
-    step = "its last step" if session.just_ran(pid.value) else "its next step"
-    hint = f"blank: now; 1: after the first effect of {step}"
+    event = "its last event" if session.just_ran(pid.value) else "its next event"
+    hint = f"blank: now; 1: after the first effect of {event}"
     after = text_field("after", "after", values.get("after", ""), hint, _check_optional_integer)
 
     def spell(v: Values) -> str:

@@ -106,7 +106,7 @@ PLAY_ACTIONS: tuple[UserAction, ...] = (
     UserAction("node.ask", "ask", "a", "ask", "Submit a request to a node.", 45),
     UserAction("node.timer", "fire", "t", "timer", "Fire a timer.", 30),
     UserAction("node.crash", "crash", "c", "crash",
-               "Crash a node, now or in the middle of a step.", 55),
+               "Crash a node, now or in the middle of an event.", 55),
     UserAction("node.recover", "recover", "v", "recover",
                "Restart a node, with or without its disk.", 15),
     UserAction("node.corrupt", "corrupt", "C", "corrupt",

@@ -166,10 +166,10 @@ def _format_fields(kind: EventPage) -> str:
     return "; ".join(f"{name}: {type_}" for name, type_ in kind.fields.items())
 
 
-_KIND_PHRASES = {"always": "always", "between": "from step to step", "eventually": "eventually"}
+_KIND_PHRASES = {"always": "always", "between": "from event to event", "eventually": "eventually"}
 
 _DEFAULT_NEEDS_TEXT = """\
-Safety properties (*always*, *from step to step*) hold under any link faults{crashes}, provided
+Safety properties (*always*, *from event to event*) hold under any link faults{crashes}, provided
 that no message is forged, no more nodes are Byzantine than the model allows, and disks keep their
 data. Further assumptions are listed. Goals (*eventually*) need all of the model's assumptions."""
 

@@ -284,7 +284,7 @@ def _choose_pattern(logged: DiagramStep) -> Pattern:
         case StepVerb.CRASH if event.pid in logged.down:
             return Pattern(verb, "mark", "✖", inflect(verb).past, "bad")
         case StepVerb.CRASH:
-            return Pattern(verb, "mark", "✂", "will crash in its next step", "warn")
+            return Pattern(verb, "mark", "✂", "will crash in its next event", "warn")
         case StepVerb.CORRUPT:
             return Pattern(verb, "mark", "☠", inflect(verb).past, "bad")
         case StepVerb.RECOVER:

@@ -58,7 +58,7 @@ from playground.views.partitions import node_list
 
 Move = tuple[SessionAction, Transition]
 
-MID_STEP_CRASH = "crash in mid-step"
+MID_STEP_CRASH = "crash in mid-event"
 
 
 def record_run(start: State, moves: Iterable[Move]) -> list[Step]:
