@@ -10,6 +10,7 @@ from playground.protocol.consistency.guarantees import GUARANTEES
 from playground.protocol.consistency.history import CheckResult
 from playground.protocol.consistency.linear import LinearizabilityResult
 from playground.text.english import capitalise, format_count
+from playground.text.verdict import Verdict
 from playground.views.intervals import draw_operations, select_operations
 
 MAX_DRAWN_OPERATIONS = 24
@@ -23,7 +24,7 @@ def print_result(checked: CheckedRecording) -> None:
     meaning = GUARANTEES[checked.guarantee].meaning
     if result.holds is None:
         out_of_time = f"there was {result.clash}; allow more with --time S"
-        print_text(f"Unknown: {out_of_time if result.exhausted else result.clash}.", "warn")
+        print_unknown(out_of_time if result.exhausted else result.clash)
     elif result.holds:
         print_text(f"{capitalise(meaning)} ({checked.seconds:.2f} seconds).", "good")
     else:
@@ -35,6 +36,10 @@ def print_result(checked: CheckedRecording) -> None:
         print_text(hint, "warn")
     if result.holds is False:
         _draw(recording, result)
+
+
+def print_unknown(reason: str) -> None:
+    print_text(Verdict("unknown", detail=reason).format_sentence(), "warn")
 
 
 def _print_header(name: str, recording: Recording) -> None:

@@ -13,6 +13,7 @@ from playground.session.statistics import histogram, spread
 from playground.session.waiting import summarize_unanswered
 from playground.text.english import format_count, join_words
 from playground.text.property_names import full_title, quote_full_title
+from playground.text.verdict import NO_PROPERTIES, Verdict
 
 VERDICT_ORDER = ("holds", "violated", "reached", "blocked", "livelock", "open")
 STATISTICS = ("min", "median", "max")
@@ -130,7 +131,7 @@ def _print_verdicts(summary: Summary) -> None:
     """Print each property's verdict or, for several runs, how many had each verdict."""
     verdicts = {_property_title(summary, name): each for name, each in summary.verdicts().items()}
     if not verdicts:
-        print_text("The protocol has no properties to check.", "warn")
+        print_text(NO_PROPERTIES.format_sentence(), "warn")
         return
     if len(summary.outcomes) == 1:
         print_table(["property", "verdict"], [[name, *counts] for name, counts in verdicts.items()])
@@ -234,10 +235,8 @@ def _print_frequency(summary: Summary, name: str) -> BrokenInRun:
     label = summary.labels.get(name, "")
     runs = len(summary.outcomes)
     title = f"The property {quote_full_title(name, label)}"
-    if runs > 1:
-        often = f"{title} was violated in {len(violations)} of {runs} runs"
-        print_text(f"{often}, in {len(bugs)} of them inside its model.", "bad" if bugs else "warn")
-    else:
-        print_text(f"{title} was violated.", "bad" if first.blame.bug else "warn")
+    scope = f"in {len(violations)} of {runs} runs, in {len(bugs)} of them inside its model"
+    verdict = Verdict("violated", (title,), scope if runs > 1 else "")
+    print_text(verdict.format_sentence(), "bad" if bugs else "warn")
     print_text(f"With seed {first.seed}: {first.why}.", indent=2, hang=2)
     return first

@@ -32,6 +32,7 @@ from playground.model_checker.traces.causality import reorder
 from playground.model_checker.walks.tally import Failure
 from playground.protocol import Clash, Property
 from playground.protocol.properties import Excuse
+from playground.search import verdicts
 from playground.search.counterexample import (
     copy_session,
     hint_at_recovery,
@@ -41,8 +42,9 @@ from playground.search.counterexample import (
 from playground.search.folding import Counterexample, ScriptLine, fold_run
 from playground.session.session import Session
 from playground.session.verdicts import FAILURES, Blame, blame, is_guaranteed
-from playground.text.english import join_words
-from playground.text.property_names import full_titles, verdict_phrase
+from playground.text.english import format_count, join_words
+from playground.text.property_names import full_titles
+from playground.text.verdict import Verdict
 
 SHRINK_STEPS = 300_000
 """The step budget for shrinking a failure."""
@@ -73,6 +75,7 @@ class Finding:
     sequel     the commands that confirmed a dead end, if the run is in it without them
     actions    a protocol's run as core actions, up to the end of the faults
     advice     a further hint
+    waited     for how many events after the faults a stall has missed its goal
     """
 
     kind: Literal["safety", "dead_end", "no_progress"]
@@ -90,6 +93,7 @@ class Finding:
     sequel: tuple[str, ...] = ()
     actions: tuple[Action, ...] = ()
     advice: str = ""
+    waited: int = 0
 
     @cached_property
     def is_shown(self) -> bool:
@@ -125,15 +129,24 @@ class Finding:
             return replace(attempt, script=(*attempt.script, *self.ending), ending=len(self.ending))
         return fold_run(self.session, self.first, self.property, self.ending, may_pad)
 
+    @cached_property
+    def verdict(self) -> Verdict:
+        """A program's failure is a violation even if no replay confirms it: a real run has had it.
+        A stall without a proof may only be slow, unless the session finds the goal stuck too.
+        """
+        if self.kind == "safety":
+            return Verdict("violated", detail=self.why)
+        shown = verdicts.DEAD_END
+        if self.kind == "no_progress":
+            shown = Verdict("unknown", detail=_describe_wait(self.waited))
+        caused = verdicts.name_cause(shown, self.property, self.session)
+        return verdicts.add_clash(caused, self.property(self.session.world))
+
     def headline(self, *, name_first: bool = True) -> str:
-        verbs = {"safety": "is violated", "dead_end": "can no longer be reached"}
-        verb = verbs.get(self.kind, "was not reached")
-        return f"{verdict_phrase(self.property, verb, name_first=name_first)}: {self.why}."
+        return verdicts.format_failure(self.verdict, self.property, name_first=name_first)
 
     def assessment(self) -> str:
         """Return a sentence on whether the failure is a bug."""
-        if self.blame.bug and self.kind == "no_progress":
-            return "The run is inside the model. This is likely a bug, but not a proven dead end."
         return self.blame.sentence()
 
     def hints(self) -> list[str]:
@@ -350,18 +363,23 @@ def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Findi
         session = after_faults
         ending = []
         sequel = live.lines
-    no_progress = f"no progress in {live.steps:,} events after the faults stopped"
+    blamed = Blame.of(is_guaranteed(rules.model, goal), breaches, rules.given)
     return Finding(
         kind="dead_end" if is_dead else "no_progress",
         property=goal,
-        why=add_complaint(goal, session.world, DEAD_END if is_dead else no_progress),
-        blame=Blame.of(is_guaranteed(rules.model, goal), breaches, rules.given),
+        why=add_complaint(goal, session.world, DEAD_END if is_dead else _describe_wait(live.steps)),
+        blame=blamed._replace(unproved=not is_dead),
         first=steps.start - 1,
         minimal=minimal,
         session=session,
         ending=tuple(number_lines(ending, steps.stop)),
         sequel=tuple(line.command for line in sequel),
+        waited=live.steps,
     )
+
+
+def _describe_wait(events: int) -> str:
+    return f"it is still missed {format_count(events, 'event')} after the faults stopped"
 
 
 def add_complaint(goal: Property, world: World, why: str) -> str:

@@ -31,27 +31,15 @@ from playground.protocol import Clash, Property
 from playground.search.counterexample import copy_session, replay_actions
 from playground.search.folding import Counterexample, ScriptLine, fold_run
 from playground.search.sentences import Sentence
+from playground.session.blame import ACQUITTALS
 from playground.session.session import Session
 from playground.session.verdicts import look_ahead, run_to_end
 from playground.text.english import join_words
 from playground.text.errors import BadInput
-from playground.text.property_names import verdict_phrase
+from playground.text.property_names import name_in_sentence
 
 NOTE_SHRINK_STEPS = 5_000
 """The step budget for shrinking the run of a note. It is small, because the campaign has passed."""
-
-REASONS: dict[Acquittal, str] = {
-    "unproved": "This may be a bug, but a search proved no dead end.",
-    "reachable": "Not a dead end: another order of messages and timeouts reaches it.",
-    "other_inputs": "Not counted as a bug: the run's inputs differ from the workload.",
-    "refused_request": "Not a bug: a client whose request is refused or ignored has to ask again.",
-    "failed_node": "Not a bug: after a node has failed, clients may have to ask again.",
-    "not_promised": "Not a bug: the model does not promise this goal.",
-}
-"""Why a note is no failure, the most suspicious reason first."""
-
-
-_VERB = "was reached only after further requests"
 
 
 @dataclass(frozen=True)
@@ -79,9 +67,9 @@ class GoalNote:
         return fold_run(self.session, self.first, None, self.ending)
 
     def describe(self) -> str:
-        phrase = verdict_phrase(self.property, _VERB, name_first=True)
+        phrase = f"the {name_in_sentence(self.property)} needed further requests"
         complaint = f": {self.why}" if self.why else ""
-        return f"Note: in one run, {phrase}{complaint}. {REASONS[self.reason]}"
+        return f"Note: in one run, {phrase}{complaint}. {ACQUITTALS[self.reason]}"
 
     def format_run(self) -> list[str]:
         """Return the commands up to the hang, and those that end it, as one line each."""
@@ -128,7 +116,7 @@ def review_suspects(
                 return found, ()
             if found:
                 notes[suspect.name] = found
-    return None, tuple(sorted(notes.values(), key=lambda note: [*REASONS].index(note.reason)))
+    return None, tuple(sorted(notes.values(), key=lambda note: [*ACQUITTALS].index(note.reason)))
 
 
 def _review(session: Session, fuzzer: Fuzzer, failure: Failure) -> Finding | GoalNote | None:

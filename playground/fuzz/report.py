@@ -19,7 +19,7 @@ from playground.fuzz.result import FuzzResult
 from playground.model_checker.result import FuzzingProgress, Progress
 from playground.search.change_verdict import (
     describe_clean_change,
-    qualify_violation,
+    describe_open_safety,
     select_unrun,
 )
 from playground.search.failing_run import FailingRun
@@ -27,7 +27,7 @@ from playground.search.folding import Counterexample, ScriptLine
 from playground.search.lemmas import describe_lemma, is_only_lemma
 from playground.search.report import SearchReport, exception_report, list_warnings
 from playground.search.request import SearchRequest, default_limits
-from playground.search.sentences import Sentence, describe_cluster
+from playground.search.sentences import Sentence, describe_cluster, describe_failure
 from playground.search.syntax import SCREEN, Syntax
 from playground.session.session import Session
 
@@ -40,14 +40,9 @@ def describe_verdict(result: FuzzResult, syntax: Syntax) -> list[Sentence]:
     problems = [*describe_cluster(result.cluster_problems), *map(Sentence, result.notes)]
     session = result.session
     if found := result.violation:
-        scope = qualify_violation(session, found.property, syntax) if session.changes else ()
+        scope = describe_open_safety(session, found.property, syntax) if session.changes else ()
         return [*describe_finding(found, syntax), *scope, *problems]
-    head = result.headline()
-    if result.stopped == "interrupt":
-        head = f"Interrupted. {head}"
-    sentences = [Sentence(head, "bad" if result.complaints else "warn")]
-    if session.changes and result.verdict == "bounded":
-        sentences += _qualify_change(result, syntax)
+    sentences = [*_describe_runs(result, syntax)]
     sentences += problems
     sentences += describe_notes(result.goal_notes)
     sentences += map(Sentence, result.coverage(syntax))
@@ -60,21 +55,25 @@ def describe_verdict(result: FuzzResult, syntax: Syntax) -> list[Sentence]:
     return sentences
 
 
-def _qualify_change(result: FuzzResult, syntax: Syntax) -> Iterator[Sentence]:
+def _describe_runs(result: FuzzResult, syntax: Syntax) -> Iterator[Sentence]:
+    """Give the verdict on runs without a counterexample."""
     session = result.session
-    if unrun := select_unrun(session, result.reached.unrun if result.reached else ()):
+    if result.verdict != "bounded":
+        yield Sentence(result.headline(), "bad" if result.complaints else "warn")
+        return
+    lines = result.reached.unrun if result.reached else ()
+    if session.changes and (unrun := select_unrun(session, lines)):
         yield from describe_clean_change(session, unrun)
-    search = "playground search" if syntax.is_shell else ":search"
-    yield Sentence(f"To check a change more thoroughly, and its lemmas too, use {search}.")
+    else:
+        yield Sentence(f"{result.headline()} Random runs do not prove that there is none.", "warn")
+    if session.changes:
+        search = "playground search" if syntax.is_shell else ":search"
+        yield Sentence(f"To check a change more thoroughly, and its lemmas too, use {search}.")
 
 
 def describe_finding(found: Finding, syntax: Syntax) -> list[Sentence]:
     """Say what is violated, and whether that is a bug."""
-    headline = found.headline(name_first=syntax.is_shell)
-    verdict = [
-        Sentence(headline, "bad" if found.blame.bug else "warn"),
-        Sentence(found.assessment()),
-    ]
+    verdict = [*describe_failure(found.session, found.property, found.verdict, found.blame, syntax)]
     if is_only_lemma(found.session, found.property):
         verdict.append(Sentence(describe_lemma(found.session, found.property, syntax), "warn"))
     return verdict
@@ -118,7 +117,7 @@ def fuzz_report(
     if not found.is_shown or has_moved_to_real_time:  # the screen cannot walk through such a run
         timeline = (Sentence(line.strip(), indent=2) for line in found.timeline)
         return SearchReport("", head.text, (*grounds, *timeline), bug=found.blame.bug)
-    return report_finding(found, grounds)
+    return report_finding(found, head, grounds)
 
 
 def _report_no_violation(
@@ -135,12 +134,11 @@ def _report_no_violation(
     return SearchReport("", head.text, grounds)
 
 
-def report_finding(found: Finding, grounds: tuple[Sentence, ...]) -> SearchReport:
+def report_finding(found: Finding, head: Sentence, grounds: tuple[Sentence, ...]) -> SearchReport:
     """Arrange a counterexample for the screen."""
     run = found.fold(may_pad=False)
     limit = _count_shown_steps(run, found.ending) if found.kind == "no_progress" else None
-    headline = found.headline(name_first=False)
-    report = SearchReport(f"breaks-{found.property.name}", headline, grounds, bug=found.blame.bug)
+    report = SearchReport(f"breaks-{found.property.name}", head.text, grounds, bug=found.blame.bug)
     return report.with_run(run, limit)
 
 

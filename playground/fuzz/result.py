@@ -25,12 +25,14 @@ from playground.search.save_run import (
 )
 from playground.search.saved_scenario import build_scenario
 from playground.search.syntax import SHELL, Syntax
+from playground.session.blame import UNDECLARED_CRASH
 from playground.session.given import report_given
 from playground.session.playback.save import write
 from playground.session.session import Session
 from playground.text.english import format_count, join_words
 from playground.text.errors import BadInput
 from playground.text.property_names import full_titles, title_counterexample
+from playground.text.verdict import Verdict
 from playground.text.writing import write_text
 
 if TYPE_CHECKING:
@@ -49,7 +51,7 @@ class OutsideFailure(NamedTuple):
     def describe(self) -> list[str]:
         return [
             f"Outside the model, with a crash: {self.headline}",
-            "Not a bug: the model declares no crash. If nodes may crash, add crashes=1 to it.",
+            UNDECLARED_CRASH,
         ]
 
     def report(self) -> dict[str, Any]:
@@ -123,14 +125,19 @@ class FuzzResult:
     def headline(self) -> str:
         if self.violation:
             return self.violation.headline()
+        return " ".join([self._judge_runs().format_sentence(), *self.complaints])
+
+    def _judge_runs(self) -> Verdict:
+        """Return the verdict on runs that gave no counterexample."""
         if self.complaints:
-            return " ".join(self.complaints)
+            return Verdict("violated", ("Availability",))
         if self.verdict == "bounded":
-            return "No violation found. Random runs do not prove that there is none."
+            scope = "before the interrupt" if self.stopped == "interrupt" else ""
+            return Verdict("not found", scope=scope)
         if self.stopped == "cluster":
-            return "Inconclusive: the cluster failed. No violation was found until then."
+            return Verdict("unknown", detail="the cluster failed before any violation was found")
         what = "the timed run" if self.is_timed_run_undecided else "a check always"
-        return f"Inconclusive: {what} gave up, because {self.obstacle}."
+        return Verdict("unknown", detail=f"{what} gave up, because {self.obstacle}")
 
     def check(self) -> FuzzResult:
         """Raise AssertionError with the counterexample, or with why the runs are no pass. Warn if
@@ -145,10 +152,9 @@ class FuzzResult:
 
     def __str__(self) -> str:
         if self.violation is None:
-            head = "No violation found." if self.verdict == "bounded" else self.headline()
             outside = self.outside.describe() if self.outside else []
             notes = [" " * each.indent + each.text for each in describe_notes(self.goal_notes)]
-            return "\n".join([f"{head} {self.summary()}", *outside, *notes])
+            return "\n".join([f"{self.headline()} {self.summary()}", *outside, *notes])
         found = self.violation
         # If the replayed steps do not end in the violation, the timed run's timeline stands in.
         steps = found.counterexample.format_lines() if found.is_shown else found.timeline

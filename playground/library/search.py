@@ -41,10 +41,17 @@ from playground.search.outcome import SearchOutcome
 from playground.search.save_run import check_destination, save_counterexample
 from playground.search.second_pass import search_in_two_passes
 from playground.search.traitors import select_forgeries
+from playground.search.verdicts import (
+    format_bounds,
+    format_failure,
+    judge_clean_search,
+    judge_violation,
+)
 from playground.session.given import add_past, read_given
 from playground.session.session import Session
 from playground.session.verdicts import Blame, bugs, is_guaranteed
 from playground.text.errors import BadInput
+from playground.text.verdict import Verdict
 
 __all__ = ["Bounds", "Faults", "Progress", "Result", "SearchError", "search"]
 
@@ -103,8 +110,8 @@ def search(
                 safety properties are not, unless some selected property is not the protocol's own.
                 If the protocol has only goals, they are searched for dead ends within their own
                 assumptions
-    faults      by default one timeout and no other fault; crashes also happen in the middle of a
-                step, unless `crash_points` is set
+    faults      by default one timeout and no other fault; crashes also happen in the middle of an
+                event, unless `crash_points` is set
     setup       arguments of the module's setup(), and `bug`; for layers, the module that supplies
                 them, or its name
     asks        inputs that may each occur once, at any time, such as "p1 Propose value=A" or
@@ -113,7 +120,7 @@ def search(
                 at their defaults step by step, and fuzz if it leaves all of them. The figures are
                 those of the search that found a violation, or else of the largest one. Needs a
                 protocol, not a world
-    exact       turn off reductions: explore even steps that can't affect a safety property
+    exact       turn off reductions: explore even events that can't affect a safety property
     copies      links duplicate: any sent message may arrive any number of times
     symmetry    a role whose nodes are interchangeable (not for walks)
     fast        has no effect; accepted for older programs
@@ -146,7 +153,15 @@ def search(
         result = replace(result, odds=0.0)
     used_setup = dict(setup)  # the caller may change its own before saving
     saver = result.saver or (lambda path: _save(result, protocol, used_setup, path))
-    return replace(result, saver=saver)
+    return replace(result, saver=saver, headline=result.headline or _write_headline(result))
+
+
+def _write_headline(result: Result) -> str:
+    if broken := result.violation:
+        return format_failure(judge_violation(broken, None), broken.property, name_first=True)
+    if result.warning:
+        return Verdict("unknown", detail=result.warning).format_sentence()
+    return judge_clean_search(result, format_bounds(result), stop="").format_sentence()
 
 
 @contextmanager
@@ -295,9 +310,10 @@ def _run_auto(protocol: ProtocolFile, request: _Request) -> Result:
         return found.result
     # The session's actions include the choice of traitors, so the run starts at its world.
     violation = replace(found.result.violation, trace=found.actions)
-    fuzzed = found.random.result if found.random and found.finding else None
-    saver = fuzzed.save if fuzzed else None  # the fuzzer saves its own findings
-    return replace(found.result, start=session.world, violation=violation, saver=saver)
+    result = replace(found.result, start=session.world, violation=violation)
+    if found.random and found.random.result and found.finding:  # the fuzzer reports its own
+        return replace(result, saver=found.random.result.save, headline=found.finding.headline())
+    return result
 
 
 def _read_fixed_bounds(faults: Faults) -> dict[str, Any]:

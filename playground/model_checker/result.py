@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
@@ -101,6 +101,7 @@ class Violation:
     outside   the assumptions that the trace violates, if any
     minimal   "shortest": no trace has fewer steps; "1-minimal": no event can be removed; "circle":
               its last steps form a cycle; "long": minimisation was interrupted
+    cycle     the length of that cycle, in which ballot numbers rise if `raises_ballots`
     """
 
     property: Property
@@ -110,6 +111,8 @@ class Violation:
     minimal: Minimality = "shortest"
     outside: tuple[str, ...] = ()
     is_dead_end: bool = False
+    cycle: int = 0
+    raises_ballots: bool = False
 
     @classmethod
     def of(
@@ -155,14 +158,6 @@ class Violation:
             message = f"the search found {broken.name} violated, but core.step does not confirm it"
             raise CoreMismatch(message)
         return cls(broken, verdict, trace, worlds[-1], minimal, tuple(describe_breaches(breaches)))
-
-    def phrase(self) -> str:
-        """Return "agreement is violated", or "decided may never be reached"."""
-        return f"{self.property.name} {self.describe_failure()}"
-
-    def describe_failure(self) -> str:
-        missed = self.property.kind == "eventually" and self.verdict != LOST_GOAL_VERDICT
-        return "may never be reached" if missed else "is violated"
 
     def heading(self, noun: str = "counterexample") -> str:
         """Return a title for the trace that says how short it is."""
@@ -217,6 +212,7 @@ class Result:
     is_symmetric   `symmetry` names interchangeable nodes
     warning        why a result without a violation says little; `check` gives it
     saver          implements `save`, which needs the protocol and not only its worlds
+    headline       the verdict in words, which `search` adds for `str` and `check`
     """
 
     outcome: Ending
@@ -249,6 +245,7 @@ class Result:
     saver: Callable[[str | PathLike[str]], None] | None = field(
         default=None, repr=False, compare=False
     )
+    headline: str = field(default="", repr=False, compare=False)
 
     @property
     def complete(self) -> bool:
@@ -288,17 +285,21 @@ class Result:
         return found
 
     def __str__(self) -> str:
-        if self.violation is None:
-            how = f"stopped by its bound of {self.stopped}" if self.stopped else "complete"
-            return "\n".join([f"{self.states} states, {how}; no violation", *self.caveats()])
+        return "\n".join(filter(None, [self.headline, *self._list_details()]))
+
+    def _list_details(self) -> Iterator[str]:
         broken = self.violation
-        head = f"{broken.property.name} is violated: {broken.why()}"
-        steps = "\n".join(f"  {i}. {format_action(a)}" for i, a in enumerate(broken.trace, 1))
+        if broken is None:
+            how = f"stopped by its bound of {self.stopped}" if self.stopped else "complete"
+            yield f"{self.states} states, {how}; no violation"
+            yield from self.caveats()
+            return
         if broken.outside:
-            head += f"\nit violates assumptions: {', '.join(broken.outside)}"
+            yield f"it violates assumptions: {', '.join(broken.outside)}"
         elif broken.verdict == LOST_GOAL_VERDICT:
-            head += f"\nthis is {LOST_GOAL_HINT}"
-        return f"{head}\n{broken.heading()}:\n{steps}"
+            yield f"this is {LOST_GOAL_HINT}"
+        yield f"{broken.heading()}:"
+        yield from (f"  {i}. {format_action(a)}" for i, a in enumerate(broken.trace, 1))
 
 
 def cap_states(bounds: Bounds, states: int) -> Bounds:

@@ -14,12 +14,12 @@ from playground.portfolio.lessons import LessonStart
 from playground.portfolio.outcome import PortfolioOutcome
 from playground.search.change_verdict import (
     describe_clean_change,
-    name_changes,
-    qualify_violation,
+    describe_open_safety,
     select_unrun,
 )
 from playground.search.sentences import Sentence, describe_series
 from playground.search.syntax import Syntax
+from playground.session.session import Session
 
 SUGGESTED_SECONDS = 120
 """The time limit to recommend for a closer look: several times the default for a change."""
@@ -31,13 +31,11 @@ def frame_verdict(
     """Add what a verdict means for a change. A broken promise needs no addition."""
     session = found.search.session
     if found.safety:  # a goal has failed, so the safety properties were checked on their own
-        head = f"With {name_changes(session)}, progress suffers, but no safety violation was found."
-        clean = _describe_safety(found.safety, syntax)
-        return [Sentence(f"{head} That is no proof of safety.", "warn"), *verdict, *clean]
+        return [*verdict, *_describe_safety(found.safety, syntax)]
     if found.lesson:
         return [*verdict, _describe_lesson(found.lesson, syntax)]
     if broken := found.result.violation:
-        return [*verdict, *qualify_violation(session, broken.property, syntax)]
+        return [*verdict, *describe_open_safety(session, broken.property, syntax)]
     return [*_describe_clean(found, syntax), *verdict]
 
 
@@ -63,17 +61,16 @@ def _describe_clean(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentenc
         unrun = fuzzed.reached.unrun
     else:
         unrun = found.search.never_run(uncalled=True)
-    yield from describe_clean_change(session, select_unrun(session, unrun))
-    yield from _qualify(found, syntax)
+    breaks_lemma = any(each.property.lemma for each in found.search.given_up)
+    yield from describe_clean_change(session, select_unrun(session, unrun), breaks_lemma)
+    if breaks_lemma:
+        doubt = "Either a longer run breaks a promise, or the change needs another proof"
+        yield Sentence(f"{doubt}. Try {syntax.spell_option('time', SUGGESTED_SECONDS)}.", "warn")
+    yield from _describe_related_bugs(session, syntax)
 
 
-def _qualify(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
-    """Name the signs that a violation may lie beyond the runs that were tried."""
-    session = found.search.session
-    if any(each.property.lemma for each in found.search.given_up):
-        doubt = "either a longer run breaks a promise, or the change needs another proof"
-        longer = syntax.spell_option("time", SUGGESTED_SECONDS)
-        yield Sentence(f"But a lemma fails: {doubt}. Try {longer}.", "warn")
+def _describe_related_bugs(session: Session, syntax: Syntax) -> Iterator[Sentence]:
+    """Name the known bugs that suggest a violation beyond the runs that were tried."""
     for protocol, bug in list_related_bugs(session):
         setup = {name: value for name, value in session.setup.items() if name != "bug"}
         mask = protocol.find_mask({**setup, "bug": bug.name})

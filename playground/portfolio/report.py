@@ -63,7 +63,7 @@ def answer_request(
     if found.finding is None:
         return report_search(session, request, found.search, verdict)
     grounds = (*list_warnings(session, request), *verdict[1:])
-    return report_finding(found.finding, grounds)
+    return report_finding(found.finding, verdict[0], grounds)
 
 
 def _describe_origin(found: PortfolioOutcome, syntax: Syntax) -> str:

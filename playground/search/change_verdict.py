@@ -12,16 +12,13 @@ from pathlib import Path
 from playground.model_checker.exhaustive.coverage import Line, LineTracer
 from playground.protocol import Property
 from playground.search.lemmas import list_promises
-from playground.search.quorums import counts_majority, list_quorum_rules, list_sizes
+from playground.search.quorums import list_sizes
 from playground.search.sentences import MAX_UNEXECUTED_LINES, Sentence
 from playground.search.syntax import Syntax
+from playground.search.verdicts import doubt_change, name_changes
 from playground.session.session import Session
 from playground.text.english import join_words
-
-
-def name_changes(session: Session) -> str:
-    names = [change.name for change in session.changes]
-    return f"the {'change' if len(names) == 1 else 'changes'} {join_words(names)}"
+from playground.text.verdict import Verdict
 
 
 def name_subject(session: Session) -> str:
@@ -49,30 +46,29 @@ def select_unrun(session: Session, lines: Iterable[Line]) -> list[Line]:
     return [each for each in changed if (each.file, each.number) in unrun_at_start]
 
 
-def describe_clean_change(session: Session, unrun: Sequence[Line]) -> Iterator[Sentence]:
-    """Say how much it means that no violation was found. `unrun` are lines of the change."""
-    clean = f"No violation found with {name_changes(session)}"
-    if not unrun:
-        yield Sentence(f"{clean}. That is no proof: it covers only the runs below.", "warn")
-        if sizes := list_sizes(session):
-            tried = join_words(f"{name}={value}" for name, value in sizes.items())
-            yield Sentence(
-                f"They all have {tried}. Some changes fail only with more nodes.", "warn"
-            )
-        return
-    yield Sentence(f"Unknown. {clean}, but these of its lines were not tested:", "warn")
+def describe_clean_change(
+    session: Session, unrun: Sequence[Line], breaks_lemma: bool = False
+) -> Iterator[Sentence]:
+    """Give the verdict on a change for which no run has broken a promise.
+
+    `unrun` are lines of the change.
+    """
+    doubts = ["a lemma fails"] if breaks_lemma else []
+    if unrun:
+        doubts.append("the lines below never ran")
+    if doubts:
+        yield Sentence(doubt_change(session, ", and ".join(doubts)).format_sentence(), "warn")
+    else:
+        clean = Verdict("not found", scope=f"with {name_changes(session)}").format_sentence()
+        yield Sentence(f"{clean} That is no proof: it covers only the runs below.", "warn")
     yield from (Sentence(str(line), indent=2) for line in unrun[:MAX_UNEXECUTED_LINES])
+    if not unrun and (sizes := list_sizes(session)):
+        tried = join_words(f"{name}={value}" for name, value in sizes.items())
+        yield Sentence(f"All runs have {tried}. Some changes fail only with more nodes.", "warn")
 
 
-def qualify_violation(session: Session, broken: Property, syntax: Syntax) -> Iterator[Sentence]:
-    """Say why a violation may not show that a change is unsafe."""
+def describe_open_safety(session: Session, broken: Property, syntax: Syntax) -> Iterator[Sentence]:
+    """Say that a missed goal does not show whether a change is safe."""
     if broken.kind == "eventually" and (promises := list_promises(session)):
-        advice = f"For that, search with {syntax.spell_auto_search(promises)}."
-        yield Sentence(f"This is about progress, and leaves safety open. {advice}")
-    # Suppose that a change elects with 4 of 5 acceptors and decides with 2. That is safe, but a
-    # property that takes 3 votes for a quorum no longer describes the protocol.
-    if counts_majority(broken.check) and (rules := list_quorum_rules(session)):
-        shared = f"{broken.name} counts a majority, like the original {join_words(rules)}"
-        doubt = "With other quorums, only nodes that decide differently show a bug"
-        advice = f"{'--way' if syntax.is_shell else ':way'} can look for those"
-        yield Sentence(f"But {shared}. {doubt}; {advice}.", "warn")
+        doubt = doubt_change(session, "this run is about progress").format_sentence()
+        yield Sentence(f"{doubt} For safety, search with {syntax.spell_auto_search(promises)}.")

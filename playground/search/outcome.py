@@ -84,6 +84,12 @@ class SearchOutcome:
         behaviour = self.result.behaviour
         return find_unrun_lines(behaviour, hurried, uncalled) if behaviour else ()
 
+    def replay(self) -> Session:
+        """Return a session of its own at the end of the run."""
+        session = copy_session(self.session)
+        replay_actions(session, self.actions)
+        return session
+
     @cached_property
     def counterexample(self) -> Counterexample:
         """The run, folded and explained. Raises BadInput if there is none."""
@@ -98,8 +104,8 @@ class SearchOutcome:
         broken = self.result.violation
         if broken is None:
             raise BadInput("the search found no run to save")
-        session = copy_session(self.session)
-        first = replay_actions(session, self.actions).start - 1  # the step before the run
+        session = self.replay()
+        first = self.session.state.step
         may_pad &= broken.minimal in ("1-minimal", "long")
         is_cycle = broken.minimal == "circle"
         return fold_run(session, first, broken.property, may_pad=may_pad, may_reorder=not is_cycle)

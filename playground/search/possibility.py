@@ -5,19 +5,19 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any, Literal
+from typing import Any
 
 from playground.catalog.scenario import Scenario
 from playground.model_checker.result import Progress
 from playground.search import sentences
-from playground.search.counterexample import copy_session, replay_actions
 from playground.search.find import find_path
 from playground.search.folding import Counterexample, fold_run
 from playground.search.options import SearchOptions
 from playground.search.outcome import SearchOutcome
 from playground.search.saved_scenario import build_scenario
-from playground.search.sentences import Sentence
+from playground.search.sentences import Sentence, Tone
 from playground.search.syntax import SHELL
+from playground.search.verdicts import Answer, answer_path, judge_path
 from playground.session.blame import blame
 from playground.session.given import report_given
 from playground.session.playback.conditions import read
@@ -25,8 +25,6 @@ from playground.session.session import Session
 from playground.text.english import join_words
 from playground.text.errors import BadInput
 from playground.text.property_names import name_in_sentence
-
-Answer = Literal["possible", "impossible", "unknown"]
 
 
 @dataclass(frozen=True)
@@ -38,9 +36,7 @@ class Possibility:
 
     @property
     def answer(self) -> Answer:
-        if self.found.result.violation:  # of the property that the condition never holds
-            return "possible"
-        return "impossible" if self.found.result.complete and not self._is_idle else "unknown"
+        return "unknown" if self._is_idle else answer_path(self.found.result)
 
     @property
     def _is_idle(self) -> bool:
@@ -50,9 +46,8 @@ class Possibility:
     @cached_property
     def run(self) -> Counterexample:
         """The run to the condition, if that is possible."""
-        session = copy_session(self.found.session)
-        first = session.state.step
-        replay_actions(session, self.found.actions)
+        session = self.found.replay()
+        first = self.found.session.state.step
         return fold_run(session, first, None, may_reorder=False)  # which might miss the condition
 
     def scenario(self) -> Scenario:
@@ -61,20 +56,20 @@ class Possibility:
 
     def describe(self) -> list[Sentence]:
         """Return the answer in sentences, beginning with the verdict."""
+        verdict = judge_path(self.answer, self.condition, self.found.session)
+        tone: Tone = "warn" if self.answer == "unknown" else "good"
+        head = Sentence(verdict.format_sentence(), tone)
         match self.answer:
             case "possible":
-                return [*self._describe_run()]
+                return [head, *self._describe_run()]
             case "impossible":
-                unless = ", if there are no old messages" if self.found.session.given else ""
-                head = Sentence(f"Impossible within bounds{unless}: {self.condition}.", "good")
                 return [head, *self._describe_bounds()]
             case "unknown":
-                head = Sentence(f"Unknown: no run to {self.condition} was found.", "warn")
                 return [head, self._describe_stop(), *self._describe_bounds()]
 
     def _describe_run(self) -> Iterator[Sentence]:
-        already = "" if self.found.actions else " This already holds where the search starts."
-        yield Sentence(f"Possible: {self.condition}.{already}", "good")
+        if not self.found.actions:
+            yield Sentence("This already holds where the search starts.")
         end = self.run.session
         if breaches := end.outside():
             yield Sentence(f"The run is outside the model: {join_words(breaches)}.", "warn")

@@ -11,6 +11,7 @@ from inspect import isfunction
 
 from playground.catalog.given_settings import split_setup
 from playground.catalog.idle_members import list_members, list_names
+from playground.protocol import Property
 from playground.session.session import Session
 from playground.text.errors import BadInput
 
@@ -38,6 +39,16 @@ def list_quorum_rules(session: Session) -> list[str]:
         for base in change.bases:
             rules += [name for name in names if counts_majority(getattr(base, name, None))]
     return rules
+
+
+def list_rules_in_doubt(session: Session, broken: Property) -> list[str]:
+    """Return the changed rules because of which a violated property may not describe the protocol.
+
+    Suppose that a change elects with 4 of 5 acceptors and decides with 2. That is safe, but it
+    violates a property that takes 3 votes for a quorum.
+    """
+    is_safety = broken.kind != "eventually"
+    return list_quorum_rules(session) if is_safety and counts_majority(broken.check) else []
 
 
 def list_sizes(session: Session) -> dict[str, int]:

@@ -19,6 +19,7 @@ from playground.search.outcome import SearchOutcome
 from playground.search.request import SearchRequest, default_limits, format_limit, goal
 from playground.search.sentences import Sentence
 from playground.search.syntax import SCREEN
+from playground.search.verdicts import answer_path, judge_path
 from playground.session.branch import Branch
 from playground.session.given import NO_OLD_MESSAGES
 from playground.session.session import Session
@@ -26,6 +27,7 @@ from playground.text.english import format_count, join_words
 from playground.text.errors import BadInput
 from playground.text.property_names import full_title
 from playground.text.styled_text import format_short
+from playground.text.verdict import Verdict
 from playground.why.rows import Row
 
 
@@ -141,24 +143,25 @@ def _list_limits(session: Session, request: SearchRequest) -> str:
 
 def _describe_path(wanted: Property, found: SearchOutcome) -> Iterator[Sentence]:
     """Describe the result of a search for a path, beginning with the verdict."""
-    result = found.result
-    if result.violation is not None:
+    answer = answer_path(found.result)
+    if answer == "possible":
         first_paragraph = wanted.doc.split("\n\n")[0]
         about = " ".join(first_paragraph.split()).removesuffix(".")
+        title = full_title(wanted.name, wanted.label)
         if found.trace:
-            yield Sentence(f"Reachable in {format_count(len(found.trace), 'event')}: {about}.")
+            scope = f"in {format_count(len(found.trace), 'event')}"
+            verdict = Verdict(answer, (about or title,), scope)
         else:
-            yield Sentence(f"This already holds: {full_title(wanted.name, wanted.label)}.")
+            verdict = Verdict(answer, (title,), detail="this already holds")
+        yield Sentence(verdict.format_sentence())
         if found.blame.left:
             yield Sentence(f"The run is outside the model: {join_words(found.blame.left)}.")
         return
-    if result.complete:
-        yield Sentence(f"Unreachable from here within these bounds: {wanted.name}.")
-        yield Sentence("The search is complete, so this is a proof within the bounds.")
+    yield Sentence(judge_path(answer, wanted.name, found.session).format_sentence())
+    if answer == "impossible":
+        yield Sentence("The search from here is complete, so this is a proof within the bounds.")
     else:
-        why = sentences.describe_stop(found, SCREEN)
-        unexplored = f"with {result.frontier:,} states unexplored"
-        yield Sentence(f"No path to {wanted.name} was found: {why}, {unexplored}.")
+        yield Sentence(f"The search is incomplete: {sentences.describe_unfinished(found, SCREEN)}.")
     yield from sentences.describe_caveats(found)
 
 

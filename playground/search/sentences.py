@@ -26,16 +26,27 @@ from playground.model_checker.result import (
     Violation,
     format_action,
 )
-from playground.model_checker.scope import ScopeBound, list_scope
-from playground.protocol import Instant
+from playground.model_checker.scope import ScopeBound
+from playground.protocol import Instant, Property
 from playground.search.auto_report import AutoAttempt, AutoReport
 from playground.search.counterexample import hint_at_recovery, spell_input
 from playground.search.idle_options import list_idle_options
 from playground.search.lemmas import describe_lemma
 from playground.search.outcome import SearchOutcome
+from playground.search.quorums import list_rules_in_doubt
 from playground.search.syntax import Syntax
+from playground.search.verdicts import (
+    doubt_change,
+    format_bounds,
+    format_failure,
+    judge_clean_search,
+    judge_violation,
+)
+from playground.session.blame import EXEMPT_DEAD_END, Blame
+from playground.session.session import Session
 from playground.text.english import capitalise, format_count, join_words
-from playground.text.property_names import full_titles, name_in_sentence, verdict_phrase
+from playground.text.property_names import full_titles, name_in_sentence
+from playground.text.verdict import NO_PROPERTIES, Verdict
 
 MAX_UNEXECUTED_LINES = 12
 MAX_COMPLETED_BOUNDS = 4
@@ -44,12 +55,14 @@ MAX_NAMED_INPUTS = 6
 
 PLURALS = {"crash": "crashes", "forgery": "forgeries", "loss": "losses"}
 
+Tone = Literal["", "good", "warn", "bad"]
+
 
 class Sentence(NamedTuple):
     """A sentence of a report. `indent` marks an item of a list."""
 
     text: str
-    tone: Literal["", "good", "warn", "bad"] = ""
+    tone: Tone = ""
     indent: int = 0
 
 
@@ -134,7 +147,7 @@ def describe_verdict(
     if broken := found.result.violation:
         return [*_describe_violation(found, broken, syntax), *passed, *remarks]
     if not found.session.properties:
-        head = [Sentence("The protocol has no properties to check.", "warn")]
+        head = [Sentence(NO_PROPERTIES.format_sentence(), "warn")]
         return [*head, *describe_cluster(found.result.cluster_problems), *_describe_coverage(found)]
     return [
         *_describe_clean_result(found, syntax),
@@ -147,9 +160,8 @@ def describe_verdict(
 
 
 def describe_bounds(found: SearchOutcome) -> str:
-    """Put a clean search's bounds into words, as in "with one proposal and no crashes"."""
-    phrases = list_scope(found.result.untried)
-    bounds = f"with {join_words(phrases)}" if phrases else "within these bounds"
+    """Say which runs a clean search has tried, as in "from here with no crashes"."""
+    bounds = format_bounds(found.result)
     return f"from here {bounds}" if _has_past(found) else bounds
 
 
@@ -297,16 +309,35 @@ def _format_stop_reason(stopped: Bound | None, bounds: Bounds, syntax: Syntax) -
     return f"{option} stopped it"
 
 
+def describe_failure(
+    session: Session, p: Property, verdict: Verdict, blame: Blame | None, syntax: Syntax
+) -> Iterator[Sentence]:
+    """Open the report of a counterexample: what has failed, and whether that is a bug."""
+    rules = list_rules_in_doubt(session, p)
+    if rules:
+        shared = f"{p.name} counts a majority, like the original {join_words(rules)}"
+        yield Sentence(doubt_change(session, shared).format_sentence(), "warn")
+    is_bug = blame is not None and blame.bug and not rules
+    headline = format_failure(verdict, p, name_first=syntax.is_shell)
+    yield Sentence(headline, "bad" if is_bug else "warn")
+    if blame is not None:
+        assessment = blame._replace(other_quorums=bool(rules)).sentence()
+        yield Sentence(assessment, "bad" if is_bug else "")
+    if rules:
+        way = "--way" if syntax.is_shell else ":way"
+        yield Sentence(f"{way} can look for nodes that decide differently.")
+
+
 def _describe_violation(
     found: SearchOutcome, broken: Violation, syntax: Syntax
 ) -> Iterator[Sentence]:
     p = broken.property
-    phrase = verdict_phrase(p, broken.describe_failure(), name_first=syntax.is_shell)
-    yield Sentence(f"{phrase}: {broken.why()}.", "bad" if found.bug else "warn")
-    # A dead end inside the model may be by design, as in two-phase commit, so it gets no verdict.
+    verdict = judge_violation(broken, found.replay() if p.kind == "eventually" else None)
+    # A dead end inside the model may be by design, as in two-phase commit, so it gets no blame.
     # `blame.left` are the actions by which the run has left the model.
-    if found.bug or found.blame.left or p.kind != "eventually":
-        yield Sentence(found.blame.sentence(), "bad" if found.bug else "")
+    is_blamed = found.bug or found.blame.left or p.kind != "eventually"
+    blame = found.blame if is_blamed else None
+    yield from describe_failure(found.session, p, verdict, blame, syntax)
     if found.is_only_lemma:
         yield Sentence(describe_lemma(found.session, p, syntax), "warn")
     if found.bug:
@@ -343,9 +374,9 @@ def _describe_passed_violations(found: SearchOutcome) -> Iterator[Sentence]:
         if not (broken.property.lemma and is_changed):
             yield _describe_excused_failure(broken)
         elif not found.result.violation:
-            name = name_in_sentence(broken.property, short=True)
+            name = f"The {name_in_sentence(broken.property, short=True)}"
             events = format_count(len(broken.trace), "event")
-            fact = f"The {name} is violated after {events}: {broken.why()}."
+            fact = Verdict("violated", (name,), f"after {events}", broken.why()).format_sentence()
             yield Sentence(f"{fact} It is only a lemma, so the search went on.", "warn")
 
 
@@ -356,8 +387,7 @@ def _describe_excused_failure(broken: Violation) -> Sentence:
         nameable = (a for a in broken.trace if not isinstance(a, Forge | SetClock))
         faults = [format_action(a) for a in nameable if isinstance(a, FaultAction)]
         run = f"{events} with {join_words(faults)}" if faults else events
-        why = "its assumptions exclude that run, or a recovery or a new request unblocks it"
-        return Sentence(f"{name} is blocked after {run}. Not a bug: {why}.")
+        return Sentence(f"{name} is blocked after {run}. {EXEMPT_DEAD_END}")
     return Sentence(
         f"{name} is not guaranteed here, and is violated after {events}: {broken.why()}."
     )
@@ -365,32 +395,44 @@ def _describe_excused_failure(broken: Violation) -> Sentence:
 
 def _describe_clean_result(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentence]:
     result = found.result
-    if result.complete:
-        verdict = "Complete under an assumption" if result.assumed else "Complete"
-        yield Sentence(f"{verdict}: no violation {describe_bounds(found)}.", "good")
-        if result.proof:
-            sets = f"{result.proof:,} sets of states"
-            yield Sentence(f"Proved for {name_inputs(found)}, by {sets} that cover these runs.")
-        if result.shifted:
-            states = f"{result.shifted:,} states"
-            yield Sentence(f"{states} were merged with others up to a shift of ballots.")
-        if result.cycle:
-            cycle = f"A run can repeat {result.cycle} events forever without reaching the goal"
-            yield Sentence(f"{cycle}, but the goal always remains reachable.", "warn")
-    elif found.options.walks:
-        early = ""
+    bounds = describe_bounds(found)
+    if found.options.walks and not result.complete:
+        clean = Verdict("not found", scope=bounds).format_sentence()
         if result.stopped != "walks":
-            early = f" Not all walks were run: {describe_stop(found, syntax)}."
-        clean = f"No violation found {describe_bounds(found)}."
-        yield Sentence(f"{clean}{early} Random walks do not cover every run.", "warn")
-    else:
-        unexplored = (
-            f", with {_format_states(result.frontier)} unexplored" if result.frontier else ""
-        )
-        yield Sentence(f"Incomplete: {describe_stop(found, syntax)}{unexplored}.", "warn")
-        yield Sentence(f"No violation in the explored states, {describe_bounds(found)}.")
-        if result.no_proof:
-            yield Sentence(f"No proof for the remaining states: {result.no_proof}.")
+            clean += f" Not all walks were run: {describe_stop(found, syntax)}."
+        yield Sentence(f"{clean} Random walks do not cover every run.", "warn")
+        return
+    stop = "" if result.complete else describe_unfinished(found, syntax)
+    headline = judge_clean_search(result, bounds, stop).format_sentence()
+    if result.complete:
+        yield Sentence(headline, "good")
+        yield from _describe_shortcuts(found)
+        return
+    yield Sentence(headline, "warn")
+    yield Sentence(f"It explored runs {bounds}.")
+    if result.no_proof:
+        yield Sentence(f"No proof for the remaining states: {result.no_proof}.")
+
+
+def describe_unfinished(found: SearchOutcome, syntax: Syntax) -> str:
+    """Return "--time 20 stopped it, with 12 states unexplored"."""
+    stop = describe_stop(found, syntax)
+    frontier = found.result.frontier
+    return f"{stop}, with {_format_states(frontier)} unexplored" if frontier else stop
+
+
+def _describe_shortcuts(found: SearchOutcome) -> Iterator[Sentence]:
+    """Say how a complete search has covered the states that it did not visit one by one."""
+    result = found.result
+    if result.proof:
+        sets = f"{result.proof:,} sets of states"
+        yield Sentence(f"A proof by {sets} covers these runs, for {name_inputs(found)}.")
+    if result.shifted:
+        states = f"{result.shifted:,} states"
+        yield Sentence(f"{states} were merged with others up to a shift of ballots.")
+    if result.cycle:
+        cycle = f"A run can repeat {result.cycle} events forever without reaching the goal"
+        yield Sentence(f"{cycle}, but the goal always remains reachable.", "warn")
 
 
 def name_inputs(found: SearchOutcome) -> str:

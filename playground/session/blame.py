@@ -1,4 +1,4 @@
-"""Decides whether a violation is a bug.
+"""Decides whether a violation is a bug, and has all the words in which reports say so.
 
 A violation is a bug if the model makes all assumptions that the property needs and the run has
 violated none of them.  Otherwise the theory predicts it.
@@ -25,6 +25,23 @@ ASSUMPTION_PHRASES = {
 }
 """The assumptions whose names do not fit into "this model lacks ..."."""
 
+ACQUITTALS = {
+    "unproved": "This may be a bug, but a search proved no dead end.",
+    "reachable": "Not a dead end: another order of messages and timeouts reaches it.",
+    "other_inputs": "Not counted as a bug: the run's inputs differ from the workload.",
+    "refused_request": "Not a bug: a client whose request is refused or ignored has to ask again.",
+    "failed_node": "Not a bug: after a node has failed, clients may have to ask again.",
+    "not_promised": "Not a bug: the model does not promise this goal.",
+}
+"""Why a goal that needed further requests fails no random run, the most suspicious reason first."""
+
+EXEMPT_DEAD_END = (
+    "Not a bug: its assumptions exclude that run, or a recovery or a new request unblocks it."
+)
+UNDECLARED_CRASH = (
+    "Not a bug: the model declares no crash. If nodes may crash, add crashes=1 to it."
+)
+
 
 class Blame(NamedTuple):
     """The cause of a property's violation.
@@ -37,6 +54,8 @@ class Blame(NamedTuple):
     nouns    noun phrases for `left`
     given    the run starts from a given state, which may be at fault instead
     lemma_of_original  the property is a lemma of a protocol that the user has changed
+    unproved       the property is a goal that a long run misses, without a proven dead end
+    other_quorums  the property counts a majority, and the user has changed a rule that did too
     """
 
     bug: bool
@@ -47,6 +66,8 @@ class Blame(NamedTuple):
     nouns: tuple[str, ...] = ()
     given: bool = False
     lemma_of_original: bool = False
+    unproved: bool = False
+    other_quorums: bool = False
 
     @classmethod
     def of(cls, guaranteed: bool, breaches: Sequence[Breach], given: bool = False) -> Blame:
@@ -58,6 +79,10 @@ class Blame(NamedTuple):
         """Say whether the violation is a bug, and why. Every report uses these words."""
         if self.bug and self.lost:
             return LOST_GOAL_HINT
+        if self.bug and self.unproved:
+            return "the run is inside the model, so this is likely a bug, but no proven dead end"
+        if self.bug and self.other_quorums:
+            return "with other quorums, this is a bug only if nodes can decide differently"
         if self.bug and self.given:
             return "BUG, or the given state is unreachable: the property's assumptions held"
         if self.bug:

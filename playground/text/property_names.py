@@ -50,18 +50,6 @@ def distinct_label(name: str, label: str) -> str:
     return "" if label.lower().replace(" ", "_").replace("-", "_") == name else label
 
 
-def verdict_phrase(p: Property, verdict: str, *, name_first: bool) -> str:
-    """Return "The property Leader Completeness (leaders_have_it_all) is violated".
-
-    The headlines of `playground search` and `fuzz` have the name first, as in "leaders_have_it_all
-    is violated (Leader Completeness)", because users' scripts match "NAME is violated".
-    """
-    if not name_first:
-        return f"The {name_in_sentence(p)} {verdict}"
-    label = distinct_label(p.name, p.label)
-    return f"{p.name} {verdict} ({label})" if label else f"{p.name} {verdict}"
-
-
 def quote_title(title: str) -> str:
     """Quote a title that a sentence cannot treat as a name, unlike "Leader Completeness".
 

@@ -105,3 +105,20 @@ class Verdict(NamedTuple):
 
     def format_sentence(self) -> str:
         return add_full_stop(self.format_line())
+
+    def format_counterexample(self, label: str = "") -> str:
+        """Return the sentence for a run that a search or the fuzzer has picked out of many. Other
+        runs may reach the goal, and users' scripts match these openings:
+
+        chosen may never be reached (Value chosen): blocked until a1 recovers.
+        unanimity is violated (Commit Validity): c committed, but p1 has not voted yes.
+        """
+        aside = f" ({label})" if label else ""
+        if self.word in STUCK:
+            claim = f"{join_words(self.subjects)} may never be reached{aside}: {self.format_word()}"
+        else:
+            claim = self.format_claim() + aside
+        return add_full_stop(f"{claim}: {self.detail}" if self.detail else claim)
+
+
+NO_PROPERTIES = Verdict("unknown", detail="the protocol has no properties to check")

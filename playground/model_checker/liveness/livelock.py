@@ -94,7 +94,9 @@ def find_livelock(
         message += ", apart from higher ballot numbers"
     with pause_alarms():
         found = Violation.of(start, goal, best.trace, "circle")
-    return replace(found, verdict=Clash(message))
+    return replace(
+        found, verdict=Clash(message), cycle=best.length, raises_ballots=best.raises_ballots
+    )
 
 
 def _walk(start: World, goal: Property, random: Random, steps: int) -> Lasso | None:
