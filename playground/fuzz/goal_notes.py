@@ -67,7 +67,7 @@ class GoalNote:
         return fold_run(self.session, self.first, None, self.ending)
 
     def describe(self) -> str:
-        phrase = f"the {name_in_sentence(self.property)} needed further requests"
+        phrase = f"the {name_in_sentence(self.property)} was reached only after further requests"
         complaint = f": {self.why}" if self.why else ""
         return f"Note: in one run, {phrase}{complaint}. {ACQUITTALS[self.reason]}"
 

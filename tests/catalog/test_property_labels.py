@@ -12,6 +12,7 @@ import pytest
 from playground.catalog import scenario, scenarios
 from playground.catalog.catalog import load, names
 from playground.search.request import read
+from playground.search.verdicts import format_failure
 from playground.session.playback import conditions, expectations
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
@@ -20,9 +21,9 @@ from playground.text.property_names import (
     CODE_PATTERN,
     distinct_label,
     find_property,
-    verdict_phrase,
 )
 from playground.text.styled_text import plain_text
+from playground.text.verdict import Verdict
 from playground.tui.dialogs.pages import verdict_page
 from playground.views.explain import page
 from playground.views.explain.page_text import render_markdown
@@ -47,7 +48,7 @@ def test_a_protocols_page_and_verdicts_lead_with_labels(name, monkeypatch):
         lead = p.label if distinct_label(p.name, p.label) else p.name  # as in total_order
         assert any(row.partition("open")[2].lstrip().startswith(lead) for row in rows)
         noun = "goal" if p.kind == "eventually" else "property"
-        sentence = verdict_phrase(p, "is violated", name_first=False)
+        sentence = format_failure(Verdict("violated"), p, name_first=False)
         assert sentence.replace('"', "").startswith(f"The {noun} {lead}")
         assert not re.search(" [a-z]", lead) or f'"{lead}"' in sentence
 

@@ -157,7 +157,7 @@ def test_every_file_gets_a_row_with_its_reason(cli):
         "#" * 4_000_001: "size limit",
         "a = " + "[" * 5000: "nested",
         TASK: "copy of the challenge",
-        solution(*BEGIN, *["duplicate *"] * 40): "100 steps",
+        solution(*BEGIN, *["duplicate *"] * 40): "100 events",
         solution("x" * 9000): "can't be replayed",
     }
     write({f"in/{n}.toml": text for n, text in enumerate([*reasons, GOOD])})

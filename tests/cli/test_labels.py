@@ -15,7 +15,7 @@ from tests.cli.running import Cli
         (["explain"], "- **Validity** (`right`), always: "),
         (["search"], "right is violated (Validity): "),
         (["fuzz", "--steps", "500", "--jobs", "1"], "right is violated (Validity): "),
-        (["simulate"], "The property Validity (right) was violated."),
+        (["simulate"], "The property Validity (right) is violated."),
         (["simulate"], "Termination (answered)  reached"),
         (["simulate", "--vary", "clients=1,2"], "Termination (answered)  reached"),
     ],

@@ -23,7 +23,7 @@ LINES = [
     "The network is partitioned: p1 no longer reaches a2.",
     "a3 crashes.",
     "a3 recovers.",
-    "a2 will crash after 1 effect of its next step.",
+    "a2 will crash after 1 effect of its next event.",
     "p1's timer Retry fires. p1 sends",
     "a1: promised was (0, none), is now (1, p1).",
     "a1 sends m11 to p1: Promise with n (1, p1) and accepted nothing.",

@@ -335,7 +335,7 @@ def test_a_handler_that_raises_is_named(cli: Cli, tmp_path: Path) -> None:
     assert ran.status == 2 and "chance.py: Node.go raised ZeroDivisionError" in ran.err
     assert ran.err.splitlines()[1:] == [
         "The run that leads to the exception:",
-        "Step 1 raises it: ask a Go",
+        "Event 1 raises it: ask a Go",
     ]
 
 
@@ -369,7 +369,7 @@ def test_a_terminal_shows_progress_and_ctrl_c_reports_what_was_covered() -> None
     )
     screen.expect("states, [0-9,]+ a second, depth [0-9]+, [0-9,]+ queued")
     screen.sendintr()
-    screen.expect("it was interrupted, with [0-9,]+ states unexplored")
+    screen.expect("it was interrupted, with [0-9,]+ states unexplored".replace(" ", r"\s+"))
     screen.expect("No violation in the explored states.")
     screen.expect(pexpect.EOF)
     screen.close()
@@ -414,7 +414,7 @@ def test_the_search_reports_an_unguaranteed_property_and_continues(cli: Cli) -> 
     ran = cli(*search)
     assert ran.status == 0 and "Complete: no violation with no inputs, " in ran.out
     assert (
-        "(accuracy) is not guaranteed here, and is violated after 3 steps: p1 suspects p2"
+        "(accuracy) is not guaranteed here, and is violated after 3 events: p1 suspects p2"
         in ran.out
     )
     found = cli(*search, "--json").json

@@ -100,7 +100,7 @@ def test_the_run_to_a_failing_handler_is_reported_and_saved(
     first, head, *run, saved = ran.err.splitlines()
     assert "counts.py: Node.hit raised ValueError: two is too many, on Hit(1) at b" in first
     assert head == "The run that leads to the exception:" and run[-1].startswith(
-        "Step 4 raises it: deliver "
+        "Event 4 raises it: deliver "
     )
     assert str(kept) in " ".join([*run, saved])
     played = cli("play", kept, "--json")

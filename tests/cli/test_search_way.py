@@ -63,7 +63,7 @@ def test_a_possible_condition_comes_with_a_run_that_can_be_saved(cli, logs, tmp_
     for _ in range(2):  # it may replace its own file
         ran = cli("search", logs, "--way", "p2.state == leader", "--save", saved)
         assert ran.status == 0 and ran.out.startswith("Possible: p2.state == leader.")
-    assert "Shortest run, 3 steps" in ran.out
+    assert "Shortest run, 3 events" in ran.out
     replayed = cli("play", saved, "--json").json
     assert replayed["verdict"] == "pass" and replayed["state"]["p2"]["state"] == "leader"
 

@@ -145,9 +145,9 @@ def test_a_broken_lemma_is_no_bug() -> None:
     """
     found = search(start(PAXOS, source, acceptors=2), RIVALS, timers=0)
     assert found.result.complete
-    assert "But a lemma fails" in read_verdict(found)
-    assert '"Safe proposals (P2c)" is violated after 3 steps' in read_verdict(found)
-    assert "They all have proposers=2 and acceptors=2." in read_verdict(found)
+    assert read_verdict(found).startswith("Unknown whether the change Mine is safe: a lemma fails")
+    assert '"Safe proposals (P2c)" is violated after 3 events' in read_verdict(found)
+    assert "All runs have proposers=2 and acceptors=2." in read_verdict(found)
 
 
 def test_a_property_that_counts_a_majority_does_not_judge_other_quorums() -> None:
@@ -158,9 +158,10 @@ def test_a_property_that_counts_a_majority_does_not_judge_other_quorums() -> Non
                 super().on_accepted(each, n, value)
     """
     found = search(start(PAXOS, source), RIVALS[:1], timers=0)
-    assert "But only_chosen counts a majority, like the original on_accepted." in read_verdict(
-        found
-    )
+    verdict = read_verdict(found)
+    doubt = "only_chosen counts a majority, like the original on_accepted."
+    assert verdict.startswith(f"Unknown whether the change Mine is safe: {doubt}")
+    assert "only_chosen is violated" in verdict and "BUG" not in verdict
 
 
 def test_a_search_that_never_runs_the_change_is_unknown() -> None:

@@ -62,7 +62,7 @@ def test_a_missing_retransmission_is_a_proven_dead_end(tmp_path):
     assert result.violation.kind == "dead_end"
     verbs = [line.split()[0] for line in result.violation.trace]
     assert verbs[:2] == ["ask", "drop"] or verbs[:3] == ["ask", "deliver", "drop"]
-    with pytest.raises(AssertionError, match="answered can no longer be reached"):
+    with pytest.raises(AssertionError, match="answered may never be reached"):
         result.check()
 
 
@@ -71,7 +71,7 @@ def test_a_run_that_never_repeats_itself_only_lacks_progress(tmp_path, monkeypat
     retry = '"""Retransmit, because the request or its reply may have been lost."""'
     protocol = echo(tmp_path, retry, 'self.question += "?"; return self.set_timer(Again())')
     found = fuzz(protocol, 4_000, properties=["answered"]).violation
-    assert found.kind == "no_progress" and "no progress in" in found.why
+    assert found.kind == "no_progress" and "it is still missed" in found.why
 
 
 def test_an_exception_comes_with_a_short_run(tmp_path):

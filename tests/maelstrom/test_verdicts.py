@@ -50,7 +50,7 @@ def test_a_check_that_always_gives_up_is_inconclusive(cli, monkeypatch):
 def test_a_test_does_not_pass_on_an_inconclusive_result(monkeypatch):
     monkeypatch.setattr(fuzzer, "MAX_STEPS", 40)
     protocol = load(f"node:g-set:{echo_program(NEVER_FORWARDS)}")
-    with pytest.raises(AssertionError, match=r"Inconclusive.*over 40 messages"):
+    with pytest.raises(AssertionError, match=r"Unknown: .*over 40 messages"):
         fuzz(protocol, steps=150, setup={"nodes": 2}).check()
 
 

@@ -163,7 +163,7 @@ def test_a_livelock_without_ballots_speaks_of_none() -> None:
             self.send(Number(n), src)
 
     found = find_livelock(begin([Echo("a", 1), Echo("b", 0)]), success)
-    assert found is not None and found.why().endswith("the last 2 steps return to the same state")
+    assert found is not None and found.why().endswith("the last 2 events return to the same state")
 
 
 def test_a_session_that_replays_the_cycle_reports_a_livelock() -> None:

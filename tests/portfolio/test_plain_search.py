@@ -153,7 +153,7 @@ def test_a_verdict_leads_with_its_scope(cli, arguments, scope):
 def test_a_proof_names_its_inputs(cli):
     asks = ["--ask", "p1 Propose value=A", "--ask", "p2 Propose value=B"]
     out = cli("search", "paxos", *asks, "--timers", "0").out
-    assert 'Proved for the inputs "p1 Propose value=A" and "p2 Propose value=B" alone' in out
+    assert 'these runs, for the inputs "p1 Propose value=A" and "p2 Propose value=B" alone' in out
 
 
 @pytest.mark.sampled

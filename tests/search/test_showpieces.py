@@ -183,7 +183,7 @@ def test_an_unreachable_showpiece_is_reported_in_one_sentence(
 ) -> None:
     session = set_up(protocol, Map(setup))
     said = report_path(session, read(session, f"show {name}"), shown(session, name))
-    assert said.head == f"Unreachable from here within these bounds: {name}."
+    assert said.head == f"Impossible within bounds: {name}."
     assert not said.lines and session.state.step == 0
 
 
@@ -200,7 +200,7 @@ def test_the_answer_describes_the_showpiece_and_the_violated_assumption() -> Non
     session = set_up("detectors/ping_ack")
     said = report_path(session, read(session, "show misled"), shown(session, "misled"))
     assert said.head == (
-        "Reachable in 13 events: A heartbeat is lost, although the model assumes reliable links, "
+        "Possible in 13 events: A heartbeat is lost, although the model assumes reliable links, "
         "causing a false suspicion."
     )
     assert said.grounds[0].text == "The run is outside the model: drop on a reliable link."
@@ -226,7 +226,7 @@ def test_a_showpiece_that_already_holds_needs_no_waypoint() -> None:
         session.say(line)
     found = shown(session, "inversion")
     said = report_path(session, read(session, "show inversion"), found)
-    assert (found.trace, said.head) == ((), "This already holds: inversion.")
+    assert (found.trace, said.head) == ((), "Possible: inversion; this already holds.")
 
 
 @pytest.mark.slow

@@ -103,7 +103,7 @@ async def test_a_trace_is_a_branch_from_where_the_search_began() -> None:
         assert d.step == began + 2
         tip = d.session.history.branch
         await d.press("S")
-        assert "Reachable in 2 events" in d.text()
+        assert "Possible in 2 events" in d.text()
         await d.press("enter")
         assert d.step == began and d.session.history.branch is not tip
         await d.press("space", "space")
@@ -179,7 +179,7 @@ async def test_a_blocked_goal_is_reported() -> None:
             assert d.play.gestures.execute(line) is None
         await d.command("reach decided recoveries=0 crashes=0 timers=1")
         await answered(d)
-        assert "Unreachable from here within these bounds: decided." in d.text()
+        assert "Impossible within bounds: decided." in d.text()
 
 
 @pytest.mark.parametrize(
@@ -210,7 +210,7 @@ async def test_one_key_finds_a_showpiece() -> None:
         await d.press("I")
         assert "Dueling leaders: both" in d.text()
         await d.press("enter")
-        await d.until(lambda: "Reachable in" in d.text())
+        await d.until(lambda: "Possible in" in d.text())
         await d.press("enter")
         while d.session.state.step < 10:
             await d.press("space")

@@ -128,7 +128,7 @@ def test_a_violation_and_its_explanation_use_labels(name, reason):
 @pytest.mark.parametrize(
     ("name", "commands", "headline"),
     [
-        ("paxos", ["crash p1 after=2"], "p1 will crash after 2 effects of its next step."),
+        ("paxos", ["crash p1 after=2"], "p1 will crash after 2 effects of its next event."),
         ("cristian", ["clock s offset=5"], "The clock of s is shifted by 5; the clock reads 105."),
     ],
 )

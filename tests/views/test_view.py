@@ -265,8 +265,8 @@ def test_a_crash_during_a_step_is_drawn_where_it_happens() -> None:
     step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
     planned, _, crashed = (plain_text(diagram_line(lanes, step_log[n], 0)) for n in (1, 2, 3))
     assert "✂ crash" in planned and "✖" not in planned
-    assert summarize_step(step_log[1].event) == "a1 will crash during its next step"
-    assert "Prepare (1,p1)──▶✖" in crashed and "a1 crashed in the middle of this step" in crashed
+    assert summarize_step(step_log[1].event) == "a1 will crash during its next event"
+    assert "Prepare (1,p1)──▶✖" in crashed and "a1 crashed in the middle of this event" in crashed
 
 
 def test_a_step_that_is_cut_short_afterwards_is_not_reported_twice() -> None:

@@ -261,7 +261,7 @@ def test_an_operation_that_begins_after_another_has_returned_lies_to_its_right(t
         (["drop m1"], "loss", "lost"),
         (["crash a1"], "crash", "crash"),
         (["crash a1", "recover a1"], "down", "recover"),
-        (["crash a1 after=0", "deliver m1"], "crash", "crash in mid-step"),
+        (["crash a1 after=0", "deliver m1"], "crash", "crash in mid-event"),
         (["cut {p1} | {a1,a2,a3}"], "partition", "partition"),
         (["cut {p1} | {a1,a2,a3}", "fire p1 Retry"], "held-up", "Retry"),
         (["cut p1>a3"], "moment", "cut p1→a3"),

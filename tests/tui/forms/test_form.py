@@ -86,7 +86,7 @@ def test_the_crash_form_names_the_step_that_it_cuts_short(session: Session) -> N
         faults.crash_form(session, {"pid": pid}).fields[1].hint
         for pid in (last.pid, next(p for p in session.world.rules.pids if p != last.pid))
     )
-    assert "its last step" in just and "its next step" in later
+    assert "its last event" in just and "its next event" in later
 
 
 def test_forms_after_a_fault_offer_its_repair(session: Session) -> None:

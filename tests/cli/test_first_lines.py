@@ -1,0 +1,183 @@
+"""Every kind of report of a search or the fuzzer opens with a `Verdict`, and counts events."""
+
+from __future__ import annotations
+
+import ast
+import re
+import shlex
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+import pytest
+
+from playground.portfolio.report import answer_request
+from playground.search.inputs import parse_inputs
+from playground.search.request import SearchRequest
+from playground.session.session import Session
+from playground.testing import Bounds, Faults, fuzz, load, search
+from playground.text.verdict import Verdict
+from tests.helpers import ROOT
+
+MARK = "§"
+STEP = re.compile(r"(?<![-.])\b[Ss]teps?\b")
+
+COMMIT = "two_phase_commit --set participants=2"
+BLOCKING = f"search {COMMIT} --crashes 1 --recoveries 0 --property decided"
+
+CHANGES = """
+from protocols.commit.two_phase_commit import *
+
+class Same(Participant):
+    def on_decision_timeout(self):
+        super().on_decision_timeout()
+
+class Idle(Participant):
+    def on_decision_timeout(self):
+        if self.state == "no such state":
+            self.apply_outcome("commit")
+        super().on_decision_timeout()
+
+class Hopeful(Participant):
+    def on_decision_timeout(self):
+        self.apply_outcome("commit")
+"""
+
+# A client waits for an answer that never comes. With `counts`, its retries never repeat a state.
+WAITING = """
+from playground.protocol import *
+
+class Go(Input): ...
+class Again(Timer): ...
+
+class Client(Role):
+    counts: bool = False
+    tries: int = 0
+
+    @upon(Go)
+    def on_go(self):
+        self.tries = 1
+        if self.counts:
+            self.set_timer(Again(), 1)
+
+    @upon(Again)
+    def on_again(self):
+        self.tries += 1
+        self.set_timer(Again(), 1)
+
+@eventually()
+def served(system):
+    return False
+
+def setup(counts: bool = False):
+    return {"c": Client(counts=counts)}
+
+def workload(nodes):
+    return [("c", Go())]
+"""
+
+REPORTS = {
+    f"search {COMMIT} --timers 0": "Complete: no violation with ",
+    f"search {COMMIT} --states 5": "No violation found in an incomplete search: --states 5 ",
+    f"search {COMMIT} --walks 3": "No violation found with ",
+    f"search {COMMIT} --auto --crashes 0 --states 50": "No violation found in an incomplete ",
+    f"search {COMMIT} --set bug=vote_before_log --crashes 1": "no_unilateral_abort is violated: ",
+    BLOCKING: "decided may never be reached (Termination): blocked until c recovers.",
+    f"search {COMMIT} --way 'p1.state == prepared'": "Possible: p1.state == prepared.",
+    f"search {COMMIT} --way 'p1.state == aborted' --timers 0": "Impossible within bounds: ",
+    f"search {COMMIT} --way 'p1.state == committed' --states 3": "Unknown: no run to ",
+    "search mine.py --set participants=2 --set bug=same --timers 1": "No violation found with the ",
+    "search mine.py --set participants=2 --set bug=idle --timers 1": "Unknown whether the change ",
+    "search mine.py --set participants=2 --set bug=hopeful --timers 1": "unanimity is violated (",
+    f"fuzz {COMMIT} --steps 200 --jobs 1": "No violation found. ",
+    "fuzz mine.py --set bug=idle --steps 500 --jobs 1": "Unknown whether the change Idle is safe: ",
+    "fuzz mine.py --set bug=hopeful --property unanimity --jobs 1": "unanimity is violated (",
+    "fuzz waiting.py --steps 200 --jobs 1": "served may never be reached: blocked",
+    "fuzz waiting.py --set counts=true --steps 200 --jobs 1": "Unknown whether served is ever ",
+}
+
+
+@pytest.fixture(autouse=True)
+def marked(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Put a mark before each sentence that a `Verdict` makes."""
+
+    def mark(method: Callable[..., str]) -> Callable[..., str]:
+        return lambda *arguments: MARK + method(*arguments)
+
+    for name in ("format_sentence", "format_counterexample"):
+        monkeypatch.setattr(Verdict, name, mark(getattr(Verdict, name)))
+    monkeypatch.chdir(tmp_path)
+    Path("mine.py").write_text(CHANGES, encoding="utf-8")
+    Path("waiting.py").write_text(WAITING, encoding="utf-8")
+
+
+@pytest.mark.parametrize(("command", "opening"), REPORTS.items())
+def test_a_report_opens_with_a_verdict_and_counts_events(cli, command: str, opening: str) -> None:
+    printed = cli(*shlex.split(command)).out
+    # But for an answer to --way, a paragraph on the bounds and the effort precedes the verdict.
+    verdict = printed if "--way" in command else printed.partition("\n\n")[2]
+    assert verdict.startswith(MARK + opening)
+    assert not STEP.search(printed) and "But " not in printed
+
+
+@pytest.mark.parametrize(
+    ("asked", "opening"),
+    [
+        (SearchRequest("search", "", {"timers": 0, "crashes": 0}), "Complete: "),
+        (SearchRequest("search", "decided", {"recoveries": 0}), "The goal Termination (decided) m"),
+        (SearchRequest("way", "p1.state == prepared", {}), "Possible in 2 events: "),
+        (SearchRequest("way", "p1.state == aborted", {"timers": 0, "crashes": 0}), "Impossible "),
+        (SearchRequest("way", "p1.state == committed", {"states": 3}), "Unknown: "),
+        (SearchRequest("fuzz", "", {"time": 0}), "No violation found. "),
+    ],
+)
+def test_so_does_a_report_on_the_screen(asked: SearchRequest, opening: str) -> None:
+    session = Session(load("two_phase_commit"), {"participants": 2})
+    report = answer_request(session, asked, parse_inputs(session))
+    assert report.head.startswith(MARK + opening)
+    assert not any(STEP.search(each.text) for each in report.grounds)
+
+
+def test_so_does_a_result_of_the_library() -> None:
+    commit = load("two_phase_commit")
+    small = {"participants": 2}
+    wrong = {**small, "bug": "vote_before_log"}
+    crash = Faults(crashes=1, timers=1)
+    results = {
+        "Complete: ": search(commit, setup=small),
+        "No violation found in ": search(commit, bounds=Bounds(states=5)),
+        "Unknown: no property was checked": search(commit, [], setup=small),
+        "no_unilateral_abort is violated: ": search(commit, faults=crash, setup=wrong),
+        "served may never be reached: blocked": search("waiting.py"),
+        "No violation found. ": fuzz(commit, 100),
+        "served may never be reached": fuzz("waiting.py", 200),
+    }
+    for opening, result in results.items():
+        assert str(result).startswith(MARK + opening) and not STEP.search(str(result))
+
+
+def test_play_and_why_give_a_saved_counterexample_its_cause_and_its_numbers(cli) -> None:
+    found = cli(*shlex.split(BLOCKING), "--save", "run.toml").out
+    played = cli("play", "run.toml").out
+    events = re.compile(r"^[ !✗] +\d+ \w+ +(?:request|crashes).*", re.MULTILINE)
+    assert "2 events:" in found and len(events.findall(found)) == 2
+    assert events.findall(played) == events.findall(found)
+    assert all("until c recovers" in text for text in (found, played, cli("why", "run.toml").out))
+
+
+def list_texts(folder: str) -> Iterator[str]:
+    """Yield the strings of a package that have several words, except for docstrings."""
+    for path in (ROOT / "playground" / folder).rglob("*.py"):
+        nodes = [*ast.walk(ast.parse(path.read_text(encoding="utf-8")))]
+        docstrings = {each.value for each in nodes if isinstance(each, ast.Expr)}
+        constants = (each for each in nodes if isinstance(each, ast.Constant))
+        values = (each.value for each in constants if each not in docstrings)
+        yield from (each for each in values if isinstance(each, str) and " " in each)
+
+
+@pytest.mark.parametrize("folder", ["search", "fuzz", "portfolio", "model_checker", "maelstrom"])
+def test_no_text_of_a_checker_has_steps_or_acquits_by_itself(folder: str) -> None:
+    # These are the steps of a clock and of a lesson, and a released entry of `untried` in JSON.
+    other_steps = re.compile(r"time (in )?steps|began after step|^ per step$")
+    texts = [text for text in list_texts(folder) if not other_steps.search(text)]
+    assert texts and not [text for text in texts if STEP.search(text)]
+    assert not [text for text in texts if re.search(r"BUG|[Nn]ot a bug", text)]
