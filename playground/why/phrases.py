@@ -193,7 +193,7 @@ def describe_move(move: Move) -> str:
         case Fire(pid, timer):
             return f"{pid} handles {format_value(timer.bare)}"
         case Crash(pid, after):
-            return f"{pid} {does}" if after is None else f"{pid} {does} in the middle of a step"
+            return f"{pid} {does}" if after is None else f"{pid} {does} in the middle of an event"
         case Recover(pid, amnesia):
             return f"{pid} {does} without its disk" if amnesia else f"{pid} {does}"
         case Tick():

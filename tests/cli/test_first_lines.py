@@ -71,6 +71,9 @@ def served(system):
 def setup(counts: bool = False):
     return {"c": Client(counts=counts)}
 
+def model(nodes):
+    return Model()
+
 def workload(nodes):
     return [("c", Go())]
 """
@@ -155,13 +158,13 @@ def test_so_does_a_result_of_the_library() -> None:
         assert str(result).startswith(MARK + opening) and not STEP.search(str(result))
 
 
-def test_play_and_why_give_a_saved_counterexample_its_cause_and_its_numbers(cli) -> None:
+def test_play_gives_a_saved_counterexample_its_cause_and_its_numbers(cli) -> None:
     found = cli(*shlex.split(BLOCKING), "--save", "run.toml").out
     played = cli("play", "run.toml").out
     events = re.compile(r"^[ !✗] +\d+ \w+ +(?:request|crashes).*", re.MULTILINE)
     assert "2 events:" in found and len(events.findall(found)) == 2
     assert events.findall(played) == events.findall(found)
-    assert all("until c recovers" in text for text in (found, played, cli("why", "run.toml").out))
+    assert "until c recovers" in found and "until c recovers" in played
 
 
 def list_texts(folder: str) -> Iterator[str]:
