@@ -8,6 +8,7 @@ import sys
 from benchmarks import (
     histories,
     long_run,
+    lookahead,
     programs,
     questions,
     search,
@@ -28,6 +29,7 @@ BENCHMARKS = {
     "search": search,
     "questions": questions,
     "programs": programs,
+    "lookahead": lookahead,
     "why": why,
     "slides": slides,
 }

@@ -402,9 +402,11 @@ def _check_deadlines(before: World, after: World) -> list[Breach]:
     old = before.time
     new = after.time
     assert delay is not None and old is not None and new is not None
-    deadlines = [e.at + delay for e in before.network if e.at is not None and _is_late(before, e)]
+    first_due = old.now - delay  # the times of sending whose deadlines pass in this step
+    last_due = new.now - delay
+    due_now = (e for e in before.network if e.at is not None and first_due <= e.at < last_due)
     late = []
-    if any(old.now <= deadline < new.now for deadline in deadlines):
+    if any(_is_late(before, envelope) for envelope in due_now):
         long = f"more than {text(delay)}"
         late.append(Breach("synchrony", f"a message takes {long}", f"a message delay of {long}"))
     for pid, timer in sorted(old.due, key=repr):

@@ -81,7 +81,7 @@ def survey(value: Any, shape: _Shape = UNDECLARED) -> Contents:
 def _survey_parts(value: Any, shape: _Shape) -> Contents:
     found = [survey(part, part_shape) for part, part_shape in _list_parts(value, shape)]
     if not found:
-        return UNMARKED
+        return Contents(size=1 + len(value)) if isinstance(value, COLLECTIONS) else UNMARKED
     numbers, times, sizes = zip(*found, strict=True)
     return Contents(frozenset().union(*numbers), any(times), 1 + sum(sizes))
 

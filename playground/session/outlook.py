@@ -19,7 +19,7 @@ from playground.core import CannotStep, Deliver, World
 from playground.core.client_programs import required_inputs
 from playground.core.monitor import Monitor
 from playground.protocol import Map, Pid, Property
-from playground.session.budget import Budget
+from playground.session.budget import LOOKAHEAD_WORK, Budget
 from playground.session.history import History
 from playground.session.live import SettlingSchedule
 from playground.session.release import Release, Reports, Trials
@@ -40,6 +40,9 @@ from playground.session.verdicts import (
 )
 from playground.text.verdict import STUCK
 from playground.values import replace
+
+SETTLING_WORK = LOOKAHEAD_WORK // 2
+"""The budget for telling who is affected. A third is for the live run, which may never end."""
 
 
 class Attempt(NamedTuple):
@@ -137,7 +140,8 @@ def _complete(
             stall = yield from _explain_block(trials, goal.name)
         stalls[goal.name] = stall
     outlook = Outlook(statuses, judgement.unknown, stalls)
-    if not (stuck or has_requests_at_risk(state)):
+    may_settle = not judgement.unknown  # else a longer run has already failed to
+    if not (stuck or (may_settle and has_requests_at_risk(state))):
         return outlook
     end = yield from _settle(state, properties, stuck)
     if end is None:
@@ -207,15 +211,16 @@ def _settle(
         return are_reached and not any(each.pending for each in now.requests)
 
     monitor = Monitor(stuck, state.world.rules.observed)
-    budget = Budget()
+    budget = Budget(SETTLING_WORK)
+    live_budget = budget.share(1 / 3)
     live = SettlingSchedule(properties, is_settled, by_rank=True)
     start = release_held(state, monitor)
-    end = yield from run_schedule(live, start, monitor, LIVE_STEPS, budget=budget)
-    if end.step - start.step < LIVE_STEPS and not budget.is_spent:
+    end = yield from run_schedule(live, start, monitor, LIVE_STEPS, budget=live_budget)
+    if end.step - start.step < LIVE_STEPS and not live_budget.is_spent:
         return end
     # A live run with clocks never counts as steady, but a state that recurs settles it too.
     fair = FairRun(is_settled)
-    last = yield from run_schedule(fair, end, monitor, FAIR_STEPS, budget=Budget())
+    last = yield from run_schedule(fair, end, monitor, FAIR_STEPS, budget=budget)
     return None if fair.period is None else last  # without a period, it neither ended nor recurred
 
 

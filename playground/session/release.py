@@ -14,7 +14,6 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from playground.core import Ask, CannotStep, Heal, Recover, World
-from playground.core.client_programs import required_inputs
 from playground.core.monitor import Monitor
 from playground.core.network import find_reachable
 from playground.protocol import Input, Pid, Property
@@ -26,11 +25,13 @@ from playground.session.verdicts import (
     LIVE_STEPS,
     Computation,
     Continuation,
-    look_ahead,
-    look_past_inputs,
+    look_ahead_with_owed_inputs,
     run_schedule,
 )
 from playground.values import Record, naturally
+
+TRIAL_SHARE = 0.5
+"""The part of the remaining budget that one trial may spend, so that an endless one leaves some."""
 
 
 class Reports(Record):
@@ -168,15 +169,8 @@ class Trials:
         return state
 
     def _continue(self, state: State) -> Computation[Continuation]:
-        """Continue fairly, with the inputs that users owe, such as the release of a lock."""
-        future = yield from look_ahead(state, self._goals, budget=self._budget)
-        while future.period is not None and len(future.goals) < len(self._goals):
-            owed = required_inputs(future.state.world)
-            later = yield from look_past_inputs(future.state, owed, self._goals, None, self._budget)
-            if later is None:
-                break
-            future = later
-        return future
+        budget = self._budget.share(TRIAL_SHARE)
+        return look_ahead_with_owed_inputs(state, self._goals, None, budget)
 
 
 class _Oracle(LiveSchedule):

@@ -27,6 +27,9 @@ from playground.values import Record
 
 HELD = Obstacle("held", "it is held", "it is held")
 
+LASTING_OBSTACLES = ("held", "down", "cut")
+"""The kinds of obstacle that no ordinary step removes."""
+
 # These probabilities are choices. Higher ones give more faults, and fewer ordinary steps between.
 NODE_FAULT_CHANCE = 0.1
 """The probability that a step tries a crash or a recovery, if the run may have crashes."""
@@ -76,9 +79,13 @@ class FairSchedule:
 
     def __init__(self, seed: int = 0) -> None:
         self.seed = seed
-        self._stuck_keys: list[int] = []  # keys of older messages that could not be delivered
+        # The keys of older messages that could not be delivered. On FIFO or bounded links, any step
+        # may free one that is queued. A blocked one stays so while the crashes and cuts do, since a
+        # schedule never releases held messages.
+        self._queued: list[int] = []
+        self._blocked: list[int] = []
+        self._obstacles: object = None  # the crashes and cuts that have blocked those
         self._first_unseen: int | None = None  # the first key that has not been examined
-        self._obstacles: object = None  # the crashes and cuts with which all of those were stuck
 
     def next(self, state: State) -> SessionAction | None:
         action = self.pending(state)
@@ -90,32 +97,48 @@ class FairSchedule:
             return pick_option(state.world, Random(f"{self.seed} {state.step}").random())
         if state.world.programs and (asks := next_inputs(state.world)):
             return asks[0]
-        flights = state.flights
+        key = self._find_older(state)
+        if key is None:
+            key = self._find_unseen(state)
+        return None if key is None else MessageAction("deliver", key)
+
+    def _find_older(self, state: State) -> int | None:
+        """Return the oldest message that was stuck and can be delivered now."""
+        obstacles = state.world.down, state.world.cuts
+        if obstacles != self._obstacles:
+            self._obstacles = obstacles
+            self._queued = sorted(self._queued + self._blocked)
+            self._blocked = []
+        queued = self._queued
+        self._queued = []
+        for index, key in enumerate(queued):
+            flight = state.flights.get(key)
+            if flight is not None and not self._put_aside(state, flight):
+                self._queued += queued[index:]
+                return key
+        return None
+
+    def _find_unseen(self, state: State) -> int | None:
+        """Return the oldest deliverable message among those that have not been examined yet."""
         if self._first_unseen is None:
-            self._first_unseen = min((f.key for f in state.in_flight()), default=state.keys)
-        world = state.world
-        model = world.rules.model
-        # The stuck messages are the oldest. They need another look only if the obstacles have
-        # changed, since a schedule never releases held ones. On FIFO or bounded links, any step
-        # may unblock a message, so there the step number is part of what is compared.
-        step = state.step if model.capacity or model.fifo else 0
-        obstacles = world.down, world.cuts, step
-        if self._stuck_keys and obstacles != self._obstacles:
-            self._stuck_keys = [key for key in self._stuck_keys if key in flights]
-            for key in self._stuck_keys:
-                if why_not_deliverable(state, flights[key]) is None:
-                    return MessageAction("deliver", key)
-        self._obstacles = obstacles  # not before, since one change may unblock several messages
-        # Then come the messages that have not been examined yet.
-        unobstructed = is_unobstructed(world)
+            self._first_unseen = min(state.flights, default=state.keys)
+        unobstructed = is_unobstructed(state.world)
         while self._first_unseen < state.keys:
-            flight = flights.get(self._first_unseen)
-            if flight is not None:
-                if (unobstructed and not flight.held) or why_not_deliverable(state, flight) is None:
-                    return MessageAction("deliver", self._first_unseen)
-                self._stuck_keys.append(self._first_unseen)
+            flight = state.flights.get(self._first_unseen)
+            is_free = flight is not None and unobstructed and not flight.held
+            if is_free or (flight is not None and not self._put_aside(state, flight)):
+                return self._first_unseen
             self._first_unseen += 1
         return None
+
+    def _put_aside(self, state: State, flight: InFlightMessage) -> bool:
+        """Remember a message as queued or blocked. Return False if it can be delivered instead."""
+        why = why_not_deliverable(state, flight)
+        if why is None:
+            return False
+        stuck = self._blocked if why.kind in LASTING_OBSTACLES else self._queued
+        stuck.append(flight.key)
+        return True
 
 
 def pick_option(world: World, lot: float) -> Fire:

@@ -27,6 +27,7 @@ from playground.core.step import start_nodes
 from playground.protocol import Map, Model, Property
 from playground.session.bivalence import BivalentSchedule
 from playground.session.branch import Branch
+from playground.session.budget import LOOKAHEAD_WORK
 from playground.session.events import StepRecord, step_record
 from playground.session.finishing import finish, finish_program
 from playground.session.given import add_past, list_timer_steps, read_given, refuse_violations
@@ -211,12 +212,18 @@ class Session:
     def judge(self) -> Computation[Judgement]:
         """Work like `judging`, and also tell which open goals are undecided."""
         if self._verdicts is None or self._verdicts[0] is not self.state:
-            workload = []
-            with suppress(BadInput):  # a script runs even if the workload does not fit its set-up
-                workload = self.protocol.workload(self.nodes)
-            judgement = yield from verdicts(self.history, self.properties, workload)
-            self._verdicts = self.state, judgement
+            yield from self.judge_anew(LOOKAHEAD_WORK)
+        assert self._verdicts
         return self._verdicts[1]
+
+    def judge_anew(self, work: int) -> Computation[None]:
+        """Compute the verdicts with this budget, and keep them until the session moves."""
+        workload = []
+        with suppress(BadInput):  # a script runs even if the workload does not fit its set-up
+            workload = self.protocol.workload(self.nodes)
+        judgement = yield from verdicts(self.history, self.properties, workload, work)
+        self._verdicts = self.state, judgement
+        self._outlook = None
 
     def foresee(self) -> Computation[Outlook]:
         """Work like `judging`, and also find why goals are stuck, and who waits in vain."""

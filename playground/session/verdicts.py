@@ -12,8 +12,9 @@ A safety property holds or is violated.  A goal has one of these verdicts:
 A finite run cannot show that a goal is never reached. So the verdict looks both ways. It looks
 ahead, by continuing a copy of the run under the fair schedule (`look_ahead`), until the goals hold,
 nothing can happen, or a state recurs. And it looks back, for a cycle that the run itself has
-completed (`livelocked_goals`). Neither changes the session. A goal that a lookahead leaves
-undecided stays open, unless the run has such a cycle.
+completed (`livelocked_goals`). Neither changes the session, and both have a limit on their work
+(`budget`). A goal that a lookahead leaves undecided is *unknown*. Its status stays open, unless the
+run has such a cycle.
 """
 
 from __future__ import annotations
@@ -32,10 +33,10 @@ from playground.protocol.detector import Oracle
 from playground.session.blame import Blame as Blame
 from playground.session.blame import blame as blame
 from playground.session.blame import is_guaranteed as is_guaranteed
-from playground.session.budget import Budget
+from playground.session.budget import LOOKAHEAD_WORK, Budget, estimate_step
 from playground.session.environment import unsubmitted_requests
 from playground.session.history import History
-from playground.session.live import SettlingSchedule
+from playground.session.live import LiveSchedule, SettlingSchedule
 from playground.session.schedule import FairSchedule, Schedule
 from playground.session.state import BrokenProperty, State
 from playground.session.transitions import (
@@ -52,10 +53,13 @@ Status = Literal["holds", "violated", "reached", "blocked", "livelock", "open"]
 FAILURES: frozenset[Status] = frozenset({"violated", "blocked", "livelock"})
 
 FAIR_STEPS = 5_000
-"""The length of the fair run that is tried before a goal is called open."""
+"""The most steps of a fair run. A lookahead has usually spent its budget before."""
 
 LIVE_STEPS = 1_000
 """The length of the live run that is tried when the fair run is inconclusive."""
+
+FAIR_SHARE = 0.75
+"""The part of a lookahead's budget that the fair run may spend, if a live run may follow."""
 
 MAX_TIMEOUT_ROUNDS = 20
 """The number of rounds of timeouts after which a fair run is assumed to hold endless elections."""
@@ -65,11 +69,11 @@ MAX_DISCARDS = 40
 which an attacker has interfered, so that a failing handler only discards its event.
 """
 
-CYCLE_SEARCH_STEPS = 2_000
-"""The number of recent steps that are searched for a cycle."""
+LOOK_BACK_SHARE = 0.4
+"""The work of searching the run so far for a cycle, relative to that of the lookahead."""
 
-CYCLE_SEARCH_MESSAGES = 50_000
-"""The total number of in-flight messages to examine when searching past states for a cycle."""
+COMPARED_MESSAGE_WORK = 4
+"""The work for each message in a past state. A lookahead compares only states that have none."""
 
 T = TypeVar("T")
 
@@ -100,7 +104,10 @@ class Judgement(NamedTuple):
 
 
 def verdicts(
-    history: History, properties: tuple[Property, ...], workload: Sequence[protocol.Ask] = ()
+    history: History,
+    properties: tuple[Property, ...],
+    workload: Sequence[protocol.Ask] = (),
+    work: int = LOOKAHEAD_WORK,
 ) -> Computation[Judgement]:
     """Compute the verdict of each property on the run so far."""
     state = history.state
@@ -108,19 +115,23 @@ def verdicts(
     unreached = [p for p in properties if statuses[p.name] == "open"]
     if not (state.step and unreached):  # at step 0 there has been no input yet
         return Judgement(statuses)
-    future = yield from look_ahead(state, properties)
-    livelocked = yield from livelocked_goals(history, {p.name for p in unreached}, future.goals)
+    budget = Budget(work)
+    future = yield from look_ahead(state, properties, budget=budget)
+    names = {p.name for p in unreached}
+    livelocked = yield from livelocked_goals(history, names, future.goals, work)
+    missed = tuple(p for p in unreached if p.name not in future.goals)
+    unknown = set(filter(future.is_undecided, names))
     waiting: set[str] = set()
     # If the continuation ends or repeats, a goal may still only be waiting for an input. Such a
-    # goal keeps its verdict "open".
-    if future.period is not None:
-        missed = tuple(p for p in unreached if p.name not in future.goals)
-        requests = (yield from unsubmitted_requests(history, workload)) if missed else []
-        waiting = yield from _reached_with_inputs(future.state, missed, requests)
+    # goal keeps its verdict "open", and so does one for which the budget did not suffice to tell.
+    if missed and future.period is not None:
+        requests = yield from unsubmitted_requests(history, workload)
+        waiting, unknown = yield from _try_inputs(future.state, missed, requests, budget)
+        waiting |= unknown
     not_waiting = (p for p in unreached if p.name not in waiting)
     statuses |= {p.name: future.goal_status(p, p.name in livelocked) for p in not_waiting}
-    still_open = (name for name, status in statuses.items() if status == "open")
-    return Judgement(statuses, frozenset(filter(future.is_undecided, still_open)), livelocked)
+    still_open = frozenset(name for name in unknown if statuses[name] == "open")
+    return Judgement(statuses, still_open, livelocked)
 
 
 def quick_verdicts(state: State, properties: Iterable[Property]) -> dict[str, Status]:
@@ -140,24 +151,44 @@ def quick_verdicts(state: State, properties: Iterable[Property]) -> dict[str, St
     return statuses
 
 
-def _reached_with_inputs(
-    state: State, goals: tuple[Property, ...], requests: list[Ask]
-) -> Computation[set[str]]:
-    """Return the goals that a stalled run would reach if users submitted further inputs.
+def _try_inputs(
+    state: State, goals: tuple[Property, ...], requests: list[Ask], budget: Budget
+) -> Computation[tuple[set[str], set[str]]]:
+    """Return the goals that a stalled run would reach if users submitted further inputs, and those
+    for which that is unknown.
 
-    These are `requests` and the inputs that users must eventually give, such as releasing a lock.
+    The inputs are `requests` and those that users must eventually give, such as releasing a lock.
     """
     names = {p.name for p in goals}
     reached: set[str] = set()
     last_step = state.step + FAIR_STEPS
     while reached < names and state.step < last_step:
-        future = yield from look_past_inputs(state, requests or required_inputs(state.world), goals)
+        asks = requests or required_inputs(state.world)
+        future = yield from look_past_inputs(state, asks, goals, budget=budget)
         if future is None:
             break
         state = future.state
         requests = []
         reached |= names & set(state.goals)
-    return reached
+        if future.period is None and budget.is_spent:
+            return reached, names - reached
+    return reached, set()
+
+
+def look_ahead_with_owed_inputs(
+    state: State, goals: tuple[Property, ...], watch: Watcher | None, budget: Budget
+) -> Computation[Continuation]:
+    """Continue fairly. Whenever the run stalls, supply the inputs that users must eventually give,
+    such as the release of a lock, as a goal's verdict does.
+    """
+    future = yield from look_ahead(state, goals, watch, budget)
+    while future.period is not None and any(goal.name not in future.goals for goal in goals):
+        owed = required_inputs(future.state.world)
+        later = yield from look_past_inputs(future.state, owed, goals, watch, budget)
+        if later is None:
+            break
+        future = later
+    return future
 
 
 def look_past_inputs(
@@ -320,20 +351,30 @@ def look_ahead(
     Once all goals are reached, stop before the next timer, because a protocol whose logs keep
     growing never repeats a state.
     """
+    budget = budget or Budget()
     goals = [p for p in properties if p.kind == "eventually"]
-    names = {p.name for p in goals}
     monitor = Monitor(goals, state.world.rules.observed)
     state = release_held(state, monitor)
-    run = FairRun(lambda state: names <= set(state.goals))
-    end = yield from run_schedule(run, state, monitor, FAIR_STEPS, watch, budget)
+
+    def are_reached(now: State) -> bool:
+        return all(goal.name in now.goals for goal in goals)
+
+    lacks_report = LiveSchedule(properties).report(state) is not None
+    fair_budget = budget.share(FAIR_SHARE) if lacks_report else budget
+    run = FairRun(are_reached)
+    end = yield from run_schedule(run, state, monitor, FAIR_STEPS, watch, fair_budget)
     keeps_changing = run.period is not None and run.period > 1
-    if run.storm or (end.clock.hinted and keeps_changing):  # hinted: it uses `restart_timer`
-        # The fair run kept deposing healthy leaders, which says nothing about the protocol.
-        live = SettlingSchedule(properties, lambda s: names <= set(s.goals), by_rank=True)
-        end = yield from run_schedule(live, state, monitor, LIVE_STEPS, watch, budget)
-        # A live run that has settled counts as a cycle in which the nodes do not change.
-        return Continuation(1 if live.is_steady(end) else run.period, end)
-    return Continuation(run.period, end)
+    # The fair run kept deposing healthy leaders, which says nothing about the protocol.
+    deposes = run.storm or (end.clock.hinted and keeps_changing)  # hinted: it uses `restart_timer`
+    # Retries kept piling up, perhaps only because no failure detector has named a new leader.
+    piles_up = lacks_report and fair_budget.is_spent and run.period is None and not are_reached(end)
+    if not (deposes or piles_up):
+        return Continuation(run.period, end)
+    live = SettlingSchedule(properties, are_reached, by_rank=True)
+    end = yield from run_schedule(live, state, monitor, LIVE_STEPS, watch, budget)
+    if deposes and live.is_steady(end):  # this counts as a cycle in which the nodes do not change
+        return Continuation(1, end)
+    return Continuation(None if budget.is_spent else run.period, end)
 
 
 def release_held(state: State, monitor: Monitor) -> State:
@@ -352,12 +393,12 @@ def run_schedule(
     budget: Budget | None = None,
 ) -> Computation[State]:
     """Return the state after up to `steps` steps of a schedule, or once the budget is spent."""
+    budget = budget or Budget()
     for _ in range(steps):
         yield
-        if budget:
-            if budget.is_spent:
-                break
-            budget.spend(state)
+        if budget.is_spent:
+            break
+        budget.spend(state)
         action = schedule.next(state)
         if action is None:
             break
@@ -372,7 +413,7 @@ def run_schedule(
 
 
 def livelocked_goals(
-    history: History, goals: set[str], reachable: Iterable[str] = ()
+    history: History, goals: set[str], reachable: Iterable[str] = (), work: int = LOOKAHEAD_WORK
 ) -> Computation[dict[str, range]]:
     """Return the goals that have not been reached since the run completed a cycle without them,
     each with the steps of the latest such cycle.
@@ -380,14 +421,18 @@ def livelocked_goals(
     `reachable` are the goals that a fair continuation would reach. Some cycles do not count against
     those, such as that of a heartbeat while the message that they need is still in flight.
     """
-    # Comparing a state costs time for each message in flight, so with many, fewer are compared.
-    steps = min(CYCLE_SEARCH_STEPS, CYCLE_SEARCH_MESSAGES // (len(history.state.flights) + 1))
-    first = max(0, history.step - steps)
+    first = max(0, history.step - count_steps_to_look_back(history.state, work))
     detector = _LivelockDetector(first, history.at(first).world, goals, set(reachable))
     for step, state in _walk_states(history, first + 1):
         yield
         detector.observe(step, history.action(step), state)
     return detector.livelocked
+
+
+def count_steps_to_look_back(state: State, work: int = LOOKAHEAD_WORK) -> int:
+    """Return how many of the steps that led to a state are searched for a cycle."""
+    step_work = estimate_step(state) + COMPARED_MESSAGE_WORK * len(state.flights)
+    return int(work * LOOK_BACK_SHARE) // step_work
 
 
 class _LivelockDetector:

@@ -25,7 +25,13 @@ from playground.protocol import Clash
 from playground.session.long_run import Slices
 from playground.session.session import Session
 from playground.session.state import State
-from playground.session.verdicts import CYCLE_SEARCH_STEPS, FAILURES, Status, blame, run_to_end
+from playground.session.verdicts import (
+    FAILURES,
+    Status,
+    blame,
+    count_steps_to_look_back,
+    run_to_end,
+)
 from playground.text.english import add_full_stop
 from playground.text.errors import BadInput
 from playground.why.change import Change
@@ -56,7 +62,7 @@ EARLIER_CYCLE_STEPS = 200
 T = TypeVar("T")
 
 _Work = Generator[int | None, None, T]
-"""Yields the number of replayed steps, or None or 0 during other work, and returns a result."""
+"""Yields the number of replayed steps, None for a step of a verdict, or 0 during other work."""
 
 
 def explain(session: Session, name: str | None = None) -> Explanation | None:
@@ -69,16 +75,21 @@ def explain(session: Session, name: str | None = None) -> Explanation | None:
 
 
 def explain_in_slices(session: Session, name: str | None = None) -> Slices[Explanation | None]:
-    """Work like `explain`, yielding the number of steps replayed so far."""
-    spent = 0
+    """Work like `explain`, yielding the number of steps replayed or looked ahead so far."""
+    replayed = 0
+    looked_ahead = 0
     work = _explain(session, name)
     while True:
         try:
-            spent = max(spent, next(work) or 0)
+            progress = next(work)
         except StopIteration as stop:
             found: Explanation | None = stop.value
             return found
-        yield spent
+        if progress is None:
+            looked_ahead += 1
+        else:
+            replayed = max(replayed, progress)
+        yield min(looked_ahead + replayed, MAX_REPLAYED_STEPS)
 
 
 def _explain(session: Session, name: str | None) -> _Work[Explanation | None]:
@@ -98,8 +109,8 @@ def _explain(session: Session, name: str | None) -> _Work[Explanation | None]:
         yield from _examine_replays(session, found)
     except ReplayRaised as error:
         found.limit = add_full_stop(f"The needed faults are unknown: without one of them, {error}")
-    except OutOfSteps:
-        found.limit = f"The replays stopped at their limit of {MAX_REPLAYED_STEPS:,} events."
+    except OutOfSteps as error:
+        found.limit = str(error)
     return found
 
 
@@ -143,7 +154,8 @@ def _examine_run(session: Session, name: str, failures: dict[str, Status]) -> Sl
             found.facts = yield from find_facts(run, failed)
         found.replies = find_replies(run, found.facts)
     elif found.verdict == "livelock":
-        found.cycle = yield from find_cycle(run.moves[-CYCLE_SEARCH_STEPS:])
+        recent = count_steps_to_look_back(run.last) + 1  # the state before a cycle counts too
+        found.cycle = yield from find_cycle(run.moves[-recent:])
     return found
 
 

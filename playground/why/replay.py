@@ -5,7 +5,7 @@ impossible, and those are skipped, so that every replay is a real run of the pro
 the original schedule as far as it can.
 
 A safety property fails if it is violated by the end of the schedule. A goal fails unless a fair
-continuation reaches it.
+continuation reaches it. If that is given up, the replay has no result and raises `Undecided`.
 
 Matching messages
 -----------------
@@ -74,7 +74,16 @@ NO_KEY = -1
 
 
 class OutOfSteps(Exception):
-    """Raised when the replays have used up their steps."""
+    """Raised when the replays have used up their steps. Its message says so to the user."""
+
+
+class Undecided(OutOfSteps):
+    """Raised when a continuation was given up, so that its replay neither fails nor passes."""
+
+    def __init__(self) -> None:
+        super().__init__(
+            "The rest is unknown: a replay neither ended nor repeated itself within its budget."
+        )
 
 
 class Rerun(NamedTuple):
@@ -137,6 +146,8 @@ class Replayer:
         last = change.at_end(replay.state) if change.at_end else replay.state
         if self.blocked:
             end = yield from continue_fairly(last, self.property, len(self.run.moves), self.spend)
+            if end.is_undecided:
+                raise Undecided
             fails = self.property.name not in end.last.goals
             steps = replay.steps + end.steps
             outcome = Rerun(fails, steps, end.last, last.outside, end.repeats)
@@ -167,7 +178,8 @@ class Replayer:
         """Count a step, and return the total. Raises OutOfSteps."""
         self.spent += 1
         if self.spent > MAX_REPLAYED_STEPS:
-            raise OutOfSteps
+            limit = f"{MAX_REPLAYED_STEPS:,} events"
+            raise OutOfSteps(f"The replays stopped at their limit of {limit}.")
         return self.spent
 
 

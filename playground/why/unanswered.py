@@ -18,11 +18,10 @@ from playground.why.change import Change
 from playground.why.continuation import continue_fairly
 from playground.why.explanation import Explanation
 from playground.why.faults import find_needed, list_faults
-from playground.why.replay import MAX_REPLAYED_STEPS, OutOfSteps, Replayer, Rerun
+from playground.why.replay import OutOfSteps, Replayer, Rerun, Undecided
 from playground.why.rows import Row, cite, make_heading
 from playground.why.run import RecordedRun, read_run
 from playground.why.stall import explain_stall
-from playground.why.waiting.repairs import MAX_LATE_STEPS
 
 
 @eventually()
@@ -32,10 +31,7 @@ def _never(system: System) -> bool:
 
 
 class _RequestReplayer(Replayer):
-    """A replay fails if it leaves one of the given requests without an answer.
-
-    No goal ends its fair continuation, so that has a limit.
-    """
+    """A replay fails if it leaves one of the given requests without an answer."""
 
     def __init__(self, run: RecordedRun, requests: set[tuple[Pid, Input]]) -> None:
         super().__init__(run, _never, blocked=False)
@@ -44,8 +40,10 @@ class _RequestReplayer(Replayer):
     def replay(self, change: Change) -> Slices[Rerun]:
         rerun = yield from super().replay(change)
         move = len(self.run.moves)
-        end = yield from continue_fairly(rerun.last, _never, move, self.spend, MAX_LATE_STEPS)
+        end = yield from continue_fairly(rerun.last, _never, move, self.spend)
         fails = not self._requests.isdisjoint(_list_open(end.last.requests))
+        if fails and end.is_undecided:
+            raise Undecided
         steps = rerun.steps + end.steps
         return rerun._replace(fails=fails, steps=steps, last=end.last, repeats=end.repeats)
 
@@ -81,8 +79,8 @@ def _replay(replayer: Replayer) -> Slices[list[Row]]:
         found.needed = needed or None  # the sentence for no needed fault speaks of a goal
         if any(request.pending and not request.crashed for request in stalled.last.requests):
             yield from explain_stall(found, replayer, stalled, needed)
-    except OutOfSteps:
-        found.limit = f"The replays stopped at their limit of {MAX_REPLAYED_STEPS:,} events."
+    except OutOfSteps as error:
+        found.limit = str(error)
     return found.rows(verdict=False)
 
 

@@ -13,9 +13,6 @@ from tests.why.claims import list_false_claims
 from tests.why.explanations import lesson
 from tests.why.random_runs import list_runs, make_duel
 
-# With a client down, the verdicts of the lock service alone take minutes.
-PROTOCOLS = [name for name in names() if name != "coordination/lock_service"]
-
 
 def assert_explained_truthfully(label, session):
     found, verdicts = explain(session), session.verdicts()
@@ -30,7 +27,7 @@ def assert_explained_truthfully(label, session):
 
 
 @pytest.mark.sampled
-@pytest.mark.parametrize("name", PROTOCOLS)
+@pytest.mark.parametrize("name", names())
 @pytest.mark.flagship
 def test_claims_about_a_few_random_runs_are_true(name):
     for label, session in list_runs(name, range(2)):
@@ -38,14 +35,14 @@ def test_claims_about_a_few_random_runs_are_true(name):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", PROTOCOLS)
+@pytest.mark.parametrize("name", names())
 def test_claims_about_many_random_runs_are_true(name):
     for label, session in list_runs(name, range(2, 20)):
         assert_explained_truthfully(label, session)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", PROTOCOLS)
+@pytest.mark.parametrize("name", names())
 def test_claims_about_runs_with_steady_timeouts_are_true(name):
     for seed in range(4):
         assert_explained_truthfully(seed, make_duel(load(name), seed))

@@ -18,9 +18,6 @@ from tests.why.wait_claims import (
 
 SEEDS = range(4)
 
-ENDLESS = {"coordination/lock_service", "replication/azure_stream", "timing/ntp"}
-"""Protocols whose states never repeat after a fault, so that one verdict takes many seconds."""
-
 
 def run_randomly(name, seed):
     """Return a short run with a partition, crashes, recoveries and losses, by the seed."""
@@ -40,7 +37,7 @@ def run_randomly(name, seed):
 
 
 @pytest.mark.sampled
-@pytest.mark.parametrize("name", [name for name in names() if name not in ENDLESS])
+@pytest.mark.parametrize("name", names())
 def test_each_claim_about_waiting_holds_in_a_fresh_session(name):
     for seed in SEEDS:
         session = run_randomly(name, seed)

@@ -23,6 +23,7 @@ from playground.core.errors import MissingKey
 from playground.protocol import Message, Property
 from playground.protocol.detector import CLASSES, classes
 from playground.protocol.model import Assumption
+from playground.session.budget import LOOKAHEAD_WORK
 from playground.session.oracle import scenes
 from playground.session.playback.fields import FieldCondition, parse_comparison, split_field_name
 from playground.session.playback.outside import (
@@ -38,6 +39,7 @@ from playground.session.verdicts import Status, bugs, run_to_end
 from playground.text.errors import BadInput, describe_unknown, nearest_name, suggest_choice
 from playground.text.grammar import parse
 from playground.text.property_names import find_property, full_title, name_in_sentence
+from playground.text.verdict import STUCK
 from playground.values import Record, text
 
 COUNT_KEYS = ("in_flight", "messages")
@@ -51,6 +53,11 @@ STATUSES_BY_KIND: dict[str, tuple[Status, ...]] = {
     "between": ("holds", "violated"),
     "eventually": ("reached", "blocked", "livelock", "open", "violated"),
 }
+
+EXPECTATION_WORK = 30 * LOOKAHEAD_WORK
+"""The budget for a goal that a scenario expects to be stuck, if the usual one leaves it open. A
+large set-up needs more, and a late verdict is better than an expectation that fails wrongly.
+"""
 
 
 class Expectation(Record):
@@ -130,6 +137,8 @@ def compare(session: Session, step: int, what: str, expected: Any) -> list[Expec
     if split_field_name(session, what):
         return [_compare_field(session, step, what, expected)]
     p = _find_property(session, what)
+    if expected in STUCK and session.verdicts()[p.name] == "open":
+        run_to_end(session.judge_anew(EXPECTATION_WORK))
     status = session.verdicts()[p.name]
     # A cycle that a repair ends has the status "livelock", and is shown as blocked. Both are right.
     word = run_to_end(session.foresee()).stalls[p.name].word if status == "livelock" else status

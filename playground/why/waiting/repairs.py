@@ -21,6 +21,7 @@ from typing import NamedTuple
 
 from playground.core import CannotStep, Crash, Cut, Envelope, Heal, Recover, World
 from playground.protocol import Pid
+from playground.session.budget import LOOKAHEAD_WORK
 from playground.session.long_run import Slices
 from playground.session.state import State
 from playground.session.transitions import SessionAction, advance
@@ -31,8 +32,8 @@ from playground.why.replay import Replayer
 from playground.why.run import ReplayedStep, route_of
 from playground.why.waiting.standstill import Standstill
 
-MAX_LATE_STEPS = 1_000
-"""The length of the run after a late repair. The limit leaves steps for the other replays."""
+LATE_WORK = LOOKAHEAD_WORK // 2
+"""The budget of the run after a late repair, which only supplies messages and need not end."""
 
 MAX_SINGLE_REPAIRS = 4
 """The number of needed faults that are also undone one at a time, at a replay each."""
@@ -102,7 +103,7 @@ def continue_after(
         state = result.state
     if not steps:
         return None
-    end = yield from continue_fairly(state, replayer.property, move, replayer.spend, MAX_LATE_STEPS)
+    end = yield from continue_fairly(state, replayer.property, move, replayer.spend, LATE_WORK)
     return Repair(steps + end.steps, end.last, is_late=True)
 
 
