@@ -159,6 +159,11 @@ class Violation:
             raise CoreMismatch(message)
         return cls(broken, verdict, trace, worlds[-1], minimal, tuple(describe_breaches(breaches)))
 
+    def phrase(self) -> str:
+        """Return "agreement is violated" or "decided may never be reached", for older programs."""
+        is_missed = self.property.kind == "eventually" and self.verdict != LOST_GOAL_VERDICT
+        return f"{self.property.name} {'may never be reached' if is_missed else 'is violated'}"
+
     def heading(self, noun: str = "counterexample") -> str:
         """Return a title for the trace that says how short it is."""
         return HEADINGS[self.minimal].format(noun)

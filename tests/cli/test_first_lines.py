@@ -69,7 +69,7 @@ def served(system):
     return False
 
 def setup(counts: bool = False):
-    return {"c": Client(counts=counts)}
+    return [Client("c", counts=counts)]
 
 def model(nodes):
     return Model()
@@ -95,7 +95,7 @@ REPORTS = {
     "fuzz mine.py --set bug=idle --steps 500 --jobs 1": "Unknown whether the change Idle is safe: ",
     "fuzz mine.py --set bug=hopeful --property unanimity --jobs 1": "unanimity is violated (",
     "fuzz waiting.py --steps 200 --jobs 1": "served may never be reached: blocked",
-    "fuzz waiting.py --set counts=true --steps 200 --jobs 1": "Unknown whether served is ever ",
+    "fuzz waiting.py --set counts=true --steps 3000 --jobs 1": "Unknown whether served is ever ",
 }
 
 
@@ -149,7 +149,7 @@ def test_so_does_a_result_of_the_library() -> None:
         "Complete: ": search(commit, setup=small),
         "No violation found in ": search(commit, bounds=Bounds(states=5)),
         "Unknown: no property was checked": search(commit, [], setup=small),
-        "no_unilateral_abort is violated: ": search(commit, faults=crash, setup=wrong),
+        "unanimity is violated (": search(commit, faults=crash, setup=wrong),
         "served may never be reached: blocked": search("waiting.py"),
         "No violation found. ": fuzz(commit, 100),
         "served may never be reached": fuzz("waiting.py", 200),
