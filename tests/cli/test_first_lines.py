@@ -6,13 +6,16 @@ import ast
 import re
 import shlex
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
+from playground.fuzz.finding import Finding
 from playground.portfolio.report import answer_request
 from playground.search.inputs import parse_inputs
 from playground.search.request import SearchRequest
+from playground.session.blame import Blame
 from playground.session.session import Session
 from playground.testing import Bounds, Faults, fuzz, load, search
 from playground.text.verdict import Verdict
@@ -42,34 +45,24 @@ class Hopeful(Participant):
         self.apply_outcome("commit")
 """
 
-# A client waits for an answer that never comes. With `counts`, its retries never repeat a state.
 WAITING = """
 from playground.protocol import *
 
 class Go(Input): ...
-class Again(Timer): ...
 
 class Client(Role):
-    counts: bool = False
-    tries: int = 0
+    is_waiting: bool = False
 
     @upon(Go)
     def on_go(self):
-        self.tries = 1
-        if self.counts:
-            self.set_timer(Again(), 1)
-
-    @upon(Again)
-    def on_again(self):
-        self.tries += 1
-        self.set_timer(Again(), 1)
+        self.is_waiting = True
 
 @eventually()
 def served(system):
     return False
 
-def setup(counts: bool = False):
-    return [Client("c", counts=counts)]
+def setup():
+    return [Client("c")]
 
 def model(nodes):
     return Model()
@@ -95,7 +88,6 @@ REPORTS = {
     "fuzz mine.py --set bug=idle --steps 500 --jobs 1": "Unknown whether the change Idle is safe: ",
     "fuzz mine.py --set bug=hopeful --property unanimity --jobs 1": "unanimity is violated (",
     "fuzz waiting.py --steps 200 --jobs 1": "served may never be reached: blocked",
-    "fuzz waiting.py --set counts=true --steps 3000 --jobs 1": "Unknown whether served is ever ",
 }
 
 
@@ -165,6 +157,16 @@ def test_play_gives_a_saved_counterexample_its_cause_and_its_numbers(cli) -> Non
     assert "2 events:" in found and len(events.findall(found)) == 2
     assert events.findall(played) == events.findall(found)
     assert "until c recovers" in found and "until c recovers" in played
+
+
+def test_a_stall_without_a_proof_is_unknown_unless_play_finds_the_goal_stuck() -> None:
+    session = Session(load("two_phase_commit"), {"participants": 2})
+    session.say("ask c Begin")
+    goal = session.protocol.property("decided")
+    stall = Finding("no_progress", goal, "", Blame(True), 0, True, session, waited=9)
+    assert stall.headline().startswith(f"{MARK}Unknown whether decided is ever reached: ")
+    session.say("crash c")
+    assert "blocked until c recovers" in replace(stall, waited=10).headline()
 
 
 def list_texts(folder: str) -> Iterator[str]:
