@@ -48,7 +48,9 @@ def name_cause(shown: Verdict, goal: Property, end: Session) -> Verdict:
     played = judge_goals(end).get(goal.name)
     if played is None or played.word not in STUCK:
         return shown
-    return Verdict(played.word, scope=played.scope, detail="" if played.scope else shown.detail)
+    # After "blocked until c recovers", "it is unreachable" would read as a contradiction.
+    is_explained = played.word == "blocked" and played.scope
+    return Verdict(played.word, scope=played.scope, detail="" if is_explained else shown.detail)
 
 
 def add_clash(verdict: Verdict, answer: object) -> Verdict:
