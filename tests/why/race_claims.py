@@ -8,6 +8,14 @@ from playground.protocol.roles import variables
 from playground.session.session import Session
 from playground.session.transitions import CrashInStep, MessageAction
 from playground.values import text
+from playground.why import explain
+
+
+def race_lines(session, name=None):
+    found = explain(session, name)
+    assert_race_is_true(session, found)
+    heading = found.lines.index("A race that this schedule needs:")
+    return [" ".join(line.split()) for line in found.lines[heading + 1 : heading + 4]]
 
 
 def assert_race_is_true(session, found):

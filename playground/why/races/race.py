@@ -43,6 +43,7 @@ class Race(NamedTuple):
     meanwhile   a timeout, crash or suspicion between the sending and the rival that bears on them
     difference  what the node does differently in the other order
     script      the commands that play the other order
+    is_missing  the named message never arrives, not even where a blocked run is continued
     """
 
     late: tuple[LateMessage, ...]
@@ -52,6 +53,13 @@ class Race(NamedTuple):
     meanwhile: Move | None
     difference: Difference
     script: Script
+    is_missing: bool
+
+    @property
+    def skips_work(self) -> bool:
+        """Whether the node would merely do less. A timeout that is spared is no work."""
+        only_spares = bool(self.difference.spared) and not self.difference.gained
+        return only_spares and not is_timeout(self.rival)
 
     @property
     def steps(self) -> set[int]:
@@ -92,6 +100,7 @@ def read_race(session: Session, order: CausalOrder, other: OtherOrder, end: int)
         meanwhile=_find_meanwhile(order, message, flip.before),
         difference=difference,
         script=script,
+        is_missing=message not in order.arrival,
     )
 
 

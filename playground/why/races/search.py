@@ -11,7 +11,8 @@ avoids the failure, and violates no other promise. The limits below trade findin
 time that `why` takes, and cannot make it report a wrong one.
 
 A race must also concern the facts that clash. Almost any failure is avoided if some message that
-never arrives keeps a node from doing its work, so such a race is passed over (`_only_skips_work`).
+never arrives makes a node skip its work. Such a race is named only if that work is the harm itself,
+and no other order does the same work without harm.
 
 For example, p1's timer fires while the reply that would cancel it is in flight. The flip delivers
 the reply just before the timeout. If the replay then keeps the property, that is the race.
@@ -30,15 +31,9 @@ from playground.session.long_run import Slices
 from playground.session.session import Session
 from playground.why.change import Change, Flip
 from playground.why.races.causal_order import CausalOrder, find_node
-from playground.why.races.other_order import Effect, OtherOrder, list_effects
+from playground.why.races.other_order import Difference, Effect, OtherOrder, list_effects
 from playground.why.races.race import Race, read_race
-from playground.why.races.ranking import (
-    Candidate,
-    Clues,
-    could_precede,
-    is_timeout,
-    list_candidates,
-)
+from playground.why.races.ranking import Candidate, Clues, could_precede, list_candidates
 from playground.why.replay import Replayer
 from playground.why.run import Origin, add_deliveries
 
@@ -71,14 +66,16 @@ def find_race(session: Session, replayer: Replayer, clues: Clues) -> Slices[Race
         return None
     if (yield from search.fails_promptly()):  # then no delay is to blame, at most a longer path
         candidates = [each for each in candidates if search.is_triangle(each)]
-    for group in _group_candidates(search, candidates):
-        if race := (yield from _find_best(search, group)):
-            return race
-    return None
+    race = yield from _find_first(search, candidates)
+    if race and race.is_missing and race.skips_work:
+        harmful = [each for each in candidates if each.rank.harms and each.rank.under_way]
+        late = yield from _find_first(search, harmful)
+        return late if late and not late.skips_work else race
+    return race
 
 
-def _group_candidates(search: _RaceSearch, candidates: list[Candidate]) -> list[list[Candidate]]:
-    """Return the groups of candidates in the order in which they are tried.
+def _find_first(search: _RaceSearch, candidates: list[Candidate]) -> Slices[Race | None]:
+    """Return the best race of the first group of candidates that has one.
 
     First come the messages that were overtaken by a causally later one, and then the others. Last,
     the candidates that are not relayed get a second try as relayed ones.
@@ -87,7 +84,10 @@ def _group_candidates(search: _RaceSearch, candidates: list[Candidate]) -> list[
     others = [each for each in candidates if not each.rank.overtaken]
     relayed = [each._replace(relayed=True) for each in candidates if not each.relayed]
     retried = [each for each in relayed if not search.only_escapes_a_fault(each)]
-    return [overtaken, others, retried]
+    for group in overtaken, others, retried:
+        if race := (yield from _find_best(search, group)):
+            return race
+    return None
 
 
 def _find_best(search: _RaceSearch, candidates: list[Candidate]) -> Slices[Race | None]:
@@ -270,20 +270,16 @@ class _RaceSearch:
     def read(self, flipped: OtherOrder) -> Race | None:
         """Return the race for the reader, or None if it is irrelevant or cannot be shown."""
         race = read_race(self._session, self._order, flipped, self._rivals.stop)
-        return None if race is None or self._only_skips_work(flipped.flip, race) else race
+        if race and race.is_missing and race.skips_work and not self._spares_harm(race.difference):
+            return None
+        return race
 
-    def _only_skips_work(self, flip: Flip, race: Race) -> bool:
-        """Check whether a missing message would merely keep a node from sending something.
-
-        That is news only if the node's work is the harm itself: a timeout that fires too early, or
-        a message or output of a step that establishes a clashing fact.
+    def _spares_harm(self, difference: Difference) -> bool:
+        """Check whether the other order spares a message or output of a step that establishes a
+        clashing fact, or the message that such a step receives.
         """
-        difference = race.difference
-        is_missing = flip.messages[0] not in self._order.arrival
-        if not is_missing or is_timeout(race.rival) or difference.gained or not difference.spared:
-            return False
         facts = [move for move in self._order.moves if move.step in self._clues.clashing]
         harm = {*list_effects(facts, difference.pid)}
         received = (move.delivered for move in facts if move.delivered)
         harm |= {Effect(each.message, each.dst) for each in received if each.src == difference.pid}
-        return harm.isdisjoint(difference.spared)
+        return not harm.isdisjoint(difference.spared)
