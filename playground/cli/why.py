@@ -17,7 +17,7 @@ def command(
     ],
     until: UntilOption = None,
     prop: Annotated[
-        str | None, option("--property NAME", "Explain this one, not the first to fail.")
+        str | None, option("--property NAME", "Explain this one, not the main failure.")
     ] = None,
     seed: Seed = None,
     as_json: JSON = False,
@@ -47,7 +47,7 @@ def command(
         if not prop and (rows := run_to_end(explain_unanswered(session))):
             print_rows(rows)
         else:
-            print_text(describe_no_failure(prop))
+            print_text(describe_no_failure(session, prop))
     else:
         print_explanation(found)
         if found.others and not prop:

@@ -55,6 +55,7 @@ class ClientRequest(Record):
     """An input to a node.
 
     reply      the first output that answered it
+    sequel     its node's next output, if neither declares its replies, so that it may be the answer
     replies    the answer of each node that has given one, with its step
     crashed    its node crashed while it was pending
     abandoned  its client no longer waits for it
@@ -80,6 +81,7 @@ class ClientRequest(Record):
     shared: bool = False
     displaced: tuple[Input, ...] = ()
     step: int = 0
+    sequel: Output | None = None
 
     @property
     def pending(self) -> bool:
@@ -121,11 +123,13 @@ def _find_earlier_decision(ask: Ask, decisions: dict[Pid, Output]) -> Output | N
 
 
 def can_be_answered(request: ClientRequest, world: World) -> bool:
-    """Return False if waiting for a reply is pointless, as far as the protocol's source shows.
+    """Return False if waiting for a reply is pointless, or if the reply may have gone unrecognised.
 
     An input without a declared reply can only be answered by a Decision, which the modules of its
     node would have to mention. Those of layers are not examined, so a node with layers may answer.
     """
+    if request.sequel is not None:
+        return False
     node = world.nodes[request.pid]
     if declared_reply(request.input) or node.layers:
         return True
@@ -160,8 +164,10 @@ def record_output(requests: Requests, pid: Pid, record: OutputRecord) -> Request
     rule = reply_rule(output)
     if rule:
         found = _match_by_rule(requests, pid, output, rule)
-    else:
+    elif isinstance(output, Decision):
         found = _match_by_default(requests, pid, output)
+    else:
+        return _record_sequel(requests, pid, output)
     if not found:
         return requests
     updated = [*requests]
@@ -175,6 +181,18 @@ def record_output(requests: Requests, pid: Pid, record: OutputRecord) -> Request
         first = output if request.reply is None else request.reply
         updated[index] = replace(request, reply=first, replies=request.replies.set(pid, record))
     return tuple(updated)
+
+
+def _record_sequel(requests: Requests, pid: Pid, output: Output) -> Requests:
+    """Mark the requests for which an output without a reply rule may be meant."""
+
+    def may_be_meant(request: ClientRequest) -> bool:
+        is_first = request.pid == pid and request.sequel is None and request.pending
+        return is_first and not declared_reply(request.input)
+
+    if not any(map(may_be_meant, requests)):
+        return requests
+    return tuple(replace(each, sequel=output) if may_be_meant(each) else each for each in requests)
 
 
 def record_heal(requests: Requests, world: World) -> Requests:
@@ -235,8 +253,6 @@ def _match_by_default(requests: Requests, pid: Pid, output: Output) -> list[int]
     Choose the node's pending request with the most equal field values. On a tie, prefer one that
     no crash has interrupted, and then the oldest.
     """
-    if not isinstance(output, Decision):
-        return []
 
     def likelihood(index: int) -> tuple[int, bool]:
         asked = requests[index].input

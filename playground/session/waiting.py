@@ -9,7 +9,7 @@ from playground.core import World
 from playground.core.client_programs import required_inputs
 from playground.protocol import Input, Pid, Property
 from playground.protocol.detector import Oracle
-from playground.protocol.replies import expects_reply
+from playground.protocol.replies import declared_reply, expects_reply
 from playground.protocol.roles import stack
 from playground.session.live import LiveSchedule
 from playground.session.requests import ClientRequest, can_be_answered
@@ -59,13 +59,14 @@ def list_unanswered(state: State, spell: Callable[[Input], str] = spell_event) -
         pid = request.pid
         why = "a later sequence replaced it"
         found += [Unanswered(pid, spell(lost), False, why) for lost in request.displaced]
-        if request.reply is None and expects_reply(request.input):
+        if request.reply is None and request.sequel is None and expects_reply(request.input):
             why = _explain_unanswered(request, world)
             found.append(Unanswered(pid, spell(request.input), True, why))
     for pid, program in world.programs.items():
         why = f"{pid} is down" if pid in world.down else "the run stops before its turn"
         if program.awaited is not None:
-            why = f"{pid} has output no answer to {spell(program.awaited)}"
+            reply = "answer to" if declared_reply(program.awaited) else "Decision for"
+            why = f"{pid} has output no {reply} {spell(program.awaited)}"
         found += [Unanswered(pid, spell(each), False, why) for each in program.inputs]
     return found
 

@@ -86,6 +86,8 @@ def request_outcome(request: ClientRequest, state: State, again_key: str = "") -
         return _judge_replies(request, request.reply, state, offer)
     if not expects_reply(request.input):
         return RequestOutcome("no reply", "no reply expected")
+    if request.sequel is not None:
+        return RequestOutcome("no reply", f"{pid} has since output {event_text(request.sequel)}")
     if not can_be_answered(request, state.world):
         return RequestOutcome("no reply", "submitted; this protocol outputs no Decision as a reply")
     if request.abandoned:

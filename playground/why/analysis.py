@@ -15,7 +15,7 @@ instead, in a copy of the session that is moved back to it. A *move* is a step o
 
 from __future__ import annotations
 
-from collections.abc import Generator, Iterable, Sequence
+from collections.abc import Generator, Sequence
 from dataclasses import replace
 from typing import TypeVar
 
@@ -23,6 +23,7 @@ from playground import protocol
 from playground.core import Ask, Heal, Recover
 from playground.protocol import Clash
 from playground.session.long_run import Slices
+from playground.session.outlook import Outlook
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verdicts import (
@@ -34,11 +35,21 @@ from playground.session.verdicts import (
 )
 from playground.text.english import add_full_stop
 from playground.text.errors import BadInput
+from playground.text.verdict import STUCK
+from playground.views.progress import list_rows
+from playground.views.violation import find_violation
 from playground.why.change import Change
 from playground.why.cycles import find_cycle, find_preemptions
 from playground.why.explanation import Explanation
 from playground.why.facts import find_facts
-from playground.why.faults import Fault, ReplayRaised, find_needed, list_faults
+from playground.why.faults import (
+    Fault,
+    ReplayRaised,
+    find_alternative,
+    find_needed,
+    list_awaited,
+    list_faults,
+)
 from playground.why.known_bug import find_decisive
 from playground.why.lost_state import find_lost_state
 from playground.why.races.ranking import Clues
@@ -68,8 +79,8 @@ _Work = Generator[int | None, None, T]
 def explain(session: Session, name: str | None = None) -> Explanation | None:
     """Explain why a property has failed in the session's run so far, or return None if it has not.
 
-    Without `name`, explain the first violation, or else the first blocked goal, or else the latest
-    block that has ended. Raises BadInput for an unknown property, or if the run is too long.
+    Without `name`, explain the failure that the screen puts first, or else the latest block that
+    has ended. Raises BadInput for an unknown property, or if the run is too long.
     """
     return run_to_end(explain_in_slices(session, name))
 
@@ -96,7 +107,7 @@ def _explain(session: Session, name: str | None) -> _Work[Explanation | None]:
     """Choose a failure and run both stages. Real programs are not replayed."""
     wanted = session.protocol.property(name).name if name else None
     failures = yield from _list_failures(session, wanted)
-    chosen = wanted or _choose_failure(session, failures)
+    chosen = wanted or next(iter(failures), "")
     if chosen not in failures:  # nothing fails now, or not the wanted property
         earlier = yield from _explain_earlier(session, wanted)
         # Its other failures are the present ones, not those of that time.
@@ -115,26 +126,34 @@ def _explain(session: Session, name: str | None) -> _Work[Explanation | None]:
 
 
 def _list_failures(session: Session, wanted: str | None) -> _Work[dict[str, Status]]:
-    """Return the verdict of each failed property, violations first.
+    """Return the status of each failed property, in the screen's order: the violation that the
+    banner names, other violations, stuck goals, and last the violations that are waived.
 
     Checking the goals takes a fair continuation, so it is skipped if a violation will be explained.
     """
-    failures: dict[str, Status] = {b.property: "violated" for b in session.state.broken}
-    if not failures or (wanted and wanted not in failures):
-        verdicts = yield from session.judging()
-        failures |= {name: verdict for name, verdict in verdicts.items() if verdict in FAILURES}
-    return failures
+    state = session.state
+    banner = find_violation(state)
+    alarms = [banner, *state.list_alarms()] if banner else []
+    failures: dict[str, Status] = {each.property: "violated" for each in alarms}
+    violated: dict[str, Status] = {each.property: "violated" for each in state.broken}
+    is_violation = wanted in violated if wanted else bool(alarms)
+    if not is_violation:
+        failures |= yield from _list_stuck_goals(session)
+    return failures | violated
 
 
-def _choose_failure(session: Session, failures: Iterable[str]) -> str:
-    """Return the first failure, or "". A user's change of the protocol need not keep its lemmas,
-    so those then come last.
-    """
-    lemmas = {p.name for p in session.properties if p.lemma and session.changes}
-    return min(failures, key=lambda name: name in lemmas, default="")
+def _list_stuck_goals(session: Session) -> _Work[dict[str, Status]]:
+    """Put last the goals that the banner leaves out, as they only restate who is cut off."""
+    verdicts = yield from session.judging()
+    stuck = [name for name, verdict in verdicts.items() if verdict in STUCK]
+    if len(stuck) > 1:
+        rows = list_rows(session, session.state, (yield from session.foresee()))
+        minor = {row.name for row in rows if not row.is_news}
+        stuck.sort(key=lambda name: name in minor)
+    return {name: verdicts[name] for name in stuck}
 
 
-def _examine_run(session: Session, name: str, failures: dict[str, Status]) -> Slices[Explanation]:
+def _examine_run(session: Session, name: str, failures: dict[str, Status]) -> _Work[Explanation]:
     """Begin the explanation with what the run shows without a replay. Raises BadInput."""
     failed = next(p for p in session.properties if p.name == name)
     broken = next((b for b in session.state.broken if b.property == name), None)
@@ -146,7 +165,13 @@ def _examine_run(session: Session, name: str, failures: dict[str, Status]) -> Sl
     run = yield from read_run(session, last)
     others = tuple(other for other in failures if other != name)
     found = Explanation(failed, failures[name], last, run, others)
-    found.faults = list_faults(run)
+    found.faults = list_faults(run, blocked=broken is None)
+    # The verdict on a violation needs no look at the future.
+    outlook = Outlook() if broken else (yield from session.foresee())
+    found.row = next(row for row in list_rows(session, session.state, outlook) if row.name == name)
+    found.stall = outlook.stalls.get(name)
+    if found.stall and found.stall.until:
+        found.awaited = list_awaited(found.faults, found.stall.until)
     if broken:
         found.message = broken.why
         found.blame = blame(session.state, failed, broken)
@@ -187,12 +212,21 @@ def _examine_replays(session: Session, found: Explanation) -> Slices[None]:
     found.needed = needed
     if found.stalled:
         yield from explain_stall(found, replayer, found.stalled, needed, _read_workload(session))
+        yield from _examine_alternatives(found, replayer)
     decisive = found.bug.steps if found.bug else ()
     clues = Clues(needed, decisive, clashing={fact.step for fact in found.facts})
     for fault in _list_relevant_crashes(found.faults, clues):
-        if lost := (yield from find_lost_state(replayer, fault)):
+        if lost := (yield from find_lost_state(replayer, fault, found.stall)):
             found.lost.append(lost)
     found.race = yield from find_race(session, replayer, clues)
+
+
+def _examine_alternatives(found: Explanation, replayer: Replayer) -> Slices[None]:
+    """Add the other faults that would block the goal by themselves, until none are left."""
+    named = [*(found.needed or ())]
+    while named and (faults := (yield from find_alternative(replayer, found.faults, named))):
+        found.alternatives.append(faults)
+        named += faults
 
 
 def _examine_escape(found: Explanation, replayer: Replayer, fair: Rerun) -> Slices[None]:
@@ -246,7 +280,7 @@ def _explain_earlier(session: Session, wanted: str | None) -> _Work[Explanation 
             # The goal fails in `past`, so `_explain` does not call this function again.
             found = yield from _explain(past, name)
             # A goal that only lacked an input is no block.
-            if found and (found.needed or found.cycle):
+            if found and (found.culprits or found.cycle):
                 found.ended = yield from _find_end_of_block(past, run, states, name)
                 return found
     return None

@@ -31,6 +31,7 @@ def to_json(found: Explanation) -> dict[str, Any]:
         "bug": found.blame.bug if found.blame else None,
         "facts": [*map(_fact_json, found.facts)],
         "faults": _faults_json(found.faults, found.needed),
+        "also_enough": [[fault.move.step for fault in faults] for faults in found.alternatives],
         "known_bug": _bug_json(found.bug) if found.bug else None,
         "lost_state": [*map(_lost_state_json, found.lost)],
         "waits": [*map(_wait_json, found.waits)],
@@ -81,6 +82,7 @@ def _lost_state_json(lost: LostState) -> dict[str, Any]:
         "node": lost.pid,
         "fields": {name: text(value) for name, value in lost.fields},
         "together": lost.together,
+        "repaired": lost.repaired,
     }
 
 
@@ -92,6 +94,7 @@ def _wait_json(wait: Wait) -> dict[str, Any]:
         "faults": wait.steps,
         "enough": wait.enough,
         "together_with": wait.kinds[1:],
+        "ignored": [*map(str, wait.ignored)],
     }
 
 
@@ -108,7 +111,8 @@ def _input_json(ask: Ask) -> dict[str, Any]:
 
 
 def _unanswered_json(requests: tuple[ClientRequest, ...]) -> list[dict[str, Any]]:
-    return [{"node": each.pid, "request": text(each.input)} for each in requests if each.pending]
+    unanswered = (each for each in requests if each.pending and each.sequel is None)
+    return [{"node": each.pid, "request": text(each.input)} for each in unanswered]
 
 
 def _notes_json(notes: dict[int, str]) -> list[dict[str, Any]]:

@@ -11,8 +11,11 @@ from typing import Any
 
 from playground.core import Ask, Envelope
 from playground.protocol import Pid, Property
+from playground.protocol.detector import Oracle
+from playground.session.outlook import Stall
 from playground.session.verdicts import Blame, Status
 from playground.text.styled_text import plain_text
+from playground.views.property_rows import PropertyRow
 from playground.why.as_json import to_json
 from playground.why.cycles import Preemption
 from playground.why.facts import Fact
@@ -22,7 +25,7 @@ from playground.why.lost_state import LostState
 from playground.why.races.race import Race
 from playground.why.replay import Rerun
 from playground.why.replies import Replies
-from playground.why.rows import USUAL_STYLE, Row, Style
+from playground.why.rows import Row
 from playground.why.run import Move, RecordedRun
 from playground.why.waiting.deadlock import Deadlock
 from playground.why.waiting.standstill import Standstill
@@ -35,6 +38,8 @@ class Explanation:
     """Why a property failed.
 
     failed   the property
+    verdict  its status, which is "livelock" for every cycle
+    row      its verdict as the screen and `play` state it; None if only requests are unanswered
     step     the step that violated it, or the last step if it is a goal that is out of reach
     others   the other properties that are known to have failed
     message  the property's own account of the failure, or ""
@@ -43,6 +48,8 @@ class Explanation:
     replies  the messages behind the operations among these facts
     faults   all faults up to `step`
     needed   a minimal set of them with which the schedule still fails; None if not examined
+    alternatives  for a goal, further such sets, each without the faults of those before it
+    awaited  the crashes and partitions for whose end the verdict says that the goal waits
     bug      where the correct code matters, if the run has a known bug
     lost     the state that had to survive a crash
     waits    who waits for which messages, if the goal is blocked
@@ -51,6 +58,7 @@ class Explanation:
     standstill  what the nodes still do at its end
     deadlock  the nodes that wait for each other there
     missing_inputs  inputs after which it would reach the goal
+    stall    the cause that the verdict on a goal names
     escapes  the length of a fair continuation that does reach it
     cycle    the last moves of a livelock that lead back to their first state
     preemptions  who keeps whom from finishing in that cycle
@@ -66,11 +74,14 @@ class Explanation:
     step: int
     run: RecordedRun
     others: tuple[str, ...] = ()
+    row: PropertyRow | None = None
     message: str = ""
     blame: Blame | None = None
     facts: list[Fact] = field(default_factory=list)
     faults: list[Fault] = field(default_factory=list)
     needed: list[Fault] | None = None
+    alternatives: list[list[Fault]] = field(default_factory=list)
+    awaited: list[Fault] = field(default_factory=list)
     bug: Decisive | None = None
     lost: list[LostState] = field(default_factory=list)
     waits: list[Wait] = field(default_factory=list)
@@ -79,6 +90,7 @@ class Explanation:
     standstill: Standstill | None = None
     deadlock: Deadlock | None = None
     missing_inputs: list[Ask] = field(default_factory=list)
+    stall: Stall | None = None
     escapes: int | None = None
     cycle: list[Move] = field(default_factory=list)
     preemptions: list[Preemption] = field(default_factory=list)
@@ -88,6 +100,25 @@ class Explanation:
     stale: dict[int, str] = field(default_factory=dict)
     suspects: dict[int, str] = field(default_factory=dict)
     limit: str = ""
+
+    @property
+    def sufficient(self) -> list[list[Fault]]:
+        """The sets of faults of which each is enough for the failure."""
+        return [self.needed, *self.alternatives] if self.needed else []
+
+    @property
+    def culprits(self) -> list[Fault]:
+        """The faults that are enough for the failure or that the goal waits for, in their order."""
+        named = {f.position for faults in (*self.sufficient, self.awaited) for f in faults}
+        return [fault for fault in self.faults if fault.position in named]
+
+    @property
+    def further_inputs(self) -> list[Ask]:
+        """The missing inputs, unless the verdict has named them, or the run got past the block."""
+        release = self.stall.until if self.stall else None
+        are_reports = all(isinstance(ask.input, Oracle) for ask in self.missing_inputs)
+        is_named = are_reports and release is not None and release.reports
+        return [] if is_named or self.ended else self.missing_inputs
 
     @property
     def decisive(self) -> tuple[int, ...]:
@@ -106,7 +137,7 @@ class Explanation:
     def steps(self) -> tuple[int, ...]:
         """All steps of the run that the explanation cites."""
         steps = {*self.decisive, *self.stale, *self.suspects, *(fact.step for fact in self.facts)}
-        steps.update(fault.move.step for fault in self.needed or ())
+        steps.update(fault.move.step for fault in self.culprits)
         steps.update(each.move.step for each in self.preemptions)
         if self.race:
             steps.update(self.race.steps)
@@ -114,10 +145,10 @@ class Explanation:
             steps.add(self.step)
         return tuple(sorted(steps - {0}))
 
-    def rows(self, verdict: bool = True, style: Style = USUAL_STYLE) -> list[Row]:
+    def rows(self, verdict: bool = True) -> list[Row]:
         """Return the explanation as styled text, without its first lines if `verdict` is false."""
-        opening = describe_verdict(self, style) if verdict else ()
-        return [*opening, *describe_causes(self, style)]
+        opening = describe_verdict(self) if verdict else ()
+        return [*opening, *describe_causes(self)]
 
     @property
     def lines(self) -> list[str]:

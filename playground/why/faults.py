@@ -48,6 +48,7 @@ from playground.protocol import Message, Pid
 from playground.protocol.detector import Accuse
 from playground.protocol.membership import NewView
 from playground.session.long_run import Slices
+from playground.session.release import Release
 from playground.session.state import State
 from playground.session.transitions import (
     CrashInStep,
@@ -61,6 +62,7 @@ from playground.why.good_order import ORDER_ASSUMPTIONS, step_in_order
 from playground.why.replay import Replayer, Rerun
 from playground.why.run import Move, Origin, RecordedRun, ReplayedStep
 from playground.why.subsets import shrink
+from playground.why.succession import list_successions
 
 Kind = Literal[
     "drop",
@@ -100,15 +102,18 @@ class Fault(NamedTuple):
     undo: Change
 
 
-def list_faults(run: RecordedRun) -> list[Fault]:
+def list_faults(run: RecordedRun, blocked: bool = False) -> list[Fault]:
     """Return the faults of a run. A timeout is none, because nearly every run needs its timeouts,
     unless it breaks the model's bound on drift.
+
+    If a goal is `blocked`, undoing a fault also undoes the changes of leader that it has caused.
     """
-    return [
-        Fault(kind, index, move, undo)
-        for index, move in enumerate(run.moves)
-        for kind, undo in _classify(run, index, move)
-    ]
+    faults = []
+    for index, move in enumerate(run.moves):
+        for kind, undo in _classify(run, index, move):
+            successions = list_successions(run, index) if blocked else frozenset()
+            faults.append(Fault(kind, index, move, combine([undo, Change(successions)])))
+    return faults
 
 
 def find_needed(replayer: Replayer, faults: list[Fault]) -> Slices[list[Fault]]:
@@ -116,24 +121,66 @@ def find_needed(replayer: Replayer, faults: list[Fault]) -> Slices[list[Fault]]:
 
     Raises ReplayRaised.
     """
-    run = replayer.run
+    return _shrink_faults(replayer, faults, faults)
+
+
+def find_alternative(
+    replayer: Replayer, faults: list[Fault], named: Iterable[Fault]
+) -> Slices[list[Fault]]:
+    """Return a minimal set of faults that suffices without those already `named`, or []."""
+    positions = {fault.position for fault in named}
+    rest = [fault for fault in faults if fault.position not in positions]
+    if not rest or not (yield from _replay_with(replayer, faults, rest)).fails:
+        return []
+    try:
+        return (yield from _shrink_faults(replayer, faults, rest))
+    except ReplayRaised:  # they suffice, but it is unknown which of them matter
+        return []
+
+
+def _shrink_faults(
+    replayer: Replayer, faults: list[Fault], enough: list[Fault]
+) -> Slices[list[Fault]]:
+    """Return a minimal part of some faults that are `enough`. Raises ReplayRaised."""
     errors: dict[frozenset[int], str] = {}  # by the faults kept, what their replay has raised
 
     def suffices(indices: list[int]) -> Slices[bool]:
-        """Return whether the run still fails with only the faults at these indices."""
-        kept = [faults[index] for index in indices]
-        change = combine([undo_others(faults, kept), _keep_order(replayer, faults, kept)])
-        outcome = yield from replayer.replay(change)
+        outcome = yield from _replay_with(replayer, faults, [enough[index] for index in indices])
         if outcome.error and not outcome.fails:
             errors[frozenset(indices)] = outcome.error
-        return outcome.fails and not _has_other_fault(run, outcome, kept)
+        return outcome.fails
 
-    needed = frozenset((yield from shrink(len(faults), suffices)))
+    needed = frozenset((yield from shrink(len(enough), suffices)))
     # A fault is not shown to be needed if the replay without it only passed because it raised.
     for index in sorted(needed):
         if error := errors.get(needed - {index}):
             raise ReplayRaised(error)
-    return [faults[index] for index in sorted(needed)]
+    return [enough[index] for index in sorted(needed)]
+
+
+def _replay_with(replayer: Replayer, faults: list[Fault], kept: list[Fault]) -> Slices[Rerun]:
+    """Replay the run with only the `kept` faults. It does not fail if that takes another fault."""
+    change = combine([undo_others(faults, kept), _keep_order(replayer, faults, kept)])
+    outcome = yield from replayer.replay(change)
+    if outcome.fails and _has_other_fault(replayer.run, outcome, kept):
+        return outcome._replace(fails=False, error="")
+    return outcome
+
+
+def list_awaited(faults: list[Fault], release: Release) -> list[Fault]:
+    """Return the crashes and partitions that began the outages which a release ends."""
+    down = {*release.recovers}
+    cuts = {*release.world.cuts} if release.heals else set()
+    awaited = []
+    for fault in reversed(faults):
+        match fault.move.action:
+            case Crash(pid) if fault.kind == "crash" and pid in down:
+                down.remove(pid)
+                awaited.append(fault)
+            case Cut(links) if severed := (links - fault.move.before.world.cuts) & cuts:
+                cuts -= severed
+                awaited.append(fault)
+    return awaited[::-1]
 
 
 def _keep_order(replayer: Replayer, faults: list[Fault], kept: list[Fault]) -> Change:

@@ -4,23 +4,28 @@ The candidates are the fields that the crash resets, or that a recovery without 
 replay takes the same crash, but lets some of them keep their values. Fields are reported only if
 such a replay avoids the failure: each that suffices alone, or else a minimal set of them.
 
+A node need not recover for its loss to matter: a property may read the fields of a node that is
+down, and a goal may be blocked even if the node recovers. Then the replays end with that recovery.
+
 A *move* is a step of the recorded run (see `run`). A *crash point* lets a node crash in the middle
 of a later move. `Slices[T]` is a generator that pauses between pieces of work, and returns a T.
 """
 
 from __future__ import annotations
 
+from contextlib import suppress
 from functools import partial
 from typing import Any, NamedTuple
 
-from playground.core import Crash, Recover, World, step
+from playground.core import CannotStep, Crash, Heal, Recover, World, step
 from playground.core.monitor import Monitor
 from playground.protocol import Pid
 from playground.protocol.execution import reset_all
 from playground.session.long_run import Slices
+from playground.session.outlook import Stall
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition, advance, record_verdicts
-from playground.values import replace
+from playground.values import naturally, replace
 from playground.why.change import Change
 from playground.why.facts import Variable, list_changes
 from playground.why.faults import Fault
@@ -37,12 +42,14 @@ class LostState(NamedTuple):
 
     step      the crash, or the recovery without a disk
     together  whether all of them must survive; otherwise any one suffices
+    repaired  whether the outstanding faults must end too, which alone does not reach the goal
     """
 
     step: int
     pid: Pid
     fields: tuple[tuple[str, Any], ...]
     together: bool
+    repaired: bool = False
 
 
 class _Loss(NamedTuple):
@@ -53,27 +60,48 @@ class _Loss(NamedTuple):
     values: Values
 
 
-def find_lost_state(replayer: Replayer, fault: Fault) -> Slices[LostState | None]:
-    """Return what a crash or the loss of a disk had to keep, or None if keeping all is no help."""
+def find_lost_state(
+    replayer: Replayer, fault: Fault, stall: Stall | None
+) -> Slices[LostState | None]:
+    """Return what a crash or the loss of a disk had to keep, or None if keeping all is no help.
+
+    `stall` is the cause that the verdict names, if the failure is a stuck goal.
+    """
     loss = _find_loss(replayer.run, fault)
-    if loss is None or not loss.values:
+    stays_down = all(loss.pid in move.after.world.down for move in replayer.run.moves[loss.move :])
+    is_enough_to_recover = stall is not None and stall.despite is None
+    if not loss.values or (stays_down and is_enough_to_recover):
         return None
+    repaired = stays_down and stall is not None
 
     def suffices(kept: list[int]) -> Slices[bool]:
         # The replay calls this in place of its usual step function, for that one move.
         stepper = partial(_step_keeping, loss.pid, [loss.values[i] for i in kept])
-        return replayer.is_remedy(Change(steppers={loss.move: stepper}))
+        at_end = partial(_end_faults, replayer.monitor) if repaired else None
+        return replayer.is_remedy(Change(steppers={loss.move: stepper}, at_end=at_end))
 
+    # Few failures depend on the fields of a node that stays down, which one replay shows.
+    if stays_down and not (yield from suffices([*range(len(loss.values))])):
+        return None
     kept, together = yield from find_remedies(len(loss.values), suffices)
     if not kept:
         return None
     needed = [loss.values[i] for i in kept]
     fields = tuple((variable.dotted, value) for variable, value in needed)
-    return LostState(fault.move.step, loss.pid, fields, together)
+    return LostState(fault.move.step, loss.pid, fields, together, repaired)
 
 
-def _find_loss(run: RecordedRun, fault: Fault) -> _Loss | None:
-    """Return what a fault makes its node forget, or None if the node never recovers."""
+def _end_faults(monitor: Monitor, state: State) -> State:
+    """Heal the network and recover all nodes, as far as their code can take that."""
+    heal = [Heal()] if state.world.cuts else []
+    with suppress(CannotStep):
+        for action in (*heal, *map(Recover, naturally(state.world.down))):
+            state = advance(state, action, monitor).state
+    return state
+
+
+def _find_loss(run: RecordedRun, fault: Fault) -> _Loss:
+    """Return what a fault makes its node forget."""
     assert isinstance(fault.move.action, Crash | Recover)
     pid = fault.move.action.pid
     if fault.kind == "amnesia":
@@ -82,8 +110,6 @@ def _find_loss(run: RecordedRun, fault: Fault) -> _Loss | None:
     # A crash point takes effect in a later move.
     later = range(fault.position, len(run.moves))
     index = next(i for i in later if pid in run.moves[i].after.world.down)
-    if all(pid in move.after.world.down for move in run.moves[index:]):
-        return None
     crashed = run.moves[index].after.world
     lost = _list_lost_values(pid, _without_crash(run.moves[index], pid), crashed)
     volatile = [(variable, value) for variable, value in lost if not variable.is_stable(crashed)]

@@ -10,7 +10,7 @@ that it led to. That has the message's envelope, and is None if no core action r
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, NamedTuple, assert_never
 
 from playground.core import (
@@ -46,7 +46,7 @@ from playground.text.english import join_words
 from playground.text.signatures import format_labelled
 from playground.text.styled_text import clip, width
 from playground.values import naturally, text
-from playground.why.facts import Fact, Variable, list_changes
+from playground.why.facts import Fact, list_changes
 from playground.why.faults import Fault
 from playground.why.run import Move, ReplayedStep
 
@@ -102,23 +102,19 @@ def _shorten(whole: str) -> str:
     return f"{clip(whole, VALUE_COLUMNS - 1).removesuffix('…')}…"
 
 
-def describe_facts(facts: Sequence[Fact], values: Mapping[Fact, str]) -> str:
-    """Describe facts about one node, naming it once where that reads well. `values` replaces the
-    usual form of their values.
-    """
+def describe_facts(facts: Sequence[Fact]) -> str:
+    """Describe facts about one node, naming it once where that reads well."""
     predicates = [*map(_describe_predicate, facts)]
     if all(predicates):
         return f"{facts[0].pid} {join_words(predicates)}"
-    return ", ".join(describe_fact(fact, values.get(fact, "")) for fact in facts)
+    return ", ".join(map(describe_fact, facts))
 
 
-def describe_fact(fact: Fact, shown: str = "") -> str:
-    """State a fact, as in "p1 crashes" or "a1.promised = 2". `shown` replaces a field's value."""
+def describe_fact(fact: Fact) -> str:
+    """State a fact, as in "p1 crashes" or "a1.promised = 2"."""
     pid = fact.pid
     name = fact.name
     value = fact.value
-    if shown:
-        return f"{pid}.{name} = {shown}"
     if predicate := _describe_predicate(fact):
         return f"{pid} {predicate}"
     if fact.kind == "clock":
@@ -322,17 +318,14 @@ def _describe_strategy(command: CorruptCommand) -> str:
     return f" ({command.strategy})" if command.strategy else ""
 
 
-def compare_results(
-    wrong: Transition, right: Transition, facts: Sequence[Fact], contrasts: Mapping[Variable, str]
-) -> Iterator[str]:
+def compare_results(wrong: Transition, right: Transition, facts: Sequence[Fact]) -> Iterator[str]:
     """Yield what a step does with the bug (`wrong`) that it does not do with the correct code.
 
     Variables that are among the `facts` come first, since only the first differences are shown.
-    Then follow messages and outputs, and then the other variables. `contrasts` has the caller's own
-    wording for some variables, in place of "is A instead of B".
+    Then follow messages and outputs, and then the other variables.
     """
     changes = {
-        (variable.pid, variable.dotted): contrasts.get(variable) or contrast_values(value, correct)
+        (variable.pid, variable.dotted): contrast_values(value, correct)
         for variable, correct, value in list_changes(right.state.world, wrong.state.world)
     }
     for fact in facts:

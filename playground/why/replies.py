@@ -42,11 +42,17 @@ def find_replies(run: RecordedRun, facts: list[Fact]) -> list[Replies]:
         if last is not None:
             received = _list_received(moves[: last + 1], causes, first, client)
             found.append(Replies(moves[last].step, _list_answers(received, client), finished=True))
-        elif any(r.pending and r.step == move.after.step for r in run.last.requests):
+        elif _is_unfinished(run, move):
             received = _list_received(moves, causes, first, client)
             from_client = [envelope for envelope in received if envelope.src == client]
             found.append(Replies(move.step, from_client, finished=False))
     return [each for each in found if each.messages]
+
+
+def _is_unfinished(run: RecordedRun, asking: Move) -> bool:
+    """Check whether the request of a move is known to have no answer at the end of the run."""
+    requests = (r for r in run.last.requests if r.step == asking.after.step)
+    return any(request.pending and request.sequel is None for request in requests)
 
 
 def _find_cited_answer(

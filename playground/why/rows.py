@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import NamedTuple
 
 from playground.text.styled_text import Cell, Line, line, make_visible
-from playground.values import Map
-from playground.why.facts import Fact, Variable
 from playground.why.phrases import name_steps
 
 MAX_FACTS = 8
@@ -30,24 +27,6 @@ class Row(NamedTuple):
     step: int | None = None
     indent: int = 2
     also: tuple[int, ...] = ()
-
-
-class Style(NamedTuple):
-    """Wording that replaces the usual one, for readers other than the protocol's author.
-
-    title      the property as it follows "the", as in "goal Termination"
-    no_faults  the clause for a run without faults
-    values     the text for the value of a fact, such as a field that a violation rests on
-    contrasts  how a variable differs with the bug, as in "is A instead of B"
-    """
-
-    title: str = ""
-    no_faults: str = "This run has no faults"
-    values: Mapping[Fact, str] = Map()
-    contrasts: Mapping[Variable, str] = Map()
-
-
-USUAL_STYLE = Style()
 
 
 def make_row(*cells: str | Cell, step: int | None = None, indent: int = 2) -> Row:

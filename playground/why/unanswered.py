@@ -13,15 +13,17 @@ from playground.session.long_run import Slices
 from playground.session.requests import ClientRequest, can_be_answered
 from playground.session.session import Session
 from playground.session.waiting import list_unanswered, summarize_unanswered
+from playground.views.event_text import event_text
 from playground.why.analysis import MAX_STEPS
 from playground.why.change import Change
 from playground.why.continuation import continue_fairly
 from playground.why.explanation import Explanation
 from playground.why.faults import find_needed, list_faults
 from playground.why.replay import OutOfSteps, Replayer, Rerun, Undecided
-from playground.why.rows import Row, cite, make_heading
+from playground.why.rows import Row, make_heading, make_row
 from playground.why.run import RecordedRun, read_run
 from playground.why.stall import explain_stall
+from playground.why.wording import describe_unknown
 
 
 @eventually()
@@ -51,11 +53,11 @@ class _RequestReplayer(Replayer):
 def explain_unanswered(session: Session) -> Slices[list[Row]]:
     """Explain the inputs that `play` reports as unanswered. Return [] if there are none."""
     state = session.state
-    sentences = summarize_unanswered((each, "") for each in list_unanswered(state))
+    sentences = summarize_unanswered((each, "") for each in list_unanswered(state, event_text))
     if not sentences:
         return []
-    rows = [make_heading("No property is violated and no goal is blocked, but:")]
-    rows += [cite(None, (sentence, "warn")) for sentence in sentences]
+    lines = filter(None, [describe_unknown(session), *sentences])
+    rows = [make_row((text, "warn")) for text in lines]
     requests = _list_open(r for r in state.requests if can_be_answered(r, state.world))
     is_program = any(session.protocol.hosts_program(state.world, pid) for pid in state.world.nodes)
     if not requests or is_program or state.step > MAX_STEPS:
@@ -67,7 +69,9 @@ def explain_unanswered(session: Session) -> Slices[list[Row]]:
 def _replay(replayer: Replayer) -> Slices[list[Row]]:
     """Return the rows that say which faults keep the requests open, and who waits for what."""
     run = replayer.run
-    found = Explanation(_never, "blocked", run.last.step, run, faults=list_faults(run))
+    found = Explanation(
+        _never, "blocked", run.last.step, run, faults=list_faults(run, blocked=True)
+    )
     try:
         stalled = yield from replayer.replay(Change())
         if not stalled.fails:

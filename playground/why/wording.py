@@ -7,7 +7,7 @@ a known bug matters, the faults that the failure needs, the state that a crash l
 `Explanation` describes the findings. Its `stalled` is set if the failure is a goal out of reach, so
 it selects between "reaches the goal" and "avoids the violation". `moves` are the steps of the run
 by number; the reader knows them as events. `ended` is set if a goal failed only for a while, and is
-the step that put an end to that; the verdict is then in the past tense.
+the step that put an end to that; the verdict is then the one of that earlier time.
 """
 
 from __future__ import annotations
@@ -17,8 +17,13 @@ from typing import TYPE_CHECKING
 
 from playground.protocol import Input
 from playground.protocol.events import Crashed
+from playground.session.outlook import Outlook
+from playground.session.session import Session
+from playground.session.verdicts import run_to_end
 from playground.text.english import add_full_stop, format_count, join_words
-from playground.text.property_names import name_in_sentence, quote_title
+from playground.text.property_names import quote_full_title, quote_title
+from playground.text.verdict import Verdict
+from playground.views.progress import list_rows
 from playground.why import phrases
 from playground.why.cycles import Gain, Preemption
 from playground.why.facts import Fact, list_changes
@@ -36,7 +41,6 @@ from playground.why.rows import (
     MAX_FAULTS,
     MAX_NODES,
     Row,
-    Style,
     cite,
     limit_rows,
     make_heading,
@@ -57,45 +61,58 @@ CODE_INDENT = 4
 """The further indentation of a line of code that is wrapped."""
 
 
-def describe_no_failure(name: str | None) -> str:
-    """Say that there is nothing to explain, about this property or about any."""
+def describe_no_failure(session: Session, name: str | None) -> str:
+    """Say that there is nothing to explain, about this property or about any, or else that the
+    verdict on a goal is unknown.
+    """
+    if unknown := describe_unknown(session, name):
+        return unknown
     if name:
         return f"Nothing to explain: {quote_title(name)} is neither violated nor blocked."
     return "Nothing to explain: no property is violated, and no goal is blocked."
 
 
-def describe_verdict(found: Explanation, style: Style) -> Iterator[Row]:
+def describe_unknown(session: Session, name: str | None = None) -> str:
+    """Return the verdict on the undecided goals, or on this one, or else an empty string."""
+    wanted = session.protocol.property(name).name if name else None
+    outlook = Outlook(unknown=run_to_end(session.judge()).unknown)
+    rows = list_rows(session, session.state, outlook)
+    unknown = [row for row in rows if row.word == "unknown" and wanted in (None, row.name)]
+    titles = [quote_full_title(row.name, row.label) for row in unknown]
+    return unknown[0].make_verdict(titles).format_sentence() if unknown else ""
+
+
+def make_verdict(found: Explanation, title: str) -> Verdict:
+    """Return the screen's verdict on the property with this title, and the goal's own account."""
+    assert found.row is not None
+    verdict = found.row.make_verdict([title])
+    details = ["" if found.ended else verdict.detail, found.message]
+    told = (each for each in dict.fromkeys(details) if each not in ("", found.failed.name))
+    return verdict._replace(detail="; ".join(told))
+
+
+def describe_verdict(found: Explanation) -> Iterator[Row]:
     """Yield what has failed, and why that is not an ordinary bug, if it is not."""
-    phrase = _state_failure(found, style)
-    has_message = found.message not in ("", found.failed.name)
-    message = add_full_stop(f": {found.message}") if has_message else "."
-    yield make_row((phrase, "bad"), message, step=found.step)
+    verdict = make_verdict(found, quote_full_title(found.failed.name, found.failed.label))
+    if found.ended:
+        verdict = verdict._replace(scope=f"earlier (at event {found.step}) {verdict.scope}")
+    claim = verdict.format_claim()
+    rest = add_full_stop(verdict.format_detail()) if verdict.detail else "."
+    yield make_row((claim, "bad"), rest, step=found.step)
     # `blame.lost` says that a goal was reached, and then became false again.
     if found.blame and (not found.blame.bug or found.blame.lost):
         yield make_row((found.blame.sentence(), "dim"))
 
 
-def _state_failure(found: Explanation, style: Style) -> str:
-    """Say what has failed, and when. A livelock is a state of the run, not of the goal."""
-    title = style.title or name_in_sentence(found.failed)
-    when = ""
-    if found.verdict == "violated" or found.ended:
-        when = f" at event {found.step}" if found.step else " from the start"
-    if found.verdict == "livelock":
-        verb = "kept" if found.ended else "keeps"
-        return f"A livelock {verb} the run from reaching the {title}{when}"
-    return f"The {title} {'was' if found.ended else 'is'} {found.verdict}{when}"
-
-
-def describe_causes(found: Explanation, style: Style) -> Iterator[Row]:
+def describe_causes(found: Explanation) -> Iterator[Row]:
     """Yield all findings that follow the verdict."""
     moves = {move.step: move for move in found.run.moves}
-    yield from _describe_facts(found.facts, found.replies, moves, style)
+    yield from _describe_facts(found.facts, found.replies, moves)
     if found.cycle and not found.waits:
         yield from _describe_cycle(found.cycle, found.preemptions)
     # `escapes` is the length of a fair continuation that reaches the goal, if one does.
     if found.escapes is None:
-        yield from _describe_requirements(found, moves, style)
+        yield from _describe_requirements(found, moves)
     else:
         steps = format_count(found.escapes, "event")
         yield make_heading(f"The schedule is the cause: a fair one reaches the goal in {steps}.")
@@ -105,20 +122,18 @@ def describe_causes(found: Explanation, style: Style) -> Iterator[Row]:
         yield make_row((found.limit, "warn"))
     if found.ended:
         over = "The goal is no longer blocked"
-        if found.verdict == "livelock":
+        if found.row and found.row.word == "livelock":
             over = "The run is no longer in a livelock"
         yield make_heading(f"{over} after this event:")
         yield cite(found.ended.step, phrases.describe_move(found.ended))
 
 
-def _describe_requirements(
-    found: Explanation, moves: dict[int, Move], style: Style
-) -> Iterator[Row]:
+def _describe_requirements(found: Explanation, moves: dict[int, Move]) -> Iterator[Row]:
     """Yield what the failure needs: messages, a bug, stale answers, faults, or lost state."""
     if found.stalled:
         yield from describe_stall(found)
     if found.bug:
-        yield from _describe_bug(found, found.bug, moves, style)
+        yield from _describe_bug(found, found.bug, moves)
     for heading, texts in (
         ("The services may answer from an earlier state, and did:", found.stale),
         ("What may have caused it:", found.suspects),
@@ -127,16 +142,18 @@ def _describe_requirements(
             yield make_heading(heading)
             rows = [cite(n, (text, "warn")) for n, text in texts.items()]
             yield from limit_rows(rows, MAX_FAULTS)
-    yield from _describe_faults(found, style)
+    yield from _describe_faults(found)
+    yield from _describe_awaited(found)
     if found.lost:
         outcome = "The goal is reached" if found.stalled else "This schedule avoids the violation"
         what = "the state on any one of these lines" if found.lost[1:] else "this state"
-        yield make_heading(f"{outcome} if {what} survives the crash:")
+        also = ", and the faults end" if any(lost.repaired for lost in found.lost) else ""
+        yield make_heading(f"{outcome} if {what} survives the crash{also}:")
         yield from limit_rows([_describe_loss(lost) for lost in found.lost], MAX_NODES)
 
 
 def _describe_facts(
-    facts: list[Fact], replies: list[Replies], moves: dict[int, Move], style: Style
+    facts: list[Fact], replies: list[Replies], moves: dict[int, Move]
 ) -> Iterator[Row]:
     """Yield a row for the facts of each step and node, with the event that led to them."""
     groups: dict[tuple[int, str], list[Fact]] = {}
@@ -151,7 +168,7 @@ def _describe_facts(
             cause = f" ({phrases.describe_replies(replied.messages, pid, replied.finished)})"
         elif step and not any(map(_is_own_cause, same)):
             cause = f" ({phrases.describe_cause(moves[step], pid)})"
-        rows.append(cite(step, phrases.describe_facts(same, style.values), (cause, "dim")))
+        rows.append(cite(step, phrases.describe_facts(same), (cause, "dim")))
     if rows:
         yield make_heading("The facts that clash:" if len(facts) > 1 else "The fact behind it:")
         yield from limit_rows(rows, MAX_FACTS)
@@ -189,7 +206,7 @@ def _describe_gain(gain: Gain) -> str:
     return "reaches the goal" if gain.kind is None else f"goes on to send {gain.kind}"
 
 
-def _describe_faults(found: Explanation, style: Style) -> Iterator[Row]:
+def _describe_faults(found: Explanation) -> Iterator[Row]:
     """Say that the run has no faults, that it needs none of them, or which ones it needs."""
     needed = found.needed
     total = len(found.faults)
@@ -198,16 +215,53 @@ def _describe_faults(found: Explanation, style: Style) -> Iterator[Row]:
     if not total and not found.decisive and not found.stale:
         traitors = name_nodes(found.run.first.world.rules.traitors)
         besides = f" besides the Byzantine {traitors}" if traitors else ""
-        yield make_heading(f"{style.no_faults}{besides}.")
-    elif total and needed == []:
+        yield make_heading(f"This run has no faults{besides}.")
+    elif total and needed == [] and not found.awaited:
         still = (
             "a fair continuation misses the goal" if found.stalled else "the property is violated"
         )
         faults = "its one fault" if total == 1 else f"its {total} faults"
         yield make_heading(f"This schedule needs no fault: {still} even without {faults}.")
+    elif found.alternatives:
+        yield from _describe_alternatives(found)
     elif needed:
         yield make_heading(f"This schedule needs {_name_share(len(needed), total)}:")
-        yield from limit_rows([*_group_faults(needed)], MAX_FAULTS)
+        yield from _list_fault_rows(needed, found.awaited)
+
+
+def _describe_alternatives(found: Explanation) -> Iterator[Row]:
+    """Name the faults that block the goal alone, and then each set that does so together."""
+    alone = [faults[0] for faults in found.sufficient if len(faults) == 1]
+    if alone:
+        subject = "Each of these faults" if len(alone) > 1 else "This fault"
+        yield make_heading(f"{subject} alone is enough to miss the goal:")
+        yield from _list_fault_rows(sorted(alone, key=lambda f: f.position), found.awaited)
+    together = [faults for faults in found.sufficient if len(faults) > 1]
+    for number, faults in enumerate(together):
+        is_first = not alone and number == 0
+        first = "These faults together are enough to miss the goal:"
+        yield make_heading(first if is_first else "So are these faults together:")
+        yield from _list_fault_rows(faults, found.awaited)
+
+
+def _describe_awaited(found: Explanation) -> Iterator[Row]:
+    """Cite the faults whose end the verdict names, if they are not among the sufficient ones."""
+    named = {fault.position for faults in found.sufficient for fault in faults}
+    if rest := [fault for fault in found.awaited if fault.position not in named]:
+        also = " also" if named else ""
+        what = "these faults" if len(rest) > 1 else "this fault"
+        yield make_heading(f"The goal{also} waits for the end of {what}:")
+        yield from _group_faults(rest)
+
+
+def _list_fault_rows(faults: list[Fault], awaited: list[Fault]) -> list[Row]:
+    """Return the rows of some faults. Of too many, those that the verdict names are still shown."""
+    rows = [*_group_faults(faults)]
+    if limit_rows(rows, MAX_FAULTS) == rows:
+        return rows
+    steps = {fault.move.step for fault in awaited}
+    others = limit_rows([row for row in rows if row.step not in steps], MAX_FAULTS)
+    return [*others, *(row for row in rows if row.step in steps)]
 
 
 def _name_share(needed: int, total: int) -> str:
@@ -230,9 +284,7 @@ def _group_faults(faults: list[Fault]) -> Iterator[Row]:
         yield row._replace(also=tuple(rest))
 
 
-def _describe_bug(
-    found: Explanation, bug: Decisive, moves: dict[int, Move], style: Style
-) -> Iterator[Row]:
+def _describe_bug(found: Explanation, bug: Decisive, moves: dict[int, Move]) -> Iterator[Row]:
     """Say where the correct code avoids the failure, what it does there, and how its rule reads."""
     # `bug.steps` are the steps at which the correct code avoids the failure, and `bug.bug` is the
     # bug's name. The user's own change need not be wrong, so it gets neutral words.
@@ -258,7 +310,7 @@ def _describe_bug(
         what = phrases.describe_move(moves[first]) if first else "the nodes start"
         yield cite(first, what, (_describe_other_steps(bug, found.step), "dim"))
     if bug.results:
-        differences = [*phrases.compare_results(*bug.results, found.facts, style.contrasts)]
+        differences = [*phrases.compare_results(*bug.results, found.facts)]
         if differences:
             more = "; …" if len(differences) > MAX_DIFFERENCES else ""
             yield cite(None, f"with the {noun}, ", "; ".join(differences[:MAX_DIFFERENCES]), more)

@@ -71,6 +71,4 @@ def test_a_label_selects_a_property_and_titles_the_saved_run(
     run = tmp_path / "run.toml"
     assert cli("search", echo_wrong, "--property", "Validity", "--save", run).status == 1
     assert "violates the property Validity." in cli("play", run).out.splitlines()[0]
-    assert cli("why", run, "--property", "validity").out.startswith(
-        "The property Validity (right) is violated"
-    )
+    assert cli("why", run, "--property", "validity").out.startswith("Validity (right) is violated")

@@ -49,13 +49,10 @@ def test_a_comparison_numbers_only_its_own_steps_and_separates_titles_from_verdi
 @pytest.mark.parametrize(
     ("name", "sentence"),
     [
-        ("px_duel", 'A livelock keeps the run from reaching the goal "Value chosen" (chosen).'),
-        (
-            "omega_stabilises",
-            'kept the run from reaching the goal "Value chosen" (chosen) at event',
-        ),
-        ("px_amnesia", 'The property "Promises are kept" (promises_kept) is violated at event 11:'),
-        ("partial_broadcast", "The goal agreement is blocked."),
+        ("px_duel", 'Livelock while p1 and p2 keep sending Prepare: "Value chosen" (chosen) not'),
+        ("omega_stabilises", "Livelock earlier (at event "),
+        ("px_amnesia", "agreement is violated at event 18:"),
+        ("partial_broadcast", "Blocked even if p1 recovers: agreement not reached."),
     ],
 )
 def test_a_verdict_is_a_sentence_for_any_title(cli, name: str, sentence: str) -> None:

@@ -14,7 +14,7 @@ def test_the_cited_steps_are_the_events_of_play(cli):
 
 def test_before_the_failure_there_is_nothing_to_explain(cli):
     ran = cli("why", "rf_figure8", "--until", "4")
-    assert ran.status == 0 and ran.out.startswith("No property is violated")
+    assert ran.status == 0 and ran.out.startswith("Submit y at p3 has no answer.")
     ran = cli("why", "px_happy")
     assert ran.status == 0 and ran.out.startswith("Nothing to explain")
     assert cli("why", "rf_figure8", "--until", "4", "--json").json["why"] is None

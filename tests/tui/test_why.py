@@ -26,7 +26,7 @@ async def test_enter_goes_to_the_decisive_step_which_the_diagram_marks():
         assert d.step == 34
         d.play.gestures.commands.act_on_all(["goto 30", "crash p3"])  # another branch
         await d.press(WHY)
-        await d.until(lambda: "No property is violated" in d.text())
+        await d.until(lambda: "Submit y at p3 has no answer" in d.text())
         assert "decisive" not in d.text()
 
 
@@ -46,7 +46,7 @@ async def test_a_blocked_goal_is_explained_in_a_lecture_on_a_small_screen():
 
 
 @on_screen
-async def test_the_key_explains_the_banner_and_the_command_the_first_violation():
+async def test_the_key_and_the_command_explain_the_violation_of_the_banner():
     async with playing("three_phase_commit") as d:
         for line in ("run fifo 7", "cut {c,p1} | {p2,p3}", "run live 9"):
             await d.command(line)
@@ -54,7 +54,7 @@ async def test_the_key_explains_the_banner_and_the_command_the_first_violation()
         assert "✗ Decided commit" in d.text() and "✗ Decided abort" in d.text()
         await d.command("why")
         await d.until(lambda: d.where == "PickScreen")
-        assert "is violated at event 11" in d.text()
+        assert "(agreement) is violated at event 18" in d.text()
         await d.press("escape", WHY)
         await d.until(lambda: d.where == "PickScreen")
         assert "(agreement) is violated at event 18" in d.text()

@@ -188,7 +188,10 @@ class _RunChecker(Checker):
     def needed_faults(self) -> Iterator[Claim]:
         if self.found.needed is None or not self.found.faults:
             return
-        needed = {fault.move.step for fault in self.found.needed}
+        for faults in (self.found.needed, *self.found.alternatives):
+            yield from self._check_sufficient({fault.move.step for fault in faults})
+
+    def _check_sufficient(self, needed: set[int]) -> Iterator[Claim]:
         run = self._keep_only(needed)
         kind = "needed faults suffice" if needed else "needs no fault"
         yield Claim(kind, self.fails(run), needed)
@@ -215,7 +218,8 @@ class _RunChecker(Checker):
         return bool(self._list_extra(run, kept) or left[0] - left[1])
 
     def _keep_only(self, kept: set[int]) -> Run:
-        return Reenactment(self.script, without=self.script.list_faults().keys() - kept).play()
+        without = self.script.list_faults().keys() - kept
+        return Reenactment(self.script, without=without, keeps_leaders=self.is_goal).play()
 
     def cycle(self) -> Iterator[Claim]:
         if not (span := self.json["cycle"]):

@@ -20,7 +20,7 @@ from playground.core import (
     Recover,
     Tick,
 )
-from playground.protocol.detector import Accuse
+from playground.protocol.detector import Accuse, Appoint
 from playground.session.schedule import FairSchedule, why_not_deliverable
 from playground.session.state import InFlightMessage
 from playground.session.transitions import (
@@ -37,6 +37,7 @@ class Reenactment:
     without  the faults that are left out, by step; the messages that they held back arrive
     omitted  other steps that are left out
     hooks    the steps that are taken in another way
+    keeps_leaders  whether a fault that is left out takes the changes of leader after it along
     """
 
     def __init__(
@@ -46,7 +47,9 @@ class Reenactment:
         without: Collection[int] = (),
         omitted: Collection[int] = (),
         hooks: Mapping[int, Hook] | None = None,
+        keeps_leaders: bool = False,
     ) -> None:
+        self.keeps_leaders = keeps_leaders
         self.script, self.run = script, run or Run(script.session)
         self.without, self.omitted, self.hooks = without, {*omitted}, hooks or {}
         self.known = {*script.names.values()}
@@ -73,6 +76,8 @@ class Reenactment:
 
     def _undo(self, event: Event) -> None:
         names = self.script.names
+        if self.keeps_leaders and isinstance(event.action, Crash | Cut):
+            self._keep_leaders(event)
         match event.action:
             case MessageAction("drop", key):
                 self.owed.append((names[key].__eq__, False))
@@ -96,6 +101,24 @@ class Reenactment:
                 lasting = [e for e in self.rest if not links & e.after.world.cuts]
                 healed = lasting[0].step if lasting else None
                 self.owed.append((lambda n: n[1:3] in links and self._is_before(n, healed), True))
+
+    def _keep_leaders(self, fault: Event) -> None:
+        """Leave out the reports that replace the leaders whom a fault takes from a follower."""
+        lost = set()
+        for (pid, _), report in fault.before.reports.items():
+            if not isinstance(report, Appoint):
+                continue
+            if isinstance(fault.action, Crash):
+                lost |= {report.who} & {fault.action.pid}
+            elif any({*link} == {pid, report.who} for link in fault.action.links):
+                lost.add(report.who)
+        for event in self.rest[1:] if lost else ():
+            action = event.action
+            if isinstance(action, Cut) or (isinstance(action, Crash) and action.pid in lost):
+                return
+            is_report = isinstance(action, Ask) and isinstance(action.input, Appoint)
+            if is_report and action.input.who not in lost:
+                self.omitted.add(event.step)
 
     def _undo_crash(self, pid: str) -> None:
         """Leave out the recovery and the reports of the crash too."""

@@ -10,15 +10,15 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from playground.core import Crash, Recover, World
+from playground.core import Crash, Heal, Recover, World
 from playground.core.step import perform
 from playground.protocol import Map, Role
 from playground.protocol.events import Emit
 from playground.protocol.execution import reset_all, with_fields, with_strategy
 from playground.session.session import Session
-from playground.values import replace
+from playground.values import naturally, replace
 from tests.why.checker import Checker, Claim, assign_fields, read_fields
-from tests.why.fresh_run import Event, Hook, Run
+from tests.why.fresh_run import ADDED, Event, Hook, Run
 from tests.why.reenactment import Reenactment
 
 
@@ -134,7 +134,16 @@ class RemedyChecker(Checker):
             for names in [fields] if lost.together else [[name] for name in fields]:
                 hook = _keep_fields(lost.pid, {name: fields[name] for name in names})
                 run = Reenactment(self.script, hooks={step: hook}).play()
+                if lost.repaired:
+                    _end_faults(run)
                 yield Claim("state must survive", self.avoids(run), lost)
+
+
+def _end_faults(run: Run) -> None:
+    if run.session.world.cuts:
+        run.take(ADDED, Heal())
+    for pid in naturally(run.session.world.down):
+        run.take(ADDED, Recover(pid))
 
 
 def _summarize(result: Any) -> Any:

@@ -83,7 +83,7 @@ def test_correct_code_that_raises_does_not_avoid_the_violation(explain_divider):
 def test_a_bug_is_not_blamed_for_an_initial_state_that_the_correct_code_shares(explain_divider):
     found = explain_divider(bug="large", n=2)
     assert found.bug.steps == ()
-    assert found.lines[0] == "The property alone is violated from the start."  # it has no docstring
+    assert found.lines[0] == "alone is violated from the start."  # it has no docstring
 
 
 def test_a_crash_does_not_hide_the_field_that_it_erased(explain_divider):

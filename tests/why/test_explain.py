@@ -196,10 +196,7 @@ def test_a_users_missing_stable_field_is_found_without_a_correct_twin(tmp_path):
     found = explain(session)
     assert needed(found) == [(3, "crash")] and found.decisive == (3,)
     assert found.lost[0].fields == (("vote", "A"),)
-    assert (
-        found.lines[0]
-        == 'The property one_vote is violated at event 5: it requires "A voter votes once".'
-    )
+    assert found.lines[0] == 'one_vote is violated at event 5: it requires "A voter votes once".'
     assert "\x1b" not in "".join(found.lines)
 
 

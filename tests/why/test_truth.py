@@ -8,6 +8,7 @@ import pytest
 
 from playground.catalog.catalog import load, names
 from playground.session.verdicts import FAILURES
+from playground.views.violation import find_violation
 from playground.why import explain
 from tests.why.claims import list_false_claims
 from tests.why.explanations import lesson
@@ -18,10 +19,10 @@ def assert_explained_truthfully(label, session):
     found, verdicts = explain(session), session.verdicts()
     failed = [name for name, verdict in verdicts.items() if verdict in FAILURES]
     assert bool(failed) == bool(found and not found.ended), label
-    if session.state.broken:
-        assert found.step == min(broken.step for broken in session.state.broken), label
+    if violation := find_violation(session.state):
+        assert (found.failed.name, found.step) == (violation.property, violation.step), label
     elif failed:
-        assert found.failed.name == failed[0], label
+        assert found.failed.name in failed, label
     if found:
         assert list_false_claims(session, found) == [], label
 
@@ -73,6 +74,7 @@ def name_another_victim(found):
             lambda found: {"lost": [found.lost[0]._replace(fields=(("ballot", 0),))]},
             "state must survive",
         ),
+        ("rf_figure8", lambda f: {"alternatives": [f.needed[:1]]}, "needed faults suffice"),
         ("px_duel", lambda found: {"cycle": found.cycle[5:]}, "cycle"),
         ("px_duel", lambda found: {"escapes": found.escapes + 1}, "fair schedule"),
         ("px_duel", name_another_victim, "preemption"),

@@ -257,7 +257,7 @@ def test_a_users_deadlock_is_found_without_a_wait_for_graph(tmp_path, n):
 def test_an_unanswered_request_is_explained_although_nothing_has_failed(protocol, lines, sentence):
     session = play(protocol, lines)
     said = [plain_text(row.text).strip() for row in run_to_end(explain_unanswered(session))]
-    assert explain(session) is None and "has no answer" in said[1] and sentence in said
+    assert explain(session) is None and "has no answer" in said[0] and sentence in said
 
 
 def test_a_run_whose_requests_are_answered_has_none_to_explain():
@@ -282,7 +282,10 @@ def test_a_quorum_is_enough_although_the_goal_also_needs_the_nodes_that_stay_cut
 def test_a_block_that_has_ended_is_explained_with_its_end():
     session = lesson("tpc_block")
     found = explain(session)
-    assert found.lines[0] == f"The goal Termination (decided) was blocked at event {found.step}."
+    assert found.lines[0] == (
+        f"Blocked earlier (at event {found.step}) until c recovers: "
+        "Termination (decided) not reached."
+    )
     assert found.lines[-1].split() == [str(found.step + 1), "c", "recovers"]
     assert found.to_json()["ended"] == found.step + 1
     assert explain(session, "decided").step == found.step

@@ -136,7 +136,7 @@ class Why(GesturePart):
     def _show_no_failure(self, name: str) -> None:
         """Say that nothing has failed, or explain why some requests have no answer."""
         if name or not list_unanswered(self.session.state):
-            self.play.notice(why.describe_no_failure(name), wrong=False)
+            self.play.notice(why.describe_no_failure(self.session, name), wrong=False)
             return
         work = LongTask("why", why.MAX_REPLAYED_STEPS, why.explain_unanswered(self.session))
 

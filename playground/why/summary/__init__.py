@@ -6,7 +6,6 @@ events instead of numbering them, and messages by their kinds.
 
 from playground.why.summary.assumptions import name_assumptions
 from playground.why.summary.causes import list_causes, state_failure
-from playground.why.summary.goals import describe_stuck, is_noun
 from playground.why.summary.point import Point
 
-__all__ = ["Point", "describe_stuck", "is_noun", "list_causes", "name_assumptions", "state_failure"]
+__all__ = ["Point", "list_causes", "name_assumptions", "state_failure"]

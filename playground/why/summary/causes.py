@@ -19,9 +19,8 @@ from collections.abc import Iterator
 
 from playground.session.verbs import StepVerb, inflect
 from playground.text.english import add_full_stop, join_words
-from playground.text.property_names import caption, name_in_sentence, quote_title
+from playground.text.property_names import caption, quote_title
 from playground.text.styled_text import line
-from playground.text.verdict import STUCK
 from playground.why.cycles import Preemption
 from playground.why.explanation import Explanation
 from playground.why.lost_state import LostState
@@ -37,37 +36,29 @@ from playground.why.summary.events import (
     name_apart,
     name_kind,
 )
-from playground.why.summary.goals import describe_stuck
 from playground.why.summary.point import Point, make_point
 from playground.why.waiting.deadlock import Deadlock
 from playground.why.waiting.standstill import Standstill
 from playground.why.waiting.wording import describe_senders
+from playground.why.wording import make_verdict
 
 
 def state_failure(found: Explanation, headline: str = "") -> Point:
     """Say what has failed, with the property's own account if there is room."""
-    headline = headline or _name_failure(found)
-    wordings = [line((f"{headline}.", "bad"))]
-    if found.blame and found.blame.lost:  # its message would cite an event by its number
-        wordings.insert(0, line((f"{headline}: ", "bad"), "it was reached, but no longer holds."))
-    elif found.message not in ("", found.failed.name):
-        wordings.insert(0, line((f"{headline}: ", "bad"), add_full_stop(found.message)))
+    verdict = make_verdict(found, quote_title(caption(found.failed.name, found.failed.label)))
     steps = {fact.step for fact in found.facts}
-    if found.verdict == "violated":
+    if found.ended:
+        verdict = verdict._replace(scope=f"earlier {verdict.scope}")
+    elif verdict.word == "violated":
+        verdict = verdict._replace(scope="")  # a slide does not number its events
         steps.add(found.step)
+    if found.blame and found.blame.lost:  # its message would cite an event by its number
+        verdict = verdict._replace(detail="it was reached, but no longer holds")
+    headline = headline or verdict.format_claim()
+    wordings = [line((f"{headline}.", "bad"))]
+    if verdict.detail:
+        wordings.insert(0, line((headline, "bad"), add_full_stop(verdict.format_detail())))
     return Point(tuple(wordings), frozenset(steps - {0}))
-
-
-def _name_failure(found: Explanation) -> str:
-    failed = found.failed
-    title = name_in_sentence(failed, short=True)
-    if found.verdict in STUCK and not found.ended:
-        return describe_stuck(found.verdict, [caption(failed.name, failed.label)])
-    if found.verdict == "livelock":
-        return f"For a while, a livelock kept the run from reaching the {title}"
-    has_name = failed.label and failed.kind != "eventually"
-    subject = quote_title(failed.label) if has_name else f"The {title}"
-    return f"{subject} {'was' if found.ended else 'is'} {found.verdict}"
 
 
 def list_causes(found: Explanation, bug_doc: str) -> list[Point]:
@@ -110,7 +101,7 @@ def _describe_standstill(standstill: Standstill) -> Point:
 
 def _describe_triggers(found: Explanation, bug_doc: str) -> Iterator[Point]:
     """Yield what sets the failure off: lost state, faults, a race, and the bug's decisive event."""
-    needed = found.needed or []
+    needed = found.culprits
     unmentioned = needed
     if found.lost:
         lost_state = found.lost[0]
@@ -139,15 +130,15 @@ def _describe_innocence(found: Explanation) -> Iterator[Point]:
     """Yield what is not to blame: the protocol, or else any fault."""
     if found.escapes is not None:
         yield make_point("The timing is to blame", ["another order of events would succeed"])
-    if found.missing_inputs and not found.ended:
-        inputs = dict.fromkeys(f"{name_kind(a.input)} at {a.pid}" for a in found.missing_inputs)
+    if found.further_inputs:
+        inputs = dict.fromkeys(f"{name_kind(a.input)} at {a.pid}" for a in found.further_inputs)
         yield make_point("The goal needs further inputs", [join_words(inputs)])
     yield describe_excuse(found)
     if _has_unlisted_fault(found):
         return
     if not found.faults:
         yield make_point("No fault is needed", ["no node crashes, and no message is lost"])
-    elif found.needed == [] and not found.race:
+    elif found.needed == [] and not (found.race or found.awaited):
         yield make_point(
             "No fault is needed", ["this order of events fails even without the faults"]
         )
@@ -191,12 +182,14 @@ def _describe_lost_state(lost: LostState, found: Explanation) -> Point:
     loss = f"{lost.pid} {fault} and forgets {names}"
     pronoun = "them" if len(fields) > 1 else "it"
     outcome = "reaches the goal" if found.stalled else "avoids the violation"
+    if lost.repaired:
+        outcome += " once the faults end"
     return make_point("Lost state", [f"{loss}; keeping {pronoun} {outcome}", loss], [lost.step])
 
 
 def _describe_needed(found: Explanation) -> Point:
-    """Name all needed faults, or else as many as fit."""
-    needed = found.needed or []
+    """Name all faults that are to blame, or else as many as fit."""
+    needed = found.culprits
     clauses = [*describe_faults(needed)]
     counts = reversed(range(1, len(clauses)))
     shorter = ["; ".join([*clauses[:count], "and others"]) for count in counts]

@@ -14,7 +14,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from playground.core import Deliver, Envelope, Step, World
+from playground.core import Deliver, Envelope, FaultAction, Step, World
 from playground.core.client_programs import is_answered
 from playground.protocol import Output, Pid, Property
 from playground.protocol.events import Emit
@@ -42,6 +42,7 @@ class Standstill(NamedTuple):
     outputs   every output so far, with its node
     sending   the routes on which messages are still sent
     arriving  the routes on which they still arrive
+    ignored   the latest message of each route since the last fault, if it has had no effect
     stuck     a minimal set of nodes without which the goal would hold; [] if only all will do
     accepted  the nodes that are fine as they are: those that are not stuck, except any without
               which alone the goal would hold too. Empty if no node is stuck
@@ -53,6 +54,7 @@ class Standstill(NamedTuple):
     outputs: frozenset[tuple[Pid, Output]]
     sending: frozenset[Route]
     arriving: frozenset[Route]
+    ignored: tuple[Envelope, ...]
     stuck: list[Pid]
     accepted: frozenset[Pid]
 
@@ -65,7 +67,7 @@ class Standstill(NamedTuple):
             request
             for request in self.state.requests
             if request.pending and is_answered(request.input) and not request.crashed
-            if request.pid not in world.down | world.corrupt
+            if request.pid not in world.down | world.corrupt and request.sequel is None
         ]
 
     @property
@@ -97,6 +99,7 @@ def observe_standstill(replayer: Replayer, stalled: Rerun) -> Slices[Standstill]
         outputs=frozenset(list_outputs(steps)),
         sending=frozenset(route_of(e) for result in later for e in result.step.sent),
         arriving=frozenset(map(route_of, _index_deliveries(later).values())),
+        ignored=_list_ignored(run.first.world, past + later),
         stuck=stuck,
         # Of two replicas that differ, either could be left out, so neither is accepted.
         accepted=frozenset(pid for pid in others if not _holds_without(goal, world, {pid})),
@@ -105,6 +108,21 @@ def observe_standstill(replayer: Replayer, stalled: Rerun) -> Slices[Standstill]
 
 def _index_deliveries(results: list[Transition]) -> dict[int, Envelope]:
     return {r.state.step: r.action.envelope for r in results if isinstance(r.action, Deliver)}
+
+
+def _list_ignored(world: World, results: list[Transition]) -> tuple[Envelope, ...]:
+    """`results` are those of consecutive steps, of which the first begins in `world`."""
+    ignored: dict[Route, Envelope] = {}
+    for result in results:
+        if isinstance(result.action, FaultAction):
+            ignored.clear()
+        elif isinstance(result.action, Deliver):
+            envelope = result.action.envelope
+            ignored[route_of(envelope)] = envelope
+            if result.step.has_effect(world, envelope.dst):
+                del ignored[route_of(envelope)]
+        world = result.state.world
+    return tuple(ignored.values())
 
 
 def list_outputs(steps: Iterable[Step]) -> Iterator[tuple[Pid, Output]]:

@@ -34,6 +34,7 @@ from playground.values import naturally
 from playground.why.replay import Replayer
 from playground.why.run import route_of
 from playground.why.subsets import shrink
+from playground.why.waiting.ignored import find_ignored
 from playground.why.waiting.repairs import Repair, list_missing
 from playground.why.waiting.standstill import Standstill
 from playground.why.waiting.trial import Trial
@@ -56,6 +57,7 @@ class Wait(NamedTuple):
     enough     minimal sets of senders that are enough; () if there are too many sets to try
     steps      the faults that the repaired run undoes
     is_answer  whether the nodes have asked for these messages
+    ignored    if running nodes could stand in for absent senders, the messages that prevent that
     """
 
     pids: tuple[Pid, ...]
@@ -63,6 +65,7 @@ class Wait(NamedTuple):
     enough: tuple[Senders, ...]
     steps: tuple[int, ...]
     is_answer: bool = False
+    ignored: tuple[Envelope, ...] = ()
 
     @property
     def kinds(self) -> tuple[str, ...]:
@@ -100,7 +103,7 @@ def _join_equal(waits: Iterable[Wait]) -> list[Wait]:
     """Join the waits for the same kinds of messages from the same senders."""
     joined: dict[object, Wait] = {}
     for wait in waits:
-        key = wait.kinds, wait.senders, wait.enough
+        key = wait.kinds, wait.senders, wait.enough, wait.ignored
         joined[key] = _join(joined[key], wait) if key in joined else wait
     return [*joined.values()]
 
@@ -134,7 +137,9 @@ def _find_waits_ended_by(
         if messages:
             wait = Wait((pid,), tuple(messages), (), repair.faults, trial.has_asked_for(messages))
             enough = yield from _find_enough(trial, wait)
-            waits.append(_restrict(wait, enough))
+            wait = _restrict(wait, enough)
+            ignored = yield from find_ignored(trial, standstill, wait.messages)
+            waits.append(wait._replace(ignored=ignored))
     waits.sort(key=lambda wait: _locate_end(wait, missing))
     return {wait.pids[0]: wait for wait in waits}
 

@@ -8,11 +8,11 @@ names nodes, the messages that would let them go on there, and the sets of sende
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from math import comb
 from typing import TYPE_CHECKING
 
-from playground.core import Ask
+from playground.core import Ask, Envelope
 from playground.core.client_programs import is_answered
 from playground.protocol.labels import SEPARATOR
 from playground.session.requests import can_be_answered
@@ -22,7 +22,7 @@ from playground.text.elision import elide
 from playground.text.english import join_words
 from playground.values import naturally
 from playground.views.node_view import node_view
-from playground.why.phrases import format_value, name_nodes
+from playground.why.phrases import format_value, name_contents, name_nodes
 from playground.why.rows import MAX_FACTS, MAX_NODES, Row, cite, limit_rows, make_heading
 from playground.why.waiting.deadlock import Deadlock
 from playground.why.waiting.standstill import Standstill
@@ -47,9 +47,9 @@ def describe_stall(found: Explanation) -> Iterator[Row]:
     if not (found.waits or found.deadlock):
         yield from _describe_standstill(found, standstill)
     yield from _describe_forgotten(standstill)
-    if found.missing_inputs and not found.ended:  # `ended`: the run itself got past the block
+    if found.further_inputs:
         yield make_heading("The goal is reached after further inputs:")
-        yield from limit_rows([*map(_describe_input, found.missing_inputs)], MAX_NODES)
+        yield from limit_rows([*map(_describe_input, found.further_inputs)], MAX_NODES)
 
 
 def _describe_standstill(found: Explanation, standstill: Standstill) -> Iterator[Row]:
@@ -121,8 +121,11 @@ def _describe_input(ask: Ask) -> Row:
 def describe_senders(wait: Wait) -> str:
     """Say which senders would do, as in " from a2 or a3" or " from any 2 of a1, a2 and a3".
 
-    If that is unknown, name none, since "and" could be false.
+    If that is unknown, name none, since "and" could be false. If running nodes would do, say which
+    messages are ignored, and do not blame the absent ones.
     """
+    if wait.ignored:
+        return f", but {join_words([*_describe_ignored(wait.pids[0], wait.ignored)])}"
     if len(wait.kinds) > 1 and len(wait.senders) > 1:  # a list could not say who must send which
         return ""
     quorum = _find_quorum_size(wait)
@@ -131,6 +134,14 @@ def describe_senders(wait: Wait) -> str:
     if quorum is not None:
         return f" from any {quorum} of {join_words(wait.senders)}"
     return ", or".join(f" from {join_words(each)}" for each in wait.enough)
+
+
+def _describe_ignored(pid: str, ignored: Sequence[Envelope]) -> Iterator[str]:
+    if answers := [envelope for envelope in ignored if envelope.dst == pid]:
+        yield f"ignores {name_contents(answers)} from {name_nodes(e.src for e in answers)}"
+    if requests := [envelope for envelope in ignored if envelope.dst != pid]:
+        verb = "ignore" if len(requests) > 1 else "ignores"
+        yield f"{name_nodes(e.dst for e in requests)} {verb} its {name_contents(requests)}"
 
 
 def _find_quorum_size(wait: Wait) -> int | None:

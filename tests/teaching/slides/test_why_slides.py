@@ -62,7 +62,7 @@ def list_lines(page: Page) -> list[str]:
 def test_the_failure_is_followed_by_its_causes_in_at_most_three_rows(name, causes) -> None:
     page = find_why(name)
     failure, *rest = list_lines(page)
-    assert re.search("is violated|^Blocked: |^Livelock: ", failure)
+    assert re.search("is violated|^(Blocked|Livelock).*: .* not reached", failure)
     assert rest[: len(causes)] == causes
     assert len(wrap_narration(page.paragraphs, page.size)) <= 3
     check_slide(compose(page))

@@ -23,7 +23,6 @@ from playground.teaching.slides.slide import HEIGHT, MIN_SIZE, Text
 from playground.text.styled_text import HUES, line, plain_text
 from playground.views.hues import Hues
 from playground.views.rules import collect_sheets
-from playground.why.summary import describe_stuck
 from playground.why.summary.assumptions import ASSUMPTION_NAMES
 from tests.teaching.slides.checks import make_deck, read_prose, write_file
 
@@ -45,18 +44,6 @@ def list_alarms(name: str) -> list[str]:
     return [
         plain_text(each) for page in make_deck(scenarios.find(name)).pages for each in page.alarms
     ]
-
-
-@pytest.mark.parametrize(
-    ("verdict", "titles", "words"),
-    [
-        ("blocked", ["Termination", "Progress"], "Blocked: no Termination or Progress"),
-        ("blocked", ["elected"], "Blocked: the run cannot reach elected"),
-        ("livelock", ["Value chosen"], 'Livelock: the run never reaches "Value chosen"'),
-    ],
-)
-def test_stuck_goals_share_a_phrase(verdict, titles, words) -> None:
-    assert describe_stuck(verdict, titles) == words
 
 
 def test_a_goal_that_waits_for_the_failure_detector_is_no_failure() -> None:

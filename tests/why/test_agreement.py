@@ -1,0 +1,106 @@
+"""The banner, `play` and `why` name the same failure, with the same word and cause."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from random import Random
+
+import pytest
+
+from playground.catalog.catalog import load, names
+from playground.cli.play_text import _describe_verdicts
+from playground.core import CannotStep, Crash, Cut
+from playground.session.session import Session
+from playground.session.simulate import workload
+from playground.session.verdicts import run_to_end
+from playground.text.errors import BadInput
+from playground.text.property_names import quote_full_title
+from playground.text.styled_text import plain_text
+from playground.views.progress import judge_rows
+from playground.views.violation import lead_with_violation
+from playground.why import describe_no_failure, explain
+from playground.why.summary import list_causes, state_failure
+from tests.why.claims import list_false_claims
+
+
+def make_run(name, seed):
+    """Play the workload as on the screen, with up to three crashes, drops and partitions."""
+    random = Random(f"{name} {seed}")
+    session = Session(load(name))
+    for line in workload(session):
+        session.say(line)
+    for _ in range(random.randint(1, 3)):
+        with suppress(BadInput, CannotStep):  # nothing can happen, or the node is down already
+            session.say(f"run live {random.randint(1, 8)}")
+        with suppress(BadInput, CannotStep):
+            session.say(draw_fault(session, random))
+    with suppress(BadInput, CannotStep):
+        session.say(f"run live {random.randint(1, 12)}")
+    return session
+
+
+def draw_fault(session, random):
+    pids = session.world.rules.pids
+    pid = random.choice([pids[0], random.choice(pids)])  # the first often leads
+    rest = ",".join(each for each in pids if each != pid)
+    faults = [f"crash {pid}", f"cut {{{pid}}} | {{{rest}}}"]
+    if flights := session.state.in_flight():
+        faults.append(f"drop {random.choice(flights).name}")
+    return random.choice(faults)
+
+
+def find_banner(session):
+    """Return the failure that the screen puts first."""
+    rows = lead_with_violation(judge_rows(session), session.state)
+    failed = [row for row in rows if row.has_failed]
+    failed.sort(key=lambda row: (not row.is_alarm, row.waived, not row.is_news))
+    return failed[0] if failed else None
+
+
+def assert_all_agree(session):
+    banner = find_banner(session)
+    found = explain(session)
+    if banner is None:
+        assert found is None or " earlier " in found.lines[0]
+        is_unknown = any(row.word == "unknown" for row in judge_rows(session))
+        assert describe_no_failure(session, None).startswith("Unknown") == is_unknown
+        return
+    title = quote_full_title(banner.name, banner.label)
+    assert found.lines[0].startswith(banner.make_verdict([title]).format_claim())
+    if not banner.waived:
+        word = banner.verdict.format_word().lower()
+        played = [sentence for sentence, _ in _describe_verdicts(session)]
+        assert any(title in sentence and word in sentence.lower() for sentence in played)
+    if banner.word != "violated":
+        assert plain_text(state_failure(found).wordings[-1]) == f"{banner.verdict.format_claim()}."
+        assert_cause_is_cited(session, found, banner)
+    assert list_false_claims(session, found) == []
+
+
+def assert_cause_is_cited(session, found, banner):
+    points = [plain_text(point.wordings[0]) for point in list_causes(found, "")]
+    text = " ".join([*found.lines, *points]).lower()
+    assert banner.word == "livelock" or "livelock" not in text
+    release = run_to_end(session.foresee()).stalls[banner.name].until
+    if release is None:
+        return
+    steps = {row.step for row in found.rows(verdict=False)}
+    cited = [fault.move.action for fault in found.faults if fault.move.step in steps]
+    assert {*release.recovers} <= {action.pid for action in cited if isinstance(action, Crash)}
+    assert not release.heals or any(isinstance(action, Cut) for action in cited)
+    if release.heals or release.recovers:
+        assert "needs no fault" not in text and "no fault is needed" not in text
+
+
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", names())
+def test_the_banner_play_and_why_agree_on_a_few_random_runs(name):
+    for seed in range(2):
+        assert_all_agree(make_run(name, seed))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", names())
+def test_the_banner_play_and_why_agree_on_many_random_runs(name):
+    for seed in range(2, 10):
+        assert_all_agree(make_run(name, seed))
