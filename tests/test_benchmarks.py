@@ -6,8 +6,16 @@ import pytest
 
 pytest.importorskip("resource", reason="the benchmarks measure with the means of POSIX")
 
-from benchmarks import measure, startup, step, verdicts
+from benchmarks import lookahead, measure, startup, step, verdicts
 from benchmarks.measure import Figure
+from playground.catalog.catalog import names
+from playground.session.verdicts import run_to_end
+
+MAY_BE_UNKNOWN = {
+    "available/gossip": "no cycle can contain a random choice",
+    "coordination/lock_service": "each retry adds a command",
+    "replication/azure_stream": "each retry adds an extent",
+}
 
 
 def test_the_baseline_of_a_step_repeats_every_handler_call(monkeypatch) -> None:
@@ -45,3 +53,11 @@ def test_no_held_out_bug_is_used_for_tuning() -> None:
     development = verdicts.list_targets("development")
     held_out = verdicts.list_targets("held-out")
     assert len({*development, *held_out}) == 80
+
+
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", names())
+def test_a_verdict_after_one_fault_is_unknown_only_for_a_known_reason(name) -> None:
+    runs = [lookahead.run_until_fault(name, fault, seed=0) for fault in lookahead.FAULTS]
+    unknown = [run_to_end(run.judge()).unknown for run in runs if run]
+    assert unknown and (name in MAY_BE_UNKNOWN or not any(unknown))

@@ -26,7 +26,8 @@ from dataclasses import field, replace
 from fractions import Fraction
 from itertools import permutations
 
-from playground.protocol import Ask, Clash, Deadline, Instant, Map, Message, Model, Moment
+from playground.protocol import Ask, Clash, Deadline, Instant, Map, Message, Model
+from playground.protocol import Moment as Moment  # importable in earlier releases
 from playground.protocol import Nodes, Pid, System, Verdict, always, logs, pids, upon
 from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, expiry_label, label_as
@@ -49,7 +50,9 @@ class Server(Careful):
     timeout: Instant = field(kw_only=True)  # the election timeout
     rho: Fraction = field(kw_only=True)
     quiet: Deadline = Instant(0)  # no votes are granted before this time
-    asked: Map[int, Moment] = Map()  # when the heartbeats for each read were sent
+    # When the heartbeats for each read were sent. A read's age only shortens the lease that it
+    # earns, so it does not tell the states of a cycle apart.
+    asked: Map[int, Deadline] = Map()
     lease: Deadline = Instant(0)
     offered: bool = False  # whether a leadership transfer began in this term
 

@@ -1,0 +1,171 @@
+"""A verdict arrives within a budget of work, or says that it is unknown."""
+
+from __future__ import annotations
+
+import pytest
+
+from playground.catalog.catalog import load
+from playground.session import schedule
+from playground.session.budget import LOOKAHEAD_WORK, STEP_WORK, Budget, estimate_step
+from playground.session.verdicts import look_ahead, run_to_end
+from playground.why import explain, explain_in_slices, explain_unanswered
+from playground.why.replay import Undecided
+from tests.helpers import playback, played, with_workload
+
+COUNTER = '''
+"""Counter: a client that counts its attempts, and so never repeats a state."""
+from playground.protocol import *
+from playground.protocol.replies import answers
+
+class Begin(Input): pass
+class Ping(Message): pass
+class Pong(Message): pass
+class Retry(Timer): pass
+@answers(Begin)
+class Done(Decision): pass
+
+class Client(Role):
+    most: int
+    attempts: int = 0
+    done: bool = False
+
+    @upon(Begin)
+    @upon(Retry)
+    def attempt(self):
+        self.attempts += 1
+        self.send(Ping(), to="s")
+        if self.attempts != self.most:
+            self.set_timer(Retry())
+
+    @upon(Pong)
+    def finish(self, src):
+        self.done = True
+        self.cancel_timer(Retry())
+        self.output(Done())
+
+class Server(Role):
+    @upon(Ping)
+    def reply(self, src):
+        self.send(Pong(), to=src)
+
+def setup(most: int = 0):
+    return [Client("c", most), Server("s")]
+
+def model(nodes):
+    return Model(crashes=2)
+
+def workload(nodes):
+    return [("c", Begin())]
+
+@eventually()
+def done(system):
+    return all(client.done for client in system.all(Client))
+'''
+
+BEYOND_THE_BUDGET = LOOKAHEAD_WORK // STEP_WORK + 1
+
+
+@pytest.fixture
+def counter(tmp_path):
+    path = tmp_path / "counter.py"
+    path.write_text(COUNTER)
+    return str(path)
+
+
+def after_workload(name, *lines):
+    session = with_workload(load(name))
+    for line in lines:
+        session.say(line)
+    return session
+
+
+def test_a_goal_that_the_lookahead_does_not_decide_is_unknown_and_stays_open(counter):
+    session = played(counter, "ask c Begin", "crash s")
+    assert sum(1 for _ in session.judge()) < BEYOND_THE_BUDGET + 10
+    judgement = run_to_end(session.judge())
+    assert judgement.statuses == {"done": "open"} and judgement.unknown == {"done"}
+
+
+def test_a_goal_that_the_lookahead_reaches_is_not_unknown(counter):
+    judgement = run_to_end(played(counter, "ask c Begin").judge())
+    assert judgement.statuses == {"done": "open"} and not judgement.unknown
+
+
+def test_a_scenario_that_expects_a_block_beyond_the_budget_passes(counter):
+    lesson = playback(f"""
+        title = "Giving up"
+        protocol = '{counter}'
+        setup = {{ most = {BEYOND_THE_BUDGET} }}
+        [[step]]
+        say = "The server is down."
+        do = ["ask c Begin", "crash s"]
+        [end]
+        done = "blocked"
+    """)
+    list(lesson.play())
+    assert lesson.session.verdicts() == {"done": "blocked"}
+
+
+def test_a_growing_state_gets_fewer_steps_from_the_same_budget():
+    state = after_workload("azure_stream", "crash en1", "crash en2").state
+    work = 200_000
+    future = run_to_end(look_ahead(state, load("azure_stream").properties, budget=Budget(work)))
+    assert future.is_undecided("answered")
+    assert estimate_step(future.state) > 1.5 * estimate_step(state)
+    assert future.state.step - state.step < 0.8 * work / estimate_step(state)
+
+
+def test_what_a_share_spends_is_spent_of_the_whole_budget():
+    state = played("paxos").state
+    whole = Budget(2 * estimate_step(state))
+    half = whole.share(0.5)
+    half.spend(state)
+    assert half.is_spent and not whole.is_spent
+    whole.spend(state)
+    assert whole.is_spent
+
+
+@pytest.mark.parametrize("name", ["ntp", "cristian"])
+@pytest.mark.parametrize("fault", ["cut {c1} | {s}", "cut s>c1", "crash s"])
+def test_retries_that_differ_only_in_their_time_are_a_block(name, fault):
+    assert after_workload(name, fault).verdicts()["synchronized"] == "blocked"
+
+
+def test_an_old_read_does_not_hide_that_a_leader_with_leases_is_blocked():
+    requests = "ask p1 Confirm number=2", "ask p1 Submit command=Z"
+    session = after_workload("raft_lease", "run live 30", "cut {p1} | {p2,p3}", *requests)
+    assert session.world.nodes["p1"].asked
+    assert session.verdicts()["committed"] == "blocked"
+
+
+def test_retries_that_pile_up_until_a_new_leader_is_named_leave_a_goal_open_and_known():
+    judgement = run_to_end(after_workload("lock_service", "crash p1").judge())
+    assert judgement.statuses["served"] == "open" and not judgement.unknown
+
+
+def test_why_blames_no_fault_after_a_continuation_that_was_given_up(counter):
+    rows = run_to_end(explain_unanswered(played(counter, "ask c Begin", "crash s")))
+    text = " ".join(cell.text for row in rows for cell in row.text)
+    assert str(Undecided()) in text and "crash" not in text
+
+
+def test_why_names_no_needed_faults_if_a_replay_without_one_was_given_up(counter):
+    found = explain(played(counter, "ask c Begin", "crash s", "crash c"))
+    assert found.verdict == "blocked"
+    assert found.needed is None and found.limit == str(Undecided())
+
+
+def test_why_shows_progress_while_it_waits_for_the_verdict(counter):
+    slices = explain_in_slices(played(counter, "ask c Begin", "crash s"))
+    assert [next(slices) for _ in range(3)] == [1, 2, 3]
+
+
+def test_the_fair_schedule_examines_a_message_behind_a_cut_fifo_link_once(monkeypatch):
+    session = after_workload("primary_backup", "cut {p1} | {p2}")
+    assert session.world.rules.model.fifo
+    examined, examine = [], schedule.why_not_deliverable
+    monkeypatch.setattr(
+        schedule, "why_not_deliverable", lambda *call: examined.append(1) or examine(*call)
+    )
+    session.say("run fifo 200")
+    assert len(session.state.flights) > 20 and len(examined) <= session.state.keys
