@@ -8,6 +8,7 @@ from playground.catalog.catalog import load
 from playground.session import schedule
 from playground.session.budget import LOOKAHEAD_WORK, STEP_WORK, Budget, estimate_step
 from playground.session.verdicts import look_ahead, run_to_end
+from playground.text.styled_text import plain_text
 from playground.why import explain, explain_in_slices, explain_unanswered
 from playground.why.replay import Undecided
 from tests.helpers import playback, played, with_workload
@@ -25,7 +26,7 @@ class Retry(Timer): pass
 class Done(Decision): pass
 
 class Client(Role):
-    most: int
+    thousands: int  # of attempts, after which it gives up; 0 is never
     attempts: int = 0
     done: bool = False
 
@@ -34,7 +35,7 @@ class Client(Role):
     def attempt(self):
         self.attempts += 1
         self.send(Ping(), to="s")
-        if self.attempts != self.most:
+        if self.attempts != 1000 * self.thousands:
             self.set_timer(Retry())
 
     @upon(Pong)
@@ -48,8 +49,8 @@ class Server(Role):
     def reply(self, src):
         self.send(Pong(), to=src)
 
-def setup(most: int = 0):
-    return [Client("c", most), Server("s")]
+def setup(thousands: int = 0):
+    return [Client("c", thousands), Server("s")]
 
 def model(nodes):
     return Model(crashes=2)
@@ -62,7 +63,7 @@ def done(system):
     return all(client.done for client in system.all(Client))
 '''
 
-BEYOND_THE_BUDGET = LOOKAHEAD_WORK // STEP_WORK + 1
+MOST_STEPS = LOOKAHEAD_WORK // STEP_WORK
 
 
 @pytest.fixture
@@ -81,7 +82,7 @@ def after_workload(name, *lines):
 
 def test_a_goal_that_the_lookahead_does_not_decide_is_unknown_and_stays_open(counter):
     session = played(counter, "ask c Begin", "crash s")
-    assert sum(1 for _ in session.judge()) < BEYOND_THE_BUDGET + 10
+    assert sum(1 for _ in session.judge()) < MOST_STEPS + 10
     judgement = run_to_end(session.judge())
     assert judgement.statuses == {"done": "open"} and judgement.unknown == {"done"}
 
@@ -95,7 +96,7 @@ def test_a_scenario_that_expects_a_block_beyond_the_budget_passes(counter):
     lesson = playback(f"""
         title = "Giving up"
         protocol = '{counter}'
-        setup = {{ most = {BEYOND_THE_BUDGET} }}
+        setup = {{ thousands = {MOST_STEPS // 1000 + 1} }}
         [[step]]
         say = "The server is down."
         do = ["ask c Begin", "crash s"]
@@ -145,12 +146,12 @@ def test_retries_that_pile_up_until_a_new_leader_is_named_leave_a_goal_open_and_
 
 def test_why_blames_no_fault_after_a_continuation_that_was_given_up(counter):
     rows = run_to_end(explain_unanswered(played(counter, "ask c Begin", "crash s")))
-    text = " ".join(cell.text for row in rows for cell in row.text)
+    text = " ".join(plain_text(row.text) for row in rows)
     assert str(Undecided()) in text and "crash" not in text
 
 
 def test_why_names_no_needed_faults_if_a_replay_without_one_was_given_up(counter):
-    found = explain(played(counter, "ask c Begin", "crash s", "crash c"))
+    found = explain(played(counter, "ask c Begin", "crash c", "crash s"))
     assert found.verdict == "blocked"
     assert found.needed is None and found.limit == str(Undecided())
 

@@ -195,6 +195,9 @@ def assert_claims_are_true(session, found):
     assert not reaches(repeat(session, actions), goal)
     if found.faults and found.needed == []:
         assert_blocked_without_faults(session, found, actions)
+    if found.standstill is None:  # a replay was given up before anything else was claimed
+        assert found.limit and not (found.waits or found.deadlock or found.missing_inputs)
+        return
     stalled = repeat(session, actions + [taken.action for taken in found.stalled.steps])
     assert_waits_are_true(stalled, found)
     assert found.standstill.clients == list_waiting_clients(stalled.state)
