@@ -322,7 +322,7 @@ def tolerated_traitors(world: World) -> int:
 
 def count_late(world: World) -> int:
     """Count the messages that would be late if the round ended now."""
-    return sum(1 for envelope in world.network if _is_late(world, envelope))
+    return world.network.count_where(lambda envelope: _is_late(world, envelope))
 
 
 def _is_late(world: World, envelope: Envelope) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from functools import lru_cache, reduce
 
 from playground.core.errors import NotEnabled
@@ -67,6 +67,10 @@ class Bag(Record):
         """Return how many copies of the envelope are in flight."""
         return self.counts.get(envelope, 0)
 
+    def count_where(self, condition: Callable[[Envelope], bool]) -> int:
+        """Count the copies of the envelopes that meet a condition, without sorting them."""
+        return sum(copies for envelope, copies in self.counts.items() if condition(envelope))
+
     def is_next(self, envelope: Envelope) -> bool:
         """Return whether the link's ordering allows this envelope to arrive next."""
         return True
@@ -113,6 +117,9 @@ class Fifo(Record):
 
     def count(self, envelope: Envelope) -> int:
         return self.links.get((envelope.src, envelope.dst), ()).count(envelope)
+
+    def count_where(self, condition: Callable[[Envelope], bool]) -> int:
+        return sum(1 for envelope in self if condition(envelope))
 
     def is_next(self, envelope: Envelope) -> bool:
         return self.links.get((envelope.src, envelope.dst), ())[:1] == (envelope,)

@@ -191,7 +191,7 @@ def _tick(world: World) -> Step:
     if world.rules.model.timing != "rounds":
         raise NotEnabled(f"there are no rounds to end: timing is {world.rules.model.timing}")
     require_decided(world, *world.rules.pids)
-    lost = tuple(e for e in world.network if e.dst in world.down)
+    lost = tuple(e for e in world.network if e.dst in world.down) if world.down else ()
     world = remove_envelopes(world, lost)
     result = Step(world, lost=lost)
     for pid in world.rules.pids:

@@ -104,6 +104,8 @@ def test_a_scenario_that_expects_a_block_beyond_the_budget_passes(counter):
         done = "blocked"
     """)
     list(lesson.play())
+    assert lesson.session.verdicts() == {"done": "open"}
+    assert all(each.ok for each in lesson.end())
     assert lesson.session.verdicts() == {"done": "blocked"}
 
 
