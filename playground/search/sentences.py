@@ -409,7 +409,7 @@ def _describe_clean_result(found: SearchOutcome, syntax: Syntax) -> Iterator[Sen
         yield from _describe_shortcuts(found)
         return
     yield Sentence(headline, "warn")
-    yield Sentence(f"It explored runs {bounds}.")
+    yield Sentence(f"No violation in the explored states, {bounds}.")
     if result.no_proof:
         yield Sentence(f"No proof for the remaining states: {result.no_proof}.")
 

@@ -132,7 +132,9 @@ def test_ballots_may_be_ordered_by_proposer_and_then_by_round() -> None:
     session = start(PAXOS, REORDERED, bug="mine+latest", acceptors=2)
     found = search(session, [*RIVALS, "p1 Propose value=C"], timers=0)
     assert found.result.complete
-    assert read_verdict(found).startswith("No violation found with the changes Mine and Latest.")
+    # It keeps every promise, but the lemma of the original proof states the old order.
+    doubt = "Unknown whether the changes Mine and Latest are safe: a lemma fails."
+    assert read_verdict(found).startswith(doubt)
 
 
 def test_a_broken_lemma_is_no_bug() -> None:
@@ -166,7 +168,7 @@ def test_a_property_that_counts_a_majority_does_not_judge_other_quorums() -> Non
 
 def test_a_search_that_never_runs_the_change_is_unknown() -> None:
     verdict = read_verdict(search(start(RAFT, FORGETS_VOTE), timers=0))
-    assert verdict.startswith("Unknown.")
+    assert verdict.startswith("Unknown whether the change Mine is safe: the lines below never ran.")
     assert "mine.py:5 recover: self.voted_for = None" in verdict
 
 
@@ -182,7 +184,8 @@ def test_committing_old_terms_is_found_from_the_lesson_of_figure_8() -> None:
 
 
 @pytest.mark.parametrize(
-    ("needed", "verdict"), [(0, "no safety violation was found"), (inf, "leaves safety open")]
+    ("needed", "verdict"),
+    [(0, "No violation found with the change"), (inf, "Unknown whether the change")],
 )
 def test_a_missed_goal_says_whether_safety_was_checked(monkeypatch, needed, verdict) -> None:
     source = """
