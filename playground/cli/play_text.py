@@ -41,7 +41,7 @@ from playground.views.narration import narrate
 from playground.views.picture_export import picture_lines
 from playground.views.progress import judge_rows
 from playground.views.property_rows import WAIVED_VERDICT, group_rows
-from playground.views.violation import lead_with_violation
+from playground.views.violation import find_violation, lead_with_violation
 from playground.why.analysis import MAX_STEPS
 
 
@@ -215,9 +215,9 @@ def _spell_why_command(playback: Playback) -> str:
     path = playback.file.path
     if path.suffix.lower() != ".toml":  # a protocol's default workload has no file
         return ""
-    alarms = session.state.list_alarms()
+    violation = find_violation(session.state)
     has_failed = any(row.has_failed and not row.waived for row in judge_rows(session))
-    steps_to_explain = alarms[0].step if alarms else session.state.step
+    steps_to_explain = violation.step if violation else session.state.step
     if not has_failed or steps_to_explain > MAX_STEPS:
         return ""
     installed = scenarios.exists(path.stem) and scenarios.find(path.stem) == path

@@ -93,9 +93,10 @@ def find_lost_state(
 
 def _end_faults(monitor: Monitor, state: State) -> State:
     """Heal the network and recover all nodes, as far as their code can take that."""
-    heal = [Heal()] if state.world.cuts else []
+    actions: list[SessionAction] = [Heal()] if state.world.cuts else []
+    actions += map(Recover, naturally(state.world.down))
     with suppress(CannotStep):
-        for action in (*heal, *map(Recover, naturally(state.world.down))):
+        for action in actions:
             state = advance(state, action, monitor).state
     return state
 

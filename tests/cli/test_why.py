@@ -32,6 +32,6 @@ def test_bad_input_names_its_cause(cli):
 
 def test_a_request_that_play_reports_as_unanswered_is_explained(cli):
     ran = cli("why", "abd_writer_crash_atomic")
-    assert "Write value=B at w1 has no answer: w1 crashed." in ran.out and "w1 crashes" in ran.out
+    assert "Write B at w1 has no answer: w1 crashed." in ran.out and "w1 crashes" in ran.out
     played, explained = (cli(verb, "abd_writer_crash_atomic", "--json") for verb in ("play", "why"))
     assert explained.json["unanswered"] == played.json["unanswered"] != []

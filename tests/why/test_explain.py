@@ -50,7 +50,7 @@ def assert_truthful(session, found):
 
 
 def test_figure_8_is_decided_by_counting_an_old_entry():
-    found = explain(lesson("rf_figure8"))
+    found = explain(lesson("rf_figure8"), "leaders_have_it_all")
     assert [fact[:3] for fact in facts(found)] == [
         (6, "p1", "log"),
         (30, "p1", "commit_index"),
@@ -67,7 +67,7 @@ def test_figure_8_is_decided_by_counting_an_old_entry():
 def test_another_property_can_be_chosen():
     session = lesson("rf_figure8")
     [other] = explain(session).others
-    assert explain(session, other).step == session.state.broken[1].step
+    assert explain(session, other).step == session.state.broken[0].step
     assert explain(session, "one_leader_per_term") is None
     with pytest.raises(BadInput, match="unknown property"):
         explain(session, "nonsense")
@@ -209,7 +209,7 @@ def test_the_answer_says_when_the_replays_ran_out(monkeypatch):
 
 def test_a_run_that_is_too_long_is_refused(monkeypatch):
     monkeypatch.setattr(analysis, "MAX_STEPS", 30)
-    with pytest.raises(BadInput, match="up to 30 events, and this one has 34"):
+    with pytest.raises(BadInput, match="up to 30 events, and this one has 49"):
         explain(lesson("rf_figure8"))
 
 

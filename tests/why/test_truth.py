@@ -61,7 +61,7 @@ def name_another_victim(found):
 @pytest.mark.parametrize(
     ("name", "falsify", "kind"),
     [
-        ("rf_figure8", shift_first_fact, "field fact"),
+        ("rf_figure8", shift_first_fact, "observation fact"),
         ("rf_figure8", lambda found: {"needed": found.needed[1:]}, "needed faults suffice"),
         ("rf_figure8", lambda found: {"needed": found.faults}, "fault is needed"),
         ("rf_figure8", lambda found: {"needed": []}, "needs no fault"),
