@@ -6,8 +6,12 @@ quorums, a property that counts a majority may fail although the change is safe.
 
 from __future__ import annotations
 
+import ast
 from contextlib import suppress
-from inspect import isfunction
+from inspect import getsource, isfunction
+from itertools import product
+from textwrap import dedent
+from typing import Any
 
 from playground.catalog.given_settings import split_setup
 from playground.catalog.idle_members import list_members, list_names
@@ -32,13 +36,33 @@ def counts_majority(function: object) -> bool:
 
 
 def list_quorum_rules(session: Session) -> list[str]:
-    """Return the methods that the changes override, and whose originals count a majority."""
+    """Return the methods whose originals count a majority, and whose overrides may not."""
     rules: list[str] = []
     for change in session.changes:
-        names = [name for own in change.own for name in list_members(own)]
-        for base in change.bases:
-            rules += [name for name in names if counts_majority(getattr(base, name, None))]
+        overrides = {name: vars(own).get(name) for own in change.own for name in list_members(own)}
+        for base, (name, override) in product(change.bases, overrides.items()):
+            original = getattr(base, name, None)
+            if counts_majority(original) and not _keeps_quorum(original, override):
+                rules.append(name)
     return rules
+
+
+def _keeps_quorum(original: object, override: object) -> bool:
+    """Check whether an edited copy of a method still counts its majority in the same words."""
+    counts = _read_counts(original)
+    return bool(counts) and counts == _read_counts(override)
+
+
+def _read_counts(function: Any) -> set[str]:
+    """Return the comparisons and calls in a function's source that name a majority."""
+    try:
+        tree = ast.parse(dedent(getsource(function)))
+    except (OSError, TypeError, SyntaxError):
+        return set()
+    texts = (
+        ast.unparse(node) for node in ast.walk(tree) if isinstance(node, ast.Compare | ast.Call)
+    )
+    return {text for text in texts if any(f"{name}(" in text for name in MAJORITY_NAMES)}
 
 
 def list_rules_in_doubt(session: Session, broken: Property) -> list[str]:

@@ -166,6 +166,23 @@ def test_a_property_that_counts_a_majority_does_not_judge_other_quorums() -> Non
     assert "only_chosen is violated" in verdict and "BUG" not in verdict
 
 
+@pytest.mark.parametrize(
+    ("extra", "opening"), [("", "agreement is violated"), (" - 1", "Unknown whether the change")]
+)
+def test_only_an_edit_of_the_quorum_puts_a_violation_in_doubt(extra: str, opening: str) -> None:
+    source = f"""
+    class Mine(Proposer):
+        def on_promise(self, src, n, accepted):
+            if n == self.n and self.phase == "prepare":
+                self.promises |= {{src: accepted}}
+                if len(self.promises) >= majority(self.acceptors){extra}:
+                    self.phase = "accept"
+                    self.send(Accept(n, self.value), to=self.acceptors)
+    """
+    found = search(start(PAXOS, source, acceptors=2), RIVALS, timers=0)
+    assert read_verdict(found).startswith(opening)
+
+
 def test_a_search_that_never_runs_the_change_is_unknown() -> None:
     verdict = read_verdict(search(start(RAFT, FORGETS_VOTE), timers=0))
     assert verdict.startswith("Unknown whether the change Mine is safe: the lines below never ran.")
