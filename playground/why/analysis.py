@@ -170,8 +170,8 @@ def _examine_run(session: Session, name: str, failures: dict[str, Status]) -> _W
     outlook = Outlook() if broken else (yield from session.foresee())
     found.row = next(row for row in list_rows(session, session.state, outlook) if row.name == name)
     found.stall = outlook.stalls.get(name)
-    if found.stall and found.stall.until:
-        found.awaited = list_awaited(found.faults, found.stall.until)
+    if found.release:
+        found.awaited = list_awaited(found.faults, found.release)
     if broken:
         found.message = broken.why
         found.blame = blame(session.state, failed, broken)

@@ -13,6 +13,7 @@ from playground.core import Ask, Envelope
 from playground.protocol import Pid, Property
 from playground.protocol.detector import Oracle
 from playground.session.outlook import Stall
+from playground.session.release import Release
 from playground.session.verdicts import Blame, Status
 from playground.text.styled_text import plain_text
 from playground.views.property_rows import PropertyRow
@@ -113,11 +114,15 @@ class Explanation:
         return [fault for fault in self.faults if fault.position in named]
 
     @property
+    def release(self) -> Release | None:
+        """The repairs that the verdict on a goal names after "until"."""
+        return self.stall.until if self.stall else None
+
+    @property
     def further_inputs(self) -> list[Ask]:
         """The missing inputs, unless the verdict has named them, or the run got past the block."""
-        release = self.stall.until if self.stall else None
         are_reports = all(isinstance(ask.input, Oracle) for ask in self.missing_inputs)
-        is_named = are_reports and release is not None and release.reports
+        is_named = are_reports and self.release is not None and self.release.reports
         return [] if is_named or self.ended else self.missing_inputs
 
     @property

@@ -16,6 +16,7 @@ from playground.core import Ask
 from playground.core.perfect_detector import oracle_corrections
 from playground.protocol.detector import Oracle
 from playground.session.long_run import Slices
+from playground.session.release import Release
 from playground.why.explanation import Explanation
 from playground.why.faults import Fault
 from playground.why.replay import Replayer, Rerun
@@ -23,7 +24,7 @@ from playground.why.subsets import shrink
 from playground.why.waiting.deadlock import find_deadlock
 from playground.why.waiting.repairs import continue_after, list_repairs
 from playground.why.waiting.standstill import observe_standstill
-from playground.why.waiting.waits import find_waits
+from playground.why.waiting.waits import Wait, find_waits
 
 
 def explain_stall(
@@ -42,13 +43,23 @@ def explain_stall(
     found.standstill = standstill
     if found.verdict == "blocked" and not needed:
         found.deadlock = yield from find_deadlock(replayer, standstill)
-    repairs = yield from list_repairs(replayer, stalled.last, found.faults, needed)
+    repairs = yield from list_repairs(replayer, stalled.last, found.faults, needed, found.release)
     if found.deadlock:
         repairs = [*found.deadlock.repairs, *repairs]
-    found.waits = yield from find_waits(replayer, standstill, repairs)
+    waits = yield from find_waits(replayer, standstill, repairs)
+    found.waits = [wait for wait in waits if not _is_bypassed(wait, found.release)]
     if not (found.waits or found.deadlock):
         found.stuck = standstill.stuck
     found.missing_inputs = yield from _find_missing_inputs(replayer, stalled, workload)
+
+
+def _is_bypassed(wait: Wait, release: Release | None) -> bool:
+    """Check whether a wait is only for crashed nodes that the verdict does without, as it names the
+    end of another fault. Citing it would blame them.
+    """
+    if wait.ignored or release is None or not (release.heals or release.recovers):
+        return False
+    return release.world.down.difference(release.recovers).issuperset(wait.senders)
 
 
 def _find_missing_inputs(

@@ -13,6 +13,7 @@ from playground.core import CannotStep, Crash, Cut
 from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.session.verdicts import run_to_end
+from playground.text.english import capitalise
 from playground.text.errors import BadInput
 from playground.text.property_names import quote_full_title
 from playground.text.styled_text import plain_text
@@ -67,11 +68,12 @@ def assert_all_agree(session):
         return
     title = quote_full_title(banner.name, banner.label)
     assert found.lines[0].startswith(banner.make_verdict([title]).format_claim())
-    if not banner.waived:
-        word = banner.verdict.format_word().lower()
-        played = [sentence for sentence, _ in _describe_verdicts(session)]
-        assert any(title in sentence and word in sentence.lower() for sentence in played)
-    if banner.word != "violated":
+    played = [sentence for sentence, _ in _describe_verdicts(session)]
+    if banner.is_alarm:
+        assert banner.name in played[0] and "violated" in played[0].lower()
+    elif not banner.waived:
+        opening = f"{capitalise(banner.verdict.format_word())}: "
+        assert any(sentence.startswith(opening) and title in sentence for sentence in played)
         assert plain_text(state_failure(found).wordings[-1]) == f"{banner.verdict.format_claim()}."
         assert_cause_is_cited(session, found, banner)
     assert list_false_claims(session, found) == []
@@ -89,6 +91,8 @@ def assert_cause_is_cited(session, found, banner):
     assert {*release.recovers} <= {action.pid for action in cited if isinstance(action, Crash)}
     assert not release.heals or any(isinstance(action, Cut) for action in cited)
     if release.heals or release.recovers:
+        bypassed = session.world.down.difference(release.recovers)
+        assert not any(bypassed.issuperset(w.senders) for w in found.waits if not w.ignored)
         assert "needs no fault" not in text and "no fault is needed" not in text
 
 

@@ -187,6 +187,13 @@ def test_a_change_of_leader_is_undone_with_the_fault_that_caused_it(fault, kind)
     assert list_sufficient(found) == [[kind]]
 
 
+def test_no_crashed_node_is_awaited_if_the_network_only_has_to_heal():
+    lines = ("ask p1 Submit command=A", "run live 8", "crash p1", "cut {p2} | {p1,p3}")
+    found = explain(played("raft", *lines, "ask p2 Submit command=B", "run live 10"))
+    assert found.lines[0].startswith("Blocked until the network heals:")
+    assert all("p1" not in wait.senders for wait in found.waits)
+
+
 def test_the_violation_of_the_banner_is_explained_although_another_came_first():
     lines = ("ask c Begin", "run fifo 7", "cut {c,p1} | {p2,p3}", "run live 12")
     session = played("three_phase_commit", *lines)

@@ -41,7 +41,7 @@ FIVE = {"acceptors": 5}
          "r1 waits for ViewChange from r2 or r3"),
         ("registers/abd_atomic", {}, "crash S1; crash S2; ask w1 Write value=A; ask r1 Read",
          "r1 waits for Present from S1 or S2"),
-        ("replication/raft", {}, "cut {p1} | {p2,p3}; crash p3", "p1 and p2 wait for Vote from p3"),
+        ("replication/raft", {}, "crash p2; crash p3", "p1 waits for Vote from p2 or p3"),
     ],
 )  # fmt: skip
 def test_a_wait_says_which_senders_would_do(protocol, setup, lines, sentence):

@@ -149,6 +149,8 @@ def assert_undecided_nodes_are_named(stalled, found):
     named = {pid for wait in found.waits for pid in wait.pids} | found.standstill.clients
     cuts = before.world.cuts
     apart = {dst for src, dst in cuts if src in list_waiting_clients(before)}
+    if found.release and before.world.down.difference(found.release.recovers):
+        return  # a wait is left out if it is only for nodes that need not recover
     assert deciders - before.world.corrupt - apart - busy <= named
 
 

@@ -23,6 +23,7 @@ from playground.core import CannotStep, Crash, Cut, Envelope, Heal, Recover, Wor
 from playground.protocol import Pid
 from playground.session.budget import LOOKAHEAD_WORK
 from playground.session.long_run import Slices
+from playground.session.release import Release
 from playground.session.state import State
 from playground.session.transitions import SessionAction, advance
 from playground.values import naturally
@@ -53,15 +54,20 @@ class Repair(NamedTuple):
 
 
 def list_repairs(
-    replayer: Replayer, standstill: State, faults: list[Fault], needed: list[Fault]
+    replayer: Replayer,
+    standstill: State,
+    faults: list[Fault],
+    needed: list[Fault],
+    release: Release | None,
 ) -> Slices[list[Repair]]:
     """Return repaired runs, those that stay closest to the blocked one first. Raises OutOfSteps.
 
     `faults` are all faults of the run, and `needed` those without which it would not be blocked.
+    `release` is the way out that the verdict names.
     """
     repairs = []
     lasting = [fault for fault in faults if _lasts(fault, standstill)]
-    for actions in _list_late_repairs(standstill.world):
+    for actions in _list_late_repairs(standstill.world, release):
         if late := (yield from continue_after(replayer, standstill, actions)):
             ended = tuple(fault.move.step for fault in lasting if not _lasts(fault, late.last))
             repairs.append(late._replace(faults=ended))
@@ -81,11 +87,21 @@ def _list_kept_faults(needed: list[Fault]) -> Iterator[list[Fault]]:
             yield [fault for fault in needed if fault is not undone]
 
 
-def _list_late_repairs(world: World) -> list[list[SessionAction]]:
-    """Return the actions that end all faults, and then those that end only one kind of them."""
+def _list_late_repairs(world: World, release: Release | None) -> list[list[SessionAction]]:
+    """Return the actions that end all faults, and then those that end only one kind of them.
+
+    If the release ends only one kind, that comes first. Otherwise a node would be said to wait for
+    a crashed peer, under the verdict that it only takes the network to heal.
+    """
     heal: list[SessionAction] = [Heal()] if world.cuts else []
     recover: list[SessionAction] = [Recover(pid) for pid in naturally(world.down)]
-    return [heal + recover, heal, recover] if heal and recover else [heal + recover]
+    if not (heal and recover):
+        return [heal + recover]
+    if release and release.heals and not release.recovers:
+        return [heal, heal + recover, recover]
+    if release and release.recovers and not release.heals:
+        return [recover, heal + recover, heal]
+    return [heal + recover, heal, recover]
 
 
 def continue_after(
