@@ -118,9 +118,11 @@ def verdicts(
     budget = Budget(work)
     future = yield from look_ahead(state, properties, budget=budget)
     names = {p.name for p in unreached}
-    livelocked = yield from livelocked_goals(history, names, future.goals, work)
-    missed = tuple(p for p in unreached if p.name not in future.goals)
     unknown = set(filter(future.is_undecided, names))
+    # A heartbeat's cycle must not count against a goal that a little more work might have reached.
+    reachable = {*future.goals, *(unknown if budget.is_spent else ())}
+    livelocked = yield from livelocked_goals(history, names, reachable, work)
+    missed = tuple(p for p in unreached if p.name not in future.goals)
     waiting: set[str] = set()
     # If the continuation ends or repeats, a goal may still only be waiting for an input. Such a
     # goal keeps its verdict "open", and so does one for which the budget did not suffice to tell.
@@ -360,14 +362,17 @@ def look_ahead(
         return all(goal.name in now.goals for goal in goals)
 
     lacks_report = LiveSchedule(properties).report(state) is not None
-    fair_budget = budget.share(FAIR_SHARE) if lacks_report else budget
+    may_storm = state.clock.hinted and state.world.time is None  # hinted: it uses `restart_timer`
+    fair_budget = budget.share(FAIR_SHARE) if lacks_report or may_storm else budget
     run = FairRun(are_reached)
     end = yield from run_schedule(run, state, monitor, FAIR_STEPS, watch, fair_budget)
     keeps_changing = run.period is not None and run.period > 1
-    # The fair run kept deposing healthy leaders, which says nothing about the protocol.
-    deposes = run.storm or (end.clock.hinted and keeps_changing)  # hinted: it uses `restart_timer`
+    ran_out = fair_budget.is_spent and run.period is None and not are_reached(end)
+    # The fair run kept deposing healthy leaders, which says nothing about the protocol. A large
+    # cluster runs out of budget before that counts as a storm.
+    deposes = run.storm or (end.clock.hinted and keeps_changing) or (may_storm and ran_out)
     # Retries kept piling up, perhaps only because no failure detector has named a new leader.
-    piles_up = lacks_report and fair_budget.is_spent and run.period is None and not are_reached(end)
+    piles_up = lacks_report and ran_out
     if not (deposes or piles_up):
         return Continuation(run.period, end)
     live = SettlingSchedule(properties, are_reached, by_rank=True)
@@ -427,6 +432,17 @@ def livelocked_goals(
         yield
         detector.observe(step, history.action(step), state)
     return detector.livelocked
+
+
+def has_livelock(
+    first: State, steps: Iterable[tuple[SessionAction, State]], goal: str
+) -> Computation[bool]:
+    """Work like `livelocked_goals` on steps that are in no history: actions with their results."""
+    detector = _LivelockDetector(first.step, first.world, {goal}, set())
+    for action, state in steps:
+        yield
+        detector.observe(state.step, action, state)
+    return goal in detector.livelocked
 
 
 def count_steps_to_look_back(state: State, work: int = LOOKAHEAD_WORK) -> int:

@@ -7,15 +7,20 @@ the verdicts agree. Here its steps are also recorded, and count against the budg
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import NamedTuple
+from typing import NamedTuple, TypeVar
 
 from playground.protocol import Property
 from playground.session.budget import LOOKAHEAD_WORK, Budget
 from playground.session.long_run import Slices
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition
-from playground.session.verdicts import look_ahead_with_owed_inputs
+from playground.session.verdicts import Computation, has_livelock, look_ahead_with_owed_inputs
 from playground.why.run import ReplayedStep
+
+CYCLE_STEPS = 100
+"""How many of its last steps are searched for a cycle, if a continuation has stopped itself."""
+
+T = TypeVar("T")
 
 
 class Continuation(NamedTuple):
@@ -45,14 +50,27 @@ def continue_fairly(
     def record(before: State, action: SessionAction, result: Transition) -> None:
         recorded[before.step] = ReplayedStep(move, before, action, result)
 
-    lookahead = look_ahead_with_owed_inputs(state, (goal,), record, Budget(work))
-    while True:
-        try:
-            next(lookahead)
-        except StopIteration as stop:
-            future = stop.value
-            break
-        yield spend()
+    budget = Budget(work)
+    future = yield from _count(look_ahead_with_owed_inputs(state, (goal,), record, budget), spend)
     # A schedule that was given up may have recorded steps beyond the last one.
     steps = [taken for step, taken in recorded.items() if step < future.state.step]
-    return Continuation(steps, future.state, bool(future.period), future.is_undecided(goal.name))
+    is_undecided = future.is_undecided(goal.name)
+    if is_undecided and steps and not budget.is_spent:
+        # The fair run has stopped as futile, as after a forgery. The verdict on such a run is
+        # "livelock" if it has completed a cycle, so the same holds for a replay.
+        recent = steps[-CYCLE_STEPS:]
+        results = ((taken.action, taken.result.state) for taken in recent)
+        if (yield from _count(has_livelock(recent[0].before, results, goal.name), spend)):
+            return Continuation(steps, future.state, repeats=True, is_undecided=False)
+    return Continuation(steps, future.state, bool(future.period), is_undecided)
+
+
+def _count(computation: Computation[T], spend: Callable[[], int]) -> Slices[T]:
+    """Run a computation, and count each of its steps against the budget of replays."""
+    while True:
+        try:
+            next(computation)
+        except StopIteration as stop:
+            result: T = stop.value
+            return result
+        yield spend()

@@ -12,6 +12,7 @@ from playground.text.styled_text import plain_text
 from playground.why import explain, explain_in_slices, explain_unanswered
 from playground.why.replay import Undecided
 from tests.helpers import playback, played, with_workload
+from tests.why.explanations import lesson
 
 COUNTER = '''
 """Counter: a client that counts its attempts, and so never repeats a state."""
@@ -87,13 +88,20 @@ def test_a_goal_that_the_lookahead_does_not_decide_is_unknown_and_stays_open(cou
     assert judgement.statuses == {"done": "open"} and judgement.unknown == {"done"}
 
 
+def test_a_cycle_that_changes_no_node_is_no_livelock_if_the_budget_runs_out():
+    session = lesson("hs_stuck")  # its only cycle is a client's retransmission
+    run_to_end(session.judge_anew(LOOKAHEAD_WORK // 10))
+    judgement = run_to_end(session.judge())
+    assert judgement.statuses["answered"] == "open" and judgement.unknown == {"answered"}
+
+
 def test_a_goal_that_the_lookahead_reaches_is_not_unknown(counter):
     judgement = run_to_end(played(counter, "ask c Begin").judge())
     assert judgement.statuses == {"done": "open"} and not judgement.unknown
 
 
 def test_a_scenario_that_expects_a_block_beyond_the_budget_passes(counter):
-    lesson = playback(f"""
+    run = playback(f"""
         title = "Giving up"
         protocol = '{counter}'
         setup = {{ thousands = {MOST_STEPS // 1000 + 1} }}
@@ -103,10 +111,10 @@ def test_a_scenario_that_expects_a_block_beyond_the_budget_passes(counter):
         [end]
         done = "blocked"
     """)
-    list(lesson.play())
-    assert lesson.session.verdicts() == {"done": "open"}
-    assert all(each.ok for each in lesson.end())
-    assert lesson.session.verdicts() == {"done": "blocked"}
+    list(run.play())
+    assert run.session.verdicts() == {"done": "open"}
+    assert all(each.ok for each in run.end())
+    assert run.session.verdicts() == {"done": "blocked"}
 
 
 def test_a_growing_state_gets_fewer_steps_from_the_same_budget():
@@ -139,6 +147,11 @@ def test_an_old_read_does_not_hide_that_a_leader_with_leases_is_blocked():
     session = after_workload("raft_lease", "run live 30", "cut {p1} | {p2,p3}", *requests)
     assert session.world.nodes["p1"].asked
     assert session.verdicts()["committed"] == "blocked"
+
+
+def test_a_large_cluster_whose_elections_outlast_the_budget_gets_a_verdict():
+    lines = "ask p1 Submit command=A", "run live 5", "cut {p1,p2,p3,p4} | {p5,p6,p7,p8,p9}"
+    assert played("raft", *lines, setup={"n": 9}).verdicts()["committed"] == "blocked"
 
 
 def test_retries_that_pile_up_until_a_new_leader_is_named_leave_a_goal_open_and_known():
