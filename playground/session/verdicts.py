@@ -435,10 +435,10 @@ def livelocked_goals(
 
 
 def has_livelock(
-    first: State, steps: Iterable[tuple[SessionAction, State]], goal: str
+    first: State, steps: Iterable[tuple[SessionAction, State]], goal: str, may_be_reached: bool
 ) -> Computation[bool]:
     """Work like `livelocked_goals` on steps that are in no history: actions with their results."""
-    detector = _LivelockDetector(first.step, first.world, {goal}, set())
+    detector = _LivelockDetector(first.step, first.world, {goal}, {goal} if may_be_reached else set())
     for action, state in steps:
         yield
         detector.observe(state.step, action, state)

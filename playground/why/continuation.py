@@ -18,7 +18,7 @@ from playground.session.verdicts import Computation, has_livelock, look_ahead_wi
 from playground.why.run import ReplayedStep
 
 CYCLE_STEPS = 100
-"""How many of its last steps are searched for a cycle, if a continuation has stopped itself."""
+"""How many of its last steps are searched for a cycle, if a continuation was given up."""
 
 T = TypeVar("T")
 
@@ -55,12 +55,13 @@ def continue_fairly(
     # A schedule that was given up may have recorded steps beyond the last one.
     steps = [taken for step, taken in recorded.items() if step < future.state.step]
     is_undecided = future.is_undecided(goal.name)
-    if is_undecided and steps and not budget.is_spent:
-        # The fair run has stopped as futile, as after a forgery. The verdict on such a run is
-        # "livelock" if it has completed a cycle, so the same holds for a replay.
+    if is_undecided and steps:
+        # The verdict on such a run is "livelock" if it has completed a cycle, such as one of
+        # messages alone, which the fair run does not notice. So the same holds for a replay.
         recent = steps[-CYCLE_STEPS:]
         results = ((taken.action, taken.result.state) for taken in recent)
-        if (yield from _count(has_livelock(recent[0].before, results, goal.name), spend)):
+        look_back = has_livelock(recent[0].before, results, goal.name, budget.is_spent)
+        if (yield from _count(look_back, spend)):
             return Continuation(steps, future.state, repeats=True, is_undecided=False)
     return Continuation(steps, future.state, bool(future.period), is_undecided)
 
