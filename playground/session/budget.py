@@ -4,7 +4,7 @@ A run that never ends and never repeats itself is usually one in which something
 queue of retries, or the messages behind a partition. Each step then costs more than the last, so a
 number of steps does not bound the wait, and a number of seconds would make a verdict depend on the
 machine. *Work* is therefore estimated from the state alone. Its weights are fitted to the included
-protocols, so that a unit takes about a microsecond on the machine of `docs/performance.md`.
+protocols, so that a unit takes about a microsecond on a server's core.
 """
 
 from __future__ import annotations
@@ -19,7 +19,9 @@ LOOKAHEAD_WORK = 600_000
 
 STEP_WORK = 200
 TIMED_STEP_WORK = 330
-"""The work of a step in an empty world. Clocks compute with fractions, which are slow."""
+"""The work of a step in an empty world, without and with clocks or rounds. Clocks compute with
+fractions, which are slow, and the end of a round is an event at every node.
+"""
 
 ITEMS_PER_UNIT = 4
 """How many parts of nodes, messages in flight or observed facts add one unit to a step."""
@@ -33,7 +35,7 @@ def estimate_step(state: State) -> int:
     world = state.world
     parts = sum(survey(node).size for node in world.nodes.values())
     facts = sum(len(each) for each in world.ghosts if isinstance(each, Sized))
-    base = STEP_WORK if world.time is None else TIMED_STEP_WORK
+    base = STEP_WORK if world.rules.model.timing == "async" else TIMED_STEP_WORK
     return base + (parts + facts + len(state.flights)) // ITEMS_PER_UNIT
 
 

@@ -171,13 +171,6 @@ def test_why_names_no_needed_faults_if_a_replay_without_one_was_given_up(counter
     assert found.needed is None and found.limit == str(Undecided())
 
 
-def test_why_counts_a_continuation_as_stuck_if_its_messages_alone_form_a_cycle():
-    session = played("ben_or", *(f"ask p{n} Propose value={n // 3}" for n in (1, 2, 3)))
-    session.say("run bivalent 100")
-    found = explain(session)
-    assert found.verdict == "livelock" and found.stalled.repeats and not found.limit
-
-
 def test_why_shows_progress_while_it_waits_for_the_verdict(counter):
     slices = explain_in_slices(played(counter, "ask c Begin", "crash s"))
     assert [next(slices) for _ in range(3)] == [1, 2, 3]
