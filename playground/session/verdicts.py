@@ -58,8 +58,11 @@ FAIR_STEPS = 5_000
 LIVE_STEPS = 1_000
 """The length of the live run that is tried when the fair run is inconclusive."""
 
-FAIR_SHARE = 0.75
-"""The part of a lookahead's budget that the fair run may spend, if a live run may follow."""
+SHARE_BEFORE_STORM = 0.75
+SHARE_BEFORE_REPORTS = 0.5
+"""The part of a lookahead's budget that the fair run may spend if a live run may follow: in a
+protocol that can have a storm of elections, and else while a failure detector's report is due.
+"""
 
 MAX_TIMEOUT_ROUNDS = 20
 """The number of rounds of timeouts after which a fair run is assumed to hold endless elections."""
@@ -363,7 +366,9 @@ def look_ahead(
 
     lacks_report = LiveSchedule(properties).report(state) is not None
     may_storm = state.clock.hinted and state.world.time is None  # hinted: it uses `restart_timer`
-    fair_budget = budget.share(FAIR_SHARE) if lacks_report or may_storm else budget
+    fair_budget = budget
+    if may_storm or lacks_report:
+        fair_budget = budget.share(SHARE_BEFORE_STORM if may_storm else SHARE_BEFORE_REPORTS)
     run = FairRun(are_reached)
     end = yield from run_schedule(run, state, monitor, FAIR_STEPS, watch, fair_budget)
     keeps_changing = run.period is not None and run.period > 1
