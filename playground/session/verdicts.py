@@ -366,9 +366,7 @@ def look_ahead(
 
     lacks_report = LiveSchedule(properties).report(state) is not None
     may_storm = state.clock.hinted and state.world.time is None  # hinted: it uses `restart_timer`
-    fair_budget = budget
-    if may_storm or lacks_report:
-        fair_budget = budget.share(SHARE_BEFORE_STORM if may_storm else SHARE_BEFORE_REPORTS)
+    fair_budget = _choose_fair_budget(budget, may_storm, lacks_report)
     run = FairRun(are_reached)
     end = yield from run_schedule(run, state, monitor, FAIR_STEPS, watch, fair_budget)
     keeps_changing = run.period is not None and run.period > 1
@@ -385,6 +383,13 @@ def look_ahead(
     if deposes and live.is_steady(end):  # this counts as a cycle in which the nodes do not change
         return Continuation(1, end)
     return Continuation(None if budget.is_spent else run.period, end)
+
+
+def _choose_fair_budget(budget: Budget, may_storm: bool, lacks_report: bool) -> Budget:
+    """Return the budget of the fair run, which leaves some work if a live run may follow."""
+    if may_storm:
+        return budget.share(SHARE_BEFORE_STORM)
+    return budget.share(SHARE_BEFORE_REPORTS) if lacks_report else budget
 
 
 def release_held(state: State, monitor: Monitor) -> State:
@@ -443,7 +448,8 @@ def has_livelock(
     first: State, steps: Iterable[tuple[SessionAction, State]], goal: str, may_be_reached: bool
 ) -> Computation[bool]:
     """Work like `livelocked_goals` on steps that are in no history: actions with their results."""
-    detector = _LivelockDetector(first.step, first.world, {goal}, {goal} if may_be_reached else set())
+    reachable = {goal} if may_be_reached else set()
+    detector = _LivelockDetector(first.step, first.world, {goal}, reachable)
     for action, state in steps:
         yield
         detector.observe(state.step, action, state)
