@@ -97,10 +97,7 @@ class Trials:
         self._monitor = Monitor(goals, state.world.rules.observed)
         self._budget = Budget()
         self._results: dict[tuple[Repair, ...], Continuation | None] = {}
-        world = state.world
-        heal = (Heal(),) if world.cuts else ()
-        self.fault_ends = Release(world, (*heal, *map(Recover, naturally(world.down))))
-        """The repairs that end all outstanding faults."""
+        self.fault_ends = Release(state.world, list_fault_ends(state.world))
 
     def find_release(self, goal: str) -> Computation[Release | None]:
         """Return repairs after which the goal is reached, or None if no trial reaches it."""
@@ -171,6 +168,12 @@ class Trials:
     def _continue(self, state: State) -> Computation[Continuation]:
         budget = self._budget.share(TRIAL_SHARE)
         return look_ahead_with_owed_inputs(state, self._goals, None, budget)
+
+
+def list_fault_ends(world: World) -> tuple[Heal | Recover, ...]:
+    """Return the repairs that end all outstanding faults."""
+    heal = (Heal(),) if world.cuts else ()
+    return (*heal, *map(Recover, naturally(world.down)))
 
 
 class _Oracle(LiveSchedule):

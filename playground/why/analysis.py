@@ -109,6 +109,9 @@ def _explain(session: Session, name: str | None) -> _Work[Explanation | None]:
     failures = yield from _list_failures(session, wanted)
     chosen = wanted or next(iter(failures), "")
     if chosen not in failures:  # nothing fails now, or not the wanted property
+        unknown = (yield from session.judge()).unknown
+        if unknown and wanted in (None, *unknown):  # no block is known to have ended
+            return None
         earlier = yield from _explain_earlier(session, wanted)
         # Its other failures are the present ones, not those of that time.
         return replace(earlier, others=tuple(failures)) if earlier else None

@@ -17,15 +17,16 @@ from contextlib import suppress
 from functools import partial
 from typing import Any, NamedTuple
 
-from playground.core import CannotStep, Crash, Heal, Recover, World, step
+from playground.core import CannotStep, Crash, Recover, World, step
 from playground.core.monitor import Monitor
 from playground.protocol import Pid
 from playground.protocol.execution import reset_all
 from playground.session.long_run import Slices
 from playground.session.outlook import Stall
+from playground.session.release import list_fault_ends
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition, advance, record_verdicts
-from playground.values import naturally, replace
+from playground.values import replace
 from playground.why.change import Change
 from playground.why.facts import Variable, list_changes
 from playground.why.faults import Fault
@@ -93,10 +94,8 @@ def find_lost_state(
 
 def _end_faults(monitor: Monitor, state: State) -> State:
     """Heal the network and recover all nodes, as far as their code can take that."""
-    actions: list[SessionAction] = [Heal()] if state.world.cuts else []
-    actions += map(Recover, naturally(state.world.down))
     with suppress(CannotStep):
-        for action in actions:
+        for action in list_fault_ends(state.world):
             state = advance(state, action, monitor).state
     return state
 

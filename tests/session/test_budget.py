@@ -9,7 +9,8 @@ from playground.session import schedule
 from playground.session.budget import LOOKAHEAD_WORK, STEP_WORK, Budget, estimate_step
 from playground.session.verdicts import look_ahead, run_to_end
 from playground.text.styled_text import plain_text
-from playground.why import explain, explain_in_slices, explain_unanswered
+from playground.views.progress import judge_goals
+from playground.why import describe_no_failure, explain, explain_in_slices, explain_unanswered
 from playground.why.replay import Undecided
 from tests.helpers import playback, played, with_workload
 from tests.why.explanations import lesson
@@ -86,6 +87,13 @@ def test_a_goal_that_the_lookahead_does_not_decide_is_unknown_and_stays_open(cou
     assert sum(1 for _ in session.judge()) < MOST_STEPS + 10
     judgement = run_to_end(session.judge())
     assert judgement.statuses == {"done": "open"} and judgement.unknown == {"done"}
+
+
+def test_the_banner_and_why_call_an_undecided_goal_unknown(counter):
+    session = played(counter, "ask c Begin", "crash s", "recover s", "crash s")
+    claim = "Unknown: whether the run will reach done"
+    assert judge_goals(session)["done"].format_claim() == claim
+    assert explain(session) is None and describe_no_failure(session, None) == f"{claim}."
 
 
 def test_a_cycle_that_changes_no_node_is_no_livelock_if_the_budget_runs_out():
