@@ -175,8 +175,8 @@ def _explain_cycle(
     keeps_cycling = future is not None and future.goal_status(goal, cycle=False) == "livelock"
     if ends and not keeps_cycling:
         return block
-    if attempts is None and future is not None:
-        attempts = yield from _observe_attempts(future.state, goal)
+    if attempts is None and (unrepaired := (yield from trials.run(()))):
+        attempts = yield from _observe_attempts(unrepaired.state, goal)
     return Stall("livelock", attempts=attempts or ())
 
 

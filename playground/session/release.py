@@ -108,7 +108,8 @@ class Trials:
         return None
 
     def _list_candidates(self) -> Iterator[tuple[Repair, ...]]:
-        """Yield the sets of repairs to try, first those that leave the faults in place.
+        """Yield the sets of repairs to try: first those that leave the faults in place, then those
+        that heal the network, and last those that also recover the nodes.
 
         Paxos needs another proposer where two-phase commit needs its coordinator back. A recovery
         releases both, and would hide that difference.
@@ -116,17 +117,14 @@ class Trials:
         is_report_due = _Oracle(self._properties).next(self._state) is not None
         reports = (Reports(),) if is_report_due else ()
         repeats = _list_repeats(self._state)
-        ends = self.fault_ends.repairs
+        yield from filter(None, [reports, (*reports, *repeats)])
         # The end of a fault may itself be news to the failure detector.
         later_reports = (Reports(),) if is_report_due or self._state.reports else ()
-        candidates = [
-            reports,
-            (*reports, *repeats),
-            ends,
-            (*ends, *later_reports),
-            (*ends, *later_reports, *repeats),
-        ]
-        return filter(None, candidates)
+        heal = (Heal(),) if self.fault_ends.heals else ()
+        for ends in filter(None, [heal, self.fault_ends.repairs]):
+            yield ends
+            yield (*ends, *later_reports)
+            yield (*ends, *later_reports, *repeats)
 
     def _keep_needed(
         self, goal: str, repairs: tuple[Repair, ...]
@@ -153,9 +151,8 @@ class Trials:
         state = self._state
         for repair in release.repairs:
             if isinstance(repair, Reports):
-                oracle = _Oracle(self._properties)
-                state = yield from run_schedule(
-                    oracle, state, self._monitor, LIVE_STEPS, budget=self._budget
+                state = yield from give_reports(
+                    state, self._properties, self._monitor, self._budget
                 )
                 continue
             try:
@@ -174,6 +171,13 @@ def list_fault_ends(world: World) -> tuple[Heal | Recover, ...]:
     """Return the repairs that end all outstanding faults."""
     heal = (Heal(),) if world.cuts else ()
     return (*heal, *map(Recover, naturally(world.down)))
+
+
+def give_reports(
+    state: State, properties: tuple[Property, ...], monitor: Monitor, budget: Budget | None = None
+) -> Computation[State]:
+    """Return the state after the failure detector's reports that are due."""
+    return run_schedule(_Oracle(properties), state, monitor, LIVE_STEPS, budget=budget)
 
 
 class _Oracle(LiveSchedule):

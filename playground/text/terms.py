@@ -20,7 +20,7 @@ class Term(NamedTuple):
 TERMS = {
     "livelock": Term(
         "The run misses the goal in a cycle: the nodes keep working, but return to an earlier "
-        "state. No repair of an outstanding fault ends that cycle.",
+        "state. They do not just wait for the repair of a fault.",
         "consensus/px_duel",
     ),
     "blocked": Term(

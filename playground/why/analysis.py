@@ -21,7 +21,8 @@ from typing import TypeVar
 
 from playground import protocol
 from playground.core import Ask, Heal, Recover
-from playground.protocol import Clash
+from playground.core.perfect_detector import has_detector
+from playground.protocol import Clash, Property
 from playground.session.long_run import Slices
 from playground.session.outlook import Outlook
 from playground.session.session import Session
@@ -49,6 +50,7 @@ from playground.why.faults import (
     find_needed,
     list_awaited,
     list_faults,
+    outlasts_reports,
 )
 from playground.why.known_bug import find_decisive
 from playground.why.lost_state import find_lost_state
@@ -216,8 +218,10 @@ def _examine_replays(session: Session, found: Explanation) -> Slices[None]:
     if found.stalled:
         yield from explain_stall(found, replayer, found.stalled, needed, _read_workload(session))
         yield from _examine_alternatives(found, replayer)
+        if found.alternatives and has_detector(session.world):
+            yield from _drop_tolerated(found, replayer, session.properties)
     decisive = found.bug.steps if found.bug else ()
-    clues = Clues(needed, decisive, clashing={fact.step for fact in found.facts})
+    clues = Clues(found.needed, decisive, clashing={fact.step for fact in found.facts})
     for fault in _list_relevant_crashes(found.faults, clues):
         if lost := (yield from find_lost_state(replayer, fault, found.stall)):
             found.lost.append(lost)
@@ -230,6 +234,20 @@ def _examine_alternatives(found: Explanation, replayer: Replayer) -> Slices[None
     while named and (faults := (yield from find_alternative(replayer, found.faults, named))):
         found.alternatives.append(faults)
         named += faults
+
+
+def _drop_tolerated(
+    found: Explanation, replayer: Replayer, properties: tuple[Property, ...]
+) -> Slices[None]:
+    """Leave out the faults that block the goal only until they are reported, unless all do."""
+    lasting = []
+    for faults in found.sufficient:
+        if (yield from outlasts_reports(replayer, found.faults, faults, properties)):
+            lasting.append(faults)  # noqa: PERF401 - a comprehension cannot yield
+    if lasting:
+        found.needed, *found.alternatives = lasting
+    else:
+        found.are_tolerated = True
 
 
 def _examine_escape(found: Explanation, replayer: Replayer, fair: Rerun) -> Slices[None]:

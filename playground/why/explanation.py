@@ -50,6 +50,7 @@ class Explanation:
     faults   all faults up to `step`
     needed   a minimal set of them with which the schedule still fails; None if not examined
     alternatives  for a goal, further such sets, each without the faults of those before it
+    are_tolerated  whether each of those sets blocks it only until the failure detector reports
     awaited  the crashes and partitions for whose end the verdict says that the goal waits
     bug      where the correct code matters, if the run has a known bug
     lost     the state that had to survive a crash
@@ -82,6 +83,7 @@ class Explanation:
     faults: list[Fault] = field(default_factory=list)
     needed: list[Fault] | None = None
     alternatives: list[list[Fault]] = field(default_factory=list)
+    are_tolerated: bool = False
     awaited: list[Fault] = field(default_factory=list)
     bug: Decisive | None = None
     lost: list[LostState] = field(default_factory=list)

@@ -44,11 +44,11 @@ from playground.core import (
     SetClock,
     Tick,
 )
-from playground.protocol import Message, Pid
+from playground.protocol import Message, Pid, Property
 from playground.protocol.detector import Accuse
 from playground.protocol.membership import NewView
 from playground.session.long_run import Slices
-from playground.session.release import Release
+from playground.session.release import Release, give_reports
 from playground.session.state import State
 from playground.session.transitions import (
     CrashInStep,
@@ -57,6 +57,7 @@ from playground.session.transitions import (
     ReplayMessage,
     advance,
 )
+from playground.session.verdicts import run_to_end
 from playground.why.change import Change, Owed, combine
 from playground.why.good_order import ORDER_ASSUMPTIONS, step_in_order
 from playground.why.replay import Replayer, Rerun
@@ -158,10 +159,26 @@ def _shrink_faults(
     return [enough[index] for index in sorted(needed)]
 
 
-def _replay_with(replayer: Replayer, faults: list[Fault], kept: list[Fault]) -> Slices[Rerun]:
+def outlasts_reports(
+    replayer: Replayer, faults: list[Fault], kept: list[Fault], properties: tuple[Property, ...]
+) -> Slices[bool]:
+    """Check whether the `kept` faults block a goal even once the failure detector has reported."""
+
+    def report(state: State) -> State:
+        return run_to_end(give_reports(state, properties, replayer.monitor))
+
+    return (yield from _replay_with(replayer, faults, kept, report)).fails
+
+
+def _replay_with(
+    replayer: Replayer,
+    faults: list[Fault],
+    kept: list[Fault],
+    at_end: Callable[[State], State] | None = None,
+) -> Slices[Rerun]:
     """Replay the run with only the `kept` faults. It does not fail if that takes another fault."""
     change = combine([undo_others(faults, kept), _keep_order(replayer, faults, kept)])
-    outcome = yield from replayer.replay(change)
+    outcome = yield from replayer.replay(combine([change, Change(at_end=at_end)]))
     if outcome.fails and _has_other_fault(replayer.run, outcome, kept):
         return outcome._replace(fails=False, error="")
     return outcome

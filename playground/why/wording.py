@@ -87,6 +87,8 @@ def make_verdict(found: Explanation, title: str) -> Verdict:
     assert found.row is not None
     verdict = found.row.make_verdict([title])
     details = ["" if found.ended else verdict.detail, found.message]
+    if any(wait.ignored for wait in found.waits):  # the scope alone would blame the absent nodes
+        details.insert(0, "running nodes ignore each other's messages")
     told = (each for each in dict.fromkeys(details) if each not in ("", found.failed.name))
     return verdict._replace(detail="; ".join(told))
 
@@ -231,15 +233,18 @@ def _describe_faults(found: Explanation) -> Iterator[Row]:
 
 def _describe_alternatives(found: Explanation) -> Iterator[Row]:
     """Name the faults that block the goal alone, and then each set that does so together."""
+    miss = "miss the goal"
+    if found.are_tolerated:
+        miss += " until the failure detector reports"
     alone = [faults[0] for faults in found.sufficient if len(faults) == 1]
     if alone:
         subject = "Each of these faults" if len(alone) > 1 else "This fault"
-        yield make_heading(f"{subject} alone is enough to miss the goal:")
+        yield make_heading(f"{subject} alone is enough to {miss}:")
         yield from _list_fault_rows(sorted(alone, key=lambda f: f.position), found.awaited)
     together = [faults for faults in found.sufficient if len(faults) > 1]
     for number, faults in enumerate(together):
         is_first = not alone and number == 0
-        first = "These faults together are enough to miss the goal:"
+        first = f"These faults together are enough to {miss}:"
         yield make_heading(first if is_first else "So are these faults together:")
         yield from _list_fault_rows(faults, found.awaited)
 

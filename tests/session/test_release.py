@@ -19,6 +19,7 @@ from playground.session.verdicts import run_to_end
 from playground.text.errors import BadInput
 from playground.text.verdict import STUCK, Word
 from playground.views.progress import judge_goals, judge_rows
+from playground.why import explain
 from playground.why.continuation import continue_fairly
 from tests.helpers import ROOT, playback, played, with_workload
 
@@ -74,6 +75,21 @@ def test_a_stuck_goal_names_the_repairs_that_it_needs(protocol, lines, goal, wor
 )
 def test_a_lesson_ends_on_its_cause(lesson, goal, words):
     assert judge_goals(play_lesson(lesson))[goal].format_word() == words
+
+
+def test_a_tolerated_crash_beside_a_partition_is_not_the_cause():
+    session = with_workload(load("virtual_synchrony"))
+    for line in ("run live 3", "crash p1", "cut {p3} | {p1,p2}"):
+        session.say(line)
+    scopes = {verdict.scope for verdict in judge_goals(session).values() if verdict.scope}
+    assert scopes and not any("p1" in scope for scope in scopes)
+
+
+def test_why_leaves_out_a_crash_that_only_awaits_its_report():
+    session = with_workload(load("multi_paxos"))
+    for line in ("run live 6", "crash p1", "cut {p2} | {p1,p3}"):
+        session.say(line)
+    assert [fault.kind for fault in explain(session).culprits] == ["partition"]
 
 
 def test_a_duel_is_a_livelock_although_an_acceptor_is_down():

@@ -12,6 +12,7 @@ that is no failure. The *valence* says which decisions are still possible, as in
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from itertools import chain, repeat
 
 from textual import events
 
@@ -190,10 +191,9 @@ def _fit_verdict(group: Sequence[PropertyRow], columns: int) -> list[Line]:
         cells = line((f" {verdict.sign} {make_visible(text)} ", group[0].tag))
         if line_width(cells) <= columns:
             return [cells]
-    text = f" {verdict.sign} {make_visible(verdict.format_line())}"
-    first = plain_text(wrap(line(text), columns)[0])
-    rest = f"   {text.removeprefix(first).strip()} "
-    return [line((first, group[0].tag)), elide_line(line((rest, group[0].tag)), columns)]
+    rows = wrap(line((make_visible(verdict.format_claim()), group[0].tag)), columns - 3)
+    margins = chain([f" {verdict.sign} "], repeat("   "))
+    return [line((margin, group[0].tag), *row) for margin, row in zip(margins, rows, strict=False)]
 
 
 def _fit_safe(rows: Sequence[PropertyRow], columns: int) -> list[Line]:
