@@ -40,12 +40,12 @@ These are the searches that find them. To see a run, put the options after the n
     playground search consensus/paxos --set bug=no_log_round ...
 
 Where the options begin with the name of a scenario, use it in place of the protocol. The search
-then starts where `--until` stops the script, and steps are counted from there.
+then starts where `--until` stops the script, and events are counted from there.
 Some bugs [need other settings](#masked-bugs) than the defaults.
 
 | Column | Meaning |
 |---|---|
-| steps | the length of the run, which is a shortest one |
+| events | the length of the run, which is a shortest one |
 | 0 | the goal is unreachable from the start |
 | ~ | perhaps not a shortest run: a shrunk random walk, or a livelock, whose length can vary |
 | ° | the model does not promise the property in this run, but the correct protocol satisfies it |
@@ -57,7 +57,7 @@ Some bugs [need other settings](#masked-bugs) than the defaults.
 TABLE = """
 ## {}
 
-| bug | breaks | steps | states | options of `playground search` |
+| bug | breaks | events | states | options of `playground search` |
 |---|---|---:|---:|---|
 """
 
