@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 from playground.cli import names
 from playground.cli.options import JSON, Seed, UntilOption, argument, option
 from playground.cli.out import print_json, print_text
 from playground.cli.play import open_playback
 from playground.text.english import join_words
+
+if TYPE_CHECKING:
+    from playground.session.session import Session
 
 
 def command(
@@ -37,6 +40,8 @@ def command(
     for _ in playback.play(until):
         pass
     session = playback.session
+    if as_json and not prop:
+        prop = _name_first_violation(session)
     found = explain(session, prop)
     if as_json:
         why = found.to_json() if found else None
@@ -52,3 +57,12 @@ def command(
         print_explanation(found)
         if found.others and not prop:
             print_text(f"Also failed: {join_words(found.others)}; choose with --property.", "dim")
+
+
+def _name_first_violation(session: Session) -> str | None:
+    """Return the violation that JSON explains by default, on which scripts rely. A user's change of
+    the protocol need not keep its lemmas, so those then come last.
+    """
+    lemmas = {p.name for p in session.properties if p.lemma and session.changes}
+    names = (broken.property for broken in session.state.broken)
+    return min(names, key=lambda name: name in lemmas, default=None)

@@ -9,7 +9,12 @@ def test_the_cited_steps_are_the_events_of_play(cli):
     [decisive] = why["known_bug"]["steps"]
     assert (events[decisive]["kind"], events[decisive]["dst"]) == ("Appended", "p1")
     assert {events[fault["step"]]["action"] for fault in why["faults"]} == {"drop"}
-    assert why["lines"] == cli("why", "rf_figure8").out.splitlines()[:-1]
+    assert why["lines"] == cli("why", "rf_figure8", "--property", why["property"]).out.splitlines()
+
+
+def test_json_explains_the_earliest_violation_and_text_that_of_the_banner(cli):
+    assert cli("why", "rf_figure8", "--json").json["why"]["property"] == "leaders_have_it_all"
+    assert "(same_log) is violated" in cli("why", "rf_figure8").out.splitlines()[0]
 
 
 def test_before_the_failure_there_is_nothing_to_explain(cli):

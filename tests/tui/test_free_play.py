@@ -12,7 +12,7 @@ from playground.catalog import catalog, scenarios
 from playground.protocol.labels import SEPARATOR
 from playground.protocol.pictures import DOWN, LEADS, Table
 from playground.session.live import LiveSchedule
-from playground.session.outlook import foresee
+from playground.session.outlook import foresee_from
 from playground.session.spelling import spell
 from playground.session.verdicts import run_to_end
 from playground.text.errors import BadInput
@@ -109,7 +109,7 @@ def check_labels(scene):
 def check_outlook(session):
     """A request that is called unanswerable is still unanswered after a live run."""
     state = session.state
-    outlook = run_to_end(foresee(state, session.properties, list_cut_off(state)))
+    outlook = run_to_end(foresee_from(state, session.properties))
     if doomed := [(each.pid, each.input) for each in list_unanswerable(state, outlook)]:
         session.say("run live 200")
         waiting = [(each.pid, each.input) for each in session.state.requests if each.pending]
@@ -162,6 +162,6 @@ def test_a_side_that_can_no_longer_answer_is_not_said_to_answer():
     while not lesson.over:
         lesson.next()
     state, properties = lesson.session.state, lesson.session.properties
-    outlook = run_to_end(foresee(state, properties, list_cut_off(state)))
+    outlook = run_to_end(foresee_from(state, properties))
     notes = [text for text, _ in list_notes(state, outlook)]
     assert notes == ["the majority answers requests; r3,c3 are cut off"]

@@ -10,6 +10,7 @@ import pytest
 from textual.screen import Screen
 
 from playground.session.outlook import Outlook
+from playground.session.session import Session
 from playground.session.verdicts import Computation
 from playground.tui import base_app
 from playground.tui.app import Playground
@@ -107,7 +108,7 @@ async def test_a_key_suspends_the_lookahead_for_an_idle_period(
             computed_at.append(clock.now)
             yield
 
-    monkeypatch.setattr(idle_verdicts.IdleVerdicts, "_judge", judge)
+    monkeypatch.setattr(Session, "foresee", judge)
     monkeypatch.setattr(idle_verdicts, "SLICE_SECONDS", 0)
     async with playing(until=2) as d:
         await d.until(lambda: computed_at)

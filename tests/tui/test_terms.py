@@ -42,9 +42,9 @@ async def test_a_click_explains_a_term_and_its_example_leaves_the_session_as_it_
 @on_screen
 async def test_the_bars_explain_their_terms() -> None:
     async with playing(until=11) as d:
-        await d.until(lambda: "livelock" in d.pane("verdicts"))
-        await click_word(d, "livelock", d.play.query_one("#verdicts"))
-        assert "Nodes keep exchanging messages" in d.text()
+        await d.until(lambda: "Livelock" in d.pane("verdicts"))
+        await click_word(d, "Livelock", d.play.query_one("#verdicts"))
+        assert "The run misses the goal in a cycle" in d.text()
         await d.press("escape")
         await d.command("forge Decide p1>a1 value=A")
         await click_word(d, "assumption", d.play.query_one("#title"))

@@ -209,7 +209,7 @@ def test_a_row_that_appears_later_may_be_chosen_before_it_does(tmp_path: Path, l
 
 def test_a_new_violation_is_announced_and_explained() -> None:
     *_, last, why, _ = map(read_prose, make_deck(scenarios.find("px_most_frequent")).slides)
-    assert "Agreement is violated" in last and "Also violated: Safe proposals (P2c)" in last
+    assert "Agreement is violated" in last and "Violated: Safe proposals (P2c)" in last
     assert "Agreement is violated" in why
 
 

@@ -50,7 +50,7 @@ def test_a_long_run_continues_in_rows_and_ends_with_its_verdict_and_picture():
     texts = list_texts(root)
     assert texts.count("a3") > 2 and "refused" in texts and "Livelock" in " ".join(texts)
     assert texts.count("AcceptRefused") == 4
-    assert "✓ Agreement: holds" in " ".join(texts) and "omitted" not in " ".join(texts)
+    assert "✓ Holds: Agreement" in " ".join(texts) and "omitted" not in " ".join(texts)
     short, _ = draw("px_duel", until=1)
     assert "Propose A" in list_texts(short) and "Propose B" not in list_texts(short)
 
