@@ -1,0 +1,44 @@
+"""The plain name of a layer, and of its timers and variables, for players.
+
+Commands and the details address a layer by its whole path, such as `ic.led_by.p1`. A player needs
+only what the layer is and which instance of it is meant: "led by p1".
+"""
+
+from __future__ import annotations
+
+from playground.protocol import Role, Timer
+from playground.protocol.display import describe
+from playground.protocol.events import Path
+from playground.protocol.execution import layer_at, place_of
+from playground.text.styled_text import make_visible
+
+
+def name_layer(node: Role, path: Path) -> str:
+    """Name a layer by its field, after the instances that it lies in: "omega", "slots 3 omega".
+
+    The empty path, which is that of the node itself, gives "".
+    """
+    words: list[str] = []
+    holder: Role | None = node
+    while path and holder is not None:
+        place, path = place_of(holder, path)
+        field, *key = place
+        if key or not path:
+            words += [name_field(str(field)), *map(describe, key)]
+        holder = layer_at(holder, place) if path else None
+    return make_visible(" ".join(words))
+
+
+def name_field(name: str) -> str:
+    """Write the name of a variable or a layer as words: "voted for"."""
+    return name.replace("_", " ").strip()
+
+
+def name_timer(node: Role, timer: Timer) -> str:
+    """Name a timer by its label, and by its layer if it has one: "Check p1 (omega)"."""
+    return add_layer(make_visible(describe(timer.bare)), name_layer(node, timer.path))
+
+
+def add_layer(name: str, layer: str) -> str:
+    """Follow the name of a timer or a variable by that of its layer, if it has one."""
+    return f"{name} ({layer})" if layer else name
