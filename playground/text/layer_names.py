@@ -8,8 +8,9 @@ from __future__ import annotations
 
 from playground.protocol import Role, Timer
 from playground.protocol.display import describe
-from playground.protocol.events import Path
+from playground.protocol.events import Path, dotted
 from playground.protocol.execution import layer_at, place_of
+from playground.protocol.roles import stack
 from playground.text.styled_text import make_visible
 
 
@@ -42,3 +43,13 @@ def name_timer(node: Role, timer: Timer) -> str:
 def add_layer(name: str, layer: str) -> str:
     """Follow the name of a timer or a variable by that of its layer, if it has one."""
     return f"{name} ({layer})" if layer else name
+
+
+def name_variable(node: Role, name: str) -> str:
+    """Name a variable that is given by its dotted name: "voted for", "promised (order)"."""
+    prefix, _, field = name.rpartition(".")
+    paths = (path for path, _ in stack(node) if dotted(path) == prefix)
+    path = next(paths, None)
+    if path is None:  # an instance that does not exist at present, as after a crash
+        return add_layer(name_field(field), make_visible(name_field(prefix.replace(".", " "))))
+    return add_layer(name_field(field), name_layer(node, path))
