@@ -17,7 +17,8 @@ point and a result, which outrank the third field, so only two fields fit there:
     (result)     ▾1
 
 A status that is too long for the header goes above the fields if the plan has rows for it there,
-and otherwise among the card's own entries.
+and otherwise among the card's own entries. Equal nodes are labelled alike: a bug's name or a plain
+status that one card has no room for is left out on all, or the others would seem to differ.
 """
 
 from __future__ import annotations
@@ -89,17 +90,32 @@ def draw_header(scene: Scene, deck: Deck, columns: int) -> Header:
     view = deck[0]
     pids = [each.pid for each in deck]
     name = clip(_name_deck(pids), columns)
-    sign, parts, fill, tag = _find_standing(view)
-    if parts == [name]:  # as in "bank bank"
-        parts = []
-    if view.bug and view.up:
-        parts = [*parts, view.bug]
-    room = columns - width(name) - 1 - len(sign)
-    text, used = _fit_status(parts, room, is_role=not (view.status or sign))
+    sign, _, fill, tag = _find_standing(view)
+    is_crowded_out = view.bug in _list_overflowing_bugs(scene, columns)
+    text, rest = _split_status(view, name, columns, with_bug=view.corrupt or not is_crowded_out)
     if scene.node in pids:
         fill = "pick"
     cells = line((name, _choose_name_tag(view, fill)), (f" {sign}{text}".rstrip(), tag))
-    return Header(elide_line(cells, columns), fill, _make_overflow(view, parts[used:]))
+    return Header(elide_line(cells, columns), fill, rest)
+
+
+def _split_status(view: NodeView, name: str, columns: int, with_bug: bool) -> tuple[str, Overflow]:
+    """Return what fits into a header after the `name` and the sign, and what does not."""
+    sign, parts, _, _ = _find_standing(view)
+    if parts == [name]:  # as in "bank bank"
+        parts = []
+    whole = [*parts, view.bug] if view.bug and view.up else parts
+    room = columns - width(name) - 1 - len(sign)
+    text, used = _fit_status(whole if with_bug else parts, room, is_role=not (view.status or sign))
+    return text, _make_overflow(view, whole[used:])
+
+
+@lru_cache(maxsize=8)  # every header of a scene asks
+def _list_overflowing_bugs(scene: Scene, columns: int) -> frozenset[str]:
+    """Return the bugs whose names do not fit into the header of some node that has them."""
+    buggy = (view for view in scene.views if view.bug)
+    rests = (_split_status(view, view.pid, columns, with_bug=True)[1] for view in buggy)
+    return frozenset(rest.bug for rest in rests if rest.bug)
 
 
 def _name_deck(pids: Sequence[str]) -> str:
@@ -195,10 +211,12 @@ class _Plan(NamedTuple):
 
     status_rows  the number of rows for the status, above the fields
     fields       for the index of each field that is shown, the number of rows that it unfolds into
+    omitted      the rows of a status that no peer shows, because one has no room for them
     """
 
     status_rows: int
     fields: dict[int, int]
+    omitted: frozenset[Entry]
 
 
 def draw_body(scene: Scene, view: NodeView, rest: Overflow, columns: int, rows: int) -> list[Entry]:
@@ -209,7 +227,8 @@ def draw_body(scene: Scene, view: NodeView, rest: Overflow, columns: int, rows: 
     if rows < 1:
         return []
     drafts, plan = _plan_peers(scene, list_field_names(view), columns, rows)
-    status = [*draw_status(view, rest, columns)]
+    whole_status = [*draw_status(view, rest, columns)]
+    status = [entry for entry in whole_status if entry not in plan.omitted]
     entries = status[: plan.status_rows]
     entries += [Entry((), OTHER)] * (plan.status_rows - len(entries))  # keeps the fields aligned
     entries += _draw_planned_fields(scene, view, plan, columns)
@@ -217,7 +236,8 @@ def draw_body(scene: Scene, view: NodeView, rest: Overflow, columns: int, rows: 
     kept = _pick_best([entry.rank for entry in own], rows - len(entries))
     entries += [own[index] for index in kept]
     hidden = [row for index, row in enumerate(view.rows) if index not in plan.fields]
-    mark = draw_hidden_mark(view, hidden, len(own) - len(kept))
+    hidden_others = len(own) - len(kept) + len(whole_status) - len(status)
+    mark = draw_hidden_mark(view, hidden, hidden_others)
     return _add_mark(entries, mark, columns, rows) if mark else entries
 
 
@@ -232,10 +252,23 @@ def _plan_peers(
     field_count = min(_count_fitting_fields(draft, ranks, rows) for draft in drafts)
     most_other_entries = max(len(draft.status) + len(draft.extras) for draft in drafts)
     spare = rows - len(ranks) - most_other_entries  # positive only if no card hides an entry
-    status_rows = _count_status_rows(drafts, rows - field_count)
+    own_rows = rows - field_count
+    omitted = frozenset(entry for draft in drafts for entry in _list_lost_labels(draft, own_rows))
+    status_rows = _count_status_rows([_omit_labels(draft, omitted) for draft in drafts], own_rows)
     heights = share_spare_rows(list_fields(peers), _measure_field_room(scene, columns), spare)
     fields = {index: heights[index] for index in _pick_best(ranks, field_count)}
-    return {draft.view.pid: draft for draft in drafts}, _Plan(status_rows, fields)
+    return {draft.view.pid: draft for draft in drafts}, _Plan(status_rows, fields, omitted)
+
+
+def _list_lost_labels(draft: _Draft, rows: int) -> list[Entry]:
+    """Return the plain rows of a card's status that are not among its best `rows` own entries."""
+    kept = _pick_best([entry.rank for entry in (*draft.status, *draft.extras)], rows)
+    lost = (entry for index, entry in enumerate(draft.status) if index not in kept)
+    return [entry for entry in lost if entry.rank == OTHER]
+
+
+def _omit_labels(draft: _Draft, omitted: frozenset[Entry]) -> _Draft:
+    return draft._replace(status=[entry for entry in draft.status if entry not in omitted])
 
 
 def _measure_field_room(scene: Scene, columns: int) -> int:

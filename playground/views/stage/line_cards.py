@@ -6,21 +6,21 @@ their usual order. Each first gets its usual width, or as much of that as fits; 
 less than its least width is left out and counted. What remains then widens them towards whole.
 
 *Peers* are nodes with the same fields. An *extra* is an entry that is no field, such as a timer or
-a result.
+a result. A plain status and a bug's name have columns of their own, so equal nodes show them alike.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from functools import lru_cache
-from itertools import zip_longest
+from itertools import chain, zip_longest
 from typing import NamedTuple
 
 from playground.text.styled_text import Line, line, line_width, width
 from playground.views.node_rows import VariableRow
 from playground.views.node_view import NodeView
 from playground.views.stage.cards import Entry, Overflow, draw_status, draw_value, list_extras
-from playground.views.stage.peers import draw_hidden_mark, list_fields, rank_fields
+from playground.views.stage.peers import OTHER, draw_hidden_mark, list_fields, rank_fields
 from playground.views.stage.scene import Scene
 
 GAP = 2
@@ -75,10 +75,12 @@ class PeerTable:
         """`rests` has, for each node, the part of its status that its header has no room for."""
         self._scene = scene
         self._rests = rests
-        self._extras = {peer.pid: self._list_extras(peer, UNLIMITED_COLUMNS) for peer in peers}
+        groups = zip(*(self._group_extras(peer, UNLIMITED_COLUMNS) for peer in peers), strict=True)
+        extras = [column for group in groups for column in zip_longest(*group)]
+        self._extras = {peer.pid: [each[n] for each in extras] for n, peer in enumerate(peers)}
+        """Each peer's entry in each column after the fields, or None."""
         fields = map(_measure_field, list_fields(peers), rank_fields(peers))
-        extras = map(_measure_extras, zip_longest(*self._extras.values()))
-        self._columns = (*fields, *extras)
+        self._columns = (*fields, *map(_measure_extras, extras))
 
     @property
     def whole_width(self) -> int:
@@ -98,6 +100,8 @@ class PeerTable:
             else:
                 card.hidden_fields.append(row)
         for index, entry in enumerate(self._extras[view.pid]):
+            if entry is None:
+                continue
             if place := places.get(len(view.rows) + index):
                 card.shown.append((place, self.fit_extra(view, entry, place.columns)))
             else:
@@ -108,12 +112,18 @@ class PeerTable:
         """Return an entry that is no field, drawn again if it is wider than `columns`."""
         if line_width(entry.cells) <= columns:
             return entry
-        return self._list_extras(view, columns)[self._extras[view.pid].index(entry)]
+        whole = [each for each in self._extras[view.pid] if each is not None]
+        return [*chain(*self._group_extras(view, columns))][whole.index(entry)]
 
-    def _list_extras(self, view: NodeView, columns: int) -> list[Entry]:
-        status = draw_status(view, self._rests[view.pid], columns)
-        extras = list_extras(self._scene, view, columns)
-        return sorted([*status, *extras], key=lambda entry: entry.rank)
+    def _group_extras(self, view: NodeView, columns: int) -> list[list[Entry]]:
+        """Return three groups of a node's extras: the others by rank, a plain status, its bug."""
+        rest = self._rests[view.pid]
+        status = [*draw_status(view, Overflow(status=rest.status), columns)]
+        bug = [*draw_status(view, Overflow(bug=rest.bug), columns)]
+        plain = [entry for entry in status if entry.rank == OTHER]
+        important = [entry for entry in status if entry.rank != OTHER]
+        others = [*important, *list_extras(self._scene, view, columns)]
+        return [sorted(others, key=lambda entry: entry.rank), plain, bug]
 
 
 def _measure_field(rows: Sequence[VariableRow], rank: int) -> Column:

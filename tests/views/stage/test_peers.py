@@ -1,15 +1,21 @@
 """Cards mark what they leave out, use the room that they have, and show peers' fields alike."""
 
 import re
+from contextlib import suppress
 from itertools import product
 
 import pytest
 
-from playground.catalog.catalog import names
+from playground.catalog.catalog import load, names
+from playground.core.client_programs import start_client
+from playground.session.schedule import RandomSchedule
+from playground.session.session import Session
+from playground.text.errors import BadInput
 from playground.text.styled_text import line_width, plain_text
 from playground.views.grouping import group_by
-from playground.views.stage.cards import Overflow, draw_body, draw_header, draw_status, list_extras
+from playground.views.stage.cards import Overflow, count_rows, draw_body, draw_header, draw_status, list_extras
 from playground.views.stage.inboxes import InboxLayout
+from playground.views.stage.layout import StageLayout
 from playground.views.stage.line_cards import PeerTable
 from playground.views.stage.peers import list_field_names
 from playground.views.stage.surface import Surface
@@ -150,3 +156,33 @@ def test_a_declared_log_unfolds_into_spare_rows():
     scene = last_scene(run)
     assert "entry0" in " ".join(draw_card(scene, scene.views[0], 21, 14))
     assert "log  +" in re.sub(" *▸", "  ", draw_card(scene, scene.views[0], 21, 6)[0])
+
+
+def list_labelled(scene, columns, rows):
+    """Return the nodes whose cards name a bug."""
+    drawing = StageLayout(scene, columns, rows, max(map(count_rows, scene.views))).draw(rows)
+    return {view.pid for view in scene.views if drawing.shows_on_card(view.pid, "bug ")}
+
+
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", names())
+def test_nodes_with_the_same_bug_are_labelled_alike(name):
+    protocol = load(name)
+    session = Session(protocol)
+    for bug in [bug for bug in protocol.bugs.values() if not bug.needs][:2]:
+        with suppress(BadInput):  # its role needs another set-up
+            session = Session(protocol, {"bug": bug.name})
+        for ask in protocol.workload(session.nodes):
+            session.history.do(start_client(*ask))
+        session.run(RandomSchedule(0), 30)
+        for state, size in product(states(session)[::10], ((80, 11), (80, 18), (120, 18))):
+            scene = make_scene(state)
+            buggy = {view.pid for view in scene.views if view.bug and view.up and not view.corrupt}
+            assert list_labelled(scene, *size) & buggy in (set(), buggy)
+
+
+def test_a_bug_that_the_leader_has_no_room_for_is_named_on_no_follower():
+    run = played("raft", "run live 30", setup={"bug": "count_old_terms"})
+    scene = last_scene(run)
+    counts = {len(list_labelled(scene, *size)) for size in product((80, 120, 200), range(6, 30))}
+    assert counts == {0, len(scene.views)}
