@@ -71,6 +71,10 @@ class RequestOutcome(NamedTuple):
         return FATE_MARKS[self.fate][1]
 
 
+PLAINLY_PENDING = RequestOutcome("pending", "pending")
+"""The outcome of a request that is under way, of which nothing else is known."""
+
+
 def request_outcome(request: ClientRequest, state: State, again_key: str = "") -> RequestOutcome:
     """Describe what became of a request.
 
@@ -93,9 +97,7 @@ def request_outcome(request: ClientRequest, state: State, again_key: str = "") -
     if request.abandoned:
         why = f"{pid} crashed" if request.crashed else f"{pid} started another request"
         return RequestOutcome("unknown", f"outcome unknown: {why}")
-    return _find_obstacle(request, state) or RequestOutcome(
-        "pending", _describe_wait(request, state)
-    )
+    return _find_obstacle(request, state) or _describe_wait(request, state)
 
 
 def _describe_futility(request: ClientRequest, state: State) -> str:
@@ -151,12 +153,13 @@ def _report_obstruction(why: str) -> RequestOutcome:
     return RequestOutcome("pending", f"pending: {why}", obstructed=True)
 
 
-def _describe_wait(request: ClientRequest, state: State) -> str:
+def _describe_wait(request: ClientRequest, state: State) -> RequestOutcome:
     if earlier := _describe_earlier_decision(request):
-        return f"pending: {earlier} elsewhere"
+        return RequestOutcome("pending", f"pending: {earlier} elsewhere")
     world = state.world
-    is_under_way = state.flights or world.timers or world.rules.model.timing == "rounds"
-    return "pending" if is_under_way else "pending, and nothing is under way"
+    if state.flights or world.timers or world.rules.model.timing == "rounds":
+        return PLAINLY_PENDING
+    return RequestOutcome("pending", "pending, and nothing is under way")
 
 
 def _judge_replies(

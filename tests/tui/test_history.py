@@ -37,12 +37,12 @@ async def test_the_wheel_scrolls_the_history_until_the_next_step():
 async def test_traffic_and_verdicts_move_neither_the_preview_nor_the_band():
     async with playing("pbft") as d:
         plan = d.play.panes.plan
-        places = plan["stage"], plan["picture"].offset, plan["requests"].y
+        places = plan["stage"], plan["picture"].offset
         for command in "run fifo 7", "crash r1", "crash r2", "run live 40":
             await d.command(command)
             d.play.verdicts.finish()
             plan = d.play.panes.plan
-            assert (plan["stage"], plan["picture"].offset, plan["requests"].y) == places
+            assert (plan["stage"], plan["picture"].offset) == places
 
 
 @pytest.mark.parametrize(("rows", "has_history"), [(31, False), (32, True)])

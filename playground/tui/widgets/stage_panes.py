@@ -50,6 +50,7 @@ from playground.views.requests import request_lines
 from playground.views.selection import Selection
 from playground.views.stage.layout import Needs, count_history_rows
 from playground.views.stage.past import Past
+from playground.views.stage.results import can_cards_tell_all, shows_requests
 from playground.views.step_log import StepLog
 
 HISTORY_SCREEN_ROWS = 32
@@ -175,13 +176,24 @@ class StagePanes:
 
     def make_plan(self, area: Region, limit: int, screen_rows: int, requests: bool) -> Plan:
         """Divide an area among the panes. It has `limit` rows unless a violation or a question
-        takes some. With `requests`, these get a pane too.
+        takes some. With `requests`, these get a pane too, unless it would only repeat the cards.
+        """
+        state = self.selection.state
+        listed = len(state.requests) if requests else 0
+        if listed and can_cards_tell_all(state):
+            plan = self._divide_area(area, limit, screen_rows, listed=0)
+            rows = plan.get("stage", Region()).height
+            if shows_requests(self.stage.draw_in(area.width, rows), state):
+                return plan
+        return self._divide_area(area, limit, screen_rows, listed)
+
+    def _divide_area(self, area: Region, limit: int, screen_rows: int, listed: int) -> Plan:
+        """Return a plan with room for `listed` requests.
 
         The picture comes first in a run from a given state. Otherwise the plan depends on whether
         the stage has a history, which `measure_stage` decides.
         """
         state = self.selection.state
-        listed = len(state.requests) if requests else 0  # the number of requests to make room for
         band = self._count_band_rows(area.width, limit, screen_rows)
         needs = self.measure_stage(area.width, limit, screen_rows, band)
         picture = self.picture.measure_size(area.width)

@@ -202,14 +202,13 @@ class InboxLayout:
         surface.put(1, y, line(" ", *header.cells, blank), header.fill)
         room = self._cards_end - self._header_width - MARGIN_COLUMNS
         card = self._tables[view.pid].draw(view, room, self._inbox_rows)
-        if idle:
-            self._move_result_to_inbox(view, card, y)
+        borrowed = self._move_result_to_inbox(view, card, y) if idle else 0
         fill = scene.choose_fill(deck)
         rows = range(y, y + card.rows)
         background = line("│" if scene.look.plain else " ", " " * (room + 1))
         for row in rows:
             surface.put(1 + self._header_width, row, background, fill)
-        self._drawing.spots.append(Spot(range(1, self._cards_end), rows, view.pid))
+        self._drawing.spots.append(Spot(range(1, self._cards_end + borrowed), rows, view.pid))
         self._draw_entries(card, y, fill)
         mark = card.draw_mark(view)
         surface.put(self._cards_end - 1 - line_width(mark), rows[-1], mark, fill)
@@ -224,17 +223,19 @@ class InboxLayout:
                 across = range(x, x + line_width(entry.cells))
                 self._drawing.spots.append(Spot(across, range(y, y + 1), entry.timer))
 
-    def _move_result_to_inbox(self, view: NodeView, card: LineCard, y: int) -> None:
-        """Show a result that has no room on its card in the node's empty inbox."""
+    def _move_result_to_inbox(self, view: NodeView, card: LineCard, y: int) -> int:
+        """Show a result that has no room on its card in the empty inbox, and return its width."""
         result = next((entry for entry in card.hidden_extras if entry.rank == RESULT), None)
         indent = PATH_COLUMNS if self._scene.look.selecting else 1
         room = self._surface.columns - self._cards_end - indent
         if result is None or room < MIN_EXTRA_COLUMNS:
-            return
+            return 0
         card.hidden_extras.remove(result)
         cells = self._tables[view.pid].fit_extra(view, result, room).cells
         # The card's background tells it from a chip.
-        self._surface.put(self._cards_end, y, line(" " * indent, *cells, " "), "card")
+        padded = line(" " * indent, *cells, " ")
+        self._surface.put(self._cards_end, y, padded, "card")
+        return line_width(padded)
 
     def _draw_inbox(self, inbox: list[InFlightMessage], folded: list[int], y: int) -> None:
         """Draw the chips that fit, scrolled to the selection, and count the others."""

@@ -5,12 +5,14 @@ from __future__ import annotations
 from playground.protocol import Output, Pid
 from playground.protocol.labels import SEPARATOR
 from playground.session.requests import ClientRequest
+from playground.session.state import State
 from playground.text.elision import elide
 from playground.text.styled_text import Line, clip, line, width
 from playground.views.event_text import event_text
 from playground.views.node_view import NodeView
-from playground.views.requests import is_refused, request_outcome
+from playground.views.requests import PLAINLY_PENDING, is_refused, request_outcome
 from playground.views.stage.scene import Scene
+from playground.views.stage.surface import StageDrawing
 from playground.views.violation import Violation, find_last_step, find_violation
 
 
@@ -29,6 +31,25 @@ def draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
                 text = _shorten(outcome.sign, asked, columns)
             return line((text, outcome.tag))
     return _draw_last_result(view, request, violation, columns)
+
+
+def can_cards_tell_all(state: State) -> bool:
+    """Check whether cards with enough room would say all that the list of requests does.
+
+    A card has one request, and says only that it waits. The list also has a node's other requests,
+    what each waits for, and which result answers it.
+    """
+    requests = state.requests
+    is_one_each = len({request.pid for request in requests}) == len(requests)
+    return is_one_each and all(request_outcome(each, state) == PLAINLY_PENDING for each in requests)
+
+
+def shows_requests(drawing: StageDrawing, state: State) -> bool:
+    """Check whether every request stands unabridged on its node's card, marked as pending."""
+    return all(
+        drawing.shows_on_card(request.pid, f"{PLAINLY_PENDING.sign} {event_text(request.input)}")
+        for request in state.requests
+    )
 
 
 def _draw_last_result(

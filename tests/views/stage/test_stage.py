@@ -11,6 +11,7 @@ from playground.core import Fire
 from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.text.styled_text import line, line_width, plain_text
+from playground.tui.widgets.stage_panes import StagePanes
 from playground.tui.widgets.stage_plan import plan_without_history
 from playground.views.effect import describe_effect
 from playground.views.hues import Hues
@@ -199,3 +200,28 @@ def test_a_decision_that_refuses_a_request_is_drawn_with_a_cross():
     session = play("available/mixture", "ask p1 PayOut amount=500", "finish")
     card = "\n".join(text(draw(session)))
     assert "✗ Refused" in card and "✓ Refused" not in card
+
+
+def lists_requests(session, columns=120, rows=36):
+    panes = StagePanes(session, Hues())
+    panes.show_state(0)
+    return "requests" in panes.make_plan(Region(0, 0, columns, rows), rows, rows + 4, requests=True)
+
+
+PROPOSAL = "ask p1 Propose value=A"
+
+
+@pytest.mark.parametrize("size", [(80, 20), (120, 36)])
+@pytest.mark.parametrize(
+    ("commands", "is_listed"),
+    [
+        ([PROPOSAL], False),
+        ([PROPOSAL, "ask p2 Propose value=B"], False),
+        ([PROPOSAL, "ask p1 Propose value=B"], True),  # a card has only one of them
+        ([PROPOSAL, "crash a1", "crash a2", "crash a3"], True),  # it says what is in the way
+        ([PROPOSAL, "finish"], True),  # it says which result answers it
+        ([f"ask p1 Propose value={'A' * 30}"], True),  # it is too long for the card
+    ],
+)
+def test_the_requests_are_listed_only_if_that_adds_to_the_cards(size, commands, is_listed):
+    assert lists_requests(play("paxos", *commands), *size) == is_listed
