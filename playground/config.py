@@ -27,6 +27,7 @@ class Config(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     motion: Annotated[bool, msgspec.Meta(description="whether messages move")] = True
     ascii: Annotated[bool, msgspec.Meta(description="draw with ASCII signs only")] = False
     keys: Annotated[dict[str, Any], msgspec.Meta(description="action = comma-separated keys")] = {}
+    details: Annotated[bool, msgspec.Meta(description="start with the details open")] = False
 
     @property
     def wants_ascii(self) -> bool:

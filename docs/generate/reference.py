@@ -29,9 +29,10 @@ from playground.tui.keys.actions import (
     LECTURE_ACTIONS,
     MENU_ACTIONS,
     PLAY_ACTIONS,
+    Scope,
     UserAction,
+    list_borrowed,
 )
-from playground.tui.keys.borrowed import LECTURE_EXTRAS
 from playground.tui.keys.keynames import format_key
 
 HERE = Path(__file__).parents[1]
@@ -80,6 +81,7 @@ appears in the tables, or by its name, such as `f5`, `alt+x` or `question_mark`.
 theme = "playground-light"
 motion = false  # messages do not move; TEXTUAL_ANIMATIONS=none does the same
 ascii = true    # only ASCII signs, for fonts that lack the others; so does PLAYGROUND_ASCII=1
+details = true  # start with the details instead of the stage
 
 [keys]
 "message.drop" = "x,delete"
@@ -166,10 +168,12 @@ def reference() -> str:
         _rows(MENU_ACTIONS),
         "In a lecture:\n",
         _rows(LECTURE_ACTIONS),
-        f"These keys also work there as above: {' '.join(f'`{a.key}`' for a in LECTURE_EXTRAS)}.",
+        f"These keys also work there as above: {_borrowed(Scope.LECTURE, LECTURE_ACTIONS)}.",
         "`enter` delivers only while a message is highlighted.\n",
         "Side by side:\n",
         _rows(COMPARE_ACTIONS),
+        f"These keys also work there: {_borrowed(Scope.COMPARISON, COMPARE_ACTIONS)}.",
+        "Most of them begin a command for all lanes.\n",
         "In a course:\n",
         _rows(COURSE_ACTIONS),
         "## Signs on the screen\n",
@@ -265,6 +269,10 @@ def _keys(actions: Iterable[UserAction]) -> Iterator[str]:
         if own:
             yield f"{title}:\n"
             yield _rows(own)
+
+
+def _borrowed(scope: Scope, own: Sequence[UserAction]) -> str:
+    return " ".join(f"`{action.key}`" for action in list_borrowed(scope, own))
 
 
 def _rows(actions: Iterable[UserAction]) -> str:

@@ -18,14 +18,14 @@ PaneActionId = Literal["focused.travel", "focused.use"]
 ActionId = Literal[
     # The play screen, in the order of its table. Other screens share some of these.
     "next", "wave", "return", "app.following",
-    "deliver", "drop", "duplicate", "hold", "filter", "mark", "mark_all", "fold", "whole_queue",
+    "deliver", "drop", "duplicate", "hold", "filter", "mark", "mark_all", "fold",
     "edit", "forge", "replay",
     "ask", "fire", "crash", "recover", "corrupt", "cut", "heal",
     "step", "run", "until", "faster", "slower", "tick", "advance", "clock", "random", "finish",
     "search", "show", "why",
     "undo", "undo_all", "redo", "goto", "bookmark", "history", "changed",
     "command", "copy", "save", "setup", "again", "reload",
-    "properties", "rules", "details",
+    "properties", "rules", "details", "whole_queue",
     "panel('nodes')", "panel('queue')", "panel('diagram')", "panel('story')", "picture",
     "panel('cluster')", "maximise", "jump",
     "along(-1)", "along(1)", "zoom(1)", "zoom(-1)", "landmark(-1)", "landmark(1)",

@@ -48,6 +48,8 @@ class BaseApp(TypedAhead, RecoveringApp):
     def __init__(self, config: Config | None) -> None:
         super().__init__()
         self.config = config or Config()
+        self.shows_details = self.config.details
+        """Whether a session opens with the details. The user's choice lasts until the app ends."""
         REMAPPED_KEYS.clear()
         REMAPPED_KEYS.update(keymap(self.config))
         self.set_keymap(REMAPPED_KEYS)

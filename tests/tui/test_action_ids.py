@@ -5,22 +5,13 @@ from typing import get_args, get_type_hints
 import pytest
 
 from playground.tui.action_ids import ActionId, PaneActionId
-from playground.tui.keys import borrowed, footer, keymap, offers
+from playground.tui.keys import footer, keymap, offers
 from playground.tui.keys.actions import COURSE_ACTIONS, LECTURE_ACTIONS, PLAY_ACTIONS
 from playground.tui.screens import recap
 from playground.tui.session import tutorial, waves
 
 TABLES = [
-    (offers, "FREE_PLAY_PRIORITIES", PLAY_ACTIONS),
-    (offers, "SITUATION_PRIORITIES", PLAY_ACTIONS),
-    (offers, "SELECTED_MESSAGE_PRIORITIES", PLAY_ACTIONS),
     (offers, "WAVE_LABELS", PLAY_ACTIONS),
-    (borrowed, "LANE_COMMAND_PREFIXES", PLAY_ACTIONS),
-    (borrowed, "MESSAGE_ACTIONS", PLAY_ACTIONS),
-    (borrowed, "SCRIPT_ACTIONS", PLAY_ACTIONS),
-    (borrowed, "_STEP_IDS", PLAY_ACTIONS),
-    (borrowed, "_HISTORY_IDS", PLAY_ACTIONS),
-    (borrowed, "_SINGLE_RUN_IDS", PLAY_ACTIONS),
     (footer, "SHORT_LABELS", PLAY_ACTIONS),
     (tutorial, "INSTRUCTIONS", PLAY_ACTIONS),
     (tutorial, "MESSAGE_EXERCISES", PLAY_ACTIONS),

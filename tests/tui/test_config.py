@@ -53,12 +53,12 @@ async def test_remapped_keys_appear_in_the_footer_and_the_help() -> None:
 
 @on_screen
 async def test_hints_name_the_remapped_keys() -> None:
-    config = wish('[keys]\n"script.next" = "N"\n"time.undo" = "E"\n"node.ask" = "J"\n')
+    config = wish('[keys]\n"script.next" = "N"\n"time.undo" = "E"\n"node.crash" = "J"\n')
     async with starting(Playground(opened=OpenSession.open(DUEL, 0), config=config)) as d:
         for words in (
             "N starts the script.",
             "N continues it",
-            "J ask",
+            "J crash",
         ):
             assert words in d.text()
         await d.press("N", "N", "N")

@@ -138,7 +138,8 @@ async def test_a_challenge_looks_solved_exactly_while_it_is():
 
 
 def test_help_has_every_command():
-    listed = {plain_text(item.text).split()[0] for item in help_page(PLAY_ACTIONS) if item.text}
+    page = help_page(PLAY_ACTIONS, PLAY_ACTIONS)
+    listed = {plain_text(item.text).split()[0] for item in page if item.text}
     assert {
         f":{word}" for word in (*COMMAND_WORDS, *VERBS, "until", "save", "changed", "setup")
     } <= listed

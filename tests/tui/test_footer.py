@@ -1,4 +1,4 @@
-"""What a narrow footer keeps, and where the detector's classes are shown."""
+"""Which keys the footer and the help offer, and where the detector's classes are shown."""
 
 from itertools import product
 
@@ -6,39 +6,142 @@ import pytest
 
 from playground.catalog import catalog
 from playground.session.session import Session
-from playground.tui.keys.footer import select_footer_actions
-from playground.tui.keys.offers import Situation, offer_actions
+from playground.text.styled_text import plain_text, width
+from playground.tui.dialogs.help_pages import help_page
+from playground.tui.keys import keymap
+from playground.tui.keys.actions import PLAY_ACTIONS
+from playground.tui.keys.footer import select_dozen, select_footer_actions
+from playground.tui.keys.offers import Situation, offer_actions, offer_lane_actions
 from playground.tui.session.open_session import OpenSession
+from playground.tui.widgets.bars import MIN_COLUMNS
 from playground.views.selection import Selection
 from tests.helpers import played
 from tests.tui.driver import DUEL, on_screen, playing
 
 MESSAGE_KEYS = {"deliver", "drop", "duplicate", "forge"}
-FAULTS = {"heal": "cut p2>a3", "recover": "crash p2"}
+FAULTS = [
+    ("drop m1",),
+    ("duplicate m1",),
+    ("forge Decide p1>a1 value=X",),
+    ("cut p2>a3",),
+    ("crash p2",),
+    ("cut p2>a3", "crash p2"),
+]
+RIVALS = [
+    {"next", "wave", "step"},
+    {"run", "until", "finish", "random"},
+    {"undo", "undo_all", "again", "return"},
+    {"details", "whole_queue"},
+]
+"""Keys that do the same thing in a newcomer's eyes."""
+
+ENTER_RIVALS = {"submit": "ask", "fire": "fire", "next round": "tick", "advance": "advance"}
+FLAGS = ("script", "challenge", "running", "failed", "edited", "diverged", "ran", "covered")
+WIDTHS = (40, MIN_COLUMNS, 70, 80, 100, 120, 160, 250)
 
 
-@pytest.mark.parametrize("remedies", [(), ("heal",), ("recover",), ("heal", "recover")])
-def test_80_columns_hold_the_message_keys_every_remedy_and_the_way_forward(remedies):
-    session = played("paxos", "ask p1 Propose value=A", *map(FAULTS.get, remedies))
-    for failed, script, diverged in product([False, True], repeat=3):
-        situation = Situation(
-            session, Selection(session.state), script=script, failed=failed, diverged=diverged
-        )
-        wanted = {"why": failed, "return": diverged, "next": script and not diverged}
-        shown = {action.id for action in select_footer_actions(offer_actions(situation), 81)}
-        assert shown >= {*MESSAGE_KEYS, *remedies, *filter(wanted.get, wanted)}
+def list_situations(session):
+    selection = Selection(session.state)
+    selection.find_due(session.properties)
+    for values in product([False, True], repeat=len(FLAGS)):
+        yield Situation(session, selection, has_rules=True, **dict(zip(FLAGS, values, strict=True)))
+
+
+def list_shown(offers, columns):
+    """Return the ids in a footer of this width, after checking the rules for every footer."""
+    shown = select_footer_actions(offers, columns + 1)
+    ids = {action.id for action in shown}
+    assert len(shown) <= 12
+    assert width(" " + "  ".join(f"{action.key} {action.label}" for action in shown)) <= columns
+    assert all(len(ids & rivals) <= 1 for rivals in RIVALS), ids
+    assert not ids & {ENTER_RIVALS.get(action.label) for action in shown if action.id == "deliver"}
+    return ids
+
+
+def check_help(actions, offers):
+    """The help begins with at most twelve keys, among which are all those of the footer."""
+    dozen = select_dozen(offers)
+    heading, *rows = (plain_text(item.text).split() for item in help_page(actions, offers)[:14])
+    first_keys = {row[0] for row in rows[: len(dozen)]}
+    assert heading[0] == "Main" and len(dozen) <= 12
+    assert first_keys == {action.key for action in dozen}
+    assert first_keys >= {action.key for action in select_footer_actions(offers, 250)}
+
+
+@pytest.mark.parametrize("fault", FAULTS)
+def test_after_a_fault_every_footer_offers_undo_why_and_the_way_out_of_the_details(fault):
+    session = played("paxos", "ask p1 Propose value=A", *fault)
+    for situation in list_situations(session):
+        offers = offer_actions(situation)
+        wanted = {"why": situation.failed, "whole_queue": situation.covered}
+        for columns in WIDTHS:
+            shown = list_shown(offers, columns)
+            assert shown >= {"help", *filter(wanted.get, wanted)} and shown & {"undo", "undo_all"}
+
+
+@pytest.mark.parametrize("fault", FAULTS)
+@pytest.mark.parametrize("diverged", [False, True])
+def test_80_columns_hold_the_main_keys_and_every_remedy(fault, diverged):
+    session = played("paxos", "ask p1 Propose value=A", *fault)
+    selection = Selection(session.state)
+    situation = Situation(session, selection, failed=True, script=diverged, diverged=diverged)
+    remedies = {"heal": session.world.cuts, "recover": session.world.down}
+    wanted = {*MESSAGE_KEYS, "run", "why", "undo", *filter(remedies.get, remedies)}
+    missing = wanted - list_shown(offer_actions(situation), 80)
+    assert missing == ({"duplicate"} if all(remedies.values()) else set())
+
+
+@pytest.mark.parametrize("name", ["raft", "om", "lease_service", "pbft"])
+def test_no_model_gets_more_than_a_dozen_keys_or_two_for_one_thing(name):
+    session = Session(catalog.load(name))
+    for situation in list_situations(session):
+        assert "help" in list_shown(offer_actions(situation), 250)
+    for situation in list(list_situations(session))[::19]:
+        check_help(PLAY_ACTIONS, offer_actions(situation))
+
+
+def test_the_help_begins_with_the_main_keys_even_while_they_can_do_nothing():
+    session = Session(catalog.load("raft"))
+    dozen = select_dozen(offer_actions(Situation(session, Selection(session.state))))
+    assert {action.id for action in dozen} >= {*MESSAGE_KEYS, "run", "why", "undo"}
+
+
+def test_the_other_screens_keep_the_same_rules():
+    _, menu, _, comparison, course = keymap.SCREENS
+    screens = [(menu, menu), (course, course)]
+    for continues, midway in product([False, True], repeat=2):
+        screens.append((comparison, offer_lane_actions(continues, midway, "", True)))
+    for actions, offers in screens:
+        check_help(actions, offers)
+        assert all(list_shown(offers, columns) for columns in WIDTHS)
+        assert "help" in list_shown(offers, 80)
 
 
 @on_screen
-async def test_the_footer_offers_the_way_back_to_the_script() -> None:
-    async with playing(DUEL, (80, 24)) as d:
-        await d.press("space")
-        assert "space next  enter deliver  x drop  d dup  f forge  = rules" in d.pane("keys")
-        assert "to script" not in d.pane("keys")
+async def test_off_the_script_the_footer_offers_undo_and_the_story_the_way_back() -> None:
+    async with playing(DUEL, (80, 24), until=None) as d:
+        assert "J from start" in d.pane("keys") and "undo" not in d.pane("keys")
         await d.press("x")
-        assert "B to script  enter deliver  x drop  d dup  f forge" in d.pane("keys")
-        await d.press("B")
-        assert "to script" not in d.pane("keys")
+        assert "B returns to it" in d.pane("story")
+        assert all(key in d.pane("keys") for key in ("x drop", "r run", "u undo"))
+        await d.press("L")
+        assert "r run" in d.pane("keys") and "u undo" in d.pane("keys")
+        await d.press("escape", "B", "space")
+        assert "space next  enter deliver  x drop  d dup  f forge" in d.pane("keys")
+        assert "= rules" in d.pane("keys")
+
+
+@on_screen
+async def test_the_footer_alone_leads_through_a_loss_a_run_and_back() -> None:
+    async with playing("paxos", (80, 24)) as d:
+        await d.click("x drop")
+        await d.click("r run")
+        await d.until(lambda: d.step > 5)
+        await d.click("r pause")
+        await d.click("U undo all")
+        assert d.session.last().command.startswith("drop")
+        await d.click("u undo")
+        assert len(d.session.state.flights) == 3
 
 
 @pytest.mark.sampled

@@ -13,6 +13,7 @@ from playground.protocol.labels import SEPARATOR
 from playground.protocol.pictures import DOWN, LEADS, Table
 from playground.session.live import LiveSchedule
 from playground.session.outlook import foresee_from
+from playground.session.schedule import enabled_timers
 from playground.session.spelling import spell
 from playground.session.verdicts import run_to_end
 from playground.text.errors import BadInput
@@ -34,15 +35,13 @@ from tests.helpers import playback, with_workload
 
 FORMS = {
     "ask": message_forms.ask_form,
-    "replay": message_forms.replay_form,
     "fire": fault_forms.fire_form,
     "crash": fault_forms.crash_form,
     "recover": fault_forms.recover_form,
     "cut": fault_forms.partition_form,
     "heal": fault_forms.heal_form,
-    "advance": fault_forms.advance_form,
 }
-COMMANDS = {"run": "run live 8", "step": "step", "tick": "tick", "undo": "undo", "redo": "redo"}
+COMMANDS = {"run": "run live 8", "undo": "undo"}
 WEIGHTS = {"deliver": 8, "run": 4, "ask": 3, "cut": 3, "crash": 2}
 
 
@@ -65,10 +64,12 @@ def check_footer(session, selection, offers):
     narrow = {action.id for action in select_footer_actions(offers, 80)}
     assert ("heal" in narrow) == bool(world.cuts) and ("recover" in narrow) == bool(world.down)
     if Situation(session, selection).has_message:
-        assert {"drop", "duplicate", "forge", "help"} <= narrow
+        assert {"drop", "forge", "help"} <= narrow
+        assert "duplicate" in narrow or (world.cuts and world.down)
         assert "deliver" in narrow or explain_refusal(selection)
     if not session.state.flights:
         assert not {"drop", "duplicate"} & {action.id for action in offers}
+    assert ("undo" in narrow) == (session.state.step > 0)
     could_advance = LiveSchedule(session.properties).next(session.state) is not None
     assert name_enter(selection)[0] or not could_advance
     assert ("run" in narrow) == could_advance
@@ -122,7 +123,7 @@ def play_at_random(name, seed, presses):
     for _ in range(presses):
         selection.follow(session.state)
         selection.find_due(session.properties)
-        offers = offer_actions(Situation(session, selection))
+        offers = [a for a in offer_actions(Situation(session, selection)) if a.footer]
         check_footer(session, selection, offers)
         views = [node_view(pid, None, session.state) for pid in session.world.rules.pids]
         scene = Scene(selection, views, Hues(), Look())
@@ -130,12 +131,13 @@ def play_at_random(name, seed, presses):
         check_labels(scene)
         keys = [a.id for a in offers if a.id in {*FORMS, *COMMANDS, "deliver", "drop", "duplicate"}]
         keys += ["hold"] if "drop" in keys else []
+        keys += ["fire"] if enabled_timers(session.state) else []
         [key] = random.choices(keys, [WEIGHTS.get(key, 1) for key in keys])
         before = session.state
         try:
             session.say(command_for(key, session, selection, random.choice(views).pid))
         except BadInput as error:  # the form says why, and another choice in it may work
-            if key in ("ask", "replay") and str(error).endswith(("is full", "can't be replayed")):
+            if key == "ask" and str(error).endswith("is full"):
                 continue
             raise
         assert session.state is not before, key

@@ -143,10 +143,9 @@ async def test_states_are_not_shown_by_colour_alone() -> None:
 @pytest.mark.parametrize(
     ("scenario", "size", "keys"),
     [
-        ("synchronous/om1_n4_commander", (120, 40), ("i tick", "C traitor", "f forge")),
-        ("synchronous/om1_n4_commander", (80, 24), ("i tick", "C traitor")),
-        ("synchronous/flood_chain", (120, 40), ("i tick", "p partition")),
-        ("leases/lease_drift", (80, 24), ("n advance", "space next")),
+        ("synchronous/om1_n4_commander", (120, 40), ("C traitor", "f forge")),
+        ("synchronous/flood_chain", (120, 40), ("c crash", "p partition")),
+        ("leases/lease_drift", (80, 24), ("space next",)),
     ],
 )
 async def test_the_keys_that_a_model_needs_most_are_visible(

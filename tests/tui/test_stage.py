@@ -11,6 +11,7 @@ import pytest
 from textual import events
 
 from playground.config import Config
+from playground.folders import state_folder
 from playground.tui.app import Playground
 from playground.tui.session.open_session import OpenSession
 from tests.tui.clock import clock, run_ready_tasks
@@ -174,7 +175,7 @@ async def test_tab_shows_the_details_and_keeps_the_selection(size):
     details = "▸ m8 ", "Acceptor.accept", "if n >= self.promised", "■", "Value chosen", "valence"
     async with playing(size=size, until=2) as d:
         await d.press("right")
-        assert not any(part in d.text() for part in details) and "tab details" in d.text()
+        assert not any(part in d.text() for part in details)
         await d.press("tab")
         assert all(part in d.text() for part in details) and d.focus == "queue"
         await d.press("down", "tab")
@@ -182,27 +183,37 @@ async def test_tab_shows_the_details_and_keeps_the_selection(size):
 
 
 @on_screen
-async def test_the_choice_of_the_details_is_remembered_but_not_in_the_tutorial():
-    async with playing() as d:
-        await d.press("tab")
-    async with playing("tutorial", until=None) as d:
+async def test_the_details_stay_open_until_the_app_ends():
+    state_folder().mkdir(parents=True, exist_ok=True)
+    (state_folder() / "details").touch()  # how earlier releases recorded the choice
+    async with playing("paxos") as d:
         assert not d.pane("queue")
-    async with playing("raft") as d:
-        assert d.pane("queue") and d.focus == "queue"
         await d.press("tab")
-    async with playing() as d:
+        await d.command("setup acceptors=5")
+        await d.until(lambda: "acceptors=5" in d.text())
+        assert d.pane("queue")
+    async with playing("paxos") as d:
         assert not d.pane("queue") and d.focus == "stage"
 
 
+@pytest.mark.parametrize(("name", "is_open"), [("raft", True), ("tutorial", False)])
 @on_screen
-async def test_the_details_toggle_even_if_the_choice_cannot_be_saved(home, monkeypatch):
-    (home / "file").touch()
-    monkeypatch.setenv("XDG_STATE_HOME", str(home / "file"))
-    async with playing() as d:
-        await d.press("tab")
-        assert d.pane("queue")
-        await d.press("tab")
-        assert not d.pane("queue")
+async def test_the_config_opens_the_details_but_not_in_the_tutorial(name, is_open):
+    app = Playground(opened=OpenSession.open(name, None), config=Config(details=True))
+    async with starting(app) as d:
+        assert bool(d.pane("queue")) == is_open
+        assert d.focus == ("queue" if is_open else "stage")
+
+
+@pytest.mark.parametrize("keys", ["tab", "2", "l", "tab 1", "tab M", "tab asterisk", "tab G"])
+@on_screen
+async def test_the_footer_offers_esc_until_the_stage_is_back(keys):
+    async with playing("paxos", (80, 24)) as d:
+        await d.press(*keys.split())
+        for _ in range(2):
+            if "esc back" in d.pane("keys"):
+                await d.press("escape")
+        assert d.focus == "stage" and not d.pane("queue") and "esc" not in d.pane("keys")
 
 
 @on_screen

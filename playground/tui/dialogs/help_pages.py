@@ -16,6 +16,7 @@ from playground.text.terms import TERMS, explain_term
 from playground.tui.action_ids import ActionId
 from playground.tui.dialogs.pick_screen import Item
 from playground.tui.keys.actions import GROUPS, UserAction, available_actions
+from playground.tui.keys.footer import select_dozen
 from playground.tui.keys.keynames import format_key
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.prose import NarrationPane
@@ -145,24 +146,31 @@ def _action_rows(actions: Iterable[UserAction]) -> Iterator[_Row]:
             yield _Row(first.group, keys, first.label, first.help, first.id)
 
 
-def help_page(actions: Iterable[UserAction], pane: Widget | None = None) -> list[Item]:
-    """Return the help: the focused pane, all actions by group, commands, symbols and terms."""
-    items = pane_help(pane)
-    rows = [*_action_rows(available_actions(actions))]
+def help_page(
+    actions: Sequence[UserAction], offers: Sequence[UserAction], pane: Widget | None = None
+) -> list[Item]:
+    """Return the help: the dozen keys that the footer chooses from `offers`, the focused pane, the
+    other actions by group, commands, symbols and terms.
+    """
+    dozen = {action.name for action in select_dozen(offers)}
+    actions = available_actions(actions)
+    first_rows = [*_action_rows(action for action in actions if action.name in dozen)]
+    other_rows = [*_action_rows(action for action in actions if action.name not in dozen)]
+    rows = [*first_rows, *other_rows]
     key_columns = max(KEY_COLUMNS, *(len(row.keys) for row in rows))
     indent = key_columns + KEY_MARGINS
 
     def pad_key(key: str) -> str:
         return f"  {key:<{key_columns}} "
 
+    def draw_row(row: _Row) -> Item:
+        cells = line((pad_key(row.keys), "key"), row.label.ljust(LABEL_COLUMNS), (row.help, "dim"))
+        return Item(cells, row.id, indent + LABEL_COLUMNS)
+
+    items = [_title_dozen(other_rows), *map(draw_row, first_rows), *pane_help(pane)]
     for group, title in GROUPS.items():
-        members = [row for row in rows if row.group == group]
-        if members:
-            items.append(Item(line((title, "strong"))))
-        for row in members:
-            label = row.label.ljust(LABEL_COLUMNS)
-            cells = line((pad_key(row.keys), "key"), label, (row.help, "dim"))
-            items.append(Item(cells, row.id, indent + LABEL_COLUMNS))
+        if members := [row for row in other_rows if row.group == group]:
+            items += [Item(line((title, "strong"))), *map(draw_row, members)]
     if pane is not None:
         items.append(Item(line(("Lists", "strong"))))
         moving = pad_key("↑ ↓ home end")
@@ -172,6 +180,13 @@ def help_page(actions: Iterable[UserAction], pane: Widget | None = None) -> list
     for sign, meaning in SYMBOL_HELP:
         items.append(Item(line((pad_key(sign), "now"), meaning), "", indent))
     return [*items, *list_glossary(sorted(TERMS))]
+
+
+def _title_dozen(other_rows: Sequence[_Row]) -> Item:
+    """Return the first heading. It names the ways out, if the dozen has no place for them."""
+    ways_out = [row for row in other_rows if row.id in ("menu", "quit") and row.keys]
+    hint = "".join(f" · {row.keys.split()[0]} {row.label}" for row in ways_out)
+    return Item(line(("Main keys", "strong"), (hint, "dim")))
 
 
 def _command_items(rows: Sequence[_Row]) -> list[Item]:

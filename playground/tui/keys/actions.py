@@ -6,7 +6,8 @@ may also have arguments or the prefix `app.`.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
+from enum import IntEnum
 from typing import get_args
 
 from textual.binding import Binding
@@ -36,7 +37,8 @@ class UserAction(Record):
     name: `group.action`, as config files write it.  It never changes; the label may.
     id: what Textual runs, and how the code refers to the action.
     keys: separated by commas.
-    footer: its priority in the footer (0: never shown).
+    footer: its priority in the footer (0: not shown). Only the order of these numbers matters.
+    main: it is always among the screen's dozen keys (see `footer.py`).
     yields: a config file may give its keys to another action.  Set this whenever an action is
         added to a screen, since existing files may already use those keys.
     series: the common label of numbered actions, such as "vote", which share a row of the help.
@@ -48,6 +50,7 @@ class UserAction(Record):
     label: str
     help: str
     footer: int = 0
+    main: bool = False
     yields: bool = False
     series: str = ""
 
@@ -66,133 +69,196 @@ class UserAction(Record):
         return format_key(self.pressed.split(",")[0])
 
 
+class Scope(IntEnum):
+    """Where an action of the play screen is available. Each scope includes those before it.
+
+    A lecture or a comparison *borrows* the actions in its scope, unless its own table has a row of
+    the same name. The key of any other action says there that it is not available.
+    """
+
+    PLAY = 1
+    LECTURE = 2
+    COMPARISON = 3  # and its lecture
+
+
+class PlayAction(UserAction, kw_only=True):
+    """An action of the play screen.
+
+    scope: where it is available. It has no default, so that no new action leaves this open.
+    on_message: it acts on the selected or marked messages, which a lecture must show first.
+    """
+
+    scope: Scope
+    on_message: bool = False
+
+
 REMAPPED_KEYS: dict[str, str] = {}
 """The user's keys by action name. Set once at startup."""
 
 
-RULES_ACTION = UserAction(
-    "view.rules", "rules", "equals_sign", "rules", "Show the protocol's rules.", 95, yields=True
-)
+RULES_ACTION = PlayAction("view.rules", "rules", "equals_sign", "rules",
+                          "Show the protocol's rules.", 70, yields=True,
+                          scope=Scope.COMPARISON)  # fmt: skip
 
-PLAY_ACTIONS: tuple[UserAction, ...] = (
-    UserAction("script.next", "next", "space", "next",
-               "Continue the script, show an answer or a hint; else run one event.", 90),
-    UserAction("script.wave", "wave", "comma", "wave",
-               "Continue the script by one wave of messages.", 41, yields=True),
-    UserAction("script.to_script", "return", "B", "to script",
-               "Return to where you left the script."),
-    UserAction("script.next_one", "app.following", "N", "next lesson",
-               "Open the next part of the course.", 3),
-    UserAction("message.deliver", "deliver", "enter", "deliver", "Deliver the message.", 100),
-    UserAction("message.drop", "drop", "x", "drop", "Lose the message.", 85),
-    UserAction("message.duplicate", "duplicate", "d", "duplicate",
-               "Put a second copy of the message in flight.", 79),
-    UserAction("message.hold", "hold", "h", "hold",
-               "Make schedules skip the message, or release it.", 20),
-    UserAction("message.filter", "filter", "slash", "filter",
-               "Show only the messages that match.", 11),
-    UserAction("message.mark", "mark", "asterisk", "mark",
-               "Mark it; x, d, h and enter act on all marked."),
-    UserAction("message.mark_all", "mark_all", "A", "mark all",
-               "Mark or unmark all visible messages."),
-    UserAction("message.fold", "fold", "G", "fold",
-               "Show only the oldest of each kind, and a count."),
-    UserAction("message.show_all", "whole_queue", "escape", "show all",
-               "Restore the panes; clear the filter, folding and marks."),
-    UserAction("message.edit", "edit", "e", "edit", "Change the message's fields.", 35),
-    UserAction("message.forge", "forge", "f", "forge", "Inject a forged message.", 84),
-    UserAction("message.replay", "replay", "y", "replay",
-               "Resend an earlier message.", 5),
-    UserAction("node.ask", "ask", "a", "ask", "Submit a request to a node.", 45),
-    UserAction("node.timer", "fire", "t", "timer", "Fire a timer.", 30),
-    UserAction("node.crash", "crash", "c", "crash",
-               "Crash a node, now or in the middle of an event.", 55),
-    UserAction("node.recover", "recover", "v", "recover",
-               "Restart a node, with or without its disk.", 15),
-    UserAction("node.corrupt", "corrupt", "C", "corrupt",
-               "Make a node Byzantine and choose what it sends."),
-    UserAction("link.partition", "cut", "p", "partition",
-               "Split the network, or cut a link in one direction.", 50),
-    UserAction("link.heal", "heal", "P", "heal", "Restore one cut link, or all of them.", 10),
-    UserAction("run.step", "step", "s", "step",
-               "Run one event of the fair schedule: oldest first.", 42),
-    UserAction("run.run", "run", "r", "run", "Run like a real cluster, or pause.", 38),
-    UserAction("run.until", "until", "R", "until", "Run until a condition holds.", 7),
-    UserAction("run.faster", "faster", "plus,greater_than_sign", "faster",
-               "Run at a higher speed."),
-    UserAction("run.slower", "slower", "minus,less_than_sign", "slower", "Run at a lower speed."),
-    UserAction("run.tick", "tick", "i", "tick", "End the round, in models with rounds."),
-    UserAction("run.advance", "advance", "n", "advance", "Advance time, in models with clocks."),
-    UserAction("run.clock", "clock", "K", "clock", "Skew or reset a node's clock."),
-    UserAction("run.random", "random", "z", "random", "Run random events from a seed."),
-    UserAction("run.finish", "finish", "F", "finish",
-               "Heal all links and run fairly to the end.", 8),
-    UserAction("search.search", "search", "S", "search",
-               "Search for a violation from here, or stop searching.", 36),
-    UserAction("search.interesting", "show", "I", "interesting",
-               "Find a showpiece: a notable state of the protocol.", 13),
-    UserAction("search.why", "why", "exclamation_mark", "why",
-               "Explain the violation or blocked goal.", yields=True),
-    UserAction("time.undo", "undo", "u,ctrl+z", "undo", "Undo one event.", 80),
-    UserAction("time.undo_all", "undo_all", "U,backspace", "undo all",
-               "Undo all events of the last command."),
-    UserAction("time.redo", "redo", "ctrl+r,ctrl+y", "redo", "Redo one event.", 25),
-    UserAction("time.go_to", "goto", "g", "go to", "Go to an event or a bookmark."),
-    UserAction("time.bookmark", "bookmark", "b", "bookmark", "Name the current event."),
-    UserAction("time.history", "history", "T", "history", "List the branches and bookmarks.", 4),
-    UserAction("time.difference", "changed", "D", "difference",
-               "Show what changed between two events."),
-    UserAction("session.command", "command", "colon", "command",
-               "Type a command: deliver m3, undo 10 ...", 49),
-    UserAction("session.copy", "copy", "Y", "copy",
-               "Copy the selected message, event, node or log.", 3),
-    UserAction("session.save", "save", "w,ctrl+s", "save",
-               "Save the run as a scenario that ends here.", 28),
-    UserAction("session.setup", "setup", "O", "set-up",
-               "Start again with other sizes, options or a known bug.", 19, yields=True),
-    UserAction("session.again", "again", "J", "start again",
-               "Go back to the start; this run stays as a branch.", yields=True),
-    UserAction("session.reload", "reload", "E,f5", "reload",
-               "Load the edited protocol and scenario, and replay the run.", 2, yields=True),
-    UserAction("view.verdicts", "properties", "o", "verdicts",
-               "Show properties, broken assumptions and costs.", 12),
+PLAY_ACTIONS: tuple[PlayAction, ...] = (
+    PlayAction("script.next", "next", "space", "next",
+               "Continue the script, show an answer or a hint; else run one event.",
+               95, scope=Scope.PLAY),
+    PlayAction("script.wave", "wave", "comma", "wave",
+               "Continue the script by one wave of messages.", yields=True, scope=Scope.COMPARISON),
+    PlayAction("script.to_script", "return", "B", "to script",
+               "Return to where you left the script.", scope=Scope.COMPARISON),
+    PlayAction("script.next_one", "app.following", "N", "next lesson",
+               "Open the next part of the course.", 89, scope=Scope.COMPARISON),
+    PlayAction("message.deliver", "deliver", "enter", "deliver", "Deliver the message.",
+               94, main=True, scope=Scope.LECTURE, on_message=True),
+    PlayAction("message.drop", "drop", "x", "drop", "Lose the message.",
+               82, main=True, scope=Scope.COMPARISON, on_message=True),
+    PlayAction("message.duplicate", "duplicate", "d", "duplicate",
+               "Put a second copy of the message in flight.",
+               80, main=True, scope=Scope.COMPARISON, on_message=True),
+    PlayAction("message.hold", "hold", "h", "hold",
+               "Make schedules skip the message, or release it.",
+               scope=Scope.COMPARISON, on_message=True),
+    PlayAction("message.filter", "filter", "slash", "filter", "Show only the messages that match.",
+               scope=Scope.PLAY),
+    PlayAction("message.mark", "mark", "asterisk", "mark",
+               "Mark it; x, d, h and enter act on all marked.",
+               scope=Scope.LECTURE, on_message=True),
+    PlayAction("message.mark_all", "mark_all", "A", "mark all",
+               "Mark or unmark all visible messages.", scope=Scope.LECTURE, on_message=True),
+    PlayAction("message.fold", "fold", "G", "fold",
+               "Show only the oldest of each kind, and a count.",
+               scope=Scope.LECTURE, on_message=True),
+    PlayAction("message.edit", "edit", "e", "edit", "Change the message's fields.",
+               scope=Scope.COMPARISON, on_message=True),
+    PlayAction("message.forge", "forge", "f", "forge", "Inject a forged message.",
+               81, main=True, scope=Scope.COMPARISON),
+    PlayAction("message.replay", "replay", "y", "replay", "Resend an earlier message.",
+               scope=Scope.COMPARISON),
+    PlayAction("node.ask", "ask", "a", "ask", "Submit a request to a node.",
+               60, scope=Scope.COMPARISON),
+    PlayAction("node.timer", "fire", "t", "timer", "Fire a timer.", 55, scope=Scope.COMPARISON),
+    PlayAction("node.crash", "crash", "c", "crash",
+               "Crash a node, now or in the middle of an event.", 50, scope=Scope.COMPARISON),
+    PlayAction("node.recover", "recover", "v", "recover",
+               "Restart a node, with or without its disk.", 91, scope=Scope.COMPARISON),
+    PlayAction("node.corrupt", "corrupt", "C", "corrupt",
+               "Make a node Byzantine and choose what it sends.", 65, scope=Scope.COMPARISON),
+    PlayAction("link.partition", "cut", "p", "partition",
+               "Split the network, or cut a link in one direction.", 45, scope=Scope.COMPARISON),
+    PlayAction("link.heal", "heal", "P", "heal", "Restore one cut link, or all of them.",
+               92, scope=Scope.COMPARISON),
+    PlayAction("run.step", "step", "s", "step", "Run one event of the fair schedule: oldest first.",
+               scope=Scope.COMPARISON),
+    PlayAction("run.run", "run", "r", "run", "Run like a real cluster, or pause.",
+               93, main=True, scope=Scope.PLAY),
+    PlayAction("run.until", "until", "R", "until", "Run until a condition holds.",
+               scope=Scope.LECTURE),
+    PlayAction("run.faster", "faster", "plus,greater_than_sign", "faster", "Run at a higher speed.",
+               scope=Scope.LECTURE),
+    PlayAction("run.slower", "slower", "minus,less_than_sign", "slower", "Run at a lower speed.",
+               scope=Scope.LECTURE),
+    PlayAction("run.tick", "tick", "i", "tick", "End the round, in models with rounds.",
+               54, scope=Scope.COMPARISON),
+    PlayAction("run.advance", "advance", "n", "advance", "Advance time, in models with clocks.",
+               53, scope=Scope.COMPARISON),
+    PlayAction("run.clock", "clock", "K", "clock", "Skew or reset a node's clock.",
+               scope=Scope.LECTURE),
+    PlayAction("run.random", "random", "z", "random", "Run random events from a seed.",
+               scope=Scope.LECTURE),
+    PlayAction("run.finish", "finish", "F", "finish", "Heal all links and run fairly to the end.",
+               scope=Scope.COMPARISON),
+    PlayAction("search.search", "search", "S", "search",
+               "Search for a violation from here, or stop searching.", scope=Scope.LECTURE),
+    PlayAction("search.interesting", "show", "I", "interesting",
+               "Find a showpiece: a notable state of the protocol.", scope=Scope.LECTURE),
+    PlayAction("search.why", "why", "exclamation_mark", "why",
+               "Explain a failure, or why the faults did no harm.",
+               96, main=True, yields=True, scope=Scope.LECTURE),
+    PlayAction("time.undo", "undo", "u,ctrl+z", "undo", "Undo one event.",
+               97, main=True, scope=Scope.COMPARISON),
+    PlayAction("time.undo_all", "undo_all", "U,backspace", "undo all",
+               "Undo all events of the last command.", 97, scope=Scope.COMPARISON),
+    PlayAction("time.redo", "redo", "ctrl+r,ctrl+y", "redo", "Redo one event.",
+               scope=Scope.LECTURE),
+    PlayAction("time.go_to", "goto", "g", "go to", "Go to an event or a bookmark.",
+               scope=Scope.LECTURE),
+    PlayAction("time.bookmark", "bookmark", "b", "bookmark", "Name the current event.",
+               scope=Scope.PLAY),
+    PlayAction("time.history", "history", "T", "history", "List the branches and bookmarks.",
+               scope=Scope.LECTURE),
+    PlayAction("time.difference", "changed", "D", "difference",
+               "Show what changed between two events.", scope=Scope.PLAY),
+    PlayAction("session.command", "command", "colon", "command",
+               "Type a command: deliver m3, undo 10 ...", scope=Scope.COMPARISON),
+    PlayAction("session.copy", "copy", "Y", "copy",
+               "Copy the selected message, event, node or log.", scope=Scope.PLAY),
+    PlayAction("session.save", "save", "w,ctrl+s", "save",
+               "Save the run as a scenario that ends here.", scope=Scope.LECTURE),
+    PlayAction("session.setup", "setup", "O", "set-up",
+               "Start again with other sizes, options or a known bug.",
+               yields=True, scope=Scope.PLAY),
+    PlayAction("session.again", "again", "J", "start again",
+               "Go back to the start; this run stays as a branch.",
+               97, yields=True, scope=Scope.COMPARISON),
+    PlayAction("session.reload", "reload", "E,f5", "reload",
+               "Load the edited protocol and scenario, and replay the run.",
+               90, yields=True, scope=Scope.PLAY),
+    PlayAction("view.verdicts", "properties", "o", "verdicts",
+               "Show properties, broken assumptions and costs.", scope=Scope.LECTURE),
     RULES_ACTION,
-    UserAction("view.details", "details", "tab", "details",
-               "Switch between the stage and the details: ids, code, all properties.", 96,
-               yields=True),
-    UserAction("view.nodes", "panel('nodes')", "1", "nodes", "Select a node's card."),
-    UserAction("view.queue", "panel('queue')", "2", "queue", "Show the messages as a table."),
-    UserAction("view.diagram", "panel('diagram')", "3", "diagram", "Focus the space-time diagram."),
-    UserAction("view.story", "panel('story')", "4", "story", "Show the whole narration."),
-    UserAction("view.picture", "picture", "5", "picture", "Focus the protocol's picture.", 7),
-    UserAction("view.cluster", "panel('cluster')", "6", "cluster",
-               "Return to the stage.", yields=True),
-    UserAction("view.maximise", "maximise", "M", "maximise",
-               "Maximise the focused pane, or restore all panes.", 1),
-    UserAction("view.jump", "jump", "ctrl+o", "jump", "Jump to a pane by its letter.", 2),
-    UserAction("view.sent_by", "along(-1)", "left_square_bracket", "sent by",
-               "Select the event that sent this message."),
-    UserAction("view.arrives", "along(1)", "right_square_bracket", "arrives",
-               "Select the event that receives its message."),
-    UserAction("view.zoom_out", "zoom(1)", "left_parenthesis", "zoom out",
-               "Show many events in one row."),
-    UserAction("view.zoom_in", "zoom(-1)", "right_parenthesis", "zoom in",
-               "Show fewer events in one row."),
-    UserAction("view.mark_before", "landmark(-1)", "left_curly_bracket", "previous mark",
-               "Select the previous fault, violation or bookmark."),
-    UserAction("view.next_mark", "landmark(1)", "right_curly_bracket", "next mark",
-               "Select the next fault, violation or bookmark."),
-    UserAction("view.code", "code", "X", "code",
-               "Show the code trace of the selected event or message.", yields=True),
-    UserAction("view.clocks", "clocks", "V", "clocks", "Toggle vector clocks in the diagram."),
-    UserAction("view.lecture", "lecture", "L", "lecture",
-               "Present to an audience; ? lists the keys there.", 9),
-    UserAction("view.log", "log", "l", "log", "Switch between the log and the diagram.", 6),
-    UserAction("view.help", "help", "question_mark,f1", "help", "List all keys.", 98),
-    UserAction("view.palette", "app.command_palette", "ctrl+p", "palette", "Find any action.", 48),
-    UserAction("session.menu", "menu", "m", "menu", "Choose another protocol.", 18),
-    UserAction("session.quit", "quit", "q,ctrl+q", "quit",
-               "Quit; --resume continues from here.", 44),
+    PlayAction("view.details", "details", "tab", "details",
+               "Switch between the stage and the details: ids, code, all properties.",
+               30, yields=True, scope=Scope.PLAY),
+    PlayAction("message.show_all", "whole_queue", "escape", "back",
+               "Restore the panes, clear the filter and marks, or leave the details.",
+               98, scope=Scope.PLAY),
+    PlayAction("view.nodes", "panel('nodes')", "1", "nodes", "Select a node's card.",
+               scope=Scope.PLAY),
+    PlayAction("view.queue", "panel('queue')", "2", "queue", "Show the messages as a table.",
+               scope=Scope.PLAY),
+    PlayAction("view.diagram", "panel('diagram')", "3", "diagram", "Focus the space-time diagram.",
+               scope=Scope.PLAY),
+    PlayAction("view.story", "panel('story')", "4", "story", "Show the whole narration.",
+               scope=Scope.PLAY),
+    PlayAction("view.picture", "picture", "5", "picture", "Focus the protocol's picture.",
+               scope=Scope.PLAY),
+    PlayAction("view.cluster", "panel('cluster')", "6", "cluster", "Return to the stage.",
+               yields=True, scope=Scope.PLAY),
+    PlayAction("view.maximise", "maximise", "M", "maximise",
+               "Maximise the focused pane, or restore all panes.", scope=Scope.PLAY),
+    PlayAction("view.jump", "jump", "ctrl+o", "jump", "Jump to a pane by its letter.",
+               scope=Scope.PLAY),
+    PlayAction("view.sent_by", "along(-1)", "left_square_bracket", "sent by",
+               "Select the event that sent this message.", scope=Scope.PLAY),
+    PlayAction("view.arrives", "along(1)", "right_square_bracket", "arrives",
+               "Select the event that receives its message.", scope=Scope.PLAY),
+    PlayAction("view.zoom_out", "zoom(1)", "left_parenthesis", "zoom out",
+               "Show many events in one row.", scope=Scope.PLAY),
+    PlayAction("view.zoom_in", "zoom(-1)", "right_parenthesis", "zoom in",
+               "Show fewer events in one row.", scope=Scope.PLAY),
+    PlayAction("view.mark_before", "landmark(-1)", "left_curly_bracket", "previous mark",
+               "Select the previous fault, violation or bookmark.", scope=Scope.PLAY),
+    PlayAction("view.next_mark", "landmark(1)", "right_curly_bracket", "next mark",
+               "Select the next fault, violation or bookmark.", scope=Scope.PLAY),
+    PlayAction("view.code", "code", "X", "code",
+               "Show the code trace of the selected event or message.",
+               yields=True, scope=Scope.LECTURE),
+    PlayAction("view.clocks", "clocks", "V", "clocks", "Toggle vector clocks in the diagram.",
+               scope=Scope.PLAY),
+    PlayAction("view.lecture", "lecture", "L", "lecture",
+               "Present to an audience; ? lists the keys there.", scope=Scope.PLAY),
+    PlayAction("view.log", "log", "l", "log", "Switch between the log and the diagram.",
+               scope=Scope.PLAY),
+    PlayAction("view.help", "help", "question_mark,f1", "help", "List all keys.",
+               99, main=True, scope=Scope.COMPARISON),
+    PlayAction("view.palette", "app.command_palette", "ctrl+p", "palette", "Find any action.",
+               scope=Scope.COMPARISON),
+    PlayAction("session.menu", "menu", "m", "menu", "Choose another protocol.",
+               40, scope=Scope.PLAY),
+    PlayAction("session.quit", "quit", "q,ctrl+q", "quit", "Quit; --resume continues from here.",
+               20, scope=Scope.COMPARISON),
 )  # fmt: skip
 
 MENU_ACTIONS: tuple[UserAction, ...] = (
@@ -244,8 +310,9 @@ MENU_ACTIONS: tuple[UserAction, ...] = (
 
 LECTURE_ACTIONS: tuple[UserAction, ...] = (
     UserAction("script.forward", "forward", "space,pagedown,right,enter", "forward",
-               "Show the answer or a hint, or take the next step."),
-    UserAction("script.back", "back", "pageup,left,backspace", "back", "Go back one step."),
+               "Show the answer or a hint, or take the next step.", main=True),
+    UserAction("script.back", "back", "pageup,left,backspace", "back", "Go back one step.",
+               main=True),
     UserAction("script.next_one", "app.following", "N", "next lesson",
                "Open the next part of the course."),
     # Many presenter remotes send b for this, although it has another meaning in PLAY_ACTIONS.
@@ -277,7 +344,7 @@ LECTURE_ACTIONS: tuple[UserAction, ...] = (
     ),
     UserAction("script.votes", "votes", "number_sign", "votes",
                "Enter the number of votes for each choice."),
-    UserAction("view.leave", "leave", "escape,L", "leave", "Leave the lecture."),
+    UserAction("view.leave", "leave", "escape,L", "leave", "Leave the lecture.", main=True),
     UserAction("view.palette", "app.command_palette", "ctrl+p", "palette",
                "Find any action, or a theme."),
     UserAction("view.help", "help", "question_mark,f1", "help", "List all keys."),
@@ -289,14 +356,15 @@ COMPARE_ACTIONS: tuple[UserAction, ...] = (
     UserAction("script.next", "next", "space,pagedown", "next",
                "Continue the script in all lanes.", 90),
     UserAction("script.wave", "wave", "comma", "wave",
-               "Continue the script by one wave of messages.", 41, yields=True),
-    UserAction("session.again", "again", "J", "start again", "Go back to the start.", yields=True),
-    UserAction("time.undo", "back", "u,pageup,backspace,ctrl+z", "undo", "Undo in all lanes.", 80),
+               "Continue the script by one wave of messages.", yields=True),
+    UserAction("session.again", "again", "J", "start again", "Go back to the start.", 80,
+               yields=True),
+    UserAction("time.undo", "undo", "u,pageup,backspace,ctrl+z", "undo", "Undo in all lanes.", 80),
     UserAction("script.to_script", "return", "B", "to script",
                "Return to where you left the script.", yields=True),
     UserAction("script.next_one", "app.following", "N", "next lesson",
-               "Open the next part of the course.", 3),
-    UserAction("run.step", "step", "s", "step", "Run one event in each lane.", 40),
+               "Open the next part of the course."),
+    UserAction("run.step", "step", "s", "step", "Run one event in each lane."),
     UserAction("run.finish", "finish", "F", "finish",
                "Heal all links and run fairly to the end.", 35),
     UserAction("session.command", "command", "colon", "command",
@@ -321,13 +389,13 @@ COMPARE_ACTIONS: tuple[UserAction, ...] = (
     UserAction("view.lane_pictures", "picture", "0", "pictures",
                "Show the lanes' pictures, or their stages.", 20, yields=True),
     UserAction("view.lecture", "lecture", "L", "lecture",
-               "Present to an audience; ? lists the keys there.", 9),
+               "Present to an audience; ? lists the keys there."),
     UserAction("view.copy", "copy", "Y", "copy", "Copy the narration to the clipboard."),
     UserAction("session.open_lane", "open", "enter", "open lane",
-               "Continue this lane as a session of its own.", 70),
+               "Continue this lane as a session of its own.", 75),
     UserAction("view.palette", "app.command_palette", "ctrl+p", "palette",
                "Find any action, or a theme."),
-    UserAction("view.help", "help", "question_mark,f1", "help", "List all keys.", 75),
+    UserAction("view.help", "help", "question_mark,f1", "help", "List all keys.", 99),
     UserAction("session.menu", "menu", "m", "menu", "Open the menu.", 30),
     UserAction("session.quit", "quit", "q,ctrl+q", "quit", "Quit the playground.", 44),
 )  # fmt: skip
@@ -355,6 +423,12 @@ def available_actions(actions: Iterable[UserAction]) -> list[UserAction]:
     return [action for action in actions if action.id not in host.current.hidden]
 
 
+def list_borrowed(scope: Scope, own: Sequence[UserAction]) -> list[PlayAction]:
+    """Return the actions that a screen of this scope, with its `own` table, borrows."""
+    names = {action.name for action in own}
+    return [each for each in PLAY_ACTIONS if each.scope >= scope and each.name not in names]
+
+
 def make_bindings(actions: Iterable[UserAction], priority: bool = False) -> list[Binding]:
     """Return Textual bindings for the actions. Each has an id, so that it can be remapped."""
     return [
@@ -367,7 +441,12 @@ def key_of(id: ActionId, among: Iterable[UserAction] = PLAY_ACTIONS) -> str:
     return next(a.key for a in among if a.id == id)
 
 
-def find_action(word: str) -> UserAction | None:
-    """Return the play action whose id or label is `word`, if any."""
-    named = (a for a in available_actions(PLAY_ACTIONS) if word.lower() in (a.id, a.label))
+def find_action(word: str, among: Iterable[UserAction] = PLAY_ACTIONS) -> UserAction | None:
+    """Return the first action whose id or label is `word`, if any."""
+    named = (a for a in available_actions(among) if word.lower() in (a.id, a.label))
     return next(named, None)
+
+
+def action_for(key: str, among: Iterable[UserAction]) -> ActionId | None:
+    """Return the id of the first action that has this key, if any."""
+    return next((action.id for action in among if key in action.pressed.split(",")), None)

@@ -1,4 +1,9 @@
-"""Fits the offered keys into the width of the footer."""
+"""Chooses a screen's dozen keys, and fits them into the width of the footer.
+
+The help begins with the *dozen*, and the footer shows those of them that would do something now.
+A main action keeps its place in the dozen even while it can do nothing, so that a newcomer always
+finds it in the help. The other places go to the actions with the highest priority.
+"""
 
 from __future__ import annotations
 
@@ -6,29 +11,36 @@ from collections.abc import Sequence
 
 from playground.text.styled_text import width
 from playground.tui.action_ids import ActionId
-from playground.tui.keys.actions import UserAction
+from playground.tui.keys.actions import UserAction, available_actions
 from playground.values import replace
 
-ESSENTIAL_PRIORITY = 95
-"""The priority from which the footer shortens labels rather than leave a key out."""
+MAX_KEYS = 12
 
 SHORT_LABELS: dict[ActionId, str] = {"duplicate": "dup"}
+"""The labels for a footer that is too narrow for all its main actions."""
+
+
+def select_dozen(actions: Sequence[UserAction]) -> list[UserAction]:
+    """Return the main actions and the most important others, in their original order."""
+    candidates = [a for a in available_actions(actions) if a.pressed and (a.main or a.footer)]
+    chosen = sorted(candidates, key=lambda a: (not a.main, -a.footer))[:MAX_KEYS]
+    return [a for a in candidates if a in chosen]
 
 
 def select_footer_actions(actions: Sequence[UserAction], columns: int) -> list[UserAction]:
-    """Return the most important footer actions that fit, in their original order."""
-    bound = [a for a in actions if a.pressed and a.footer]
-    if sum(_measure(a) for a in bound if a.footer >= ESSENTIAL_PRIORITY) > columns:
-        bound = [replace(a, label=SHORT_LABELS.get(a.id, a.label)) for a in bound]
+    """Return the most important of the dozen that fit, in their original order."""
+    offered = [a for a in select_dozen(actions) if a.footer]
+    fitting = _fit(offered, columns)
+    if all(a in fitting for a in offered if a.main):
+        return fitting
+    return _fit([replace(a, label=SHORT_LABELS.get(a.id, a.label)) for a in offered], columns)
+
+
+def _fit(actions: Sequence[UserAction], columns: int) -> list[UserAction]:
     chosen: list[UserAction] = []
-    for action in sorted(bound, key=lambda a: -a.footer):
-        columns -= _measure(action)
+    for action in sorted(actions, key=lambda a: -a.footer):
+        columns -= width(f"{action.key} {action.label}  ")  # with the gap after it
         if columns < 0:
             break
         chosen.append(action)
-    return [a for a in bound if a in chosen]
-
-
-def _measure(action: UserAction) -> int:
-    """Return the columns that a key takes, with its label and the gap after it."""
-    return width(f"{action.key} {action.label}  ")
+    return [a for a in actions if a in chosen]

@@ -1,9 +1,8 @@
 """Decides which keys the footer offers, from the state of the run and the selection.
 
-A key is offered only if it would do something. Its priority says which keys a narrow footer keeps:
-first the way forward, then the way back from a fault, then the selected message's faults. The
-numbers are ranks on the same scale as the `footer` values in `actions.py`, which they override.
-Only their order matters, and a higher one is kept longer.
+A key is offered only if it would do something, and no other offered key does the same. The
+functions here return copies of the table's rows with the labels of the moment, in which a key that
+is not offered has the priority 0. `footer.py` chooses the dozen from them.
 """
 
 from __future__ import annotations
@@ -11,46 +10,27 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Literal, NamedTuple
 
-from playground.core import Ask
-from playground.core.enabled import next_inputs
+from playground.core import Ask, Elapse, Fire, Tick, World
 from playground.protocol import Input
 from playground.session.schedule import enabled_timers, why_not_deliverable
 from playground.session.session import Session
-from playground.session.state import State
 from playground.session.verbs import StepVerb
 from playground.tui.action_ids import ActionId
-from playground.tui.keys.actions import COMPARE_ACTIONS, PLAY_ACTIONS, UserAction
+from playground.tui.keys.actions import COMPARE_ACTIONS, PLAY_ACTIONS, RULES_ACTION, UserAction
 from playground.tui.keys.enter import name_enter
 from playground.values import replace
 from playground.views.selection import Selection
 
-Priorities = dict[ActionId, int]
 Possibilities = dict[ActionId, bool]
-"""Whether each action would do something now."""
+"""Whether each action is offered now. One that is missing always is."""
 
 Upcoming = Literal["", "hint", "conclusion"]
 """What a script shows next, which is also the label of its key; "" for a step or an answer."""
 
-FREE_PLAY_PRIORITIES: Priorities = {
-    "run": 92, "ask": 89, "crash": 88, "cut": 87, "undo": 84, "forge": 83, "details": 81,
-}  # fmt: skip
-"""The priorities in free play, where no script submits the requests and injects the faults."""
+SIDE_PATH_PRIORITY = RULES_ACTION.footer - 1
+"""For a key that continues, but is not the main way to."""
 
-SITUATION_PRIORITIES: Priorities = {
-    "return": 108, "why": 107, "heal": 106, "recover": 105, "reload": 99, "again": 85,
-    "faster": 47, "slower": 46,
-}  # fmt: skip
-"""The priorities of the keys that only an edit, a failure, a fault or a run brings up."""
-
-SELECTED_MESSAGE_PRIORITIES: Priorities = {"drop": 104, "forge": 103, "duplicate": 102}
-
-ENTER_PRIORITY = 110
-SCRIPT_PRIORITY = 109
-
-SIDE_PATH_PRIORITY = 97
-"""For a key that continues, but is not the main way to. It ranks just below the help."""
-
-TAUGHT_PRIORITY = 100
+TAUGHT_PRIORITY = 120
 """For a tutorial's most relevant key. Each further key has one less."""
 
 WAVE_LABELS: dict[ActionId, str] = {"next": "finish step", "wave": "one wave", "help": "help"}
@@ -64,17 +44,18 @@ class Situation(NamedTuple):
     running   whether a live run is under way
     challenge whether the user is solving a challenge
     demo      whether the protocol's demo would add a step
-    failed    whether there is a failure to explain
-    solvers   whether searches are allowed
+    failed    whether `why` has an answer
     taught    the only actions to offer, in a tutorial, most relevant first
     edited    whether the protocol or the scenario has changed on disk
     forbidden the verbs that a challenge's rules exclude; each is also the id of its action
     is_foul   whether those rules exclude what `enter` would do
-    midway    whether the script has opened after its first steps
+    midway    whether the run is where the script has opened, after its first steps
     upcoming  what the script shows next
     skippable whether this is a challenge with a lesson after it, which only `app.following` opens
     diverged  whether the run has left the script, so that its narration no longer applies
     has_rules whether there are rules to show
+    ran       whether the last command has taken several events
+    covered   whether the details or a maximised pane have replaced the usual view
     """
 
     session: Session
@@ -85,7 +66,6 @@ class Situation(NamedTuple):
     running: bool = False
     demo: bool = False
     failed: bool = False
-    solvers: bool = True
     taught: tuple[ActionId, ...] | None = None
     edited: bool = False
     forbidden: frozenset[StepVerb] = frozenset()
@@ -95,6 +75,8 @@ class Situation(NamedTuple):
     skippable: bool = False
     diverged: bool = False
     has_rules: bool = False
+    ran: bool = False
+    covered: bool = False
 
     @property
     def has_message(self) -> bool:
@@ -103,51 +85,75 @@ class Situation(NamedTuple):
         is_elsewhere = self.running or selection.node or selection.action
         return selection.flight is not None and not is_elsewhere
 
-
-def offer_lane_actions(midway: bool, upcoming: Upcoming, has_rules: bool) -> list[UserAction]:
-    """Return the keys of a comparison. The arguments are those of `Situation`."""
-    labels = _label_script_keys(midway, upcoming)
-    offers = []
-    for action in COMPARE_ACTIONS:
-        if action.id in labels:
-            priority = SITUATION_PRIORITIES.get(action.id, action.footer)
-            offers.append(replace(action, label=labels[action.id], footer=priority))
-        elif has_rules or action.id != "rules":
-            offers.append(action)
-    return offers
+    @property
+    def follows_script(self) -> bool:
+        """Whether a lesson's script, and not the user, submits the requests and moves the run."""
+        return self.script and not (self.diverged or self.running or self.challenge)
 
 
-def _label_script_keys(midway: bool, upcoming: Upcoming) -> dict[ActionId, str]:
-    labels: dict[ActionId, str] = {}
-    if midway:
-        labels["again"] = "from start"
-    if upcoming:
-        labels["next"] = upcoming
-    return labels
+def offer_lane_actions(
+    continues: bool, midway: bool, upcoming: Upcoming, has_rules: bool
+) -> list[UserAction]:
+    """Return the keys of a comparison. `continues` is `Situation.script`; see there for all."""
+    possible: Possibilities = {
+        "next": continues,
+        "undo": not midway,
+        "again": midway,
+        "rules": has_rules,
+    }
+    labels = _label_script_keys(upcoming)
+    return [
+        replace(action, label=labels.get(action.id, action.label))
+        for action in COMPARE_ACTIONS
+        if possible.get(action.id, True)
+    ]
+
+
+def _label_script_keys(upcoming: Upcoming) -> dict[ActionId, str]:
+    return {"again": "from start", "next": upcoming or "next"}
 
 
 def offer_during_waves(actions: Iterable[UserAction]) -> list[UserAction]:
     """Return the keys for a step that is being shown wave by wave."""
-    return [replace(each, label=WAVE_LABELS[each.id]) for each in actions if each.id in WAVE_LABELS]
+    return [
+        replace(action, label=WAVE_LABELS[action.id], footer=action.footer or SIDE_PATH_PRIORITY)
+        for action in actions
+        if action.id in WAVE_LABELS
+    ]
 
 
 def offer_actions(situation: Situation) -> list[UserAction]:
-    """Return the actions that make sense, with their labels and priorities for this situation."""
+    """Return the footer's candidates, with their labels and priorities for this situation."""
+    possible = _check_actions(situation)
     priorities = _prioritize(situation)
-    labels = _label_script_keys(situation.midway, situation.upcoming)
+    labels = _label_script_keys(situation.upcoming)
     labels["corrupt"] = "traitor"
     labels["run"] = "pause" if situation.running else "run"
-    offers = []
-    for action in _list_possible(situation):
-        if action.id == "deliver":
+    offers: list[UserAction] = []
+    for action in _list_candidates(situation):
+        label, id = labels.get(action.id, action.label), action.id
+        if id == "deliver":
             label, id = _describe_enter(situation)
-        else:
-            label = labels.get(action.id, action.label)
-            id = action.id
-        priority = priorities.get(action.id, action.footer)
-        if label and priority:  # `enter` has no label if it does nothing; priority 0 hides a key
-            offers.append(replace(action, id=id, label=label, footer=priority))
+        # `enter` has no label if it does nothing.
+        is_offered = label and possible.get(action.id, True)
+        priority = priorities.get(action.id, action.footer) if is_offered else 0
+        offers.append(replace(action, id=id, label=label, footer=priority))
     return offers
+
+
+def _list_candidates(situation: Situation) -> list[UserAction]:
+    """Return the actions that may be among the dozen. Even a main one can give up its place."""
+    excluded = {verb.value for verb in situation.forbidden}
+    excluded |= {"undo", "undo_all", "again"} - {_choose_way_back(situation)}
+    return [a for a in PLAY_ACTIONS if a.footer and a.id not in excluded]
+
+
+def _choose_way_back(situation: Situation) -> ActionId:
+    """Return the one key for going back. After a run, single events would take too many presses."""
+    if situation.midway:
+        return "again"
+    is_guided = situation.follows_script or situation.taught is not None
+    return "undo_all" if situation.ran and not is_guided else "undo"
 
 
 def _describe_enter(situation: Situation) -> tuple[str, ActionId]:
@@ -158,60 +164,36 @@ def _describe_enter(situation: Situation) -> tuple[str, ActionId]:
     return label, id
 
 
-def _prioritize(situation: Situation) -> Priorities:
-    """Return the priorities that differ from the actions' own."""
-    is_free_play = situation.running or not (situation.script or situation.challenge)
-    priorities = dict(SITUATION_PRIORITIES)
-    if is_free_play:
-        priorities |= FREE_PLAY_PRIORITIES
-    priorities["deliver"] = ENTER_PRIORITY
-    priorities["next"] = SIDE_PATH_PRIORITY if situation.diverged else SCRIPT_PRIORITY
-    if situation.midway:
-        priorities["again"] = SIDE_PATH_PRIORITY
-    if situation.skippable and not situation.script:
-        priorities["app.following"] = SIDE_PATH_PRIORITY
-    if situation.has_message:
-        priorities |= SELECTED_MESSAGE_PRIORITIES
-    priorities |= _prioritize_moves(situation, is_free_play)
-    for rank, id in enumerate(situation.taught or ()):
-        priorities[id] = TAUGHT_PRIORITY - rank
-    return priorities
+def _prioritize(situation: Situation) -> dict[ActionId, int]:
+    """Return the priorities that differ from the table's."""
+    if situation.taught is not None:
+        untaught = {action.id: 0 for action in PLAY_ACTIONS if action.id != "whole_queue"}
+        return untaught | {id: TAUGHT_PRIORITY - rank for rank, id in enumerate(situation.taught)}
+    if situation.follows_script:
+        return {"run": SIDE_PATH_PRIORITY}
+    return {"next": SIDE_PATH_PRIORITY} if situation.diverged else {}
 
 
-def _prioritize_moves(situation: Situation, is_free_play: bool) -> Priorities:
-    """Rank the moves that a challenge or the model calls for.
-
-    From 86 to 90 they compete with the keys for common faults, such as `drop` and `crash`.
-    """
-    # Free play hardly needs the keys for time: `enter` does that once nothing else can happen.
-    time_priority = 60 if is_free_play else 87
-    priorities: Priorities = {"tick": time_priority, "advance": time_priority}
-    if situation.challenge:
-        priorities["ask"] = priorities["fire"] = 86
-    if situation.selection.state.world.rules.model.byzantine:
-        priorities["corrupt"] = 90 if is_free_play else 86
-    return priorities
-
-
-def _list_possible(situation: Situation) -> list[UserAction]:
-    """Return the actions that would do something, and that a challenge or a tutorial permits."""
-    can_move = _can_move(situation.selection)
-    possible = {  # an action that none of these mentions is always possible
-        **_check_message_actions(situation),
-        **_check_node_actions(situation.selection.state),
-        **_check_run_actions(situation, can_move),
-        **_check_script_actions(situation),
-        **_check_session_actions(situation, can_move),
+def _check_actions(situation: Situation) -> Possibilities:
+    selection = situation.selection
+    running = situation.running
+    is_skippable = situation.skippable and not situation.script
+    return {
+        "next": situation.script and not running,
+        "app.following": situation.taught is not None or is_skippable,
+        "deliver": not running or selection.node is not None,
+        "drop": situation.has_message,
+        "duplicate": situation.has_message,
+        "run": running or situation.demo or _can_move(selection),
+        "why": situation.failed,
+        "undo": selection.state.step > 0,
+        "reload": situation.edited,
+        "rules": situation.has_rules,
+        "details": not situation.covered,
+        "whole_queue": situation.covered,
+        **_check_faults(selection.state.world),
+        **_check_moves(situation),
     }
-    forbidden = {verb.value for verb in situation.forbidden}
-    taught = situation.taught
-    return [
-        action
-        for action in PLAY_ACTIONS
-        if possible.get(action.id, True)
-        and action.id not in forbidden
-        and (taught is None or action.id in taught)
-    ]
 
 
 def _can_move(selection: Selection) -> bool:
@@ -222,76 +204,36 @@ def _can_move(selection: Selection) -> bool:
     )
 
 
-def _check_message_actions(situation: Situation) -> Possibilities:
-    selection = situation.selection
-    has_message = situation.has_message
+def _check_faults(world: World) -> Possibilities:
     return {
-        "deliver": not situation.running or selection.node is not None,
-        "drop": has_message,
-        "duplicate": has_message,
-        "hold": has_message,
-        "edit": has_message,
-        "filter": bool(selection.state.flights),
-        "replay": selection.state.numbers > 0,
-    }
-
-
-def _check_node_actions(state: State) -> Possibilities:
-    world = state.world
-    up = [world.nodes[pid] for pid in world.rules.pids if pid not in world.down]
-    takes_inputs = any(issubclass(event, Input) for node in up for event in node.handlers)
-    return {
-        "ask": takes_inputs and not world.choosing,
-        "fire": bool(world.choosing or enabled_timers(state)),
-        "crash": bool(up),
+        "crash": len(world.down) < len(world.rules.pids),
         "recover": bool(world.down),
         "cut": len(world.nodes) > 1 and not world.cuts,
         "heal": bool(world.cuts),
+        "corrupt": bool(world.rules.model.byzantine),
     }
 
 
-def _check_run_actions(situation: Situation, can_move: bool) -> Possibilities:
-    running = situation.running
-    world = situation.selection.state.world
-    timing = world.rules.model.timing
-    # The fair schedule, unlike the live one, leaves the failure detector to the user.
-    is_detector_due = isinstance(situation.selection.due, Ask) and not next_inputs(world)
-    can_step = can_move and not running and not is_detector_due
-    can_pass_time = not running and not world.choosing
-    return {
-        "step": can_step,
-        "until": can_step,
-        "run": can_move or running or situation.demo,
-        "faster": running,
-        "slower": running,
-        "finish": can_move or bool(world.cuts),
-        "tick": timing == "rounds" and can_pass_time,
-        "advance": timing == "timed" and can_pass_time,
-    }
+def _check_moves(situation: Situation) -> Possibilities:
+    """Check the keys for requests, timers and time, but not the one whose job `enter` has now.
 
-
-def _check_script_actions(situation: Situation) -> Possibilities:
-    can_continue = situation.script and not situation.running
-    return {
-        "next": can_continue,
-        "wave": can_continue and situation.upcoming != "hint",
-        "return": situation.diverged,
-        "rules": situation.has_rules,
-        "app.following": situation.taught is not None or situation.skippable,
-    }
-
-
-def _check_session_actions(situation: Situation, can_move: bool) -> Possibilities:
-    session = situation.session
+    Only a challenge needs the last two: elsewhere, `enter` does that once nothing else can happen.
+    """
     state = situation.selection.state
-    is_over = not (can_move or situation.script or state.world.cuts or state.world.down)
+    world = state.world
+    selected = None if situation.running else situation.selection.action
+    can_ask = _takes_inputs(world) and not world.choosing and not situation.follows_script
+    can_fire = situation.challenge and bool(world.choosing or enabled_timers(state))
+    can_pass_time = situation.challenge and not situation.running and not world.choosing
+    timing = world.rules.model.timing if can_pass_time else None
     return {
-        "search": situation.solvers,
-        "show": situation.solvers and bool(session.protocol.showpieces),
-        "why": situation.failed,
-        "reload": situation.edited,
-        "undo": state.step > 0,
-        "redo": session.history.branch.tip > state.step,
-        "again": state.step > 0 and (situation.midway or is_over),
-        "picture": bool(session.protocol.pictures),
+        "ask": can_ask and not isinstance(selected, Ask),
+        "fire": can_fire and not isinstance(selected, Fire),
+        "tick": timing == "rounds" and not isinstance(selected, Tick),
+        "advance": timing == "timed" and not isinstance(selected, Elapse),
     }
+
+
+def _takes_inputs(world: World) -> bool:
+    up = (world.nodes[pid] for pid in world.rules.pids if pid not in world.down)
+    return any(issubclass(event, Input) for node in up for event in node.handlers)

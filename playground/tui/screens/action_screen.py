@@ -25,6 +25,14 @@ else:
 class ActionScreen(Screen[None]):
     ACTIONS: ClassVar[Sequence[UserAction]]
 
+    def list_actions(self) -> Sequence[UserAction]:
+        """Return all actions that work here, for the help and the palette."""
+        return self.ACTIONS
+
+    def offer_keys(self) -> Sequence[UserAction]:
+        """Return the actions from which the footer and the help choose their dozen now."""
+        return self.ACTIONS
+
     async def perform(self, action: str) -> None:
         """Run an action that was clicked or chosen from a list."""
         await self.run_action(action)
@@ -44,9 +52,9 @@ class ActionScreen(Screen[None]):
     def warn(self, sentence: str) -> None:
         self.notify(make_visible(sentence, keep="\n"), severity="warning", markup=False)
 
-    def show_help(self, actions: Sequence[UserAction], pane: Widget | None = None) -> None:
-        page = pick_screen.HelpScreen(help_pages.help_page(actions, pane))
-        self.app.push_screen(page, self.handle_pick)
+    def show_help(self, pane: Widget | None = None) -> None:
+        items = help_pages.help_page(self.list_actions(), self.offer_keys(), pane)
+        self.app.push_screen(pick_screen.HelpScreen(items), self.handle_pick)
 
     def show_rules(self, paragraphs: Sequence[Line]) -> None:
         """Open the page of the rules. The key that opens it also closes it."""
@@ -55,7 +63,7 @@ class ActionScreen(Screen[None]):
         self.app.push_screen(pick_screen.PickScreen("rules", items, keys=closing))
 
     def action_help(self) -> None:
-        self.show_help(self.ACTIONS)
+        self.show_help()
 
     def action_menu(self) -> None:
         self.app.call_later(self.app.run_action, "menu")

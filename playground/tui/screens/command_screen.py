@@ -50,6 +50,11 @@ class CommandScreen(ActionScreen):
         await self.mount_inputs()
         self.query_one(command_line.CommandLine).open()
 
+    async def begin_command(self, start: str) -> None:
+        """Open the command line with the start of a command, for the user to complete."""
+        await self.action_command()
+        self.query_one(command_line.CommandLine).fill(start)
+
     async def on_paste(self, event: events.Paste) -> None:
         if self.check_action("command", ()):
             await self.mount_inputs()

@@ -43,9 +43,18 @@ from playground.teaching.compare.lanes import HISTORY_COMMANDS, SideBySide
 from playground.text.errors import BadInput
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, dim, line, make_visible, plain_text
-from playground.tui.keys.actions import COMPARE_ACTIONS, key_of, make_bindings
+from playground.tui.keys.actions import (
+    COMPARE_ACTIONS,
+    PlayAction,
+    Scope,
+    UserAction,
+    key_of,
+    list_borrowed,
+    make_bindings,
+)
 from playground.tui.keys.offers import offer_during_waves, offer_lane_actions
 from playground.tui.lazy import lazy_import
+from playground.tui.screens.borrowing_screen import BorrowingScreen
 from playground.tui.screens.command_screen import CommandScreen
 from playground.tui.screens.quiz import QuizScreen
 from playground.tui.session.comparison_narrator import ComparisonNarrator
@@ -61,7 +70,7 @@ from playground.tui.session.narration_text import (
 )
 from playground.tui.session.narrator import END_LINE, StoryPage
 from playground.tui.session.scores import find_following
-from playground.tui.session.waves import WAVE_ACTIONS, WavePlayer
+from playground.tui.session.waves import WavePlayer
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import KeyBar, Title, fit_terminal
 from playground.tui.widgets.board import CARD_LANE_ROWS, Board
@@ -92,11 +101,12 @@ ROOMY_ROWS = 32
 MIN_STORY_ROWS = 2
 
 
-class Compare(QuizScreen, CommandScreen):
+class Compare(QuizScreen, BorrowingScreen):
     CSS_PATH: ClassVar[list[str | PurePath]] = ["play.tcss", "lecture.tcss"]
     AUTO_FOCUS = ""
     ACTIONS = COMPARE_ACTIONS
     BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(ACTIONS)]
+    BORROWED = list_borrowed(Scope.COMPARISON, ACTIONS)
     narrator: ComparisonNarrator
 
     @dataclass
@@ -123,11 +133,12 @@ class Compare(QuizScreen, CommandScreen):
         self._reading = False  # whether the narration is maximised
         self.waves = WavePlayer(self, self.narrator, self._redraw_front_screen)
         self._preloaded = True  # steps skipped on opening get a recap, until the user restarts
+        self._opened_at = side_by_side.done
 
     def compose(self) -> ComposeResult:
         yield from (Title(), self._story, self.board, self._prompt)
         yield from self.command_rows()
-        yield KeyBar(COMPARE_ACTIONS)
+        yield KeyBar()
         yield Prose(id="too-small")
 
     @property
@@ -171,9 +182,8 @@ class Compare(QuizScreen, CommandScreen):
         title = (f" {make_visible(lanes.comparison.title)}", "strong")
         place = line(f"step {self.narrator.add_wave(lanes.place)} ")
         self.query_one(Title).set_content(line(title, (" · side by side", "dim")), place)
-        page = self._make_page()
-        self._place_panes(page)
-        self._show_keys(midway=bool(page.recap) and lanes.done > 1)
+        self._place_panes(self._make_page())
+        self.query_one(KeyBar).set_content(self.offer_keys())
         if self.app.screen is self and (self.place is not None or self.narrator.lectured):
             look = leading.DEFAULT_SETTINGS._replace(selected=self.board.chosen)
             leading.publish_lanes(self.place, lanes, self.narrator, look)
@@ -210,12 +220,14 @@ class Compare(QuizScreen, CommandScreen):
             columns, rest - prompt_rows - command_rows, usual_rows, self.narrator.wave
         )
 
-    def _show_keys(self, midway: bool) -> None:
+    def offer_keys(self) -> list[UserAction]:
+        lanes = self.side_by_side
         narrator = self.narrator
-        keys = offer_lane_actions(midway, narrator.upcoming, narrator.has_rules)
-        if self.place is None and self.side_by_side.over and not narrator.has_more:
-            keys = [key for key in keys if key.id not in WAVE_ACTIONS]  # nothing follows
-        self.query_one(KeyBar).set_content(offer_during_waves(keys) if narrator.wave else keys)
+        if narrator.wave:
+            return offer_during_waves(COMPARE_ACTIONS)
+        continues = self.place is not None or not lanes.over or narrator.has_more
+        midway = self._preloaded and lanes.done == self._opened_at > 1 and narrator.left is None
+        return offer_lane_actions(continues, midway, narrator.upcoming, narrator.has_rules)
 
     def _redraw_front_screen(self) -> None:
         front = self.app.screen
@@ -337,7 +349,7 @@ class Compare(QuizScreen, CommandScreen):
             if self.side_by_side.turns[-1].cut_short:
                 self.warn("stopped; all running lanes ran the same number of events")
 
-        esc = long_run_screen.stop_hint(key_of("back", COMPARE_ACTIONS), "undoes the whole command")
+        esc = long_run_screen.stop_hint(key_of("undo", COMPARE_ACTIONS), "undoes the whole command")
         self.app.push_screen(long_run_screen.LongRunScreen(turning, esc), finish)
 
     def _show_turns(self, by_hand: bool) -> None:
@@ -362,13 +374,29 @@ class Compare(QuizScreen, CommandScreen):
 
     def execute(self, typed: str) -> str | None:
         if typed.strip() == "undo":
-            self.action_back()
+            self.action_undo()
             return None
         verbs = (each.split()[0] for each in typed.split("\n") if each.strip())
         if verb := next((each for each in verbs if each in SINGLE_LANE_COMMANDS), ""):
             key = key_of("open", COMPARE_ACTIONS)
             return f"{verb} works only in a single lane; {key} opens the selected lane"
         return self.advance(typed)
+
+    def describe_limit(self) -> str:
+        return f"in a comparison; {key_of('open', COMPARE_ACTIONS)} opens the selected lane"
+
+    async def borrow(self, action: PlayAction) -> None:
+        await self.act_in_lanes(action, self)
+
+    async def act_in_lanes(self, action: PlayAction, front: CommandScreen) -> None:
+        """Run an action of the play screen in all lanes, or begin its command on `front`.
+
+        A form would not work here, because each protocol has different nodes and messages.
+        """
+        if hasattr(self, f"action_{action.id}"):
+            await self.run_action(action.id)
+        else:
+            await front.begin_command(f"{action.id} ")
 
     def _advance_or_warn(self, line: str | None = None, by_hand: bool = False) -> None:
         if wrong := self.advance(line, by_hand):
@@ -399,9 +427,12 @@ class Compare(QuizScreen, CommandScreen):
         else:
             self.app.call_later(self.app.run_action, "following")
 
-    def action_back(self) -> None:
+    def action_undo(self) -> None:
         if self.turns.back():
             self.sync()
+
+    def action_undo_all(self) -> None:
+        self.action_undo()  # which takes back a whole turn
 
     def action_return(self) -> None:
         """Undo all commands since the run diverged from the script."""
@@ -413,6 +444,9 @@ class Compare(QuizScreen, CommandScreen):
 
     def action_step(self) -> None:
         self._advance_or_warn("step")
+
+    def action_tick(self) -> None:
+        self._advance_or_warn("tick")
 
     def action_finish(self) -> None:
         self._advance_or_warn("finish")

@@ -9,10 +9,7 @@ from textual.app import ComposeResult
 
 from playground.catalog.course import CoursePlace
 from playground.teaching.compare.lanes import SideBySide
-from playground.tui.action_ids import ActionId
-from playground.tui.gestures.command_line import CommandLine
-from playground.tui.keys.actions import LECTURE_ACTIONS, key_of
-from playground.tui.keys.borrowed import COMPARISON_EXTRAS, LANE_COMMAND_PREFIXES, SCRIPT_ACTIONS
+from playground.tui.keys.actions import LECTURE_ACTIONS, PlayAction, Scope, key_of, list_borrowed
 from playground.tui.screens.presenter import HEADING_ROWS, Presenter
 from playground.tui.session.comparison_narrator import ComparisonNarrator
 from playground.tui.session.leading import publish_lanes
@@ -97,7 +94,7 @@ class ComparisonView(Presenter):
 class CompareLecture(ComparisonView):
     """A comparison's lecture. The comparison screen below it executes its actions."""
 
-    BORROWED = COMPARISON_EXTRAS
+    BORROWED = list_borrowed(Scope.COMPARISON, LECTURE_ACTIONS)
 
     def __init__(self, compare: Compare) -> None:
         super().__init__(compare.side_by_side, compare.narrator, compare.place)
@@ -125,17 +122,12 @@ class CompareLecture(ComparisonView):
         self.redraw()
         return wrong
 
-    async def borrow(self, action: ActionId) -> None:
-        """Run an action of the play screen in all lanes, or begin its command for the user."""
-        if action in LANE_COMMAND_PREFIXES:
-            await self.action_command()
-            self.query_one(CommandLine).fill(LANE_COMMAND_PREFIXES[action])
-        elif action in SCRIPT_ACTIONS:
-            await self._compare.run_action(action)
-            self.redraw()
-        # The other actions are named after their commands. Here, undo takes back a whole turn.
-        elif wrong := self.execute("undo" if action == "undo_all" else action):
-            self.warn(wrong)
+    async def pass_on(self, action: PlayAction) -> None:
+        await self._compare.act_in_lanes(action, self)
+        self.redraw()
+
+    def action_properties(self) -> None:
+        self.inform(self.describe_unavailable("verdicts"))
 
     def maximise(self, pane: str) -> None:
         if self.board.maximise(pane):

@@ -15,8 +15,7 @@ from playground.text.english import format_count
 from playground.text.errors import BadInput
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, clip, line, make_visible, pad, width
-from playground.tui.keys.actions import COURSE_ACTIONS, PLAY_ACTIONS, make_bindings
-from playground.tui.keys.borrowed import action_for
+from playground.tui.keys.actions import COURSE_ACTIONS, PLAY_ACTIONS, action_for, make_bindings
 from playground.tui.lazy import lazy_import
 from playground.tui.screens.action_screen import ActionScreen
 from playground.tui.screens.command_screen import CommandScreen

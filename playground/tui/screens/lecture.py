@@ -26,9 +26,16 @@ from textual.app import ComposeResult
 
 from playground.text import commands as c
 from playground.text.grammar import COMMAND_WORDS
-from playground.tui.action_ids import ActionId
-from playground.tui.keys.actions import LECTURE_ACTIONS, UserAction, find_action, key_of
-from playground.tui.keys.borrowed import LECTURE_EXTRAS, MESSAGE_ACTIONS, action_for
+from playground.tui.keys.actions import (
+    LECTURE_ACTIONS,
+    PLAY_ACTIONS,
+    PlayAction,
+    Scope,
+    UserAction,
+    find_action,
+    key_of,
+    list_borrowed,
+)
 from playground.tui.screens.lecture_view import LectureView
 from playground.tui.session.leading import publish_run
 from playground.tui.widgets.bars import KeyBar
@@ -41,7 +48,7 @@ if TYPE_CHECKING:
 
 
 class Lecture(LectureView):
-    BORROWED = LECTURE_EXTRAS
+    BORROWED = list_borrowed(Scope.LECTURE, LECTURE_ACTIONS)
 
     def __init__(self, play: Play) -> None:
         super().__init__(play.opened, play.narrator, play.since, play.selection)
@@ -79,20 +86,20 @@ class Lecture(LectureView):
     def redraw(self) -> None:
         keys = self.query_one(KeyBar)
         keys.display = self._shows_keys
-        keys.set_content(self._offer_keys() if self._shows_keys else ())
+        keys.set_content(self.offer_keys() if self._shows_keys else ())
         super().redraw()
         self._publish()
 
-    def _offer_keys(self) -> list[UserAction]:
-        """Return what the play screen would offer, as far as it works in a lecture."""
-        borrowed = {each.id for each in self.BORROWED}
+    def offer_keys(self) -> list[UserAction]:
+        """Return the lecture's main keys, and the play screen's offers that work here."""
         auto = next(each for each in LECTURE_ACTIONS if each.id == "auto")
-        keys = []
+        borrowed = {each.name for each in self.BORROWED}
+        keys = [each for each in LECTURE_ACTIONS if each.main]
         for action in self.play.offer_keys():
-            if action.id in borrowed:
+            if action.name in borrowed:
                 keys.append(action)
             elif action.id == "run" and self.unnarrated:  # then the key for auto-advance does that
-                keys.append(replace(auto, label=action.label, footer=action.footer))
+                keys.append(replace(auto, label=action.label, footer=action.footer, main=True))
         return keys
 
     @property
@@ -203,40 +210,37 @@ class Lecture(LectureView):
 
         A word that is both counts as the command.
         """
-        action = None if typed.strip() in COMMAND_WORDS else find_action(typed.strip())
+        word = typed.strip()
+        known = self.list_actions()
+        action = None if word in COMMAND_WORDS else find_action(word, (*known, *PLAY_ACTIONS))
         if action is None:
             return self._gestures.execute(typed)
-        if action.id not in {each.id for each in (*self.BORROWED, *LECTURE_ACTIONS)}:
-            return (
-                f"{typed!r} needs the play screen; "
-                f"{key_of('leave', LECTURE_ACTIONS)} leaves the lecture"
-            )
+        if action not in known:
+            return self.explain_absence(action)
         self.handle_pick(action.id)
         return None
 
-    async def borrow(self, action: ActionId) -> None:
+    async def pass_on(self, action: PlayAction) -> None:
         """Run an action of the play screen, unless it first has to reveal the selection."""
-        if action in MESSAGE_ACTIONS and not (self.shows_selection and "stage" in self.plan):
+        if action.on_message and not (self.shows_selection and "stage" in self.plan):
             self.move_selection(0)  # no key acts on a message that the audience cannot see
             if self.play.selection.flight is not None:
-                self.inform(f"↑ ↓ choose a message, then press {key_of(action)} again")
+                self.inform(f"↑ ↓ choose a message, then press {action.key} again")
                 return
-        if action == "return":  # to the script, whose narration hides the selection
+        if action.id == "return":  # to the script, whose narration hides the selection
             self.selecting = False
         self.app.clear_notifications()
-        await self.play.run_action(action)
+        await self.play.run_action(action.id)
         self.redraw()
 
-    def borrowed_action(self, key: str) -> ActionId | None:
-        """Return the play screen's action that a key triggers in a lecture.
-
-        `enter` delivers a message only while one is highlighted.
-        """
-        if action_for(key, self.BORROWED) == "deliver" and key == "enter":
+    def find_play_action(self, key: str) -> UserAction | None:
+        """While a message is highlighted, `enter` delivers it instead of going forward."""
+        deliver = next(each for each in self.BORROWED if each.id == "deliver")
+        if key == "enter" and key in deliver.pressed.split(","):
             visible = self.shows_selection and "stage" in self.plan and not self.has_class("-blank")
             selection = self.play.selection
-            return "deliver" if visible and (selection.flight or selection.action) else None
-        return super().borrowed_action(key)
+            return deliver if visible and (selection.flight or selection.action) else None
+        return super().find_play_action(key)
 
     def move_selection(self, by: int) -> None:
         """Show the selection; if it is shown already, move it."""

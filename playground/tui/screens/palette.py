@@ -12,32 +12,16 @@ from textual.fuzzy import Matcher
 
 from playground.text.styled_text import make_visible
 from playground.text.terms import TERMS
-from playground.tui.keys.actions import (
-    COMPARE_ACTIONS,
-    COURSE_ACTIONS,
-    LECTURE_ACTIONS,
-    PLAY_ACTIONS,
-    available_actions,
-)
+from playground.tui.keys.actions import available_actions
 from playground.tui.lazy import lazy_import
+from playground.tui.screens.action_screen import ActionScreen
 
 if TYPE_CHECKING:
     from playground.tui.forms import suggest
-    from playground.tui.screens import play, presenter
+    from playground.tui.screens import play
 else:
     suggest = lazy_import("playground.tui.forms.suggest")
     play = lazy_import("playground.tui.screens.play")
-    presenter = lazy_import("playground.tui.screens.presenter")
-
-SCREENS = {
-    "Play": PLAY_ACTIONS,
-    "Lecture": LECTURE_ACTIONS,
-    "Compare": COMPARE_ACTIONS,
-    "CompareLecture": LECTURE_ACTIONS,
-    "Contents": COURSE_ACTIONS,
-    "Page": COURSE_ACTIONS,
-}
-"""The actions of each screen, by the name of its class, so that no screen need be imported."""
 
 TERM_WEIGHT = 0.9
 HELP_WEIGHT = 0.7
@@ -51,12 +35,10 @@ class CommandProvider(Provider):
     def _entries(self) -> Iterator[tuple[str, Callable[[], Any], str]]:
         """Yield the name of each entry, what it runs, and its help."""
         screen = self.screen
-        for action in available_actions(SCREENS.get(type(screen).__name__, ())):
+        if not isinstance(screen, ActionScreen):
+            return
+        for action in available_actions(screen.list_actions()):
             if action.id != "app.command_palette":
-                name = f"{action.label} ({action.key})"
-                yield name, partial(screen.run_action, action.id), action.help
-        if isinstance(screen, presenter.Presenter):
-            for action in screen.BORROWED:
                 name = f"{action.label} ({action.key})"
                 yield name, partial(screen.handle_pick, action.id), action.help
         if isinstance(screen, play.Play):

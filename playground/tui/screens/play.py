@@ -104,7 +104,7 @@ class Play(QuizScreen, CommandScreen):
         """The lecture screen that covers this one, if any. Redraws then go to it."""
         self.stage_panes = StagePanes(opened.session, opened.hues)
         self.selection = self.stage_panes.selection
-        self.panes = PlayLayout(self, self.stage_panes, details=not self.narrator.exercise)
+        self.panes = PlayLayout(self, self.stage_panes)
         self.gestures = Gestures(self)
         self.view_actions = ViewActions(self)
         self.verdicts = IdleVerdicts(self, opened, self.show_verdicts)
@@ -141,6 +141,7 @@ class Play(QuizScreen, CommandScreen):
 
     def on_mount(self) -> None:
         self._log.begin()
+        self.panes.details = self.view_actions.app.shows_details and not self.narrator.exercise
         self.panes.resize(self.app.size)
         self.sync(self.opened.began)
         self.gestures.commands.report_journal_error()
@@ -421,16 +422,17 @@ class Play(QuizScreen, CommandScreen):
             running=bool(self.gestures.auto.running),
             demo=self.gestures.auto.has_recurring_input,
             failed=self.gestures.why.has_answer((self.lecture or self).verdicts.list_rows()),
-            solvers=opened.solvers_allowed,
             taught=narrator.taught_actions,
             edited=self.gestures.restart.has_edits,
             forbidden=narrator.find_forbidden(flight.envelope if flight else None),
             is_foul=bool(opened.attempt and opened.find_objection(spell_enter(self.selection))),
-            midway=narrator.opens_midway,
+            midway=narrator.opens_midway and not (narrator.passed or opened.has_left_script),
             upcoming=narrator.upcoming,
             skippable=narrator.hints.have_begun and opened.following is not None,
             has_rules=narrator.has_rules,
             diverged=opened.has_left_script and bool(narrator.withheld),
+            ran=opened.session.state.step - opened.began > 1,
+            covered=self.panes.details or bool(self.panes.alone),
         )
         return offer_actions(situation)
 
@@ -498,4 +500,4 @@ class Play(QuizScreen, CommandScreen):
         self.show_rules(self.narrator.describe_rules())
 
     def action_help(self) -> None:
-        self.show_help(self.ACTIONS, self.focused)
+        self.show_help(self.focused)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 
 from playground.protocol import Pid
 from playground.tui.lazy import lazy_import
@@ -12,6 +12,7 @@ from playground.views.preview import preview, preview_lines
 from playground.views.step_log import MAX_CLOCKED_STEPS
 
 if TYPE_CHECKING:
+    from playground.tui.base_app import BaseApp
     from playground.tui.dialogs import jump, pages, pick_screen
     from playground.tui.gestures import command_line
     from playground.tui.screens import lecture
@@ -41,6 +42,10 @@ class ViewActions:
         self.play = play
         self._diagram = play.stage_panes.diagram
 
+    @property
+    def app(self) -> BaseApp:
+        return cast("BaseApp", self.play.app)
+
     def action_copy(self) -> None:
         """Copy the focused pane's content: a node, a step, the log, or the selected messages."""
         diagram = self._diagram
@@ -64,7 +69,13 @@ class ViewActions:
         self.play.notice(f"copied: {summary}", wrong=False)
 
     def action_details(self) -> None:
-        self.play.panes.toggle_details()
+        self._choose_view(details=not self.play.panes.details)
+
+    def _choose_view(self, details: bool) -> None:
+        """Show the details or the stage, here and in the next sessions until the app ends."""
+        self.app.shows_details = details
+        self.play.panes.details = details
+        self.play.panes.alone = ""
         self._go_home()
 
     def _go_home(self) -> None:
@@ -92,9 +103,7 @@ class ViewActions:
             first = flight.envelope.dst if flight else play.opened.session.world.rules.pids[0]
             self.action_node(play.selection.node or first)
         elif name == "cluster":
-            play.panes.details = False
-            play.panes.alone = ""
-            self._go_home()
+            self._choose_view(details=False)
         else:
             play.selection.select(None)
             play.go_to(name)
@@ -121,15 +130,20 @@ class ViewActions:
         self.play.redraw()
 
     def action_whole_queue(self) -> None:
-        """Handle `esc`: stop a search, restore the panes, or clear the filter and the marks."""
-        if self.play.gestures.searching.under_way:
-            self.play.gestures.searching.stop_search()
-            return
-        if not self.play.panes.alone:
-            self.play.selection.marks = set()
+        """Handle `esc`, which takes back one thing at a time, and at last leaves the details."""
+        play = self.play
+        selection = play.selection
+        if play.gestures.searching.under_way:
+            play.gestures.searching.stop_search()
+        elif play.panes.alone:
+            play.panes.alone = ""
+            self._go_home()
+        elif selection.marks or selection.is_filtered:
+            selection.marks = set()
             self.clear_filter()
-        self.play.panes.alone = ""
-        self._go_home()
+            self._go_home()
+        else:
+            self._choose_view(details=False)
 
     def action_jump(self) -> None:
         self.play.app.push_screen(

@@ -12,14 +12,11 @@ nodes as cards with their messages. The code trace has the id "effect".
 from __future__ import annotations
 
 from collections.abc import Sequence
-from contextlib import suppress
-from pathlib import Path
 
 from textual.app import ComposeResult
 from textual.geometry import Region, Size
 from textual.screen import Screen
 
-from playground.folders import state_folder
 from playground.text.styled_text import Line
 from playground.tui.widgets.bars import WIDE_COLUMNS, fit_terminal
 from playground.tui.widgets.lines import FRAME_COLUMNS, Lines
@@ -45,19 +42,13 @@ MIN_CARD_ROWS = 3
 """The height below which the details leave out the cards."""
 
 
-def _choice_file() -> Path:
-    """Return the file whose existence records that the user prefers the details."""
-    return state_folder() / "details"
-
-
 def _limit_prompt(rows: int) -> int:
     """Return how many of the rows below the story the prompt may take from the stage."""
     return rows * 2 // 3
 
 
 class PlayLayout:
-    def __init__(self, screen: Screen[None], panes: StagePanes, details: bool) -> None:
-        """With `details`, start as the user last chose to; otherwise start with the stage."""
+    def __init__(self, screen: Screen[None], panes: StagePanes) -> None:
         self._screen = screen
         self._panes = panes
         self.story = NarrationPane("story")
@@ -70,8 +61,6 @@ class PlayLayout:
         self.plan: Plan = {}
         self.size = Size()
         self.details = False
-        with suppress(OSError):
-            self.details = details and _choice_file().exists()
         self.alone = ""
         """The pane that fills the screen, if any."""
         self._shows_log = False
@@ -91,17 +80,6 @@ class PlayLayout:
     def resize(self, size: Size) -> None:
         self.size = size
         fit_terminal(self._screen, size)
-
-    def toggle_details(self) -> None:
-        """Switch between the stage and the details, and remember the choice."""
-        self.details = not self.details
-        self.alone = ""
-        with suppress(OSError):
-            if self.details:
-                _choice_file().parent.mkdir(parents=True, exist_ok=True)
-                _choice_file().touch()
-            else:
-                _choice_file().unlink(missing_ok=True)
 
     def request(self, name: str) -> None:
         """Choose a layout that has this pane. It is maximised later if there is no room."""

@@ -1,14 +1,12 @@
 """The base of all lecture screens: heading, narration, votes, notes, keys and auto-advance.
 
-A lecture *borrows* some actions of the play screen, and runs them on their usual keys. The class
-"-blank" is set while the lecturer has blanked the screen. A *follower* is a screen on another
-terminal that mirrors this one.
+The class "-blank" is set while the lecturer has blanked the screen. A *follower* is a screen on
+another terminal that mirrors this one.
 """
 
 from __future__ import annotations
 
 from abc import abstractmethod
-from collections.abc import Sequence
 from pathlib import PurePath
 from typing import TYPE_CHECKING, ClassVar
 
@@ -22,10 +20,15 @@ from playground.teaching.lecture.place import DisplaySettings
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible, style_prose, wrap
 from playground.tui.action_ids import ActionId
-from playground.tui.keys.actions import LECTURE_ACTIONS, UserAction, key_of, make_bindings
-from playground.tui.keys.borrowed import action_for
+from playground.tui.keys.actions import (
+    LECTURE_ACTIONS,
+    PlayAction,
+    action_for,
+    key_of,
+    make_bindings,
+)
 from playground.tui.lazy import lazy_import
-from playground.tui.screens.command_screen import CommandScreen
+from playground.tui.screens.borrowing_screen import BorrowingScreen
 from playground.tui.session.rule_pages import RulesNarrator
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import Hint, fit_terminal
@@ -59,15 +62,13 @@ MIN_SECONDS = 4.0
 """The reading time per word and the minimum time per step, in seconds."""
 
 
-class Presenter(CommandScreen):
+class Presenter(BorrowingScreen):
     """The base class of the screens that present a lecture to an audience."""
 
     CSS_PATH: ClassVar[list[str | PurePath]] = ["play.tcss", "lecture.tcss"]
     AUTO_FOCUS = ""
     ACTIONS = LECTURE_ACTIONS
     BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(ACTIONS)]
-    BORROWED: ClassVar[Sequence[UserAction]] = ()
-    """The actions of the play screen that are also available in this lecture screen."""
     narrator: RulesNarrator
 
     def __init__(self, place: CoursePlace | None) -> None:
@@ -177,38 +178,29 @@ class Presenter(CommandScreen):
 
     # ---- presenter actions
 
-    def borrowed_action(self, key: str) -> ActionId | None:
-        """Return the play screen's action for a key that the lecture does not use itself."""
-        return None if action_for(key, LECTURE_ACTIONS) else action_for(key, self.BORROWED)
+    def describe_limit(self) -> str:
+        return f"in this lecture; {key_of('leave', LECTURE_ACTIONS)} leaves it"
 
-    async def borrow(self, action: ActionId) -> None:
-        """Run a play screen action that is available in the lecture (see BORROWED)."""
-        raise NotImplementedError
-
-    async def on_key(self, event: events.Key) -> None:
-        if not self.typing and (action := self.borrowed_action(event.key)):
-            event.stop()
-            await self.perform(action)
-        elif event.key in ARROWS and not self.typing and not action_for(event.key, LECTURE_ACTIONS):
+    def on_key(self, event: events.Key) -> None:
+        if event.key in ARROWS and not self.typing and not action_for(event.key, LECTURE_ACTIONS):
             self.move_selection(ARROWS[event.key])
 
     def move_selection(self, by: int) -> None:
         """Select another message or lane, if the screen has any."""
 
-    async def perform(self, action: str) -> None:
-        """Run an action of the lecture, or one of the play screen that is listed in BORROWED."""
-        borrowed = next((each.id for each in self.BORROWED if each.id == action), None)
-        if borrowed is None:
-            await self.run_action(action)
-            return
+    async def borrow(self, action: PlayAction) -> None:
         self._stop_timer()
-        if borrowed == "command":
+        if action.id == "command":
             self.remove_class("-blank")
             await self.action_command()
         elif self.has_class("-blank"):  # the key only brings the screen back
             self.action_blank()
         else:
-            await self.borrow(borrowed)
+            await self.pass_on(action)
+
+    async def pass_on(self, action: PlayAction) -> None:
+        """Let the screen below the lecture run a borrowed action."""
+        raise NotImplementedError
 
     def recover(self) -> None:
         self._stop_timer()
@@ -312,9 +304,6 @@ class Presenter(CommandScreen):
 
     def action_rules(self) -> None:
         self.show_rules(self.narrator.describe_rules())
-
-    def action_help(self) -> None:
-        self.show_help((*self.ACTIONS, *self.BORROWED))
 
     def action_leave(self) -> None:
         self._stop_timer()

@@ -16,8 +16,7 @@ from playground.session.session import Session
 from playground.session.waves import split_waves
 from playground.teaching.lecture.place import Wave
 from playground.tui.action_ids import ActionId
-from playground.tui.keys.actions import LECTURE_ACTIONS, PLAY_ACTIONS, UserAction
-from playground.tui.keys.borrowed import action_for
+from playground.tui.keys.actions import LECTURE_ACTIONS, PLAY_ACTIONS, UserAction, action_for
 from playground.tui.session.questions import Questions
 from playground.tui.timers import TimerSlot
 

@@ -21,7 +21,7 @@ from playground.text.styled_text import (
     width,
 )
 from playground.text.terms import term_of
-from playground.tui.keys.actions import UserAction, available_actions
+from playground.tui.keys.actions import UserAction
 from playground.tui.keys.footer import select_footer_actions
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.prose import Prose
@@ -186,16 +186,15 @@ TYPING_HINTS = (
 
 
 class KeyBar(Buttons):
-    """The footer, with as many of the most important keys as fit."""
+    """The footer, with as many of the screen's dozen keys as fit."""
 
     def __init__(self, actions: Sequence[UserAction] = ()) -> None:
         super().__init__(id="keys")
-        self._actions = available_actions(actions)
+        self._actions = actions
         self._typing = False
 
     def set_content(self, actions: Sequence[UserAction], typing: bool = False) -> None:
         """Offer these actions or, while the user is `typing` a filter, the keys that end that."""
-        actions = available_actions(actions)
         if (actions, typing) != (self._actions, self._typing):
             self._actions = actions
             self._typing = typing

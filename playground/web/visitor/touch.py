@@ -17,15 +17,12 @@ KEY_PREFIX = "key "
 COLUMNS = 140
 """The buttons are those of a footer this wide, since they may take several rows."""
 
-LECTURE_KEYS = ("forward", "back", "leave")
-"""The actions that a lecture's footer leaves to the presenter's remote."""
-
 
 def list_touch_keys(screen: Screen[Any]) -> list[Hint]:
     keys: list[Hint] = []
     is_lecture = hasattr(screen, "action_leave")
-    if is_lecture:
-        keys += [(a.key, a.label, a.id) for a in LECTURE_ACTIONS if a.id in LECTURE_KEYS]
+    if is_lecture:  # its footer leaves the main keys to the presenter's remote
+        keys += [(a.key, a.label, a.id) for a in LECTURE_ACTIONS if a.main]
     for bar in screen.query(Buttons):
         if bar.display:
             hints = bar.list_hints(COLUMNS)
