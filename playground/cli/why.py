@@ -28,12 +28,13 @@ def command(
     """Explain why a scenario violates a property or blocks a goal.
 
     Names the facts that clash, the faults that the schedule needs and, for a known bug, the event
-    at which the correct code behaves differently. Events are numbered as in playground play.
+    at which the correct code behaves differently. If nothing fails, says what became of each fault.
+    Events are numbered as in playground play.
     """
     from playground.cli.why_text import print_explanation, print_rows
     from playground.session.verdicts import run_to_end
     from playground.session.waiting import list_unanswered
-    from playground.why import describe_no_failure, explain, explain_unanswered
+    from playground.why import describe_no_failure, explain, explain_survival
 
     playback = open_playback(scenario, seed)
     playback.numbering.check(until, scenario)
@@ -43,14 +44,16 @@ def command(
     if as_json and not prop:
         prop = _name_first_violation(session)
     found = explain(session, prop)
+    survival = None if found or prop else run_to_end(explain_survival(session))
     if as_json:
         why = found.to_json() if found else None
         unanswered = [each._asdict() for each in list_unanswered(session.state)]
-        report = {"scenario": scenario, "why": why, "unanswered": unanswered}
+        fates = survival.list_fates_as_json() if survival else []
+        report = {"scenario": scenario, "why": why, "unanswered": unanswered, "fates": fates}
         print_json(report | session.mask.report())
     elif found is None:
-        if not prop and (rows := run_to_end(explain_unanswered(session))):
-            print_rows(rows)
+        if survival and survival.rows:
+            print_rows(survival.rows)
         else:
             print_text(describe_no_failure(session, prop))
     else:

@@ -101,6 +101,7 @@ class StepRecord(Record):
     alarms   those that are shown as failures: (name on the screen, why)
     mishap   why its message was not handled, or that it lost messages or crashed a node midway
     detail   the particulars of the mishap, or other information
+    is_inert  it is a delivery that changed no variable or timer, and sent and output nothing
     corruption  for a step that corrupts a node, its strategy and receivers as the user names them
     """
 
@@ -122,6 +123,7 @@ class StepRecord(Record):
     mishap: Mishap | None = None
     detail: str = ""
     corruption: c.CorruptCommand | None = None
+    is_inert: bool = False
 
     @property
     def note(self) -> str:
@@ -204,8 +206,17 @@ def step_record(before: State, action: SessionAction, result: Transition) -> Ste
         mishap=mishap,
         detail=detail,
         corruption=corruption,
+        is_inert=_is_inert(before, result),
         **_action_fields(before, action, result),
     )
+
+
+def _is_inert(before: State, result: Transition) -> bool:
+    if not isinstance(result.action, Deliver):
+        return False
+    # Setting a timer that is already set restarts it, which only the nominal clock shows.
+    has_restarted = before.clock.started != result.state.clock.started
+    return not (has_restarted or result.step.has_effect(before.world, result.action.envelope.dst))
 
 
 def _last_entries(noted: Sequence[Noted], step: int) -> Sequence[Noted]:

@@ -139,6 +139,7 @@ class State(Record):
     rebooted: frozenset[Pid] = frozenset()  # recovered nodes whose crash counted as Byzantine
     faults: frozenset[Excuse] = frozenset()  # the crashes, losses and suspicions so far, by kind
     redone: int = 0  # the last step that repeated its predecessor, to interrupt it with a crash
+    has_faults: bool = False  # a step was a fault, or broke an assumption of the model
 
     def list_alarms(self) -> list[BrokenProperty]:
         """Return the violations that are shown as failures."""

@@ -200,7 +200,7 @@ def advance(state: State, requested: SessionAction | Action, monitor: Monitor) -
     after = record_verdicts(after, verdicts)
     if found := find_breaches(state.world, action, step, state.rebooted):
         breaches = tuple(Outside(after.step, breach) for breach in found)
-        after = replace(after, outside=state.outside + breaches)
+        after = replace(after, outside=state.outside + breaches, has_faults=True)
     after = assess_violations(after, len(state.broken), verdicts, monitor)
     return Transition(after, action, step)
 
@@ -302,10 +302,12 @@ def _record_injection(
 
 
 def _record_faults(after: State, action: Action) -> State:
-    """Add the kind of fault that an action is, if any, to those that may excuse a goal."""
+    """Note that an action is a fault, and add its kind to those that may excuse a goal."""
     # A node that is down counts as a "crash", even if a crash point and not this action caused it.
     # Who is still down or Byzantine can be read from the world, so it is not recorded.
     faults = list_excuses((action,), began_down=after.world.down, down=(), corrupt=())
+    if not after.has_faults and (faults or isinstance(action, FaultAction)):
+        after = replace(after, has_faults=True)
     return after if faults <= after.faults else replace(after, faults=after.faults | faults)
 
 

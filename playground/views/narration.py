@@ -71,8 +71,13 @@ _INJECTING_ACTIONS = (Forge, EditInFlight, ReplayMessage)
 def _describe_notes(step: StepRecord) -> Iterable[str]:
     if step.note:
         yield "It is ignored." if step.mishap == "ignored" else f"{capitalise(step.note)}."
-    elif step.action is StepVerb.DELIVER and not (step.changes or step.sent or step.told):
-        yield "Nothing changes."
+    elif remark := describe_no_change(step):
+        yield remark
+
+
+def describe_no_change(step: StepRecord) -> str:
+    """Say that a delivery changes nothing, unless it does or its note has the reason; or ""."""
+    return "Nothing changes." if step.is_inert and not step.note else ""
 
 
 def describe_action(step: StepRecord) -> str:

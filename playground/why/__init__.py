@@ -1,4 +1,4 @@
-"""Explains a violated property or a blocked goal.
+"""Explains a violated property or a blocked goal, or else what became of a run's faults.
 
 Every statement comes from a replay or from evaluating the property on a changed state. A statement
 that something is needed holds for the given schedule only. Of several true ones about races, a
@@ -20,11 +20,13 @@ These terms are used throughout. The module on the right has the details.
     rival         the move that a late message had to precede                         races.search
     standstill    the state in which the continuation of a blocked run ends           stall
     repair        a run without the cause of a block                                  waiting
+    fate          what became of a fault that made nothing fail                       survival
 """
 
 from playground.why.analysis import explain, explain_in_slices
 from playground.why.explanation import Explanation
 from playground.why.replay import MAX_REPLAYED_STEPS
+from playground.why.survival.report import explain_survival
 from playground.why.unanswered import explain_unanswered
 from playground.why.wording import describe_no_failure
 
@@ -34,5 +36,6 @@ __all__ = [
     "describe_no_failure",
     "explain",
     "explain_in_slices",
+    "explain_survival",
     "explain_unanswered",
 ]

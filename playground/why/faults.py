@@ -24,7 +24,7 @@ that returns `Slices` is a generator that pauses for the screen; `yield from` gi
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from functools import partial
+from functools import cache, partial
 from typing import Literal, NamedTuple, assert_never
 
 from playground.core import (
@@ -410,8 +410,9 @@ def _restrict_to_unsent(
     run: RecordedRun, includes: Callable[[Origin], bool]
 ) -> Callable[[Origin], bool]:
     """Restrict a condition to the messages that the original run did not send."""
-    known = frozenset(run.origins.values())
-    return lambda origin: includes(origin) and origin not in known
+    # Built on first use, since most faults of a long run are listed but never undone.
+    list_known = cache(lambda: frozenset(run.origins.values()))
+    return lambda origin: includes(origin) and origin not in list_known()
 
 
 def _find_move(run: RecordedRun, first: int, wanted: Callable[[Move], bool]) -> int:

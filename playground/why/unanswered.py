@@ -18,7 +18,7 @@ from playground.why.analysis import MAX_STEPS
 from playground.why.change import Change
 from playground.why.continuation import continue_fairly
 from playground.why.explanation import Explanation
-from playground.why.faults import find_needed, list_faults
+from playground.why.faults import Fault, find_needed, list_faults
 from playground.why.replay import OutOfSteps, Replayer, Rerun, Undecided
 from playground.why.rows import Row, make_heading, make_row
 from playground.why.run import RecordedRun, read_run
@@ -27,8 +27,8 @@ from playground.why.wording import describe_unknown
 
 
 @eventually()
-def _never(system: System) -> bool:
-    """A goal cannot see requests, so this one only stands in for their answers."""
+def never_reached(system: System) -> bool:
+    """A goal cannot see requests, so this one stands in for their answers, or for no property."""
     return False
 
 
@@ -36,13 +36,13 @@ class _RequestReplayer(Replayer):
     """A replay fails if it leaves one of the given requests without an answer."""
 
     def __init__(self, run: RecordedRun, requests: set[tuple[Pid, Input]]) -> None:
-        super().__init__(run, _never, blocked=False)
+        super().__init__(run, never_reached, blocked=False)
         self._requests = requests
 
     def replay(self, change: Change) -> Slices[Rerun]:
         rerun = yield from super().replay(change)
         move = len(self.run.moves)
-        end = yield from continue_fairly(rerun.last, _never, move, self.spend)
+        end = yield from continue_fairly(rerun.last, never_reached, move, self.spend)
         fails = not self._requests.isdisjoint(_list_open(end.last.requests))
         if fails and end.is_undecided:
             raise Undecided
@@ -52,30 +52,37 @@ class _RequestReplayer(Replayer):
 
 def explain_unanswered(session: Session) -> Slices[list[Row]]:
     """Explain the inputs that `play` reports as unanswered. Return [] if there are none."""
+    rows, _ = yield from examine_unanswered(session)
+    return rows
+
+
+def examine_unanswered(session: Session) -> Slices[tuple[list[Row], list[Fault]]]:
+    """Work like `explain_unanswered`, and also return the faults that the rows blame."""
     state = session.state
     sentences = summarize_unanswered((each, "") for each in list_unanswered(state, event_text))
     if not sentences:
-        return []
+        return [], []
     lines = filter(None, [describe_unknown(session), *sentences])
     rows = [make_row((text, "warn")) for text in lines]
     requests = _list_open(r for r in state.requests if can_be_answered(r, state.world))
     is_program = any(session.protocol.hosts_program(state.world, pid) for pid in state.world.nodes)
     if not requests or is_program or state.step > MAX_STEPS:
-        return rows
+        return rows, []
     run = yield from read_run(session, state.step)
-    return rows + (yield from _replay(_RequestReplayer(run, requests)))
+    causes, blamed = yield from _replay(_RequestReplayer(run, requests))
+    return rows + causes, blamed
 
 
-def _replay(replayer: Replayer) -> Slices[list[Row]]:
-    """Return the rows that say which faults keep the requests open, and who waits for what."""
+def _replay(replayer: Replayer) -> Slices[tuple[list[Row], list[Fault]]]:
+    """Return the rows that say who waits for what, and the faults that keep the requests open."""
     run = replayer.run
     found = Explanation(
-        _never, "blocked", run.last.step, run, faults=list_faults(run, blocked=True)
+        never_reached, "blocked", run.last.step, run, faults=list_faults(run, blocked=True)
     )
     try:
         stalled = yield from replayer.replay(Change())
         if not stalled.fails:
-            return [make_heading("A fair continuation answers the pending requests.")]
+            return [make_heading("A fair continuation answers the pending requests.")], []
         found.stalled = stalled
         if _keeps_changing(stalled):
             found.verdict = "livelock"
@@ -85,7 +92,7 @@ def _replay(replayer: Replayer) -> Slices[list[Row]]:
             yield from explain_stall(found, replayer, stalled, needed)
     except OutOfSteps as error:
         found.limit = str(error)
-    return found.rows(verdict=False)
+    return found.rows(verdict=False), found.needed or []
 
 
 def _keeps_changing(stalled: Rerun) -> bool:

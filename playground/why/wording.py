@@ -61,6 +61,9 @@ CODE_INDENT = 4
 """The further indentation of a line of code that is wrapped."""
 
 
+NO_FAILURE = "No property is violated, and no goal is blocked."
+
+
 def describe_no_failure(session: Session, name: str | None) -> str:
     """Say that there is nothing to explain, about this property or about any, or else that the
     verdict on a goal is unknown.

@@ -1,4 +1,4 @@
-"""Explains the run's failure in a list whose lines lead to their steps.
+"""Explains the run's failure, or else its faults, in a list whose lines lead to their steps.
 
 The *answer* is the last explanation. The user can go to the steps that it cites and open it again
 there. If the failure is due to a *race* between two events, the list also offers to play them in
@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING, NamedTuple
 from playground.session.branch import Branch
 from playground.session.history import History
 from playground.session.long_run import LongTask
-from playground.session.waiting import list_unanswered
 from playground.text.property_names import short_titles
 from playground.text.styled_text import Cell, line, make_visible
 from playground.tui.gestures.commands import Commands
@@ -82,11 +81,11 @@ class Why(GesturePart):
         return answer if answer and answer.other is self.session.history.branch else None
 
     def has_answer(self, rows: Iterable[PropertyRow]) -> bool:
-        """Check whether there is a failure to explain, or an earlier answer to open again."""
+        """Check whether there is a failure or a fault to explain, or an answer to open again."""
         is_kept = bool(self._current or self._flipped)
         failures = (row for row in rows if row.has_failed)
         failed = is_kept or any(row.is_news and not row.waived for row in failures)
-        return failed and self.opened.solvers_allowed
+        return (failed or self.session.state.has_faults) and self.opened.solvers_allowed
 
     def find_mark(self, step: int) -> Cell | None:
         """Return the word for a step's part in the last answer, such as "fault", or None."""
@@ -134,17 +133,24 @@ class Why(GesturePart):
         self._open(found)
 
     def _show_no_failure(self, name: str) -> None:
-        """Say that nothing has failed, or explain why some requests have no answer."""
-        if name or not list_unanswered(self.session.state):
-            self.play.notice(why.describe_no_failure(self.session, name), wrong=False)
+        """Explain the unanswered requests and what became of the faults, if there are any."""
+        if name:
+            self._say_no_failure(name)
             return
-        work = LongTask("why", why.MAX_REPLAYED_STEPS, why.explain_unanswered(self.session))
+        work = LongTask("why", why.MAX_REPLAYED_STEPS, why.explain_survival(self.session))
 
         def show() -> None:
-            if not work.stopped:
-                self._push(_list_items(work.result or []))
+            if work.stopped:
+                return
+            if work.result and work.result.rows:
+                self._push(_list_items(work.result.rows))
+            else:
+                self._say_no_failure(name)
 
         self.report(self._commands.wait_for(work, show))
+
+    def _say_no_failure(self, name: str) -> None:
+        self.play.notice(why.describe_no_failure(self.session, name), wrong=False)
 
     def _open(self, found: why.Explanation) -> None:
         items = _list_items(found.rows())

@@ -45,7 +45,7 @@ from playground.text.elision import elide_line
 from playground.text.styled_text import Line, format_short, justify, line, line_width, make_visible
 from playground.views.effect import describe_effect, describe_trial, try_at_node
 from playground.views.event_text import event_text
-from playground.views.narration import describe_node_action, phrase_action
+from playground.views.narration import describe_no_change, describe_node_action, phrase_action
 from playground.views.node_view import crash_step, node_view
 from playground.views.queue_rows import queue_row
 from playground.views.selection import Selection
@@ -78,16 +78,18 @@ def describe_step(
     step: StepRecord, violation: Violation | None = None, brief: bool = False
 ) -> Line:
     """Say in one sentence what a step was and what came of it. Wrong results are named first."""
+    no_change = describe_no_change(step)
     if step.action is StepVerb.TICK:
         outcome = describe_outcome(step, violation, brief) or line("No variable changed")
         cells = line(*outcome, " as a new round began")
     else:
-        # An output says more than the content of the event that caused it.
-        cells = _describe_cause(step, spelt=not (brief and step.told))
+        # An output, or that nothing changes, says more than the content of the event.
+        cells = _describe_cause(step, spelt=not (brief and (step.told or no_change)))
         is_handled = step.action is StepVerb.DELIVER or isinstance(step.done, Ask | Fire | Recover)
         if is_handled and (outcome := describe_outcome(step, violation, brief)):
             cells += line(" and ", *outcome)
-    return line(*cells, (f"; {make_visible(step.note)}" if step.note else "", "warn"), ".")
+    note = f"; {make_visible(step.note)}" if step.note else ""
+    return line(*cells, (note, "warn"), ".", f" {no_change}" if no_change else "")
 
 
 def _describe_cause(step: StepRecord, spelt: bool) -> Line:

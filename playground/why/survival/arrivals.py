@@ -1,0 +1,172 @@
+"""What became of a message that was duplicated, forged, edited, replayed or reordered.
+
+The sentence is about its arrival. The copies of a message are alike, so for a duplicate that is
+the arrival of the second copy, whichever of the two comes second.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+
+from playground.core import Envelope
+from playground.protocol import Message, Output, Pid
+from playground.protocol.crypto import unproved
+from playground.session.long_run import Slices
+from playground.values import replace
+from playground.why.faults import Fault
+from playground.why.replay import OutOfSteps, Replayer
+from playground.why.run import Move, ReplayedStep, route_of
+from playground.why.survival.evidence import Evidence
+from playground.why.survival.findings import (
+    AnswersIgnored,
+    AnyFinding,
+    Contradicted,
+    Discarded,
+    Fate,
+    InFlight,
+    Reaction,
+    Rejected,
+    SameOutputs,
+    TooEarly,
+    Vanished,
+)
+from playground.why.survival.ledger import list_outputs, list_until, read_envelope
+
+
+def follow_duplicate(evidence: Evidence, fault: Fault, place: int) -> Fate:
+    """Follow the copy that a fault adds. `place` is 1 for the first duplicate of its message."""
+    original = fault.move.flight
+    assert original is not None
+    arrivals = evidence.ledger.copies[original.number]
+    if place < len(arrivals):
+        return follow_arrival(evidence, fault, arrivals[place], evidence.moves[arrivals[0]])
+    if original.number in evidence.numbers_in_flight:
+        return Fate(fault, "too early", (TooEarly(None), InFlight(None, original.envelope)))
+    return Fate(fault, "never arrived", (Vanished(None),))
+
+
+def follow_injection(evidence: Evidence, fault: Fault) -> Fate:
+    """Follow the message that a forgery, an edit or a replay has put in flight."""
+    made = next(evidence.ledger.list_sent(fault.position))
+    if arrivals := evidence.ledger.copies[made.number]:
+        return follow_arrival(evidence, fault, arrivals[0])
+    if made.number in evidence.numbers_in_flight:
+        return Fate(fault, "too early", (TooEarly(None), InFlight(None, made.envelope)))
+    return Fate(fault, "never arrived", (Vanished(None),))
+
+
+def follow_arrival(evidence: Evidence, fault: Fault, index: int, first: Move | None = None) -> Fate:
+    """Say what a delivery did. `first` is the arrival of an earlier copy of its message."""
+    move = evidence.moves[index]
+    envelope = read_envelope(move)
+    step = move.result.step
+    if step.rejected:
+        return Fate(fault, "rejected", (Rejected(move.step, move, _find_author(move)),))
+    if step.discarded:
+        return Fate(fault, "rejected", (Discarded(move.step, move),))
+    reaction = evidence.read_reaction(move, envelope.dst)
+    if first and step.sent:
+        is_repeat = _list_contents(step.sent) == _list_contents(first.result.step.sent)
+        reaction = replace(reaction, is_repeat=is_repeat)
+    if _has_changed(reaction):
+        return Fate(fault, "took effect", (reaction,))
+    if step.sent:
+        return Fate(fault, "answered", (reaction, *_follow_answers(evidence, index)))
+    return Fate(fault, "ignored", (reaction,))
+
+
+def _find_author(arrival: Move) -> Pid:
+    """Return the node whose signature or MAC a rejected message lacks."""
+    envelope = read_envelope(arrival)
+    author = unproved(envelope.message, arrival.before.world.rules.model.auth, envelope.dst)
+    return author if envelope.genuine and author is not None else envelope.src
+
+
+def _list_contents(envelopes: tuple[Envelope, ...]) -> list[tuple[Pid, Message]]:
+    return [(each.dst, each.message) for each in envelopes]
+
+
+def _has_changed(reaction: Reaction) -> bool:
+    """Check whether a step did more than send and set timers. A program's state is unknown."""
+    is_silent_program = reaction.is_changed is None and not reaction.move.result.step.sent
+    has_crashed = reaction.pid in reaction.move.after.world.down
+    return bool(reaction.is_changed or reaction.outputs or is_silent_program or has_crashed)
+
+
+def _follow_answers(evidence: Evidence, index: int) -> tuple[AnyFinding, ...]:
+    """Return the first change that the messages of a move made, or else that all were ignored."""
+    ledger = evidence.ledger
+    sent = len(evidence.moves[index].result.step.sent)
+    firsts = [i for flight in ledger.list_sent(index) for i in ledger.copies[flight.number][:1]]
+    arrivals = tuple(evidence.moves[i] for i in firsts)
+    reactions = [evidence.read_reaction(each, read_envelope(each).dst) for each in arrivals]
+    if changed := next((each for each in reactions if each.is_changed or each.outputs), None):
+        return (changed,)
+    is_quiet = not any(_has_changed(each) or each.move.result.step.sent for each in reactions)
+    if is_quiet and len(arrivals) == sent:
+        return (AnswersIgnored(arrivals[-1].step, arrivals),)
+    return ()
+
+
+def check_absorption(evidence: Evidence, replayer: Replayer, fate: Fate) -> Slices[Fate]:
+    """Replay the run without a fault that took effect, and add it if the outputs are the same."""
+    fault = fate.fault
+    reaction = fate.findings[0]
+    assert isinstance(reaction, Reaction)
+    moves = evidence.moves[fault.position :]
+    traitors = evidence.world.corrupt | evidence.world.rules.traitors
+    example = _choose_output(moves, reaction, traitors)
+    if example is None:
+        return fate
+    try:
+        rerun = yield from replayer.replay(fault.undo)
+    except OutOfSteps:
+        return fate
+    if rerun.error or _sort_outputs(moves, traitors) != _sort_outputs(rerun.steps, traitors):
+        return fate
+    dissent = () if fault.kind == "duplicate" else _find_dissent(evidence, reaction, example)
+    return Fate(fault, "absorbed", (reaction, *dissent, example))
+
+
+def _choose_output(
+    moves: list[Move], reaction: Reaction, traitors: frozenset[Pid]
+) -> SameOutputs | None:
+    """Return a loyal node's first output from a reaction on, preferably that of the same node."""
+    later = (move for move in moves if move.step >= reaction.move.step)
+    loyal = (
+        SameOutputs(move.step, pid, output, bool(traitors))
+        for move in later
+        for pid, output in list_outputs(move)
+        if pid not in traitors
+    )
+    return min(loyal, key=lambda each: each.pid != reaction.pid, default=None)
+
+
+def _sort_outputs(
+    steps: list[Move] | list[ReplayedStep], traitors: frozenset[Pid]
+) -> dict[Pid, list[Output]]:
+    by_node: dict[Pid, list[Output]] = defaultdict(list)
+    for step in steps:
+        for pid, output in list_outputs(step):
+            if pid not in traitors:
+                by_node[pid].append(output)
+    return by_node
+
+
+def _find_dissent(
+    evidence: Evidence, reaction: Reaction, output: SameOutputs
+) -> tuple[Contradicted, ...]:
+    """Return the other message of a forgery's kind that most other nodes sent, up to an output."""
+    forged = read_envelope(reaction.move)
+    assert output.step is not None
+    supporters: dict[Message, dict[Pid, Move]] = defaultdict(dict)
+    for pid in evidence.world.nodes:
+        route = route_of(forged)._replace(src=pid)
+        for index in list_until(evidence.ledger.routes[route], output.step - 1):
+            arrival = evidence.moves[index]
+            message = read_envelope(arrival).message
+            if pid != forged.src and message != forged.message:
+                supporters[message].setdefault(pid, arrival)
+    most = max(supporters.values(), key=len, default={})
+    arrivals = tuple(sorted(most.values(), key=lambda arrival: arrival.step))
+    return (Contradicted(arrivals[-1].step, arrivals),) if len(arrivals) > 1 else ()

@@ -1,0 +1,162 @@
+"""The questions that the rules for all kinds of fault ask of a run.
+
+*Progress* is a request that gets its answer, a node's output, or a goal that is reached. It shows
+that the run went on after a fault, and not that the fault was without effect.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from playground.core import Fire, Tick, World
+from playground.protocol import Output, Pid, Role
+from playground.protocol.events import CancelTimer, SetTimer
+from playground.protocol.roles import variables
+from playground.session.requests import ClientRequest
+from playground.session.schedule import why_not_deliverable
+from playground.session.session import Session
+from playground.session.transitions import is_choice
+from playground.why.faults import Fault
+from playground.why.run import START, Move
+from playground.why.survival.findings import (
+    Answered,
+    AnyFinding,
+    Changed,
+    Fate,
+    Produced,
+    Reached,
+    Reaction,
+    TooEarly,
+    Unnoticed,
+)
+from playground.why.survival.ledger import Ledger, list_after, list_outputs, list_until
+
+
+def compare_nodes(old: Role, new: Role) -> tuple[Changed, ...]:
+    """Return the visible variables in which two states of a node differ."""
+    earlier = {name: value for name, value, _ in variables(old)}
+    changes = (Changed(name, earlier.get(name), value) for name, value, _ in variables(new))
+    return tuple(change for change in changes if change.old != change.new)
+
+
+class Evidence:
+    """A session's run with its ledger. Moves are given by index, and `end` follows the last."""
+
+    def __init__(self, session: Session, ledger: Ledger) -> None:
+        self.ledger = ledger
+        self.moves = ledger.moves
+        self.end = len(ledger.moves)
+        self.state = session.state
+        self.numbers_in_flight = {flight.number for flight in self.state.flights.values()}
+        self._protocol = session.protocol
+        self._goals = [p for p in session.properties if p.kind == "eventually"]
+        ready = (f.key for f in self.state.in_flight() if not why_not_deliverable(self.state, f))
+        self._oldest_ready = min(ready, default=None)
+
+    @property
+    def world(self) -> World:
+        return self.state.world
+
+    def is_program(self, pid: Pid) -> bool:
+        return self._protocol.hosts_program(self.world, pid)
+
+    def read_reaction(self, move: Move, pid: Pid) -> Reaction:
+        old = move.before.world.nodes[pid]
+        new = move.after.world.nodes[pid]
+        steps = move.result.step.node_steps
+        effects = {type(effect) for each in steps for effect in each.effects}
+        has_restarted = any(each.restarted for each in steps)
+        return Reaction(
+            move.step,
+            move,
+            pid,
+            compare_nodes(old, new),
+            is_changed=None if self.is_program(pid) else old != new,
+            has_set_timers=has_restarted or not effects.isdisjoint((SetTimer, CancelTimer)),
+            outputs=tuple(output for _, output in list_outputs(move)),
+        )
+
+    def find_progress(self, since: int, until: int) -> Answered | Reached | None:
+        """Return an answer between two moves, preferably to an earlier request, or else a goal."""
+        made_by = self.moves[since].after.step
+        return (
+            self.find_answer(since, until, lambda request: request.step <= made_by)
+            or self.find_answer(since, until, lambda _: True)
+            or self.find_goal(since, until)
+        )
+
+    def find_output(self, since: int, pid: Pid, kind: type[Output]) -> Produced | None:
+        """Return a node's first output of this kind after the move `since`."""
+        for index in list_after(self.ledger.outputs[pid], since):
+            move = self.moves[index]
+            for node, output in list_outputs(move):
+                if node == pid and isinstance(output, kind):
+                    timeout = self._find_timeout(since, index)
+                    return Produced(
+                        move.step, pid, output, move, timeout, self._list_heard(index, pid)
+                    )
+        return None
+
+    def _list_heard(self, index: int, pid: Pid) -> tuple[Move, ...]:
+        """Return the arrivals at a node in the round that the move `index` ends, if it ends one."""
+        tick = self.moves[index]
+        if not isinstance(tick.action, Tick):
+            return ()
+        arrivals = (self.moves[i] for i in list_until(self.ledger.inboxes[pid], index))
+        return tuple(each for each in arrivals if each.before.ticks == tick.before.ticks)
+
+    def find_answer(
+        self, since: int, until: int, is_wanted: Callable[[ClientRequest], bool]
+    ) -> Answered | None:
+        """Return the first answer to such a request between two moves."""
+        for index in list_after(self.ledger.answers, since):
+            for request in self.ledger.answered[index]:
+                if index < until and is_wanted(request):
+                    timeout = self._find_timeout(since, index)
+                    move = self.moves[index]
+                    return Answered(move.step, request, move, timeout)
+        return None
+
+    def find_goal(self, since: int, until: int) -> Reached | None:
+        """Return the last goal that was reached between two moves, and has held since."""
+        end = self.moves[until].step if until < self.end else self.state.step + 1
+        between = range(self.moves[since].step + 1, end)
+        steps = self.state.goals
+        reached = [Reached(steps[p.name], p.name, p.label) for p in self._goals if p.name in steps]
+        timely = (each for each in reached if each.step in between)
+        return max(timely, key=lambda each: each.step or 0, default=None)
+
+    def _find_timeout(self, since: int, index: int) -> Move | None:
+        """Return the root of the move `index`, if that is a timeout after the move `since`."""
+        root = self.ledger.find_root(index)
+        if root == START or root <= since:
+            return None
+        action = self.moves[root].action
+        return self.moves[root] if isinstance(action, Fire) and not is_choice(action) else None
+
+    def conclude(self, fault: Fault, *known: AnyFinding) -> Fate:
+        """Return the fate of a fault that no progress has followed, with what is `known` of it."""
+        if unnoticed := self._find_completion(fault):
+            return Fate(fault, "unnoticed", (*known, unnoticed))
+        return Fate(fault, "too early", (TooEarly(None), *known))
+
+    def _find_completion(self, fault: Fault) -> Unnoticed | None:
+        """Check whether the run has no more to show about a fault.
+
+        A run whose timers never stop counts as complete once its goals hold, no request is open,
+        and the messages from the time of the fault have arrived.
+        """
+        oldest = self._oldest_ready
+        has_rounds = self.world.rules.model.timing == "rounds"
+        if oldest is None and not self.world.timers and not has_rounds:
+            return Unnoticed(None, is_at_rest=True)
+        has_moved_on = fault.position < self.end - 1
+        is_drained = oldest is None or oldest >= fault.move.after.keys
+        if has_moved_on and is_drained and self._is_complete():
+            return Unnoticed(None, is_at_rest=False)
+        return None
+
+    def _is_complete(self) -> bool:
+        are_reached = all(p.name in self.state.goals for p in self._goals)
+        is_open = any(request.pending for request in self.state.requests)
+        return bool(self._goals) and are_reached and not is_open

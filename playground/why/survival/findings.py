@@ -1,0 +1,266 @@
+"""The facts that can be stated about a fault. Each becomes one clause of its sentence.
+
+An *arrival* is a move that delivers a message. `step` is the event at which a finding can be seen,
+or None if it is about the end of the run.
+"""
+
+from __future__ import annotations
+
+from typing import Any, Literal, NamedTuple
+
+from playground.core import Envelope
+from playground.protocol import Output, Pid
+from playground.session.requests import ClientRequest
+from playground.values import Record
+from playground.why.faults import Fault
+from playground.why.run import Move
+
+Outcome = Literal[
+    "repeated",
+    "relayed",
+    "followed",
+    "bypassed",
+    "left behind",
+    "rejected",
+    "ignored",
+    "answered",
+    "absorbed",
+    "took effect",
+    "never arrived",
+    "ended",
+    "unnoticed",
+    "too early",
+]
+"""What became of a fault, as JSON names it."""
+
+
+class Changed(NamedTuple):
+    """A variable by its dotted name, with its values before and after a step."""
+
+    name: str
+    old: Any
+    new: Any
+
+
+class Finding(Record):
+    step: int | None
+
+
+class Received(Finding):
+    """The receiver of a lost message got an equal one that was sent no later, or its duplicate."""
+
+    arrival: Move
+    is_copy: bool
+
+
+class SentAgain(Finding):
+    """The sender of a lost message later sent one of its kind, which arrived."""
+
+    sending: Move
+    arrival: Move
+    is_equal: bool
+
+
+class Relayed(Finding):
+    """Another node passed an equal message on to the receiver of a lost one."""
+
+    arrival: Move
+
+
+class OthersAnswered(Finding):
+    """Other receivers of a broadcast answered, and its sender acted on the last answer.
+
+    absent  the receiver that had not got it
+    asked   the number of nodes to which it went
+    """
+
+    absent: Pid
+    answers: tuple[Move, ...]
+    asked: int
+
+
+class OthersSent(Finding):
+    """The receiver of a lost message got its kind from other nodes, and acted on the last one."""
+
+    arrivals: tuple[Move, ...]
+
+
+class Produced(Finding):
+    """A node had an output.
+
+    timeout  the timeout after the fault that led to it, if any
+    heard    if it came as a round ended, the arrivals from other nodes in that round
+    """
+
+    pid: Pid
+    output: Output
+    move: Move
+    timeout: Move | None
+    heard: tuple[Move, ...] = ()
+
+
+class Answered(Finding):
+    """A request got its first answer. `timeout` is as for `Produced`."""
+
+    request: ClientRequest
+    move: Move
+    timeout: Move | None
+
+
+class Reached(Finding):
+    """A goal has held since this step."""
+
+    goal: str
+    label: str
+
+
+class Lacking(Finding):
+    """A lost message would still change these variables, or cause these outputs, if it came now."""
+
+    pid: Pid
+    changes: tuple[Changed, ...]
+    outputs: tuple[Output, ...]
+
+
+class Obsolete(Finding):
+    """A lost message would change no variable and cause no output if it came now."""
+
+    pid: Pid
+
+
+class Reaction(Finding):
+    """What a node did on a message or a report.
+
+    is_changed  whether its state changed, be it only in hidden variables; None for a program
+    is_repeat   it sent just what it had sent on the first copy of the message
+    """
+
+    move: Move
+    pid: Pid
+    changes: tuple[Changed, ...]
+    is_changed: bool | None
+    has_set_timers: bool
+    outputs: tuple[Output, ...]
+    is_repeat: bool = False
+
+
+class Rejected(Finding):
+    """A message failed authentication, since it lacks the signature or MAC of `author`."""
+
+    arrival: Move
+    author: Pid
+
+
+class Discarded(Finding):
+    """The handler failed on a message, which therefore had no effect."""
+
+    arrival: Move
+
+
+class AnswersIgnored(Finding):
+    """All messages that a reaction sent have arrived, and none had an effect."""
+
+    arrivals: tuple[Move, ...]
+
+
+class Contradicted(Finding):
+    """Several other nodes sent the receiver of a forgery one and the same other message."""
+
+    arrivals: tuple[Move, ...]
+
+
+class SameOutputs(Finding):
+    """Each loyal node has the same outputs in a replay without the fault. This is one of them."""
+
+    pid: Pid
+    output: Output
+    has_traitors: bool
+
+
+class InFlight(Finding):
+    """A message has not arrived yet."""
+
+    envelope: Envelope
+
+
+class Vanished(Finding):
+    """A message was lost or edited before it could arrive."""
+
+
+class Unsent(Finding):
+    """A lost message was one that no node had sent."""
+
+
+class Ended(Finding):
+    """A node recovered, a partition healed, or a suspicion was withdrawn."""
+
+    move: Move
+
+
+class Lasting(Finding):
+    """A node is still down, or a partition has not healed."""
+
+
+class Forgot(Finding):
+    """A node lost the values of these variables in a crash, or with its disk."""
+
+    pid: Pid
+    changes: tuple[Changed, ...]
+
+
+class Dormant(Finding):
+    """A crash point was not reached, or a traitor was given no strategy."""
+
+    pid: Pid
+
+
+class Unnoticed(Finding):
+    """Nothing else can be said: the run has come to rest, or all its goals hold."""
+
+    is_at_rest: bool
+
+
+class TooEarly(Finding):
+    """Nothing can be said yet."""
+
+
+AnyFinding = (
+    Received
+    | SentAgain
+    | Relayed
+    | OthersAnswered
+    | OthersSent
+    | Produced
+    | Answered
+    | Reached
+    | Lacking
+    | Obsolete
+    | Reaction
+    | Rejected
+    | Discarded
+    | AnswersIgnored
+    | Contradicted
+    | SameOutputs
+    | InFlight
+    | Vanished
+    | Unsent
+    | Ended
+    | Lasting
+    | Forgot
+    | Dormant
+    | Unnoticed
+    | TooEarly
+)
+
+
+class Fate(NamedTuple):
+    """What became of a fault, with the findings in the order of their sentence."""
+
+    fault: Fault
+    outcome: Outcome
+    findings: tuple[AnyFinding, ...]
+
+    @property
+    def step(self) -> int | None:
+        """The first event that the sentence is about."""
+        return next((each.step for each in self.findings if each.step is not None), None)

@@ -1,0 +1,176 @@
+"""An index of a recorded run: who sent each message and why, and where it arrived.
+
+Moves are given by their index (see `run`). A message is given by its *number*, which its duplicates
+share. An *arrival* is a move that delivers a message. A message is *sent* if a node has sent it, as
+opposed to an adversary. The *root* of a move is the one that began its chain of messages, such as a
+request or a timeout.
+
+All lists of moves are in ascending order, so that a question about a fault takes a binary search.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from playground.core import Ask, Envelope, Heal, Recover
+from playground.protocol import Message, Output, Pid
+from playground.protocol.detector import Clear
+from playground.protocol.events import Emit, Path
+from playground.session.long_run import Slices
+from playground.session.requests import ClientRequest
+from playground.session.state import InFlightMessage
+from playground.why.run import START, Move, RecordedRun, ReplayedStep, Route, route_of, trace_causes
+
+MAX_SCANNED = 200
+"""How many entries of a list are examined for one fault. It keeps the time linear in the run."""
+
+
+class Content(NamedTuple):
+    """What a receiver gets, whoever has sent it and whenever."""
+
+    dst: Pid
+    message: Message
+    path: Path
+
+
+class Gathering(NamedTuple):
+    """The messages of one kind that follow from one root and go to one node, such as votes."""
+
+    root: int
+    dst: Pid
+    kind: type[Message]
+    path: Path
+
+
+def read_content(envelope: Envelope) -> Content:
+    return Content(envelope.dst, envelope.message, envelope.path)
+
+
+def read_envelope(arrival: Move) -> Envelope:
+    assert arrival.delivered is not None
+    return arrival.delivered
+
+
+def list_outputs(move: Move | ReplayedStep) -> list[tuple[Pid, Output]]:
+    steps = move.result.step.node_steps
+    return [(s.pid, each.output) for s in steps for each in s.effects if isinstance(each, Emit)]
+
+
+def list_after(indices: Sequence[int], index: int) -> Sequence[int]:
+    """Return the first of these moves that come after the move `index`."""
+    first = bisect_right(indices, index)
+    return indices[first : first + MAX_SCANNED]
+
+
+def list_until(indices: Sequence[int], index: int) -> Sequence[int]:
+    """Return the last of these moves up to the move `index`."""
+    end = bisect_right(indices, index)
+    return indices[max(0, end - MAX_SCANNED) : end]
+
+
+def _is_retraction(move: Move) -> bool:
+    return isinstance(move.action, Ask) and isinstance(move.action.input, Clear)
+
+
+class Ledger:
+    """The index of a run. `read_ledger` fills it.
+
+    senders     by number, the move in which a node sent the message; START for the initial state
+    copies      by number, the arrivals of a message and its duplicates
+    repeats     by sender and content, the arrivals of sent messages
+    relays      by content, the arrivals of messages that a node sent on receiving an equal one
+    routes      by route, the arrivals of sent messages
+    gatherings  likewise by gathering
+    equals      likewise by content
+    inboxes     likewise by receiver
+    outputs     by node, the moves in which it has an output
+    repairs     the recoveries, healings and withdrawn suspicions
+    answers     the moves that give a request its first answer; `answered` has those requests
+    """
+
+    def __init__(self, run: RecordedRun) -> None:
+        self.run = run
+        self.moves = run.moves
+        self._roots = trace_causes(run.moves)
+        self.senders = {flight.number: START for flight in run.first.flights.values()}
+        self.copies: dict[int, list[int]] = defaultdict(list)
+        self.repeats: dict[tuple[Pid, Content], list[int]] = defaultdict(list)
+        self.relays: dict[Content, list[int]] = defaultdict(list)
+        self.routes: dict[Route, list[int]] = defaultdict(list)
+        self.gatherings: dict[Gathering, list[int]] = defaultdict(list)
+        self.equals: dict[Content, list[int]] = defaultdict(list)
+        self.inboxes: dict[Pid, list[int]] = defaultdict(list)
+        self.outputs: dict[Pid, list[int]] = defaultdict(list)
+        self.repairs: list[int] = []
+        self.answers: list[int] = []
+        self.answered: dict[int, list[ClientRequest]] = {}
+
+    def find_root(self, index: int) -> int:
+        return START if index == START else self._roots[index]
+
+    def find_sender(self, arrival: int) -> int:
+        """Return the move that sent the message of an arrival. A node must have sent it."""
+        flight = self.moves[arrival].flight
+        assert flight is not None
+        return self.senders[flight.number]
+
+    def find_gathering(self, flight: InFlightMessage) -> Gathering:
+        """Return the gathering of a sent message."""
+        root = self.find_root(self.senders[flight.number])
+        envelope = flight.envelope
+        return Gathering(root, envelope.dst, type(envelope.message), envelope.path)
+
+    def list_sent(self, index: int) -> Iterator[InFlightMessage]:
+        """Yield the messages that a move has put in flight."""
+        first_key = 0 if index == START else self.moves[index].before.keys
+        state = self.run.first if index == START else self.moves[index].after
+        return (state.flights[key] for key in range(first_key, state.keys) if key in state.flights)
+
+    def add(self, index: int) -> None:
+        move = self.moves[index]
+        if move.result.step.node_steps:
+            self.senders |= {flight.number: index for flight in self.list_sent(index)}
+        if move.delivered and move.flight:
+            self._add_arrival(index, move.flight)
+        if isinstance(move.action, Recover | Heal) or _is_retraction(move):
+            self.repairs.append(index)
+        if pids := {pid for pid, _ in list_outputs(move)}:
+            for pid in pids:
+                self.outputs[pid].append(index)
+            self._add_answers(index)
+
+    def _add_arrival(self, index: int, flight: InFlightMessage) -> None:
+        self.copies[flight.number].append(index)
+        step = self.moves[index].result.step
+        if flight.number not in self.senders or step.rejected or step.discarded:
+            return
+        envelope = flight.envelope
+        content = read_content(envelope)
+        self.repeats[envelope.src, content].append(index)
+        self.equals[content].append(index)
+        self.inboxes[envelope.dst].append(index)
+        self.routes[route_of(envelope)].append(index)
+        self.gatherings[self.find_gathering(flight)].append(index)
+        sender = self.senders[flight.number]
+        trigger = None if sender == START else self.moves[sender].delivered
+        if trigger and trigger.message == envelope.message:
+            self.relays[content].append(index)
+
+    def _add_answers(self, index: int) -> None:
+        move = self.moves[index]
+        pending = {request.step for request in move.before.requests if request.pending}
+        answered = [r for r in move.after.requests if r.step in pending and r.reply is not None]
+        if answered:
+            self.answers.append(index)
+            self.answered[index] = answered
+
+
+def read_ledger(run: RecordedRun) -> Slices[Ledger]:
+    ledger = Ledger(run)
+    for index in range(len(run.moves)):
+        yield 0  # a pause, in which the screen can respond
+        ledger.add(index)
+    return ledger

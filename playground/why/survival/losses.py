@@ -1,0 +1,251 @@
+"""What became of a lost message.
+
+A loss is *made up for* if an equal message arrives, from its sender or through another node. It is
+*bypassed* if the run goes on before that: other nodes answer in time, or its request is answered.
+A later message of the same kind may or may not replace the lost one. So unless an equal one has
+arrived, the lost one is tried on the last state, which shows whether its receiver lacks something.
+"""
+
+from __future__ import annotations
+
+from playground.core import CannotStep, Deliver, Envelope
+from playground.core.step import perform
+from playground.protocol import Decision, Map, Output
+from playground.protocol.events import Emit, Send
+from playground.session.requests import ClientRequest
+from playground.session.state import InFlightMessage
+from playground.values import replace
+from playground.why.faults import Fault
+from playground.why.run import START, Move, route_of
+from playground.why.survival.evidence import Evidence, compare_nodes
+from playground.why.survival.findings import (
+    Answered,
+    AnyFinding,
+    Fate,
+    Lacking,
+    Obsolete,
+    OthersAnswered,
+    OthersSent,
+    Produced,
+    Reached,
+    Received,
+    Relayed,
+    SentAgain,
+    Unsent,
+)
+from playground.why.survival.ledger import (
+    Ledger,
+    list_after,
+    list_outputs,
+    list_until,
+    read_content,
+    read_envelope,
+)
+
+
+def follow_loss(evidence: Evidence, fault: Fault) -> Fate:
+    ledger = evidence.ledger
+    lost = fault.move.flight
+    assert lost is not None
+    if copies := ledger.copies[lost.number]:
+        arrival = evidence.moves[copies[0]]
+        return Fate(fault, "repeated", (Received(arrival.step, arrival, is_copy=True),))
+    if lost.number not in ledger.senders:
+        return Fate(fault, "never arrived", (Unsent(None),))
+    index = _find_equal(ledger, lost)
+    if index is None:
+        return _follow_lasting_loss(evidence, fault, lost)
+    replacement = _read_replacement(ledger, lost, index)
+    if bypass := _find_bypass(evidence, fault, lost, until=index):
+        return Fate(fault, "bypassed", (bypass, replacement))
+    return Fate(
+        fault, "relayed" if isinstance(replacement, Relayed) else "repeated", (replacement,)
+    )
+
+
+def _follow_lasting_loss(evidence: Evidence, fault: Fault, lost: InFlightMessage) -> Fate:
+    """Follow a message that has reached its receiver neither by a resending nor by a relay."""
+    trial = _try_on_last_state(evidence, lost.envelope)
+    if isinstance(trial, Lacking):
+        return _follow_lack(evidence, fault, lost, trial)
+    obsolete = (trial,) if trial else ()
+    later = _find_later(evidence.ledger, lost)
+    if bypass := _find_bypass(evidence, fault, lost, evidence.end if later is None else later):
+        return Fate(fault, "bypassed", (bypass,))
+    if later is not None:
+        return Fate(fault, "followed", (_read_replacement(evidence.ledger, lost, later), *obsolete))
+    if earlier := evidence.ledger.repeats[lost.envelope.src, read_content(lost.envelope)]:
+        arrival = evidence.moves[earlier[-1]]
+        return Fate(fault, "repeated", (Received(arrival.step, arrival, is_copy=False), *obsolete))
+    progress = _find_progress(evidence, fault, lost)
+    if progress := progress or evidence.find_output(fault.position, lost.envelope.dst, Output):
+        return Fate(fault, "bypassed", (progress, *obsolete))
+    return evidence.conclude(fault, *obsolete)
+
+
+def _follow_lack(evidence: Evidence, fault: Fault, lost: InFlightMessage, lack: Lacking) -> Fate:
+    """Follow a message that its receiver could still use."""
+    sequel: AnyFinding | None = _find_bypass(evidence, fault, lost, evidence.end)
+    later = _find_later(evidence.ledger, lost)
+    if sequel is None and later is not None:
+        sequel = _read_replacement(evidence.ledger, lost, later)
+    if sequel := sequel or _find_progress(evidence, fault, lost):
+        return Fate(fault, "left behind", (sequel, lack))
+    fate = evidence.conclude(fault, lack)
+    return fate._replace(outcome="left behind") if fate.outcome == "unnoticed" else fate
+
+
+def _find_equal(ledger: Ledger, lost: InFlightMessage) -> int | None:
+    """Return the first arrival of an equal message that its sender sent later, or that another node
+    relayed.
+    """
+    sender = ledger.senders[lost.number]
+    content = read_content(lost.envelope)
+    repeats = list_after(ledger.repeats[lost.envelope.src, content], sender)
+    resent = [index for index in repeats if ledger.find_sender(index) > sender]
+    relayed = list_after(ledger.relays[content], sender)
+    by_others = [i for i in relayed if read_envelope(ledger.moves[i]).src != lost.envelope.src]
+    return min([*resent, *by_others], default=None)
+
+
+def _find_later(ledger: Ledger, lost: InFlightMessage) -> int | None:
+    """Return the first arrival of a message that was sent later on the same route."""
+    sender = ledger.senders[lost.number]
+    arrivals = list_after(ledger.routes[route_of(lost.envelope)], sender)
+    return next((index for index in arrivals if ledger.find_sender(index) > sender), None)
+
+
+def _read_replacement(ledger: Ledger, lost: InFlightMessage, index: int) -> Relayed | SentAgain:
+    arrival = ledger.moves[index]
+    envelope = read_envelope(arrival)
+    if envelope.src != lost.envelope.src:
+        return Relayed(arrival.step, arrival)
+    sending = ledger.moves[ledger.find_sender(index)]
+    is_equal = envelope.message == lost.envelope.message
+    return SentAgain(sending.step, sending, arrival, is_equal)
+
+
+def _find_bypass(
+    evidence: Evidence, fault: Fault, lost: InFlightMessage, until: int
+) -> OthersAnswered | OthersSent | Answered | None:
+    """Return how the work that a message was part of went on without it before the move `until`."""
+    ledger = evidence.ledger
+    root = ledger.find_root(ledger.senders[lost.number])
+    asked_at = None if root == START else evidence.moves[root].after.step
+    return (
+        find_other_answers(ledger, lost, until)
+        or _find_other_senders(ledger, lost, until)
+        or evidence.find_answer(fault.position, until, lambda request: request.step == asked_at)
+    )
+
+
+def _find_progress(
+    evidence: Evidence, fault: Fault, lost: InFlightMessage
+) -> Produced | Answered | Reached | None:
+    """Return progress that concerns the two ends of a message, or else all nodes."""
+    since = fault.position
+
+    def is_concerned(request: ClientRequest) -> bool:
+        return request.pid == lost.envelope.src and request.step <= fault.move.after.step
+
+    return (
+        evidence.find_output(since, lost.envelope.dst, Decision)
+        or evidence.find_answer(since, evidence.end, is_concerned)
+        or evidence.find_goal(since, evidence.end)
+    )
+
+
+def find_other_answers(
+    ledger: Ledger, missed: InFlightMessage, until: int
+) -> OthersAnswered | None:
+    """Return the answers to the rest of a broadcast, up to the one on which its sender acts."""
+    envelope = missed.envelope
+    sender = ledger.senders[missed.number]
+    batch = [f for f in ledger.list_sent(sender) if _is_same_broadcast(f.envelope, envelope)]
+    answers: list[int] = []
+    for flight in batch:
+        if flight.envelope.dst != envelope.dst:
+            answers += _list_answers(ledger, flight)
+    timely = [ledger.moves[index] for index in sorted(answers) if index < until]
+    enough = _take_until_action(timely)
+    if not enough:
+        return None
+    asked = _count_receivers(ledger, sender, envelope)
+    return OthersAnswered(enough[-1].step, envelope.dst, enough, asked)
+
+
+def _is_same_broadcast(one: Envelope, other: Envelope) -> bool:
+    return route_of(one)._replace(dst=other.dst) == route_of(other)
+
+
+def _count_receivers(ledger: Ledger, sender: int, envelope: Envelope) -> int:
+    """Count the nodes to which a move sent this kind of message, even in vain or to its sender."""
+    if sender == START:  # the effects of the start are not recorded, so count all nodes
+        return len(ledger.run.first.world.nodes)
+    steps = [s for s in ledger.moves[sender].result.step.node_steps if s.pid == envelope.src]
+    sends = [effect for each in steps for effect in each.effects if isinstance(effect, Send)]
+    return len({send.to for send in sends if type(send.message) is type(envelope.message)})
+
+
+def _list_answers(ledger: Ledger, request: InFlightMessage) -> list[int]:
+    """Return the arrivals of what the receiver of a message sent back on its first copy."""
+    answers: list[int] = []
+    for index in ledger.copies[request.number][:1]:
+        for reply in ledger.list_sent(index):
+            if reply.envelope.dst == request.envelope.src:
+                answers += ledger.copies[reply.number][:1]
+    return answers
+
+
+def _has_acted(arrival: Move) -> bool:
+    """Check whether a node had an output, or sent more than a reply or what it had received."""
+    received = read_envelope(arrival)
+    news = (each for each in arrival.result.step.sent if each.message != received.message)
+    return bool(list_outputs(arrival)) or any(each.dst != received.src for each in news)
+
+
+def _take_until_action(arrivals: list[Move]) -> tuple[Move, ...]:
+    """Return the arrivals up to the first on which their receiver acts, or () if there is none."""
+    for count, arrival in enumerate(arrivals, 1):
+        if _has_acted(arrival):
+            return tuple(arrivals[:count])
+    return ()
+
+
+def _find_other_senders(ledger: Ledger, lost: InFlightMessage, until: int) -> OthersSent | None:
+    """Return what other nodes sent in place of a lost message, up to the arrival on which their
+    receiver acts. That is the rest of its gathering, or else equal messages.
+    """
+    sender = ledger.senders[lost.number]
+    gathering = ledger.gatherings[ledger.find_gathering(lost)]
+    peers = [*list_until(gathering, sender), *list_after(gathering, sender)]
+    equals = list_after(ledger.equals[read_content(lost.envelope)], sender)
+    for indices in peers, equals:
+        enough = _take_until_action([ledger.moves[index] for index in indices if index < until])
+        if enough and all(read_envelope(each).src != lost.envelope.src for each in enough):
+            return OthersSent(enough[-1].step, enough)
+    return None
+
+
+def _try_on_last_state(evidence: Evidence, envelope: Envelope) -> Lacking | Obsolete | None:
+    """Return what a message would change if it arrived now, or None if that is unknown.
+
+    A program cannot be tried. With rounds, a late message would count for the wrong round.
+    """
+    world = evidence.world
+    pid = envelope.dst
+    if evidence.is_program(pid) or world.rules.model.timing == "rounds":
+        return None
+    network = world.network.put(envelope)
+    try:
+        step = perform(
+            replace(world, network=network, cuts=frozenset(), crash_points=Map()), Deliver(envelope)
+        )
+    except CannotStep:  # such as a receiver that is down
+        return None
+    if step.discarded:
+        return None
+    changes = compare_nodes(world.nodes[pid], step.world.nodes[pid])
+    effects = (effect for each in step.node_steps for effect in each.effects)
+    outputs = tuple(effect.output for effect in effects if isinstance(effect, Emit))
+    return Lacking(None, pid, changes, outputs) if changes or outputs else Obsolete(None, pid)

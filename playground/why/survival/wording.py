@@ -1,0 +1,327 @@
+"""The sentence for the fate of a fault. Each finding is a clause, and stands on its own."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import assert_never
+
+from playground.core import Ask, Crash, Deliver, Envelope, Fire, Heal, Recover, Tick
+from playground.protocol import Event, Output, Pid
+from playground.protocol.detector import Accuse, Oracle
+from playground.session.transitions import is_choice
+from playground.text.english import capitalise, join_words
+from playground.text.layer_names import name_field
+from playground.text.property_names import caption, quote_title
+from playground.views.grouping import group_by
+from playground.why.faults import Fault
+from playground.why.phrases import format_value, name_nodes
+from playground.why.run import Move
+from playground.why.survival import findings as f
+from playground.why.survival.ledger import list_outputs, read_envelope
+
+MAX_VARIABLES = 3
+"""The most variables that a clause names."""
+
+MAX_OUTPUTS = 2
+"""The most outputs that a clause names."""
+
+NO_VIOLATION = "no property is violated"
+
+MESSAGE_NOUNS = {
+    "duplicate": "the extra copy",
+    "forge": "the forgery",
+    "edit": "the edited message",
+    "replay": "the replayed message",
+    "reorder": "the early message",
+    "detector": "the report",
+}
+"""By the kind of a fault, what a node reacts to."""
+
+
+def describe_fate(fate: f.Fate) -> str:
+    """Say in one sentence what became of a fault."""
+    first, *rest = (_describe(fate, finding) for finding in fate.findings)
+    if fate.outcome == "too early" and rest:
+        return f"{first}: {'; '.join(rest)}."
+    is_concluded = isinstance(fate.findings[-1], f.Unnoticed)
+    if fate.outcome in ("took effect", "left behind") and not is_concluded:
+        rest.append(NO_VIOLATION)
+    return "; ".join([_begin_sentence(first, fate.fault.move.after.world.nodes), *rest]) + "."
+
+
+def _begin_sentence(clause: str, pids: Iterable[Pid]) -> str:
+    """Capitalise a clause, unless it begins with the name of a node."""
+    names = tuple(pid + ending for pid in pids for ending in (" ", "'"))
+    return clause if clause.startswith(names) else capitalise(clause)
+
+
+def _describe(fate: f.Fate, finding: f.AnyFinding) -> str:
+    match finding:
+        case f.Received() | f.SentAgain() | f.Relayed():
+            return _describe_replacement(finding, is_sequel=finding is not fate.findings[0])
+        case f.OthersAnswered() | f.OthersSent():
+            return _describe_others(fate, finding)
+        case f.Produced() | f.Answered() | f.Reached():
+            return _describe_progress(fate, finding)
+        case f.Reaction():
+            is_first = finding is _find_first_reaction(fate)
+            return _describe_reaction(finding, MESSAGE_NOUNS[fate.fault.kind] if is_first else "")
+        case f.Rejected() | f.Discarded() | f.InFlight() | f.Vanished() | f.Unsent():
+            return _describe_miss(fate.fault, finding)
+        case f.AnswersIgnored() | f.Contradicted() | f.SameOutputs():
+            return _describe_aftermath(finding)
+        case f.Lacking() | f.Obsolete():
+            return _describe_trial(finding)
+        case f.Ended() | f.Lasting() | f.Forgot() | f.Dormant():
+            return _describe_outage(fate.fault, finding)
+        case f.Unnoticed(is_at_rest=is_at_rest):
+            now = "the run has come to rest" if is_at_rest else "every goal holds"
+            return f"{now}, and {NO_VIOLATION}"
+        case f.TooEarly():
+            return "It is too early to tell"
+        case _:
+            assert_never(finding)
+
+
+def _find_first_reaction(fate: f.Fate) -> f.Reaction:
+    return next(each for each in fate.findings if isinstance(each, f.Reaction))
+
+
+def _name_kind(event: Event) -> str:
+    return type(event).__name__
+
+
+def _describe_replacement(finding: f.Received | f.SentAgain | f.Relayed, is_sequel: bool) -> str:
+    envelope = read_envelope(finding.arrival)
+    src, dst = envelope.src, envelope.dst
+    kind = _name_kind(envelope.message)
+    later = "later " if is_sequel else ""
+    match finding:
+        case f.Received(is_copy=True):
+            return f"another copy of it reached {dst}"
+        case f.Received():
+            return f"{dst} got an equal {kind} from {src} at another time"
+        case f.Relayed():
+            return f"{later}{src} relayed the same {kind} to {dst}"
+    trigger = _name_trigger(finding.sending)
+    if finding.is_equal:
+        return f"{later}{src} sent {kind} again {trigger}, and this time {dst} received it"
+    return f"{trigger}, {src} sent a new {format_value(envelope.message)}, which {dst} received"
+
+
+def _name_trigger(move: Move) -> str:
+    """Name the event on which a node acted, as in "after its Retry timer"."""
+    match move.result.action:
+        case Fire() as fire if is_choice(fire):
+            return "after a random choice"
+        case Fire(_, timer):
+            return f"after its {_name_kind(timer.bare)} timer"
+        case Deliver(envelope):
+            return f"on {_name_kind(envelope.message)} from {envelope.src}"
+        case Ask(_, Oracle()):
+            return "on a report of its failure detector"
+        case Ask(_, request):
+            return f"on the request {format_value(request)}"
+        case Tick():
+            return "as a new round began"
+    assert isinstance(move.action, Recover), "no other action runs a handler"
+    return "as it recovered"
+
+
+def _name_senders(arrivals: Iterable[Move]) -> str:
+    return name_nodes(read_envelope(arrival).src for arrival in arrivals)
+
+
+def _name_kinds(envelopes: Iterable[Envelope]) -> str:
+    return join_words(dict.fromkeys(_name_kind(each.message) for each in envelopes))
+
+
+def _describe_others(fate: f.Fate, finding: f.OthersAnswered | f.OthersSent) -> str:
+    """Begin a sentence with the nodes that stood in for a message or for its receiver."""
+    arrivals = finding.arrivals if isinstance(finding, f.OthersSent) else finding.answers
+    envelopes = [*map(read_envelope, arrivals)]
+    pid = envelopes[0].dst
+    got = f"got {_name_kinds(envelopes)} from {_name_senders(arrivals)}"
+    story = f"{got}, and {_describe_next(arrivals[-1])}"
+    if isinstance(finding, f.OthersSent):
+        return f"{pid} did without it: it {story}"
+    if len({each.src for each in envelopes}) * 2 > finding.asked:
+        absent = "it" if fate.fault.kind == "drop" else finding.absent
+        return f"A majority answered without {absent}: {pid} {story}"
+    return f"{pid} did not wait for {finding.absent}: it {story}"
+
+
+def _describe_next(arrival: Move) -> str:
+    if outputs := [output for _, output in list_outputs(arrival)]:
+        return f"went on to output {_name_outputs(outputs)}"
+    return f"went on to send {_name_kinds(arrival.result.step.sent)}"
+
+
+def _name_outputs(outputs: Sequence[Output]) -> str:
+    names = [*map(format_value, outputs[:MAX_OUTPUTS])]
+    rest = len(outputs) - MAX_OUTPUTS
+    return join_words([*names, f"{rest} more"] if rest > 0 else names)
+
+
+def _describe_progress(fate: f.Fate, finding: f.Produced | f.Answered | f.Reached) -> str:
+    if isinstance(finding, f.Reached):
+        progress = f"the goal {quote_title(caption(finding.goal, finding.label))} was reached"
+    elif isinstance(finding, f.Answered):
+        request = finding.request
+        asked = f"{request.pid}'s request {format_value(request.input)}"
+        progress = (
+            f"{asked} was answered with {format_value(request.reply)}, {_name_cause(finding)}"
+        )
+    else:
+        progress = f"{finding.pid} output {format_value(finding.output)}, {_name_cause(finding)}"
+    if finding is not fate.findings[0]:
+        return f"then {progress}" if fate.outcome == "ended" else f"the run went on, and {progress}"
+    return f"the run went on {_name_circumstance(fate.fault)}: {progress}"
+
+
+def _name_cause(finding: f.Produced | f.Answered) -> str:
+    """Name the most telling event that led to an output."""
+    if finding.timeout and isinstance(fire := finding.timeout.action, Fire):
+        return f"after {fire.pid}'s {_name_kind(fire.timer.bare)} timer"
+    if isinstance(finding, f.Produced) and finding.heard:
+        kinds = _name_kinds(map(read_envelope, finding.heard))
+        return f"after a round with {kinds} from {_name_senders(finding.heard)}"
+    match finding.move.result.action:
+        case Deliver(envelope):
+            return f"when {envelope.dst} got {_name_kind(envelope.message)} from {envelope.src}"
+        case Ask(pid, Oracle()):
+            return f"on a report of {pid}'s failure detector"
+        case Fire(pid, timer) as fire if not is_choice(fire):
+            return f"after {pid}'s {_name_kind(timer.bare)} timer"
+        case Recover(pid):
+            return f"as {pid} recovered"
+    return _name_trigger(finding.move)
+
+
+def _name_circumstance(fault: Fault) -> str:
+    if isinstance(fault.move.action, Crash):
+        return f"without {fault.move.action.pid}"
+    if fault.kind == "partition":
+        return "during the partition"
+    return "without it" if fault.kind == "drop" else "all the same"
+
+
+def _name_variables(changes: Sequence[f.Changed]) -> str:
+    """Name variables as in "variables term and vote", without their layers, to follow "its"."""
+    names = [*dict.fromkeys(name_field(each.name.rpartition(".")[2]) for each in changes)]
+    if not 0 < len(names) <= MAX_VARIABLES:
+        return "state"
+    return f"variable {names[0]}" if len(names) == 1 else f"variables {join_words(names)}"
+
+
+def _describe_reaction(reaction: f.Reaction, noun: str) -> str:
+    """Say what a node did on a message. Without a `noun`, that is the answer to another one."""
+    pid = reaction.pid
+    noun = noun or f"that {_name_kind(read_envelope(reaction.move).message)}"
+    if pid in reaction.move.after.world.down:
+        return f"{pid} crashed while it handled {noun}"
+    deeds = _list_deeds(reaction)
+    if reaction.is_changed is None:  # the state of a program is unknown
+        return f"on {noun}, {pid} {join_words(deeds) or 'sent nothing'}"
+    if reaction.is_changed or reaction.outputs:
+        return f"on {noun}, {pid} {_join_deeds(deeds)}"
+    if deeds:
+        return f"on {noun}, {pid} {deeds[0]}, and its state did not change"
+    if reaction.has_set_timers:
+        return f"on {noun}, {pid} only updated its timers"
+    return f"{pid} ignored {noun}: nothing changed"
+
+
+def _list_deeds(reaction: f.Reaction) -> list[str]:
+    deeds = [f"changed its {_name_variables(reaction.changes)}"] if reaction.is_changed else []
+    if reaction.move.result.step.sent:
+        deeds.append(_describe_sends(reaction))
+    if reaction.outputs:
+        deeds.append(f"output {_name_outputs(reaction.outputs)}")
+    return deeds
+
+
+def _join_deeds(deeds: list[str]) -> str:
+    """Join clauses with commas, since each may contain an "and"."""
+    *earlier, last = deeds
+    return ", ".join([*earlier, f"and {last}"]) if earlier else last
+
+
+def _describe_sends(reaction: f.Reaction) -> str:
+    sent = reaction.move.result.step.sent
+    again = " again" if reaction.is_repeat else ""
+    received = reaction.move.delivered
+    if received and all(each.dst == received.src for each in sent):
+        return f"answered with {_name_kinds(sent)}{again}"
+    kinds = group_by(lambda each: _name_kind(each.message), sent)
+    parts = (f"{kind} to {name_nodes(e.dst for e in group)}" for kind, group in kinds.items())
+    return f"sent {join_words(parts)}{again}"
+
+
+def _describe_miss(
+    fault: Fault, finding: f.Rejected | f.Discarded | f.InFlight | f.Vanished | f.Unsent
+) -> str:
+    """Say why a message has had no effect."""
+    if isinstance(finding, f.Unsent):
+        return "it was the adversary's own message, so nothing that a node had sent was lost here"
+    noun = MESSAGE_NOUNS[fault.kind]
+    match finding:
+        case f.Rejected(arrival=arrival, author=author):
+            proof = "MAC" if arrival.before.world.rules.model.auth == "mac" else "signature"
+            return f"{read_envelope(arrival).dst} rejected {noun}: it lacks {author}'s {proof}"
+        case f.Discarded(arrival=arrival):
+            return f"{read_envelope(arrival).dst} discarded {noun}: its handler failed on it"
+        case f.InFlight(envelope=envelope):
+            return f"{noun} has not reached {envelope.dst} yet"
+    return f"{noun} was lost or edited before it could arrive"
+
+
+def _describe_aftermath(finding: f.AnswersIgnored | f.Contradicted | f.SameOutputs) -> str:
+    match finding:
+        case f.AnswersIgnored(arrivals=arrivals):
+            envelopes = [*map(read_envelope, arrivals)]
+            receivers = name_nodes(each.dst for each in envelopes)
+            return f"{receivers} ignored that {_name_kinds(envelopes)}"
+        case f.Contradicted(arrivals=arrivals):
+            message = format_value(read_envelope(arrivals[0]).message)
+            return f"{_name_senders(arrivals)} sent it {message} instead"
+    nodes = "loyal nodes" if finding.has_traitors else "nodes"
+    example = f"{finding.pid}'s {format_value(finding.output)}"
+    return f"yet a replay without the fault gives the {nodes} the same outputs, such as {example}"
+
+
+def _describe_trial(finding: f.Lacking | f.Obsolete) -> str:
+    pid = finding.pid
+    if isinstance(finding, f.Obsolete):
+        return f"the lost message would now change none of {pid}'s variables"
+    would = f"change its {_name_variables(finding.changes)}"
+    if finding.outputs:
+        would = f"make it output {_name_outputs(finding.outputs)}"
+    return f"{pid} still lacks the lost message, which would {would}"
+
+
+def _describe_outage(fault: Fault, finding: f.Ended | f.Lasting | f.Forgot | f.Dormant) -> str:
+    action = fault.move.action
+    match finding:
+        case f.Ended(move=move):
+            return f"{_describe_repair(fault, move)} at event {move.step}"
+        case f.Lasting() if isinstance(action, Crash):
+            return f"{action.pid} is still down"
+        case f.Lasting():
+            return "the partition has not fully healed"
+        case f.Forgot(pid=pid, changes=changes):
+            lost = f"its {_name_variables(changes)}" if changes else "no variable"
+            return f"{pid} lost {lost} with its disk"
+    if isinstance(action, Crash):
+        return f"{finding.pid} has not reached this crash point"
+    return f"{finding.pid} still follows the protocol; the adversary can only speak in its name"
+
+
+def _describe_repair(fault: Fault, repair: Move) -> str:
+    match repair.action, fault.move.action:
+        case Recover(pid), _:
+            return f"{pid} recovered"
+        case _, Ask(pid, Accuse(who=who)):
+            return f"{pid} trusted {who} again"
+    assert isinstance(repair.action, Heal)
+    return "the partition healed"
