@@ -320,16 +320,18 @@ def never_changes(
     role: type[Role], field: str, *ids: str, unset: Any = None, label: str = ""
 ) -> Property:
     """Return the property that a field never changes once set, even across a crash."""
+    words = field.replace("_", " ")
 
     def check(old: Role, new: Role) -> Verdict:
         was = getattr(old, field)
         now = getattr(new, field)
         if was != unset and was != now:
-            return Clash(f"{old.pid}.{field} changed from {was} to {now}")
+            before, after = describe_distinctly([was, now])
+            return Clash(f"{old.pid}'s {words} changed from {before} to {after}")
         return True
 
-    doc = f"{role.__name__}.{field} never changes once it is set."
-    label = label or f"Write-once {field.replace('_', ' ')}"
+    doc = f"Each {role.__name__}'s {words} never changes once it is set."
+    label = label or f"Write-once {words}"
     return Property(
         f"{field}_never_changes", "between", check, ids, doc=doc, each=role, label=label
     )
@@ -337,14 +339,18 @@ def never_changes(
 
 def monotone(role: type[Role], field: str, *ids: str, label: str = "") -> Property:
     """Return the property that a field never decreases, even across a crash."""
+    words = field.replace("_", " ")
 
     def check(old: Role, new: Role) -> Verdict:
         was = getattr(old, field)
         now = getattr(new, field)
-        return now >= was or Clash(f"{old.pid}.{field} fell from {was} to {now}")
+        if now >= was:
+            return True
+        before, after = describe_distinctly([was, now])
+        return Clash(f"{old.pid}'s {words} fell from {before} to {after}")
 
-    doc = f"{role.__name__}.{field} never decreases."
-    label = label or f"Monotonic {field.replace('_', ' ')}"
+    doc = f"Each {role.__name__}'s {words} never decreases."
+    label = label or f"Monotonic {words}"
     return Property(f"{field}_monotone", "between", check, ids, doc=doc, each=role, label=label)
 
 

@@ -29,6 +29,7 @@ from playground.protocol import Event as ProtocolEvent
 from playground.protocol import Message, Pid
 from playground.protocol.crypto import unproved
 from playground.protocol.events import Emit
+from playground.protocol.model import Auth
 from playground.protocol.roles import variables
 from playground.session import spelling
 from playground.session.state import BrokenProperty, InFlightMessage, Outside, State
@@ -128,6 +129,11 @@ class StepRecord(Record):
     @property
     def note(self) -> str:
         return f"{self.mishap}: {self.detail}" if self.rejected or self.discarded else self.detail
+
+    @property
+    def plain_note(self) -> str:
+        """The note for players, without the Python error of a handler that failed."""
+        return "discarded: its handler fails" if self.discarded else self.note
 
     @property
     def envelope(self) -> Envelope | None:
@@ -296,15 +302,7 @@ def _find_mishap(
     if isinstance(action, CrashInStep):
         return None, _describe_interruption(before, result.state)
     if step.rejected:
-        auth = before.world.rules.model.auth
-        src, dst = step.rejected.src, step.rejected.dst
-        author = unproved(step.rejected.message, auth, dst)
-        if step.rejected.genuine and author is not None:
-            return (
-                "rejected",
-                f"bad tag ({auth}: {dst} can't verify that {author} sent its content)",
-            )
-        return "rejected", f"bad tag ({auth}: the forger has no key of {src})"
+        return "rejected", _describe_rejection(step.rejected, before.world.rules.model.auth)
     if step.discarded:
         return "discarded", "; ".join(map(str, step.discarded))
     if step.lost:
@@ -315,6 +313,16 @@ def _find_mishap(
     if went_down and not isinstance(result.action, Crash):
         return "crashed", f"{', '.join(went_down)} crashed in the middle of this event"
     return None, _describe_hidden_effect(result)
+
+
+def _describe_rejection(envelope: Envelope, auth: Auth) -> str:
+    """Say why a message fails authentication."""
+    author = unproved(envelope.message, auth, envelope.dst)
+    if envelope.genuine and author is not None:
+        return f"{envelope.dst} can't verify that {author} sent its content"
+    if auth == "channel":
+        return f"it did not come over {envelope.src}'s channel"
+    return f"it lacks {envelope.src}'s {'signature' if auth == 'sig' else 'MAC'}"
 
 
 def _describe_losses(before: World, result: Transition) -> str:

@@ -275,6 +275,11 @@ def style_prose(paragraph: str) -> Line:
     return line(*cells)
 
 
+def quote_code(sentence: str) -> str:
+    """Put each `key` or `command` in quotation marks, for a place that has no styles."""
+    return re.sub(r"`([^`\n]+)`", r"“\1”", sentence)
+
+
 _STRING_OR_SEPARATOR = re.compile(r'("(?:[^"\\]|\\.)*")|([,:]) ')
 """A quoted string, which is matched so that its spaces stay, or a separator before a space."""
 

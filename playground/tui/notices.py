@@ -7,6 +7,7 @@ from typing import Any
 
 from textual.notifications import Notification
 
+from playground.text.styled_text import quote_code
 from playground.tui.textual_internals import GuardedApp
 
 REDRAW_DELAY = 0.02
@@ -23,6 +24,7 @@ class Notices(GuardedApp):
 
         Redraw after it expires, because Textual does not repaint what it covered on a small screen.
         """
+        message = quote_code(message)
         seconds = self.NOTIFICATION_TIMEOUT if timeout is None else timeout
         now = monotonic()
         self._expiries = {text: end for text, end in self._expiries.items() if end > now}

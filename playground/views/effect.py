@@ -22,8 +22,9 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import MessageAction, advance
 from playground.text.elision import elide, elide_line
+from playground.text.layer_names import name_variable
 from playground.text.styled_text import Line, line, line_width, make_visible
-from playground.values import Record
+from playground.values import Record, replace
 from playground.views.event_text import event_text, is_refusal
 from playground.views.grouping import group_by
 from playground.views.node_rows import VariableRow, fit_value
@@ -144,10 +145,10 @@ def _list_clauses(
     trial: TriedStep, step: StepRecord, view: NodeView, detail: Detail
 ) -> list[Clause]:
     if step.rejected:
-        return [Clause(line(("reject it", "refusal"), ": its tag does not verify"))]
+        return [Clause(line(("reject it", "refusal"), f": {make_visible(step.detail)}"))]
     if step.discarded:
         return [Clause(line(("discard it", "refusal"), ": its handler fails"))]
-    clauses = _describe_changes(trial, step, view, detail.fields)
+    clauses = _describe_changes(trial, view, detail.fields)
     clauses += map(Clause, _describe_sends(step, detail.spelt))
     if step.told:
         _, output = step.told[0]
@@ -156,15 +157,16 @@ def _list_clauses(
         clauses.append(Clause(line(("crash", "bad"))))
     if clauses:
         return clauses
+    if step.changes:  # of variables that the card does not show
+        hidden = name_variable(trial.after.world.nodes[trial.pid], step.changes[0].field)
+        return [Clause(line(f"update {make_visible(hidden)}"))]
     if step.note and not step.unheard:  # a program's own account of the step
         return [Clause(line("act: ", make_visible(step.note)))]
     return [Clause(line(_describe_timers(trial, step)))]
 
 
-def _describe_changes(
-    trial: TriedStep, step: StepRecord, view: NodeView, most: int
-) -> list[Clause]:
-    """Name the changes that the card shows, or else the first one that it hides.
+def _describe_changes(trial: TriedStep, view: NodeView, most: int) -> list[Clause]:
+    """Name the changes that the card shows.
 
     Of the fields, at most `most` are named. Those that grew come first, as in "add p2 to votes",
     and the others share one clause, as in "set term to 2 and leader to p1".
@@ -175,14 +177,14 @@ def _describe_changes(
     was = node_view(trial.pid, None, trial.before) if view.status_changed else view
     if becomes := _describe_status(was.status, view.status):
         clauses.append(Clause(becomes))
-    changed = [row for row in view.rows if row.was is not None]
+    node = trial.after.world.nodes[trial.pid]
+    rows = (row for row in view.rows if row.was is not None)
+    changed = [replace(row, name=name_variable(node, row.name)) for row in rows]
     grown = [row for row in changed[:most] if row.grew]
     clauses += map(_describe_addition, grown)
     others = [row for row in changed if row not in grown]
     if others and len(grown) < most:
         clauses.append(_describe_settings(others, most - len(grown)))
-    if step.changes and not clauses:
-        clauses.append(Clause(line(f"update {make_visible(step.changes[0].field)}")))
     return clauses
 
 
@@ -190,7 +192,7 @@ def _describe_addition(row: VariableRow) -> Clause:
     assert row.listing and row.entry
     index, _ = row.entry
     entry = elide(make_visible(row.listing.items[index]), VALUE_COLUMNS)
-    return Clause(line("add ", (entry, "strong"), f" to {row.name.replace('_', ' ')}"))
+    return Clause(line("add ", (entry, "strong"), f" to {row.name}"))
 
 
 def _describe_settings(rows: Sequence[VariableRow], most: int) -> Clause:
@@ -215,7 +217,7 @@ def _describe_status(old: str, new: str) -> Line:
 
 def _describe_setting(row: VariableRow) -> Line:
     value = fit_value(row, VALUE_COLUMNS)
-    return line(f"{row.name.replace('_', ' ')} to ", (value, "strong"))
+    return line(f"{row.name} to ", (value, "strong"))
 
 
 def _describe_sends(step: StepRecord, spelt: bool) -> Iterator[Line]:

@@ -10,6 +10,7 @@ from playground.session.history import History
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.delta import change_label
+from playground.text.layer_names import name_variable
 from playground.text.property_names import name_in_sentence
 from playground.text.styled_text import Line, line, make_visible
 from playground.text.verdict import Verdict
@@ -98,7 +99,7 @@ def compare_steps(session: Session, where: str, there: str = "") -> list[Line]:
     history = session.history
     before = state_at(history, *session.moment(where))
     after = state_at(history, *session.moment(there)) if there else session.state
-    titles = {p.name: name_in_sentence(p) for p in session.properties}
+    titles = {p.name: name_in_sentence(p, short=True) for p in session.properties}
     return [*compare_states(before, after), *_compare_verdicts(before, after, titles)]
 
 
@@ -120,8 +121,8 @@ def _list_own_messages(title: str, state: State, other: State) -> Iterator[Line]
         yield line((f"{title}: {len(own)}", "strong"))
     for flight in own[:MAX_SHOWN_MESSAGES]:
         envelope = flight.envelope
-        link = f"{envelope.src}>{envelope.dst}"
-        yield line(f"  {flight.name} {event_text(envelope.message)} ", (link, "dim"))
+        link = f"{envelope.src} → {envelope.dst}"
+        yield line(f"  {event_text(envelope.message)} ", (link, "dim"))
 
 
 def _compare_verdicts(before: State, after: State, titles: dict[str, str]) -> Iterator[Line]:
@@ -147,7 +148,8 @@ def _compare_node(before: State, after: State, pid: str) -> Iterator[Line]:
     earlier = {name: value for name, value, _ in variables(before.world.nodes.get(pid, node))}
     for name, value, _ in variables(node):
         if (old := earlier.get(name, value)) != value:
-            yield line(f"  {name} ", (make_visible(change_label(old, value)), "now"))
+            change = make_visible(change_label(old, value))
+            yield line(f"  {name_variable(node, name)} ", (change, "now"))
     yield from _compare_timers(before, after, pid)
     yield from _compare_decisions(before, after, pid)
 

@@ -10,16 +10,21 @@ from playground.protocol.crypto import unproved
 from playground.protocol.execution import one_of_many
 from playground.session.schedule import why_not_deliverable
 from playground.session.state import InFlightMessage, Made, State
+from playground.text.layer_names import name_layer
 from playground.values import Record
 from playground.views.event_text import event_text, is_refusal, paper_label
 
 
 class Flag(NamedTuple):
-    """A remark on a message in flight. `subject` is the layer or the message that it names."""
+    """A remark on a message in flight. `subject` is the layer or the message that it names.
+
+    The stage has no paths and ids, and says only the `kind`, or the `plain` words if there are any.
+    """
 
     kind: Made | Literal["layer", "held", "bad tag"]
     text: str
     subject: str = ""
+    plain: str = ""
 
 
 class QueueRow(Record):
@@ -49,16 +54,16 @@ class QueueRow(Record):
 
 def queue_row(state: State, flight: InFlightMessage) -> QueueRow:
     envelope = flight.envelope
-    layer = one_of_many(state.world.nodes[envelope.dst], envelope.path)
+    receiver = state.world.nodes[envelope.dst]
     flags = []
-    if layer:
-        flags.append(Flag("layer", f"for {layer}", layer))
+    if path := one_of_many(receiver, envelope.path):
+        flags.append(Flag("layer", f"for {path}", path, name_layer(receiver, envelope.path)))
     if flight.held:
         flags.append(Flag("held", "held"))
     if flight.made:
         flags.append(Flag(flight.made, flight.origin, flight.source))
     if has_bad_tag(state.world, envelope):
-        flags.append(Flag("bad tag", "bad tag"))
+        flags.append(Flag("bad tag", "bad tag", plain="not authentic"))
     why = None if flight.held else why_not_deliverable(state, flight)
     message = envelope.message
     return QueueRow(

@@ -7,9 +7,9 @@ from math import ceil
 from playground.core import Fire
 from playground.protocol import Instant, Pid, Timer
 from playground.protocol.display import describe
-from playground.protocol.events import dotted
 from playground.session.spelling import spell
 from playground.session.state import State
+from playground.text.layer_names import add_layer, name_layer
 from playground.text.styled_text import format_short, make_visible
 from playground.values import Record, naturally
 
@@ -43,7 +43,7 @@ class TimerView(Record):
         return f"{self.text} {self.when}".rstrip()
 
     def __str__(self) -> str:
-        return f"{self.layer}.{self.brief}" if self.layer else self.brief
+        return add_layer(self.brief, self.layer)
 
 
 def timer_views(pid: Pid, before: State, now: State) -> tuple[TimerView, ...]:
@@ -64,7 +64,8 @@ def timer_view(state: State, pid: Pid, timer: Timer, new: bool = False) -> Timer
         when = f"at {format_short(_deadline(state, pid, timer))}"
     fire = Fire(pid, timer)
     bar = _countdown_bar(state, pid, timer)
-    return TimerView(fire, text, dotted(timer.path), when, new, spell(state, fire), bar)
+    layer = name_layer(state.world.nodes[pid], timer.path)
+    return TimerView(fire, text, layer, when, new, spell(state, fire), bar)
 
 
 def _countdown_bar(state: State, pid: Pid, timer: Timer) -> str:

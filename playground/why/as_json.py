@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from playground.core import Ask
+from playground.core import Ask, World
 from playground.session.requests import ClientRequest
 from playground.values import text
 from playground.why.cycles import Preemption
@@ -29,7 +29,7 @@ def to_json(found: Explanation) -> dict[str, Any]:
         "step": found.step,
         "message": found.message,
         "bug": found.blame.bug if found.blame else None,
-        "facts": [*map(_fact_json, found.facts)],
+        "facts": [_fact_json(fact, found.run.last.world) for fact in found.facts],
         "faults": _faults_json(found.faults, found.needed),
         "also_enough": [[fault.move.step for fault in faults] for faults in found.alternatives],
         "known_bug": _bug_json(found.bug) if found.bug else None,
@@ -51,14 +51,14 @@ def to_json(found: Explanation) -> dict[str, Any]:
     }
 
 
-def _fact_json(fact: Fact) -> dict[str, Any]:
+def _fact_json(fact: Fact, world: World) -> dict[str, Any]:
     return {
         "step": fact.step,
         "kind": fact.kind,
         "node": fact.pid,
         "field": fact.name or None,
         "value": None if fact.kind == "down" else text(fact.value),
-        "text": describe_fact(fact),
+        "text": describe_fact(fact, world),
     }
 
 

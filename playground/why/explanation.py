@@ -152,10 +152,13 @@ class Explanation:
             steps.add(self.step)
         return tuple(sorted(steps - {0}))
 
-    def rows(self, verdict: bool = True) -> list[Row]:
-        """Return the explanation as styled text, without its first lines if `verdict` is false."""
-        opening = describe_verdict(self) if verdict else ()
-        return [*opening, *describe_causes(self)]
+    def rows(self, verdict: bool = True, shows_code: bool = True) -> list[Row]:
+        """Return the explanation as styled text, without its first lines if `verdict` is false.
+
+        Unless it `shows_code`, it has neither the source of a rule nor a property's fixed name.
+        """
+        opening = describe_verdict(self, shows_code) if verdict else ()
+        return [row for row in (*opening, *describe_causes(self)) if shows_code or not row.is_code]
 
     @property
     def lines(self) -> list[str]:

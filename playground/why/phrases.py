@@ -31,18 +31,20 @@ from playground.core import (
     Replay,
     SetClock,
     Tick,
+    World,
 )
 from playground.core.assumptions import name_breaches
-from playground.protocol import Event, Input, Message, Output
+from playground.protocol import Event, Input, Message, Output, Pid, Role
 from playground.protocol.detector import Accuse, Oracle
 from playground.protocol.events import Crashed, Emit, Send
-from playground.session.spelling import make_corrupt_command, spell, spell_links
+from playground.session.spelling import make_corrupt_command, spell_links
 from playground.session.transitions import CrashInStep, Transition
 from playground.session.verbs import StepVerb, find_verb, inflect
 from playground.text.commands import CorruptCommand
 from playground.text.delta import format_delta
 from playground.text.elision import elide
 from playground.text.english import join_words
+from playground.text.layer_names import name_field, name_variable
 from playground.text.signatures import format_labelled
 from playground.text.styled_text import clip, width
 from playground.values import naturally, text
@@ -102,48 +104,60 @@ def _shorten(whole: str) -> str:
     return f"{clip(whole, VALUE_COLUMNS - 1).removesuffix('…')}…"
 
 
-def describe_facts(facts: Sequence[Fact]) -> str:
+def describe_facts(facts: Sequence[Fact], world: World) -> str:
     """Describe facts about one node, naming it once where that reads well."""
-    predicates = [*map(_describe_predicate, facts)]
+    predicates = [_describe_predicate(fact, world) for fact in facts]
     if all(predicates):
         return f"{facts[0].pid} {join_words(predicates)}"
-    return ", ".join(map(describe_fact, facts))
+    return ", ".join(describe_fact(fact, world) for fact in facts)
 
 
-def describe_fact(fact: Fact) -> str:
-    """State a fact, as in "p1 crashes" or "a1.promised = 2"."""
+def describe_fact(fact: Fact, world: World) -> str:
+    """State a fact, as in "p1 crashes" or "a1 sets promised to 2"."""
     pid = fact.pid
-    name = fact.name
     value = fact.value
-    if predicate := _describe_predicate(fact):
+    if predicate := _describe_predicate(fact, world):
         return f"{pid} {predicate}"
-    if fact.kind == "clock":
-        return f"{pid}'s clock shows {format_value(value)}"
     if isinstance(value, Envelope):
         return f"{format_value(value.message)} from {pid} to {value.dst} is in flight"
-    is_long = fact.kind == "field" and width(format_labelled(value)) > VALUE_COLUMNS
-    if is_long and (delta := format_delta(fact.was, value, format_labelled)):
-        return f"{pid}.{name} changes by {_shorten(delta)}"
-    return f"{pid}.{_parenthesize_list(name)} = {format_value(value)}"
+    return f"{pid}'s clock shows {format_value(value)}"
 
 
-def _parenthesize_list(name: str) -> str:
-    """Keep a name with commas together, as in "a1.(ballot, value)"."""
-    return f"({name})" if "," in name else name
+def name_possession(world: World, pid: Pid, name: str) -> str:
+    """Name a node's variable, which is given by its dotted name: "p1's voted for"."""
+    return f"{pid}'s {name_variable(world.nodes[pid], name)}"
 
 
-def _describe_predicate(fact: Fact) -> str:
-    """Say what the node does, as in "crashes". Return "" if the fact is about a state."""
+def _describe_predicate(fact: Fact, world: World) -> str:
+    """Say what the node does, as in "crashes". Return "" for a clock or a message in flight."""
     value = fact.value
     if fact.kind == "down" or isinstance(value, Crashed):
         return inflect(StepVerb.CRASH).present
-    if fact.kind == "clock" or fact.name or isinstance(value, Envelope):
+    if fact.kind == "clock" or isinstance(value, Envelope):
         return ""
+    if fact.fields:
+        return _describe_fields(fact, world.nodes[fact.pid])
     if type(value) is tuple and len(value) == 2:  # an event in one instance of a layer
         instance, event = value
         if isinstance(event, Event):
             return f"{_describe_event(event)} in instance {format_value(instance)}"
     return _describe_event(value)
+
+
+def _describe_fields(fact: Fact, node: Role) -> str:
+    """Say which values a node's variables take, as in "sets promised to 2"."""
+    names = [name_variable(node, name) for name in fact.fields]
+    value = fact.value
+    if len(names) > 1:  # observed together, so not all of them need have changed
+        pairs = zip(names, value, strict=True)
+        return f"has {join_words(f'{name} {format_value(each)}' for name, each in pairs)}"
+    [name] = names
+    if not fact.step:
+        return f"starts with {name} {format_value(value)}"
+    is_long = fact.kind == "field" and width(format_labelled(value)) > VALUE_COLUMNS
+    if is_long and (delta := format_delta(fact.was, value, format_labelled)):
+        return f"changes {name} by {_shorten(delta)}"
+    return f"sets {name} to {format_value(value)}"
 
 
 def _describe_event(event: Any) -> str:
@@ -201,9 +215,23 @@ def describe_move(move: Move) -> str:
         case SetClock() as setting:
             return _describe_clock_setting(setting)
         case Drop() | Duplicate() | Edit() | Replay() | Forge() | Cut() | Corrupt() | None:
-            return f"the command `{spell(move.before, move.action)}` runs"
+            return _describe_interference(move)
         case other:
             assert_never(other)
+
+
+def _describe_interference(move: Move) -> str:
+    """Describe what the user does to a message, a link or a node."""
+    does = find_present_tense(move)
+    match move.action:
+        case Cut(links):
+            return f"the network {does}: {spell_links(links)}"
+        case Corrupt(pid):
+            command = make_corrupt_command(move.before, move.action)
+            return f"{pid} {does}{_describe_strategy(command)}"
+    if envelope := _find_envelope(move):
+        return f"{format_value(envelope.message)} from {envelope.src} to {envelope.dst} {does}"
+    return f"a message {does}"
 
 
 def _describe_clock_setting(setting: SetClock) -> str:
@@ -262,12 +290,16 @@ def describe_replies(messages: Sequence[Envelope], pid: str, finished: bool) -> 
 
 def find_envelope(fault: Fault) -> Envelope | None:
     """Return the message that a fault concerns, as it is after an edit, or None."""
-    action = fault.move.result.action
+    return _find_envelope(fault.move)
+
+
+def _find_envelope(move: Move) -> Envelope | None:
+    action = move.result.action
     if isinstance(action, Forge | Replay):
         return action.envelope
     if isinstance(action, Edit):
-        return fault.move.result.step.sent[0]
-    return fault.move.flight.envelope if fault.move.flight else None
+        return move.result.step.sent[0]
+    return move.flight.envelope if move.flight else None
 
 
 def name_contents(envelopes: Sequence[Envelope]) -> str:
@@ -293,15 +325,8 @@ def describe_faults(faults: Sequence[Fault]) -> str:
         return f"{describe_move(move)}, which the model excludes"
     if kind == "timing":
         return f"the run has {join_words(name_breaches(move.breaches))}"
-    does = find_present_tense(move)
-    match move.action:
-        case Crash(pid) | CrashInStep(pid) if kind == "crash point":
-            return f"{pid} is set to crash the next time that it acts"
-        case Corrupt(pid):
-            command = make_corrupt_command(move.before, move.action)
-            return f"{pid} {does}{_describe_strategy(command)}"
-        case Cut(links):
-            return f"the network {does}: {spell_links(links)}"
+    if kind == "crash point" and isinstance(move.action, Crash | CrashInStep):
+        return f"{move.action.pid} is set to crash the next time that it acts"
     return describe_move(move)
 
 
@@ -313,9 +338,10 @@ def describe_message_fault(fault: Fault) -> str:
 
 
 def _describe_strategy(command: CorruptCommand) -> str:
+    strategy = name_field(command.strategy)
     if command.to:
-        return f" ({command.strategy} to={','.join(command.to)})"
-    return f" ({command.strategy})" if command.strategy else ""
+        return f" ({strategy} towards {name_nodes(command.to)})"
+    return f" ({strategy})" if strategy else ""
 
 
 def compare_results(wrong: Transition, right: Transition, facts: Sequence[Fact]) -> Iterator[str]:
@@ -324,18 +350,20 @@ def compare_results(wrong: Transition, right: Transition, facts: Sequence[Fact])
     Variables that are among the `facts` come first, since only the first differences are shown.
     Then follow messages and outputs, and then the other variables.
     """
+    world = wrong.state.world
     changes = {
         (variable.pid, variable.dotted): contrast_values(value, correct)
-        for variable, correct, value in list_changes(right.state.world, wrong.state.world)
+        for variable, correct, value in list_changes(right.state.world, world)
     }
     for fact in facts:
         if fact.kind == "field" and (change := changes.pop((fact.pid, fact.name), None)):
-            yield f"{fact.pid}.{fact.name} {change}"
+            yield f"{name_possession(world, fact.pid, fact.name)} {change}"
     with_bug = Counter(_list_effects(wrong))
     without_bug = Counter(_list_effects(right))
     yield from _describe_effects(with_bug - without_bug, negated=False)
     yield from _describe_effects(without_bug - with_bug, negated=True)
-    yield from (f"{pid}.{name} {change}" for (pid, name), change in changes.items())
+    for (pid, name), change in changes.items():
+        yield f"{name_possession(world, pid, name)} {change}"
 
 
 def contrast_values(value: Any, correct: Any) -> str:

@@ -20,13 +20,14 @@ MARGIN = 7
 
 class Row(NamedTuple):
     """A line with the step that it is about, if any, and the indentation of its continuation.
-    `also` are further steps that it stands for.
+    `also` are further steps that it stands for. One that `is_code` names or quotes source code.
     """
 
     text: Line
     step: int | None = None
     indent: int = 2
     also: tuple[int, ...] = ()
+    is_code: bool = False
 
 
 def make_row(*cells: str | Cell, step: int | None = None, indent: int = 2) -> Row:

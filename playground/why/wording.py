@@ -15,13 +15,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
+from playground.core import World
 from playground.protocol import Input
 from playground.protocol.events import Crashed
 from playground.session.outlook import Outlook
 from playground.session.session import Session
 from playground.session.verdicts import run_to_end
 from playground.text.english import add_full_stop, format_count, join_words
-from playground.text.property_names import quote_full_title, quote_title
+from playground.text.layer_names import name_field
+from playground.text.property_names import caption, quote_full_title, quote_title
 from playground.text.verdict import Verdict
 from playground.views.progress import list_rows
 from playground.why import phrases
@@ -32,7 +34,6 @@ from playground.why.known_bug import Decisive
 from playground.why.lost_state import LostState
 from playground.why.phrases import format_value, name_nodes, name_steps
 from playground.why.races.wording import describe_race
-from playground.why.replies import Replies
 from playground.why.rows import (
     MARGIN,
     MAX_CODE_LINES,
@@ -81,7 +82,7 @@ def describe_unknown(session: Session, name: str | None = None) -> str:
     outlook = Outlook(unknown=run_to_end(session.judge()).unknown)
     rows = list_rows(session, session.state, outlook)
     unknown = [row for row in rows if row.word == "unknown" and wanted in (None, row.name)]
-    titles = [quote_full_title(row.name, row.label) for row in unknown]
+    titles = [quote_title(row.caption) for row in unknown]
     return unknown[0].make_verdict(titles).format_sentence() if unknown else ""
 
 
@@ -96,9 +97,11 @@ def make_verdict(found: Explanation, title: str) -> Verdict:
     return verdict._replace(detail="; ".join(told))
 
 
-def describe_verdict(found: Explanation) -> Iterator[Row]:
+def describe_verdict(found: Explanation, shows_code: bool) -> Iterator[Row]:
     """Yield what has failed, and why that is not an ordinary bug, if it is not."""
-    verdict = make_verdict(found, quote_full_title(found.failed.name, found.failed.label))
+    name, label = found.failed.name, found.failed.label
+    title = quote_full_title(name, label) if shows_code else quote_title(caption(name, label))
+    verdict = make_verdict(found, title)
     if found.ended:
         verdict = verdict._replace(scope=f"earlier (at event {found.step}) {verdict.scope}")
     claim = verdict.format_claim()
@@ -112,7 +115,7 @@ def describe_verdict(found: Explanation) -> Iterator[Row]:
 def describe_causes(found: Explanation) -> Iterator[Row]:
     """Yield all findings that follow the verdict."""
     moves = {move.step: move for move in found.run.moves}
-    yield from _describe_facts(found.facts, found.replies, moves)
+    yield from _describe_facts(found, moves)
     if found.cycle and not found.waits:
         yield from _describe_cycle(found.cycle, found.preemptions)
     # `escapes` is the length of a fair continuation that reaches the goal, if one does.
@@ -154,17 +157,18 @@ def _describe_requirements(found: Explanation, moves: dict[int, Move]) -> Iterat
         what = "the state on any one of these lines" if found.lost[1:] else "this state"
         also = ", and the faults end" if any(lost.repaired for lost in found.lost) else ""
         yield make_heading(f"{outcome} if {what} survives the crash{also}:")
-        yield from limit_rows([_describe_loss(lost) for lost in found.lost], MAX_NODES)
+        losses = [_describe_loss(lost, found.run.last.world) for lost in found.lost]
+        yield from limit_rows(losses, MAX_NODES)
 
 
-def _describe_facts(
-    facts: list[Fact], replies: list[Replies], moves: dict[int, Move]
-) -> Iterator[Row]:
+def _describe_facts(found: Explanation, moves: dict[int, Move]) -> Iterator[Row]:
     """Yield a row for the facts of each step and node, with the event that led to them."""
+    facts = found.facts
+    world = found.run.last.world
     groups: dict[tuple[int, str], list[Fact]] = {}
     for fact in facts:
         groups.setdefault((fact.step, fact.pid), []).append(fact)
-    replies_by_step = {each.step: each for each in replies}
+    replies_by_step = {each.step: each for each in found.replies}
     rows = []
     for (step, pid), same in groups.items():
         cause = ""
@@ -173,7 +177,7 @@ def _describe_facts(
             cause = f" ({phrases.describe_replies(replied.messages, pid, replied.finished)})"
         elif step and not any(map(_is_own_cause, same)):
             cause = f" ({phrases.describe_cause(moves[step], pid)})"
-        rows.append(cite(step, phrases.describe_facts(same), (cause, "dim")))
+        rows.append(cite(step, phrases.describe_facts(same, world), (cause, "dim")))
     if rows:
         yield make_heading("The facts that clash:" if len(facts) > 1 else "The fact behind it:")
         yield from limit_rows(rows, MAX_FACTS)
@@ -187,7 +191,7 @@ def _is_own_cause(fact: Fact) -> bool:
 def _describe_cycle(cycle: list[Move], preemptions: list[Preemption]) -> Iterator[Row]:
     """Yield the steps of a livelock's cycle, with who preempts whom, or else what is sent in it."""
     before, after = cycle[0].before.world, cycle[-1].after.world
-    grown = sorted({variable.name for variable, _, _ in list_changes(before, after)})
+    grown = sorted({name_field(variable.name) for variable, _, _ in list_changes(before, after)})
     apart = f", apart from higher numbers in {join_words(grown)}" if grown else ""
     span = f"Events {cycle[0].step} to {cycle[-1].step}"
     yield make_heading(f"{span} form a cycle: they end in the state in which they began{apart}.")
@@ -294,8 +298,8 @@ def _group_faults(faults: list[Fault]) -> Iterator[Row]:
 
 def _describe_bug(found: Explanation, bug: Decisive, moves: dict[int, Move]) -> Iterator[Row]:
     """Say where the correct code avoids the failure, what it does there, and how its rule reads."""
-    # `bug.steps` are the steps at which the correct code avoids the failure, and `bug.bug` is the
-    # bug's name. The user's own change need not be wrong, so it gets neutral words.
+    # `bug.steps` are the steps at which the correct code avoids the failure. The user's own change
+    # need not be wrong, so it gets neutral words.
     code = "original" if bug.is_change else "correct"
     noun = "change" if bug.is_change else "bug"
     if bug.error:
@@ -305,9 +309,7 @@ def _describe_bug(found: Explanation, bug: Decisive, moves: dict[int, Move]) -> 
         return
     if not bug.steps:
         same = "misses the goal" if found.stalled else "violates the property"
-        yield make_heading(
-            f"In this schedule the {code} code {same} too, without the {noun} {bug.bug}."
-        )
+        yield make_heading(f"In this schedule the {code} code {same} too, without the {noun}.")
         return
     first = bug.steps[0]
     remedy = "reaches the goal" if found.stalled else "avoids the violation"
@@ -323,7 +325,7 @@ def _describe_bug(found: Explanation, bug: Decisive, moves: dict[int, Move]) -> 
             more = "; …" if len(differences) > MAX_DIFFERENCES else ""
             yield cite(None, f"with the {noun}, ", "; ".join(differences[:MAX_DIFFERENCES]), more)
     if bug.rule:
-        yield from _describe_rule(bug.rule, noun, code)
+        yield from (row._replace(is_code=True) for row in _describe_rule(bug.rule, noun, code))
 
 
 def _describe_other_steps(bug: Decisive, last: int) -> str:
@@ -359,6 +361,9 @@ def _describe_rule(rule: Rule, wrong: str, right: str) -> Iterator[Row]:
             yield make_row((head, tag), cell, indent=len(head) + CODE_INDENT)
 
 
-def _describe_loss(lost: LostState) -> Row:
-    fields = [f"{lost.pid}.{name} = {format_value(value)}" for name, value in lost.fields]
+def _describe_loss(lost: LostState, world: World) -> Row:
+    fields = [
+        f"{phrases.name_possession(world, lost.pid, name)} {format_value(value)}"
+        for name, value in lost.fields
+    ]
     return cite(lost.step, join_words(fields, "and" if lost.together else "or"))

@@ -349,7 +349,7 @@ def ballots_never_fall(before: System, after: System) -> Verdict:
         for field in ("read_ballot", "impose_ballot"):
             was, now = getattr(old[new.pid], field), getattr(new, field)
             if now < was:
-                return Clash(f"{new.pid}.{field} fell from {was} to {now}")
+                return Clash(f"{new.pid}'s {field.replace('_', ' ')} fell from {was} to {now}")
     return True
 
 

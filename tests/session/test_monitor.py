@@ -162,9 +162,9 @@ def test_a_property_of_two_worlds_sees_both() -> None:
 
 def test_a_property_of_each_node_sees_it_before_and_after() -> None:
     falls = asked(monotone(Dial, "shows"), setting("d", 4), setting("e", 1), setting("d", 3))
-    assert [str(v) for v in falls] == ["True", "True", "d.shows fell from 4 to 3"]
+    assert [str(v) for v in falls] == ["True", "True", "d's shows fell from 4 to 3"]
     once = asked(never_changes(Dial, "shows", unset=0), setting("d", 4), setting("d", 5))
-    assert [str(v) for v in once] == ["True", "d.shows changed from 4 to 5"]
+    assert [str(v) for v in once] == ["True", "d's shows changed from 4 to 5"]
 
 
 def test_a_property_of_each_node_is_one_of_the_whole_system_too() -> None:

@@ -183,7 +183,7 @@ def test_the_other_order_may_violate_what_the_protocol_does_not_promise():
 def test_messages_that_change_receivers_are_no_replacement_of_one_by_another():
     gained = Effect(Decide("A"), "p1"), Effect(Decide("B"), "p2")
     spared = Effect(Decide("B"), "p1"), Effect(Decide("A"), "p2")
-    assert describe_difference(Difference("c", gained, spared)) == (
+    assert describe_difference(Difference("c", gained, spared), played("paxos").world) == (
         "then c would send Decide A to p1 and send Decide B to p2, "
         "and would not send Decide B to p1 or send Decide A to p2"
     )

@@ -304,7 +304,7 @@ class FieldRow(Horizontal):
         if field.choices:
             chosen = field.value.split(",") if field.many else [field.value]
             kind = Dial if field.dial else Picks
-            self.entry = kind(field.choices, chosen, field.many)
+            self.entry = kind(field.choices, chosen, field.many, field.labels)
         else:
             self.entry = TextEntry(field.value, before)
         self.hint = Static("", classes="hint -side" if field.choices else "hint", markup=False)

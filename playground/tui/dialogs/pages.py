@@ -9,7 +9,7 @@ from playground.protocol.roles import variables
 from playground.session.requests import MAX_REQUESTS
 from playground.session.session import Session
 from playground.session.state import State, cost
-from playground.text.property_names import literature_ids
+from playground.text.property_names import distinct_label, literature_ids
 from playground.text.signatures import drop_lone_commas
 from playground.text.styled_text import line, make_visible, style_prose, width
 from playground.text.terms import TERMS
@@ -56,9 +56,9 @@ def _property_items(row: PropertyRow) -> list[Item]:
     is_violated = row.word == "violated"
     value = f":goto {row.step}" if is_violated else ""
     ids = "".join(f" {each}" for each in literature_ids(row.label, row.ids))
-    head = line(
-        (f"{row.sign} {row.word:<9}", tag), (make_visible(row.title), "strong"), (ids, "dim")
-    )
+    name = f" ({row.name})" if distinct_label(row.name, row.label) else ""  # commands take it
+    title = (make_visible(row.caption), "strong")
+    head = line((f"{row.sign} {row.word:<9}", tag), title, (name + ids, "dim"))
     items = [Item(head, value)]
     if row.waived:
         items.append(Item(line("    ", (WAIVED_VERDICT, tag))))

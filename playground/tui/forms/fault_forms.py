@@ -13,6 +13,7 @@ from playground.session.session import Session
 from playground.session.spelling import spell_timer
 from playground.text.commands import RecoverCommand
 from playground.text.errors import BadInput
+from playground.text.layer_names import name_timer
 from playground.text.node_names import groups_text, link_text, name_text
 from playground.tui.forms.form import (
     Form,
@@ -40,15 +41,17 @@ def fire_form(session: Session, values: Values) -> Form:
     timers = choosing or naturally(session.world.timers)
     if not timers:
         raise BadInput("no timer is set")
-    by_label = {spell_timer(Fire(pid, timer)): (pid, timer) for pid, timer in timers}
+    spelt = {spell_timer(Fire(pid, timer)): (pid, timer) for pid, timer in timers}
 
-    def rank(label: str) -> tuple[bool, bool]:
+    def rank(choice: str) -> tuple[bool, bool]:
         """Prefer a timer that can fire, and then one of the selected node."""
-        pid, timer = by_label[label]
+        pid, timer = spelt[choice]
         return (pid, timer) in enabled, pid == values.get("pid")
 
-    first = max(by_label, key=rank)
-    field = choice_field("timer", "timer", list(by_label), {"timer": first, **values})
+    first = max(spelt, key=rank)
+    nodes = session.world.nodes
+    names = {each: f"{pid} {name_timer(nodes[pid], timer)}" for each, (pid, timer) in spelt.items()}
+    field = choice_field("timer", "timer", names, {"timer": first, **values})
     return Form(title, (field,), lambda v: f"{verb} {v.get('timer', '')}")
 
 

@@ -38,6 +38,7 @@ class FormField:
     value    its initial value; multiple choices are separated by commas
     hint     a description of the valid values
     choices  the values to choose from; () for free text
+    labels   how choices are shown, if not as they are
     many     whether several choices may be selected
     steers   whether other fields depend on it
     dial     whether the selected choice is shown first, for reading at a distance
@@ -55,6 +56,7 @@ class FormField:
     dial: bool = False
     check: Callable[[str], object] = str
     recent: tuple[str, ...] = ()
+    labels: Mapping[str, str] = Map()
 
 
 @dataclass(frozen=True)
@@ -88,9 +90,18 @@ FormMaker = Callable[[Session, Values], Form]
 
 
 def choice_field(
-    key: str, name: str, choices: Sequence[str], values: Values, steers: bool = False
+    key: str,
+    name: str,
+    choices: Sequence[str] | Mapping[str, str],
+    values: Values,
+    steers: bool = False,
 ) -> FormField:
-    """Return a single-choice field, set to the first choice unless `values` selects another."""
+    """Return a single-choice field, set to the first choice unless `values` selects another.
+
+    A mapping gives each choice a label, which is shown in its place.
+    """
+    labels = Map(choices) if isinstance(choices, Mapping) else Map[str, str]()
+    choices = tuple(choices)
     value = values.get(key, "")
     if value not in choices:
         value = choices[0] if choices else ""
@@ -99,7 +110,7 @@ def choice_field(
         if chosen not in choices:
             raise BadInput(describe_unknown(name, chosen, choices))
 
-    return FormField(key, name, value, choices=tuple(choices), steers=steers, check=check)
+    return FormField(key, name, value, choices=choices, steers=steers, check=check, labels=labels)
 
 
 def multi_choice_field(

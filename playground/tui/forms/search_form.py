@@ -21,8 +21,9 @@ from playground.search.request import (
 from playground.session.playback.conditions import example_conditions
 from playground.session.playback.conditions import read as read_condition
 from playground.session.session import Session
-from playground.text.property_names import full_title
-from playground.text.styled_text import Line, line, make_visible, style_prose
+from playground.text.layer_names import name_field
+from playground.text.property_names import short_titles
+from playground.text.styled_text import Line, style_prose
 from playground.tui.forms.form import Form, FormField, Values, choice_field, text_field
 
 ANY_PROPERTY = "any"
@@ -87,9 +88,9 @@ def _read_changed_limits(values: Values, defaults: Mapping[str, Any]) -> Map[str
 
 
 def search_preview(session: Session, _: Form, values: Values) -> list[Line]:
-    """Describe the chosen property, since its fixed name may not be the one in the literature."""
+    """Describe the chosen property."""
     return [
-        line((f"{make_visible(full_title(p.name, p.label))}  ", "strong"), *style_prose(p.doc))
+        style_prose(p.doc)
         for p in session.properties
         if p.name == values.get("what") and values["kind"] not in (SHOWPIECE, CONDITION)
     ]
@@ -107,7 +108,8 @@ def _target_names(session: Session, kind: str) -> list[str]:
 
 def _target_field(session: Session, kind: str, values: Values) -> FormField:
     if kind != CONDITION:
-        names = _target_names(session, kind)
+        titles = {} if kind == SHOWPIECE else short_titles(session.properties)
+        names = {name: titles.get(name, name_field(name)) for name in _target_names(session, kind)}
         return choice_field("what", "which", names, values, steers=kind == SHOWPIECE)
     example = f"{session.world.rules.pids[0]} down"
     value = values.get("what", example)

@@ -19,7 +19,8 @@ from playground.catalog.settings import create_nodes, parse_settings
 from playground.protocol import Layers
 from playground.text.english import join_words
 from playground.text.errors import BadInput
-from playground.text.property_names import full_titles
+from playground.text.layer_names import name_field
+from playground.text.property_names import short_titles
 from playground.text.styled_text import Line, line, make_visible, style_prose
 from playground.tui.forms.form import Form, FormField, Values, choice_field, text_field, typed_field
 from playground.values import text
@@ -61,7 +62,7 @@ def _make_bug_field(protocol: ProtocolFile, current: Mapping[str, Any], shown: V
     # A mask says why a bug or change cannot show, and `needs` has the settings that let it.
     suggested = protocol.find_mask({}).needs.get("bug", NO_BUG)
     present = [bug.name for bug in map(protocol.find_bug, (current, shown)) if bug]
-    choices = list(dict.fromkeys([NO_BUG, *protocol.bugs, suggested, *present]))
+    choices = {name: name_field(name) for name in (NO_BUG, *protocol.bugs, suggested, *present)}
     chosen = protocol.find_bug(shown)
     label = "bug or change" if protocol.changes else "known bug"
     return choice_field("bug", label, choices, {"bug": chosen.name if chosen else NO_BUG})
@@ -108,7 +109,7 @@ def setup_preview(protocol: ProtocolFile, form: Form, values: Values) -> list[Li
     if bug and bug.changes:
         about = " ".join(map(_describe_change, bug.changes))
     elif bug:
-        broken = full_titles(map(protocol.property, bug.breaks))
+        broken = short_titles(map(protocol.property, bug.breaks))
         about = f"{bug.doc} Violates {', '.join(broken.values())}."
     masked = make_visible(protocol.find_mask(setup).describe("form"))
     warning = [line((masked, "warn"))] if masked else []

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from playground.session.branch import Branch
 from playground.text import commands as c
 from playground.text.errors import BadInput
+from playground.text.layer_names import name_field
 from playground.text.styled_text import Line, line, make_visible
 from playground.tui import host
 from playground.tui.gestures.auto_run import AutoRun
@@ -260,7 +261,7 @@ def _locate_in_trace(answer: SearchReport, step: int | None) -> str:
 def _showpiece_line(piece: Showpiece) -> Line:
     left = f" Outside the model: {', '.join(piece.leaves)}." if piece.leaves else ""
     return line(
-        (f"{piece.name:<{SHOWPIECE_COLUMNS}} ", "name"),
+        (f"{name_field(piece.name):<{SHOWPIECE_COLUMNS}} ", "name"),
         (make_visible(piece.about), "dim"),
         (left, "warn"),
     )

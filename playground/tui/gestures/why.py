@@ -36,6 +36,7 @@ WIDEST_COLUMNS = 116
 
 OTHER_ORDER_KEY = "o"
 OTHER_ORDER = "other order"
+SHOW_CODE = "show code"
 
 
 class _Answer(NamedTuple):
@@ -152,8 +153,10 @@ class Why(GesturePart):
     def _say_no_failure(self, name: str) -> None:
         self.play.notice(why.describe_no_failure(self.session, name), wrong=False)
 
-    def _open(self, found: why.Explanation) -> None:
-        items = _list_items(found.rows())
+    def _open(self, found: why.Explanation, shows_code: bool = False) -> None:
+        items = _list_items(found.rows(shows_code=shows_code))
+        if found.bug and found.bug.rule and not shows_code:
+            items.append(pick_screen.Item(line(("Show the code that differs", "key")), SHOW_CODE))
         titles = short_titles(self.session.properties)
         if self.session.state.step >= found.step:  # the others may not have failed before that
             for other in found.others:
@@ -174,6 +177,8 @@ class Why(GesturePart):
     def _follow(self, choice: str | None) -> None:
         if choice == OTHER_ORDER:
             self._play_other_order()
+        elif choice == SHOW_CODE and self._answer:
+            self._open(self._answer.found, shows_code=True)
         else:
             self._dialogs.run_choice(choice)
 

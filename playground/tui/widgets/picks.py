@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import ClassVar
 
@@ -39,9 +39,12 @@ class Picks(Widget, can_focus=True):
         def control(self) -> Picks:
             return self.picks
 
-    def __init__(self, choices: Sequence[str], chosen: Sequence[str], many: bool) -> None:
+    def __init__(
+        self, choices: Sequence[str], chosen: Sequence[str], many: bool, labels: Mapping[str, str]
+    ) -> None:
         super().__init__()
         self.choices = list(choices)
+        self.labels = [make_visible(labels.get(choice, choice)) for choice in choices]
         self.chosen = [c for c in choices if c in chosen]
         self.many = many
         self.here = self.choices.index(self.chosen[0]) if self.chosen else 0
@@ -80,7 +83,7 @@ class Picks(Widget, can_focus=True):
         if event.character and event.character.isalnum():
             order = [*range(self.here + 1, len(self.choices)), *range(self.here + 1)]
             for index in order:
-                if self.choices[index].lower().startswith(event.character.lower()):
+                if self.labels[index].lower().startswith(event.character.lower()):
                     event.stop()
                     self._move_to(index)
                     return
@@ -123,7 +126,7 @@ class Picks(Widget, can_focus=True):
         """Return a choice with a symbol that shows without colour whether it is selected."""
         choice = self.choices[index]
         on, off = ("[x]", "[ ]") if self.many else ("(•)", "( )")
-        return f"{on if choice in self.chosen else off} {make_visible(choice)}"
+        return f"{on if choice in self.chosen else off} {self.labels[index]}"
 
     def _option_style(self, index: int) -> Style:
         if self.has_focus and index == self.here:
@@ -152,11 +155,11 @@ class Dial(Picks):
         self._move_to((self.here + by) % len(self.choices))
 
     def _option_text(self, index: int) -> str:
-        name = make_visible(self.choices[index])
+        name = self.labels[index]
         if index != self.here:
             return name
         pointer = "▸ " if self.has_focus else "  "
-        longest = max(map(len, self.choices))  # so that the others stay in place as it turns
+        longest = max(map(len, self.labels))  # so that the others stay in place as it turns
         return pointer + name.ljust(longest + 1)
 
     def _option_style(self, index: int) -> Style:

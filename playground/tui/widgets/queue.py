@@ -140,7 +140,7 @@ def _join_ends(left: Line, right: Line, columns: int) -> Line:
 def _draw_flags(row: QueueRow, why: str, brief: bool = False) -> list[Cell]:
     """Render a row's flags. If `brief`, "copy of m7" becomes "‶ m7"."""
     flags: list[Cell] = []
-    for kind, text, subject in row.flags:
+    for kind, text, subject, _ in row.flags:
         if kind == "layer":
             flags.append((f" {subject}", "dim"))
             continue

@@ -88,7 +88,7 @@ def describe_step(
         is_handled = step.action is StepVerb.DELIVER or isinstance(step.done, Ask | Fire | Recover)
         if is_handled and (outcome := describe_outcome(step, violation, brief)):
             cells += line(" and ", *outcome)
-    note = f"; {make_visible(step.note)}" if step.note else ""
+    note = f"; {make_visible(step.plain_note)}" if step.note else ""
     return line(*cells, (note, "warn"), ".", f" {no_change}" if no_change else "")
 
 
@@ -196,7 +196,7 @@ def _describe_marks(count: int) -> Line:
 def _name_message(selection: Selection, flight: InFlightMessage, columns: int, arrows: str) -> Line:
     """Name the selected message, with its position in the queue at the right edge."""
     row = queue_row(selection.state, flight)
-    flags = [(f" ({text if kind == 'layer' else kind})", "warn") for kind, text, _ in row.flags]
+    flags = [(f" ({flag.plain or flag.kind})", "warn") for flag in row.flags]
     name = line((f"{row.src} → {row.dst}  ", "key"), (row.what, "strong"), *flags)
     blocked = f", {len(selection.blocked):,} blocked" if selection.blocked else ""
     position = line((f"{arrows} ", "key"), (f"{selection.position} in flight{blocked}", "dim"))

@@ -15,8 +15,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from playground.core import Envelope, Fire
+from playground.core import Envelope, Fire, World
 from playground.text.english import join_words
+from playground.text.layer_names import name_field
 from playground.why import phrases
 from playground.why.phrases import format_value, name_nodes
 from playground.why.races.other_order import Contrast, Difference, Effect
@@ -39,7 +40,7 @@ def describe_race(race: Race, blocked: bool, last: int) -> Iterator[Row]:
     outcome = "the goal is reached" if blocked else "the violation is avoided"
     condition = f"{_describe_arrival(race)} just before {_describe_move(race.rival)}"
     yield cite(race.rival.step, f"{outcome} if {condition}")
-    yield cite(race.difference.step, describe_difference(race.difference))
+    yield cite(race.difference.step, describe_difference(race.difference, race.rival.after.world))
 
 
 def _describe_move(move: Move) -> str:
@@ -101,13 +102,14 @@ def _describe_arrival(race: Race) -> str:
     return f"{join_words(subjects)} {verbs}"
 
 
-def describe_difference(difference: Difference) -> str:
+def describe_difference(difference: Difference, world: World) -> str:
     """Say what the node would do differently in the other order."""
     pid = difference.pid
     gained = difference.gained
     spared = difference.spared
     if difference.fields:
-        return f"then {join_words([*map(_contrast, difference.fields[:MAX_DIFFERENCES])])}"
+        contrasts = [_contrast(field, world) for field in difference.fields[:MAX_DIFFERENCES]]
+        return f"then {join_words(contrasts)}"
     if difference.order:
         first, second = (_name_effects([effect])[0] for effect in difference.order)
         return f"then {pid} would first {first}, and only later {second}"
@@ -121,8 +123,8 @@ def describe_difference(difference: Difference) -> str:
     return f"then {pid} {', and '.join(parts)}"
 
 
-def _contrast(field: Contrast) -> str:
-    name = f"{field.variable.pid}.{field.variable.dotted}"
+def _contrast(field: Contrast, world: World) -> str:
+    name = phrases.name_possession(world, field.variable.pid, field.variable.dotted)
     return f"{name} {phrases.contrast_values(field.other, field.actual)}"
 
 
@@ -140,7 +142,7 @@ def _describe_replacement(gained: Sequence[Effect], spared: Effect) -> str:
     new, old = gained[0].event, spared.event
     values = ((name, getattr(new, name), getattr(old, name)) for name in new.names())
     changes = [
-        f"{name} {phrases.contrast_values(value, was)}"
+        f"{name_field(name)} {phrases.contrast_values(value, was)}"
         for name, value, was in values
         if value != was
     ]

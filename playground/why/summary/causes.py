@@ -19,6 +19,7 @@ from collections.abc import Iterator
 
 from playground.session.verbs import StepVerb, inflect
 from playground.text.english import add_full_stop, join_words
+from playground.text.layer_names import name_variable
 from playground.text.property_names import caption, quote_title
 from playground.text.styled_text import line
 from playground.why.cycles import Preemption
@@ -176,7 +177,8 @@ def _describe_preemptions(preemptions: list[Preemption]) -> Point:
 def _describe_lost_state(lost: LostState, found: Explanation) -> Point:
     """Name the fields that had to survive together, or the first of those that suffice alone."""
     fields = lost.fields if lost.together else lost.fields[:1]
-    names = join_words([f"“{name}”" for name, _ in fields])
+    node = found.run.last.world.nodes[lost.pid]
+    names = join_words([f"“{name_variable(node, name)}”" for name, _ in fields])
     is_amnesia = any(f.kind == "amnesia" and f.move.step == lost.step for f in found.faults)
     fault = "loses its disk" if is_amnesia else inflect(StepVerb.CRASH).present
     loss = f"{lost.pid} {fault} and forgets {names}"

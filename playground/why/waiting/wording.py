@@ -20,6 +20,7 @@ from playground.session.state import State
 from playground.session.verbs import StepVerb, inflect
 from playground.text.elision import elide
 from playground.text.english import join_words
+from playground.text.layer_names import name_variable
 from playground.values import naturally
 from playground.views.node_view import node_view
 from playground.why.phrases import format_value, name_contents, name_nodes
@@ -161,5 +162,7 @@ def _describe_nodes(state: State, pids: Iterable[str]) -> list[Row]:
 
 def _summarize_node(state: State, pid: str) -> str:
     view = node_view(pid, None, state)
-    parts = ["" if view.up else "down", view.status, *(f"{r.name} {r.now}" for r in view.rows)]
+    node = state.world.nodes[pid]
+    values = (f"{name_variable(node, row.name)} {row.now}" for row in view.rows)
+    parts = ["" if view.up else "down", view.status, *values]
     return elide(SEPARATOR.join(filter(None, parts)), STATE_COLUMNS)
