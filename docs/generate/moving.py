@@ -48,8 +48,7 @@ MOMENTS = (
     Moment("down", 2, "a2 would set accepted"),
     Moment("enter", 1, "Accepted"),
     Moment("enter", 1.5, "a3 received Accept"),
-    Moment("f", 1.5, "Fake Decide X"),
-    Moment("down", 3, "Violates Agreement"),
+    Moment("f", 4, "Violates Agreement"),
     Moment("enter", 2, "☠ Decide"),
     Moment("enter", 5, "Agreement is violated"),
 )

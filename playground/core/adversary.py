@@ -10,8 +10,9 @@ from playground.core.world import World
 from playground.protocol import Pid, Role, Signed
 from playground.protocol.crypto import Tagged, needed, seal
 from playground.protocol.execution import find_handling_layer, find_unsilenced_base, with_strategy
+from playground.protocol.labels import describe
 from playground.protocol.roles import kinds
-from playground.values import replace, text
+from playground.values import replace
 
 
 def as_forged(world: World, envelope: Envelope) -> Envelope:
@@ -37,9 +38,9 @@ def as_forged(world: World, envelope: Envelope) -> Envelope:
 def _explain_missing_key(proof: Signed) -> MissingKey:
     if isinstance(proof, Tagged):
         [reader] = proof.good  # `needed` lists each MAC separately
-        act = f"tagged {text(proof.body)} for {reader}"
+        act = f"tagged {describe(proof.body)} for {reader}"
     else:
-        act = f"signed {text(proof.body)}"
+        act = f"signed {describe(proof.body)}"
     return MissingKey(f"{proof.by} never {act}, and you do not hold its key")
 
 

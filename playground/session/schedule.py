@@ -59,6 +59,18 @@ def why_not_deliverable(state: State, flight: InFlightMessage) -> Obstacle | Non
     return None
 
 
+def find_next_delivery(state: State, key: int) -> int | None:
+    """Return the message to deliver next so that the message `key` arrives in its turn: that one,
+    or else the oldest that can arrive. Return None if a fault blocks it, or none can arrive.
+    """
+    why = why_not_deliverable(state, state.flights[key])
+    if why is None:
+        return key
+    if why.kind in LASTING_OBSTACLES:
+        return None
+    return next((f.key for f in state.in_flight() if why_not_deliverable(state, f) is None), None)
+
+
 def is_unobstructed(world: World) -> bool:
     """Check whether every message that is not held can be delivered."""
     model = world.rules.model

@@ -33,6 +33,7 @@ class Selection:
     blocked   the other keys, oldest first
     keys      both lists, without the messages that the filter or folding hides
     index     the position of the current message in `keys`
+    by_hand   whether the user has selected the current message since the last step
     marks     the keys of the messages that the user has marked, to act on them together
     folded    whether only the oldest message of each kind is listed; `kind_counts` counts them
     due       the step that must come next because no message can arrive, such as a timeout
@@ -44,7 +45,7 @@ class Selection:
         self.node: Pid | None = None
         self.timer: Fire | None = None
         self.due: SessionAction | None = None
-        self._by_hand = False  # whether the user has selected the current message
+        self.by_hand = False
         self.marks: set[int] = set()
         self.folded = False
         self.kind_counts: dict[str, int] = {}
@@ -62,7 +63,7 @@ class Selection:
         self._all = _update_keys(self._all, self.state, state)
         self.state = state
         self.due = None
-        self._by_hand = False
+        self.by_hand = False
         self.marks = {key for key in self.marks if key in state.flights}
         if self.timer and (self.timer.pid, self.timer.timer) not in state.world.timers:
             self.node = self.timer = None
@@ -139,7 +140,7 @@ class Selection:
         """The step other than a delivery that `enter` takes: the selected timer or the due step."""
         if self.timer:
             return self.timer
-        has_chosen = self.node or self._by_hand or self.marks
+        has_chosen = self.node or self.by_hand or self.marks
         return None if has_chosen else self.due
 
     @property
@@ -150,24 +151,24 @@ class Selection:
             return self.node or self.key
         return action if isinstance(action, Fire) else None
 
-    def select(self, target: Target | None) -> None:
+    def select(self, target: Target | None, by_hand: bool = True) -> None:
         """Select a node, a timer or a listed message; None returns to the current message."""
         self.timer = None
         self.node = None
-        self._by_hand = False
+        self.by_hand = False
         if isinstance(target, Fire):
             self.timer = target
             self.node = target.pid
         elif isinstance(target, str):
             self.node = target
         elif target is not None and target in self.keys:
-            self._by_hand = True
+            self.by_hand = by_hand
             self.index = self.keys.index(target)
 
     def move(self, by: int) -> None:
         """Select an older or a newer message."""
         self.select(None)
-        self._by_hand = bool(self.keys)
+        self.by_hand = bool(self.keys)
         self.index = max(min(self.index + by, len(self.keys) - 1), 0)
 
     # ---- filtering and marking

@@ -175,7 +175,7 @@ def test_the_receiver_of_a_signed_message_can_forward_it() -> None:
     world = after(started(), Ask("p1", Poll("A")), Corrupt("p3"))
     shown = Envelope("p3", "p2", Say(Signed(Vote("A"), "p1")))
     assert got(after(world, Forge(shown), Deliver(shown)), "p2") == {Signed(Vote("A"), "p1")}
-    with pytest.raises(NotEnabled, match=r"p1 never signed Vote\(B\)"):
+    with pytest.raises(NotEnabled, match="p1 never signed Vote B"):
         step(world, Forge(Envelope("p3", "p2", Say(Signed(Vote("B"), "p1")))))
 
 

@@ -138,7 +138,7 @@ def test_nothing_that_one_replica_says_breaks_a_property(data: st.DataObject) ->
 def test_a_certificate_can_not_be_made_up() -> None:
     run = played(NAME, "corrupt r3", WRITE)
     said = "ViewChange r3>r1 v=1 C={} P={Signed(Prepare(0, 1, null), r2)}"
-    why = "refused: r2 never signed Prepare(0, 1, null), and you do not hold its key"
+    why = "refused: r2 never signed Prepare view 0 · #1 null, and you do not hold its key"
     assert run.refusal(f"forge {said}") == why
 
 

@@ -54,7 +54,7 @@ def test_in_a_cycle_each_meets_each_once(n: int) -> None:
 
 def test_nobody_can_have_an_honest_actor_fined() -> None:
     run = played(NAME, "corrupt p4", "tick", setup={"rules": "audit"})
-    why = "refused: p1 never signed Update(1, true), and you do not hold its key"
+    why = "refused: p1 never signed Update round 1 · empty, and you do not hold its key"
     assert run.refusal("forge Complaint p4>p2 proof=Signed(Update(1, true), p1)") == why
 
 

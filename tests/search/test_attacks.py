@@ -2,95 +2,129 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
 
-from playground.catalog.catalog import load, names
+from playground.catalog.catalog import names
 from playground.protocol import Message, attack, name_fields
 from playground.search.attacks.forger import Forger
-from playground.search.attacks.ready import MAX_TRIALS, search_attacks
+from playground.search.attacks.order import LONG_RUN
+from playground.search.attacks.ready import search_attacks
 from playground.search.attacks.rows import Draft
 from playground.search.attacks.trials import Attack, describe_attack
-from playground.session.long_run import LongTask
 from playground.session.session import Session
-from playground.session.simulate import workload
+from playground.session.verdicts import run_to_end
 from playground.text.styled_text import plain_text
-from playground.views.effect import describe_effect
+from tests.first_forgery import (
+    classify_first,
+    go_back,
+    list_violated,
+    open_protocol,
+    press_enter_twice,
+    press_f,
+)
 from tests.helpers import played
 
 
-def find_attacks(forger, like):
-    return LongTask("attacks", MAX_TRIALS, search_attacks(forger, like)).finish()
-
-
 def attacks_on(session: Session, kind: str = "", edit: bool = False) -> tuple[Forger, list[Attack]]:
-    """Return the attacks with the oldest message of a kind selected, or none."""
+    """Return the attacks after the user has selected the oldest message of a kind, or none."""
     flights = (f for f in session.state.in_flight() if type(f.envelope.message).__name__ == kind)
     flight = next(flights) if kind else None
     forger = Forger(session, flight if edit else None)
-    return forger, find_attacks(forger, flight.envelope if flight else None)
+    like = flight.envelope if flight else None
+    return forger, run_to_end(search_attacks(forger, like, is_chosen=True))
 
 
-def check_attacks(session: Session, kind: str, edit: bool) -> int:
-    """Execute each attack and compare with its trial. Return the number that have an effect."""
-    start = session.state
-    forger, found = attacks_on(session, kind, edit)
-    assert session.state is start
+def check_attacks(forger: Forger, found: list[Attack]) -> int:
+    """Carry out each attack and compare with its row. Return the number that have an effect."""
+    session = forger.session
+    assert session.state is forger.state
     for each in found:
-        said = describe_attack(forger, each, 200)
-        lines = forger.spell(each.draft).splitlines()
+        said = plain_text(describe_attack(forger, each, 200))
         if each.trial is None:
-            assert each.obstacle and session.refusal(lines[-1]), each.name
-            continue
-        for line in lines:
-            session.say(line)
-        forged = session.state.flights[session.state.keys - 1]
-        assert each.obstacle or said == describe_effect(session, session.state, forged.key, 200)
-        if each.trial.step and not each.trial.caveat:
-            session.say(f"deliver {forged.name}")
-            assert session.last() == each.trial.step, each.name
-            assert session.world.nodes == each.trial.after.world.nodes, each.name
-            broke = len(session.state.broken) > len(each.trial.before.broken)
-            assert ("✗ Violates" in plain_text(said)) == broke
-        session.say(f"undo {session.state.step - start.step}")
+            command = forger.spell(each.draft).splitlines()[-1]
+            assert each.obstacle and session.refusal(command), each.name
+        elif each.trial.step:
+            check_prediction(forger, each, said)
+        go_back(session, forger.state.step)
     return sum(bool(each.outcome) for each in found)
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", names())
-def test_every_stated_effect_is_what_happens(name: str) -> None:
-    session = Session(load(name))
-    for line in (*workload(session), "run fifo 3"):
-        session.say(line)
-    sent = [flight.envelope for flight in session.state.in_flight()]
-    kind = type(sent[0].message).__name__ if sent else ""
-    if sent:
-        session.say(f"corrupt {sent[0].src}")
-    effective = check_attacks(session, kind, edit=False)
-    if sent and sent[0].message.names():
-        check_attacks(session, kind, edit=True)
-    assert effective or not sent
+def check_prediction(forger: Forger, attack: Attack, said: str) -> None:
+    session = forger.session
+    key = press_enter_twice(forger, attack)
+    assert (key in session.state.flights) == attack.waits == said.startswith("In its turn")
+    violated_at_once = [caption for caption, _ in session.last().alarms if not attack.waits]
+    assert re.findall(r"✗ Violates (.*)\.", said) == violated_at_once[:1]
+    while key in session.state.flights:
+        assert session.say("run live 1")
+    assert session.last() == attack.trial.step, attack.name
+    assert session.world.nodes == attack.trial.after.world.nodes, attack.name
+    if "Later violates" in said or attack.harmless:
+        session.say(f"run live {LONG_RUN}")
+        later = re.findall(r"✗ Later violates (.*) in a live run", said)
+        assert set(later) <= list_violated(session)
+        assert later or len(session.state.list_alarms()) == len(forger.state.list_alarms())
 
 
 @pytest.mark.sampled
 @pytest.mark.parametrize("name", names())
-def test_the_first_attack_has_the_link_and_kind_of_the_selected_message(name: str) -> None:
-    session = Session(load(name))
-    for line in (*workload(session), "run live 4"):
-        session.say(line)
-    for flight in session.state.in_flight()[-1:]:
-        forger, real = Forger(session), flight.envelope
-        for first in find_attacks(forger, real)[:1]:
-            assert first.draft.kind is type(real.message)
-            assert forger.endpoints(first.draft) == (real.src, [real.dst])
+def test_every_row_comes_true_at_the_opening_and_the_first_can_be_sent(name: str) -> None:
+    forger, found = press_f(open_protocol(name))
+    check_attacks(forger, found)
+    assert found[0].trial if forger.samples else not found
 
 
-def test_a_violation_by_another_kind_follows_the_selected_message() -> None:
-    _, found = attacks_on(played("paxos", "ask p1 Propose value=A"), "Prepare")
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", names())
+def test_a_traitors_attacks_begin_at_the_selected_message_and_come_true(name: str) -> None:
+    session = open_protocol(name, deliveries=2)
+    for real in (flight.envelope for flight in session.state.in_flight()[:1]):
+        session.say(f"corrupt {real.src}")
+        kind = type(real.message)
+        forger, found = attacks_on(session, kind.__name__)
+        assert check_attacks(forger, found)
+        assert found[0].draft.kind is kind
+        assert forger.endpoints(found[0].draft) == (real.src, [real.dst])
+        if real.message.names():
+            check_attacks(*attacks_on(session, kind.__name__, edit=True))
+
+
+@pytest.mark.parametrize(
+    ("name", "result", "words"),
+    [
+        ("paxos", "violates on delivery", "✗ Violates Validity."),
+        ("om", "no violation", "It is absorbed: the protocol tolerates c as a traitor."),
+        ("two_phase_commit", "violates later", "✗ Later violates Uniform Agreement in a live run."),
+        ("pbft", "no violation", "would reject it: you lack "),
+        ("sm", "no violation", "would reject it: you lack c's key."),
+        ("flood_set", "no violation", "the nodes end as without it."),
+        ("lamport_mutex", "no violation", "In its turn, "),
+    ],
+)
+def test_the_first_attack_violates_or_says_why_not(name: str, result: str, words: str) -> None:
+    forger, found = press_f(open_protocol(name))
+    assert words in plain_text(describe_attack(forger, found[0], 200))
+    assert classify_first(forger, found) == result
+
+
+def test_a_violation_that_the_run_has_anyway_does_not_count() -> None:
+    session = open_protocol("two_phase_commit")
+    session.say("forge Decision c>p1 outcome=commit")
+    session.say("forge Decision c>p2 outcome=abort")
+    forger, found = press_f(session)
+    session.say(f"run live {LONG_RUN}")
+    assert list_violated(session)
+    assert not list_violated(session) & {each.violates_later for each in found}
+
+
+def test_a_violation_by_another_kind_follows_the_message_that_the_user_selected() -> None:
+    _, found = attacks_on(open_protocol("paxos"), "Prepare")
     assert found[0].draft.kind.__name__ == "Prepare" and found[1].name == "Fake Decide X"
-    _, found = attacks_on(played("two_phase_commit", "ask c Begin"), "Prepare")
-    assert found[0].name == "Send it again"
+    _, found = attacks_on(open_protocol("two_phase_commit"), "Prepare")
+    assert found[0].name == "Send it again" and found[1].violates_later
 
 
 def test_a_lie_that_violates_a_property_comes_first() -> None:
@@ -106,11 +140,11 @@ def test_a_lie_that_violates_a_property_comes_first() -> None:
 def test_impossible_attacks_come_last_and_say_why() -> None:
     session = played("byzantine/pbft", "ask c1 Call f=write value=A", "deliver *")
     _, found = attacks_on(session, "PrePrepare", edit=True)
-    assert found[0].obstacle == "r1 would reject it: you lack r0's key."
+    assert found[0].defence == "r1 would reject it: you lack r0's key."
     session.say("corrupt r0")
     _, found = attacks_on(session, "PrePrepare", edit=True)
     assert found[0].name == "Propose the null request instead" and found[0].outcome
-    assert found[-1].obstacle.startswith("c1 never signed Operation(")
+    assert found[-1].obstacle.startswith("c1 never signed write A")
 
 
 def test_between_rounds_an_attack_starts_the_next_one() -> None:
@@ -177,7 +211,7 @@ def test_a_users_protocol_gets_names_digests_and_its_own_attacks(tmp_path: Path)
     assert vars(session.world.nodes["b"])["got"] == ""
     rows = forger.list_rows(Draft.of(session.state.in_flight()[0].envelope))
     assert [row.name for row in rows[:4]] == ["labels", "label 1", "weight", "value"]
-    assert check_attacks(played(str(tmp_path / "parcels.py")), "", edit=False) >= 2
+    assert check_attacks(*attacks_on(played(str(tmp_path / "parcels.py")))) >= 2
 
 
 def test_wrong_declarations_are_refused() -> None:

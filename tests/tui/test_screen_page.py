@@ -29,7 +29,7 @@ TASKS: dict[str, tuple[str, list[Step]]] = {
         "consensus/px_duel",
         [
             (":deliver Accept p2>a1,a2", "chosen"),
-            ("f down", "Fake Decide X"),
+            ("f", "Fake Decide X"),
             ("enter enter", "Agreement is violated"),
             ("", "Not a bug"),
         ],

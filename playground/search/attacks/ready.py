@@ -5,10 +5,10 @@ about the protocol, the search tries many and keeps those that work:
 
 1. Make variants of the selected message, and of a sample of every kind of message (`variants`).
 2. Deliver each in a copy of the state (`trials`). Its *outcome* is the receiver's new state,
-   messages and outputs. It is *effective* if it has one, and not that of the selected message.
-3. Rank the effective ones (`_Rank`), and offer the best that differ from each other.
-4. Add a few that show what the protocol defends against: *ignored* ones, which can be sent but are
-   not effective, and *impossible* ones, whose `obstacle` says why they cannot be sent.
+   messages and outputs.
+3. Order them by the harm that they do (`order`), and offer the first that differ from each other.
+4. Add a few that show what the protocol defends against: those that their receiver ignores or
+   rejects, and *impossible* ones, whose `obstacle` says why they cannot be sent.
 
 Every attack on offer has been tried, so what the sheet says about it is what would happen. The
 number of trials is bounded, and falls with their cost, so the list is not exhaustive.
@@ -24,22 +24,15 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from itertools import chain, islice, tee
-from typing import NamedTuple
 
 from playground.catalog.program_names import is_program
 from playground.core import Envelope
 from playground.protocol import Pid
 from playground.protocol.roles import stack
-from playground.search.attacks.forger import Forger, is_invented
+from playground.search.attacks.forger import Forger
+from playground.search.attacks.order import AttackOrder, Harm
 from playground.search.attacks.rows import Draft
-from playground.search.attacks.samples import strip
-from playground.search.attacks.trials import (
-    NO_OUTCOME,
-    Attack,
-    Outcome,
-    find_outcome,
-    try_attack,
-)
+from playground.search.attacks.trials import Attack, Outcome, find_outcome, try_attack, try_in_turn
 from playground.search.attacks.variants import (
     Variant,
     declare_variants,
@@ -51,8 +44,7 @@ from playground.session.long_run import Slices
 from playground.session.state import State
 from playground.text.errors import BadInput
 from playground.values import replace
-from playground.views.effect import TriedStep, try_delivery
-from playground.views.event_text import event_text, is_refusal
+from playground.views.event_text import event_text
 
 MAX_TRIALS = 240
 MIN_TRIALS = 30
@@ -63,6 +55,12 @@ SMALL_RUN_LENGTH = 400
 """The nodes and layers, and the steps and messages in flight, that each add 1 to the estimated cost
 of a trial (see `_count_trials`).
 """
+
+SHORT_QUEUE = 16
+"""The messages in flight on FIFO links that add 1 to that cost, since a forgery waits for them."""
+
+EVENTS_PER_TRIAL = 5
+"""The budget for running on after attacks. Like the trials, it falls as events get costly."""
 
 SELECTED_SHARE = 0.25
 """The part of the trials for derived variants of the selected message. Other kinds get the rest."""
@@ -78,37 +76,18 @@ MAX_PER_KIND = 2
 WANTED_POSSIBLE = 3
 """If fewer attacks than this are effective, ignored ones make up the difference."""
 
-MAX_IMPOSSIBLE = 3
-"""The number of impossible attacks to offer."""
-
-MAX_COMPARED_FLIGHTS = 240
-"""How many of the latest messages in flight a forgery is compared with, to notice a duplicate."""
+MAX_DEFENDED = 3
+"""The number of rejected and impossible attacks to offer."""
 
 
-class _Rank(NamedTuple):
-    """How telling an effective attack is. Greater is better, and an earlier field decides.
-
-    is_declared  the protocol itself defines and names this attack
-    effects      how many of these it causes: a change of state, and a message
-    """
-
-    violates_property: bool
-    is_from_traitor: bool
-    has_no_caveat: bool
-    varies_selected: bool
-    is_declared: bool
-    is_not_refused: bool
-    causes_output: bool
-    effects: int
-    has_invented_value: bool
-
-
-def search_attacks(forger: Forger, like: Envelope | None) -> Slices[list[Attack]]:
-    """Find attacks, the most telling first, and after them some that are impossible.
+def search_attacks(
+    forger: Forger, like: Envelope | None, is_chosen: bool = False
+) -> Slices[list[Attack]]:
+    """Find attacks, the most harmful first. The first is impossible only if all are.
 
     They are variants of the selected message `like` and, unless that is being edited, of a message
-    of each kind. The list begins with one of the kind and on the link of `like`. A program gets
-    none, since its deliveries can't be tried.
+    of each kind. If `like` `is_chosen` by the user, the list begins with the most harmful one of
+    its kind and on its link. A program gets none, since its deliveries can't be tried.
     """
     if is_program(forger.session.protocol.name):
         return []
@@ -116,7 +95,7 @@ def search_attacks(forger: Forger, like: Envelope | None) -> Slices[list[Attack]
     if like is not None:
         yield from search.try_selected(like)
     yield from search.try_all_kinds()
-    return search.choose_offers(like)
+    return (yield from search.choose_offers(like if is_chosen and not forger.flight else None))
 
 
 class _AttackSearch:
@@ -125,50 +104,45 @@ class _AttackSearch:
     def __init__(self, forger: Forger) -> None:
         self._forger = forger
         self._trials = _count_trials(forger.state)
-        self._usual_outcomes: set[Outcome] = {NO_OUTCOME}  # those that need no attack
+        self._usual_outcomes = set[Outcome]()  # those that need no attack
         self._declared_names = set[str]()
-        self._of_selected = list[Attack]()
-        self._selected_drafts = set[Draft]()
-        self._of_all_kinds = list[Attack]()
-
-    @property
-    def _tried(self) -> list[Attack]:
-        return self._of_selected + self._of_all_kinds
-
-    def _is_effective(self, attack: Attack) -> bool:
-        return attack.outcome not in self._usual_outcomes
+        self._tried = list[Attack]()
+        budget = EVENTS_PER_TRIAL * self._trials
+        self._order = AttackOrder(forger, budget, self._usual_outcomes, self._declared_names)
 
     def try_selected(self, like: Envelope) -> Slices[None]:
-        """Try the selected message with other contents and, unless it is edited, on other links."""
+        """Try the selected message with other contents and, unless it is edited, as it is and on
+        other links.
+        """
         forger = self._forger
         draft = Draft.of(like)
         keys = [key for key, flight in forger.state.flights.items() if flight.envelope == like]
         if keys:
-            honest = try_delivery(forger.session, forger.state, keys[0])
+            honest = try_in_turn(forger.session, forger.state, keys[0])
             self._usual_outcomes.add(find_outcome(honest))
         declared = dict(declare_variants(forger, draft))
         self._declared_names.update(declared)
         derived = islice(derive_variants(forger, draft), int(self._trials * SELECTED_SHARE))
         variants = chain(declared.items(), derived)
         changed = ((name, other) for name, other in variants if _differs(forger, other, like))
-        readdressed = () if forger.flight else readdress(forger, draft)
-        self._of_selected = yield from _try_all(forger, chain(changed, readdressed))
-        self._selected_drafts = {attack.draft for attack in self._of_selected}
+        copies = () if forger.flight else (*readdress(forger, draft), ("Send it again", draft))
+        attacks = yield from _try_all(forger, chain(changed, copies))
+        self._tried += [attack._replace(varies_selected=True) for attack in attacks]
 
     def try_all_kinds(self) -> Slices[None]:
-        """Spend the remaining trials on samples of each kind. If a round is over and none is
-        effective, try the same in the next round.
+        """Spend the remaining trials on samples of each kind. If a round is over and none takes
+        effect, try the same in the next round.
         """
         forger = self._forger
         bases = () if forger.flight else _find_bases(forger)
         variants = interleave([self._vary(base) for base in bases])
-        now, again = tee(islice(variants, self._trials - len(self._of_selected)))
-        self._of_all_kinds = yield from _try_all(forger, now)
+        now, again = tee(islice(variants, max(self._trials - len(self._tried), 0)))
+        self._tried += yield from _try_all(forger, now)
         is_round_over = forger.world.rules.model.timing == "rounds" and not forger.state.flights
-        if is_round_over and not any(map(self._is_effective, self._tried)):
+        if is_round_over and all(self._order.classify(a) > Harm.TAKES_EFFECT for a in self._tried):
             later = ((f"Next round: {name}", replace(d, next_round=True)) for name, d in again)
             attacks = yield from _try_all(forger, later)
-            self._of_all_kinds = [attack for attack in attacks if attack.trial]
+            self._tried += [attack for attack in attacks if attack.trial]
 
     def _vary(self, base: Envelope) -> Iterator[Variant]:
         """Yield the protocol's own attacks on a message, then the message and its variants."""
@@ -181,37 +155,31 @@ class _AttackSearch:
             derived = (variant for _, variant in derive_variants(forger, draft))
             yield from _name_by_content(forger, base, chain([draft], derived))
 
-    def choose_offers(self, like: Envelope | None) -> list[Attack]:
-        """Return the best effective attacks, then a few ignored and a few impossible ones."""
-        effective = sorted(filter(self._is_effective, self._tried), key=self._rank, reverse=True)
-        best = _pick_distinct(effective, self._selected_drafts)
-        ignored = [a for a in self._of_selected if not (self._is_effective(a) or a.obstacle)]
-        # The obstacles of other messages are of interest only if no attack is effective.
-        impossible = _pick_impossible(self._of_selected if best else self._tried, best)
-        room_for_ignored = max(WANTED_POSSIBLE - len(best), 0)
-        offered = [*best, *ignored[:room_for_ignored], *impossible]
-        if like is None or not offered:
-            return offered
-        first = _pick_on_selected_link(
-            self._forger, like, chain(best, effective, ignored, self._of_selected)
-        )
-        return [first, *(attack for attack in offered if attack.draft != first.draft)]
+    def choose_offers(self, chosen: Envelope | None) -> Slices[list[Attack]]:
+        """Return the attacks to offer, in order, but first the best that resembles `chosen`."""
+        ordered = yield from self._order.sort(self._tried)
+        offers = self._pick_offers(ordered)
+        similar = [attack for attack in ordered if chosen and self._resembles(attack, chosen)]
+        if not similar or similar[0] is ordered[0]:
+            return offers
+        first, *_ = yield from self._order.sort(similar)
+        return [first, *(attack for attack in offers if attack.draft != first.draft)]
 
-    def _rank(self, attack: Attack) -> _Rank:
-        assert attack.trial and attack.trial.step
-        step = attack.trial.step
-        rows = self._forger.rows.of_fields(attack.draft)
-        return _Rank(
-            violates_property=bool(step.broken),
-            is_from_traitor=step.src in self._forger.world.corrupt,
-            has_no_caveat=not attack.trial.caveat,
-            varies_selected=attack.draft in self._selected_drafts,
-            is_declared=attack.name in self._declared_names,
-            is_not_refused=not any(is_refusal(flight.envelope.message) for flight in step.sent),
-            causes_output=bool(step.told),
-            effects=sum(1 for effect in (step.changes, step.sent) if effect),
-            has_invented_value=any(is_invented(row.tree) and not row.is_key for row in rows),
-        )
+    def _pick_offers(self, ordered: list[Attack]) -> list[Attack]:
+        """Return some that take effect, some others if those are few, and some that are stopped."""
+        classify = self._order.classify
+        best = _pick_distinct(a for a in ordered if classify(a) <= Harm.TAKES_EFFECT)
+        futile = _pick_distinct(a for a in ordered if classify(a) in (Harm.REPEATS, Harm.IGNORED))
+        possible = [*best, *futile[: max(WANTED_POSSIBLE - len(best), 0)]]
+        # The defences against other messages are of interest only if no attack takes effect.
+        defended = _pick_defended((a for a in ordered if a.varies_selected or not best), possible)
+        picked = {id(attack) for attack in (*ordered[:1], *possible, *defended)}
+        return [attack for attack in ordered if id(attack) in picked]
+
+    def _resembles(self, attack: Attack, real: Envelope) -> bool:
+        """Check whether an attack can be sent, and has the kind and the link of a message."""
+        is_on_link = self._forger.endpoints(attack.draft) == (real.src, [real.dst])
+        return bool(attack.trial) and is_on_link and attack.draft.kind is type(real.message)
 
 
 def _count_trials(state: State) -> int:
@@ -226,6 +194,8 @@ def _count_trials(state: State) -> int:
     roles = sum(1 for node in state.world.nodes.values() for _ in stack(node))
     length = len(state.flights) + state.step
     cost = (roles / SMALL_RUN_ROLES) ** 2 + length / SMALL_RUN_LENGTH
+    if state.world.rules.model.fifo:
+        cost += len(state.flights) / SHORT_QUEUE
     return max(int(MAX_TRIALS / max(cost, 1)), MIN_TRIALS)
 
 
@@ -290,59 +260,45 @@ def _differs(forger: Forger, draft: Draft, original: Envelope) -> bool:
 
 
 def _try_all(forger: Forger, variants: Iterable[Variant]) -> Slices[list[Attack]]:
-    """Try each variant once, and leave out those that only duplicate a message in flight."""
+    """Try each variant once."""
     tried: dict[Draft, Attack] = {}
     for name, draft in variants:
         if draft not in tried:
             tried[draft] = try_attack(forger, name, draft)
             yield len(tried)
-    return [each for each in tried.values() if not (each.trial and _is_duplicate(each.trial))]
-
-
-def _is_duplicate(trial: TriedStep) -> bool:
-    *earlier, forged = trial.before.in_flight()[-MAX_COMPARED_FLIGHTS:]
-    return any(strip(flight.envelope) == strip(forged.envelope) for flight in earlier)
+    return list(tried.values())
 
 
 # ---- what to offer
 
 
-def _pick_distinct(attacks: Iterable[Attack], selected: set[Draft]) -> list[Attack]:
+def _pick_distinct(attacks: Iterable[Attack]) -> list[Attack]:
     """Return the first attacks that differ in name and outcome, and few of each kind."""
     found: list[Attack] = []
     for attack in attacks:
         same_kind = [each for each in found if each.draft.kind is attack.draft.kind]
-        if len(found) < MAX_ATTACKS and _adds_variety(attack, same_kind, selected):
+        if len(found) < MAX_ATTACKS and _adds_variety(attack, same_kind):
             found.append(attack)
     return found
 
 
-def _adds_variety(attack: Attack, same_kind: list[Attack], selected: set[Draft]) -> bool:
+def _adds_variety(attack: Attack, same_kind: list[Attack]) -> bool:
     """Check whether an attack is worth offering beside the chosen ones of its kind."""
     if any(each.name == attack.name or each.outcome == attack.outcome for each in same_kind):
         return False
-    if attack.draft in selected:
+    if attack.varies_selected:
         return len(same_kind) < MAX_OF_SELECTED_KIND
-    unselected = [each for each in same_kind if each.draft not in selected]
+    unselected = [each for each in same_kind if not each.varies_selected]
     has_new_fields = all(each.draft.fields != attack.draft.fields for each in same_kind)
     return has_new_fields and len(unselected) < MAX_PER_KIND
 
 
-def _pick_impossible(attacks: Iterable[Attack], possible: Iterable[Attack]) -> list[Attack]:
-    """Return the first attack for each obstacle, unless a possible one has the same name."""
+def _pick_defended(attacks: Iterable[Attack], possible: Iterable[Attack]) -> list[Attack]:
+    """Return the first attack that each defence stops, unless another has the same name."""
     taken_names = {attack.name for attack in possible}
-    by_obstacle: dict[str, Attack] = {}
+    by_defence: dict[str, Attack] = {}
     for attack in attacks:
-        if attack.obstacle and attack.name not in taken_names:
-            by_obstacle.setdefault(attack.obstacle, attack)
-    return list(by_obstacle.values())[:MAX_IMPOSSIBLE]
-
-
-def _pick_on_selected_link(forger: Forger, like: Envelope, attacks: Iterable[Attack]) -> Attack:
-    """Return the first attack of the kind and on the link of `like`, or else a copy of `like`."""
-    real = Draft.of(like)
-    for attack in attacks:
-        is_on_link = forger.endpoints(attack.draft) == (like.src, [like.dst])
-        if is_on_link and attack.draft.kind is real.kind:
-            return attack
-    return try_attack(forger, "Send it again", real)
+        if attack.defence and attack.name not in taken_names:
+            # One rejection stands for all: they differ only in the names of the nodes.
+            by_defence.setdefault(attack.obstacle, attack)
+    return list(by_defence.values())[:MAX_DEFENDED]

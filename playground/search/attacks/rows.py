@@ -32,10 +32,11 @@ from typing import Annotated, Any, NamedTuple, NewType, Union, get_args, get_ori
 from playground.core import Envelope
 from playground.protocol import Map, Message, Pid, Signed, Tagged
 from playground.protocol.events import Path
+from playground.protocol.labels import describe
 from playground.search.attacks.names import ITEM_NAME, Names, to_singular
 from playground.text.errors import BadInput
 from playground.text.notation import Classes, conform, fields_of
-from playground.text.syntax_trees import BracketedItems, Tree, read
+from playground.text.syntax_trees import BracketedItems, QuotedString, Tree, read
 from playground.values import Record, replace, text
 
 Place = tuple[int, ...]
@@ -92,6 +93,13 @@ class Draft(Record):
 
 def items_of(tree: Tree | None) -> tuple[Tree, ...]:
     return tree.items if isinstance(tree, BracketedItems) else ()
+
+
+def label_part(tree: Tree | None) -> str:
+    """Return a simple part as it is typed, or by the protocol's label for it, as of a digest."""
+    string = tree.string if isinstance(tree, QuotedString) else str(tree)
+    label = describe(string)
+    return str(tree) if label == text(string) else label
 
 
 def _splice(tree: Tree, place: Place, new: Sequence[Tree]) -> Tree:

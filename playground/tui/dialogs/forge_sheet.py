@@ -26,7 +26,7 @@ from playground.search.attacks.trials import Attack, describe_draft, try_attack
 from playground.session.session import Session
 from playground.session.state import InFlightMessage
 from playground.text.errors import BadInput
-from playground.text.styled_text import Line, clip_line, line, wrap
+from playground.text.styled_text import Line, clip_line, line, make_visible, wrap
 from playground.tui.dialogs.modal import Modal
 from playground.tui.forms.objections import FindObjection, objection_lines
 from playground.tui.keys.actions import key_of
@@ -35,6 +35,7 @@ from playground.tui.widgets.forge_lists import AttackList, DraftRows
 from playground.tui.widgets.lines import Lines
 
 BY_HAND_LABEL = "By hand"
+REAL_FIELDS_HEADING = "Fields of the real message"
 
 OUTCOME_ROWS = 2
 """The rows that say what the receivers would do."""
@@ -49,11 +50,12 @@ class ForgeSheet(Modal[None]):
     The other attacks are tried after the sheet has been drawn, so it goes through these states:
 
     state                       the fields show    `enter` sends
-    `_search` is running        the real message   the best attack, after completing the search
-    the attacks are listed      the real message   the best attack, which is highlighted
+    `_search` is running        the real message   the first attack, once the search is complete
+    the attacks are listed      the real message   the first attack, which is highlighted
     the user `_has_chosen`      the chosen draft   the fields
 
     The user chooses by moving to an attack, or by entering the fields, which is possible at once.
+    Until it is known what `enter` sends, the sheet shows no command and highlights nothing.
     """
 
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -66,6 +68,7 @@ class ForgeSheet(Modal[None]):
         session: Session,
         submit: Callable[[str], str | None],
         like: Envelope | None,
+        is_chosen: bool,
         flight: InFlightMessage | None,
         ready_made: bool,
         find_objection: FindObjection = lambda _: "",
@@ -83,9 +86,10 @@ class ForgeSheet(Modal[None]):
         offered = ready_made and not is_program(session.protocol.name)
         self.attacks.display = offered
         # A generator that makes one trial at a time, and returns the attacks. None once it ends.
-        self._search = search_attacks(forger, like) if offered else None
+        self._search = search_attacks(forger, like, is_chosen) if offered else None
         self._has_chosen = not offered  # whether the user has chosen an attack or the fields
         self._remark = "" if ready_made else "no ready-made attacks in a challenge"
+        self._impossible: Attack | None = None  # says why no attack can be sent, until an edit
         if not any(issubclass(kind, Message) for kind in session.protocol.events.values()):
             # With no message to forge, this raises BadInput. A layer may still have sent one.
             forger.start()
@@ -133,14 +137,18 @@ class ForgeSheet(Modal[None]):
         try:
             next(self._search or iter(()))
         except StopIteration as end:
-            self._end_search(end.value, "no ready-made attack has an effect now")
+            self._end_search(end.value, "no ready-made attack can be sent now")
         except BadInput as error:
             self._end_search([], error.sentence)
 
     def _end_search(self, found: list[Attack], otherwise: str) -> None:
-        """List the attacks. If none were found, hide the list and say `otherwise`."""
+        """List the attacks. If none can be sent, hide the list and say `otherwise`."""
         self._search = None
         self.attacks.is_complete = True
+        self.attacks.has_cursor = True
+        if found and found[0].trial is None:
+            self._impossible = None if self._has_chosen else found[0]
+            found = []
         # They go above "By hand", which keeps the cursor if the user has chosen already.
         self.attacks.insert(found, len(found) if self._has_chosen else 0)
         if not found:
@@ -159,6 +167,7 @@ class ForgeSheet(Modal[None]):
         """When the fields get the focus before any choice, highlight the user's own attack."""
         if self.parts.has_focus and not self._has_chosen:
             self._has_chosen = True
+            self.attacks.has_cursor = True
             self._load_real_message()
             self.attacks.place(self.attacks.count() - 1)
             self.attacks.fit_to_size()
@@ -167,6 +176,7 @@ class ForgeSheet(Modal[None]):
     @on(DraftRows.Edited)
     def _keep_edit(self) -> None:
         """Store the edited draft as the user's own attack, and highlight that."""
+        self._impossible = None
         self.attacks.attacks[-1] = try_attack(self._forger, BY_HAND_LABEL, self.parts.draft)
         self.attacks.place(self.attacks.count() - 1)
         self.attacks.fit_to_size()
@@ -186,20 +196,16 @@ class ForgeSheet(Modal[None]):
     @on(events.Resize)
     def _show_outcome(self, _: object = None, problem: str = "") -> None:
         """Show what each receiver would do, the command, and the keys that apply."""
-        if not self.attacks.attacks:
-            self.query_one(SplitBar).set_content(line((" Forge", "title")), ())
+        if self._search and not self._has_chosen:
+            self._show_waiting()
             return
-        forger = self._forger
+        if not self.attacks.attacks:
+            return
         draft = self._draft
         columns = self.size.width - 2  # a margin on each side
-        self.parts.heading = "Fields" if self._has_chosen else "Fields of the real message"
+        self.parts.heading = "Fields" if self._has_chosen else REAL_FIELDS_HEADING
         self.parts.mark_stale()
-        src, dsts = forger.endpoints(draft)
-        verb = f"Edit {forger.flight.name}" if forger.flight else "Forge"
-        title = line((f" {verb} {draft.kind.__name__}", "title"), f"   {src} → {', '.join(dsts)}")
-        notes, remark = describe_draft(forger, draft, columns, OUTCOME_ROWS)
-        if not forger.world.corrupt and self.attacks.chosen.lacks_key:
-            remark = f"{key_of('corrupt')} corrupts a node, which gives you its keys"
+        notes, remark = self._describe_effect(draft, columns)
         command, objections = self._describe_command(draft)
         for objection in objections:
             notes = [*wrap(objection, columns), *notes]
@@ -208,8 +214,40 @@ class ForgeSheet(Modal[None]):
         padding = [line()] * (OUTCOME_ROWS - len(notes))
         rows = [*notes[:OUTCOME_ROWS], *padding, command]
         self.query_one("#outcome", Lines).show([line(" ", *clip_line(r, columns)) for r in rows])
-        self.query_one(SplitBar).set_content(title, line((f"{self._remark or remark} ", "warn")))
+        src, dsts = self._forger.endpoints(draft)
+        link = f"   {src} → {', '.join(dsts)}"
+        title = line((f" {self._verb} {draft.kind.__name__}", "title"), link)
+        self.query_one(SplitBar).set_content(title, line((f"{remark} ", "warn")))
         self.query_one(Hints).set_content(*self._list_keys())
+
+    def _show_waiting(self) -> None:
+        self.parts.heading = REAL_FIELDS_HEADING
+        self.parts.mark_stale()
+        note = line((" enter sends the first attack, as soon as it is found.", "dim"))
+        self.query_one("#outcome", Lines).show([note])
+        self.query_one(SplitBar).set_content(line((f" {self._verb}", "title")), ())
+        self.query_one(Hints).set_content(*self._list_keys())
+
+    @property
+    def _verb(self) -> str:
+        flight = self._forger.flight
+        return f"Edit {flight.name}" if flight else "Forge"
+
+    def _describe_effect(self, draft: Draft, columns: int) -> tuple[list[Line], str]:
+        """Return what the draft would do, or why no attack can be sent, and a remark on that."""
+        attack = self._impossible or self.attacks.chosen
+        notes, remark = describe_draft(self._forger, draft, columns, OUTCOME_ROWS, attack)
+        if self._impossible:
+            why = make_visible(f"No ready-made attack can be sent: {attack.obstacle}")
+            notes = wrap(line((why, "dim")), columns)
+        else:
+            remark = self._remark or remark
+        if attack.violates_later and attack.draft == draft:
+            remark = f"then {key_of('deliver')} delivers, and {key_of('run')} runs live"
+        may_advise = self._impossible or not self._remark
+        if may_advise and attack.lacks_key and not self._forger.world.corrupt:
+            remark = f"{key_of('corrupt')} corrupts a node, which gives you its keys"
+        return notes, remark
 
     def _describe_command(self, draft: Draft) -> tuple[Line, list[Line]]:
         """Return the draft's command, or why it has none, and a challenge's objections to it."""
@@ -221,23 +259,24 @@ class ForgeSheet(Modal[None]):
         return line((":", "dim"), (spelled.replace("\n", "  :"), "code")), objections
 
     def _list_keys(self) -> list[Hint]:
-        editing = self.parts.has_focus
         # A row's `tree` is its value, which the row that adds an item lacks. Its `item` is set if
         # it belongs to an item of a list.
-        row = self.parts.row
-        keys = [(" enter", "add" if editing and not row.tree else "send", "submit")]
+        row = self.parts.row if self.parts.has_focus and self.parts.parts else None
+        keys = [(" enter", "add" if row and not row.tree else "send", "submit")]
         keys.append(("esc", "cancel", "dismiss"))
         if self.attacks.display:
-            keys.append(("tab", "attacks" if editing else "edit the fields", "app.focus_next"))
-        if editing and row.tree:
+            keys.append(("tab", "attacks" if row else "edit the fields", "app.focus_next"))
+        if row and row.tree:
             keys.append(("← → or type", "change", "focused.turn(1)"))
-        if editing and row.item:
+        if row and row.item:
             keys.append(("del", "remove", "focused.remove"))
         return [*keys, ("↑ ↓", "choose", "focused.move(1)")]
 
     @on(Lines.Chosen, "#attacks")
     def _handle_click(self, event: Lines.Chosen) -> None:
         event.stop()
+        self.attacks.has_cursor = True
+        self.attacks.mark_stale()
         self._load_highlighted_attack()  # a click on that attack does not move the cursor
         if event.chain > 1:
             self.action_submit()

@@ -20,7 +20,7 @@ from playground.protocol.crypto import seal
 from playground.search.attacks.equivocation import name_messages, suggest_lies
 from playground.search.attacks.forger import Forger
 from playground.search.attacks.rows import Draft
-from playground.search.attacks.trials import Attack, describe_attack, find_failed_check, try_attack
+from playground.search.attacks.trials import Attack, describe_attack, try_attack
 from playground.session.session import Session
 from playground.session.spelling import spell
 from playground.session.state import InFlightMessage, State
@@ -190,8 +190,6 @@ def _find_replays(
 
 def _describe_effect(forger: Forger, attack: Attack) -> str:
     """Describe the receiver's reaction without naming it, so that equal reactions look alike."""
-    if check := find_failed_check(forger, attack):
-        return f"✗ would ignore it: {check}"
     sentence = plain_text(describe_attack(forger, attack, EFFECT_COLUMNS))
     if attack.trial:  # the console writes the receivers' names in front of the sentence
         sentence = sentence.removeprefix(f"{attack.trial.pid} ")

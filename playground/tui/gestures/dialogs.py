@@ -54,12 +54,17 @@ class Dialogs(GesturePart):
             return
         self.screen.app.push_screen(screen)
 
-    def open_sheet(self, like: Envelope | None, flight: InFlightMessage | None = None) -> None:
-        """Open the sheet that forges a message similar to `like`, or that edits `flight`."""
+    def open_sheet(
+        self, like: Envelope | None, is_chosen: bool, flight: InFlightMessage | None = None
+    ) -> None:
+        """Open the sheet that forges a message similar to `like`, or that edits `flight`. The
+        attacks begin with one on `like` if that `is_chosen` by the user.
+        """
         ready_made = self.opened.solvers_allowed
+        find_objection = self.opened.find_objection
         try:
             sheet = forge_sheet.ForgeSheet(
-                self.session, self._execute, like, flight, ready_made, self.opened.find_objection
+                self.session, self._execute, like, is_chosen, flight, ready_made, find_objection
             )
         except BadInput as error:
             self.play.notice(error.sentence)

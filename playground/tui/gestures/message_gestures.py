@@ -100,16 +100,16 @@ class MessageGestures(GesturePart):
 
     def action_edit(self) -> None:
         if flight := self._selected_flight():
-            self._dialogs.open_sheet(flight.envelope, flight)
+            self._dialogs.open_sheet(flight.envelope, is_chosen=True, flight=flight)
 
     def action_forge(self) -> None:
-        """Start from the selected message. An exercise starts at the most telling attack."""
-        flight = None if self.play.narrator.exercise else self.play.selection.flight
-        event = self._selected_step()
-        if event:
-            self._dialogs.open_sheet(event.envelope)
+        """Start from the selected message only if the user has selected it."""
+        selection = self.play.selection
+        if event := self._selected_step():
+            self._dialogs.open_sheet(event.envelope, is_chosen=True)
         else:
-            self._dialogs.open_sheet(flight.envelope if flight else None)
+            like = selection.flight.envelope if selection.flight else None
+            self._dialogs.open_sheet(like, is_chosen=selection.by_hand)
 
     def action_replay(self) -> None:
         event = self._selected_step()

@@ -13,7 +13,7 @@ from textual import events
 from textual.message import Message
 
 from playground.search.attacks.forger import Forger
-from playground.search.attacks.rows import FIRST_FIELD, KIND, Draft, Row, items_of
+from playground.search.attacks.rows import FIRST_FIELD, KIND, Draft, Row, items_of, label_part
 from playground.search.attacks.trials import Attack, describe_attack
 from playground.text.english import add_article
 from playground.text.errors import BadInput
@@ -54,6 +54,7 @@ class AttackList(CursorLines):
         self._finish = finish
         self.attacks: list[Attack] = []
         self.is_complete = False
+        self.has_cursor = False  # not before it is known what `enter` sends
 
     def insert(self, found: list[Attack], highlighted: int) -> None:
         """Add attacks at the top, and highlight the attack with the index `highlighted`."""
@@ -63,7 +64,9 @@ class AttackList(CursorLines):
         self.fit_to_size()
 
     def on_key(self, event: events.Key) -> None:
-        if event.key not in ("escape", "tab", "shift+tab"):
+        # For `enter`, the sheet completes the search and sends in one step. Otherwise a second
+        # `enter`, which is held back only for a while, could reach the sheet too.
+        if event.key not in ("escape", "tab", "shift+tab", "enter"):
             self._finish()
 
     @property
@@ -99,7 +102,7 @@ class AttackList(CursorLines):
         return justify(name, line((f"{link}  ", "dim")), self.columns)
 
     def is_highlighted(self, index: int) -> bool:
-        return index // ATTACK_ROWS == self.cursor // ATTACK_ROWS
+        return self.has_cursor and index // ATTACK_ROWS == self.cursor // ATTACK_ROWS
 
     def action_move(self, by: int) -> None:
         """An arrow key (`by` is 1 or -1) moves one attack, and wraps; a page moves `by` lines."""
@@ -167,7 +170,7 @@ class DraftRows(CursorLines):
             return ""
         if old is None:
             return "new"
-        return "changed" if items_of(old) else f"was {old}"
+        return "changed" if items_of(old) else f"was {label_part(old)}"
 
     def count(self) -> int:
         return len(self.parts)
@@ -201,7 +204,8 @@ class DraftRows(CursorLines):
     def _draw_value(self, row: Row, here: bool) -> Cell:
         """Return a row's value. The items of a collection or a record have rows of their own."""
         if not isinstance(row.tree, BracketedItems):
-            return clip(str(row.tree), self._value_columns), "now" if self._note(row) else "strong"
+            label = label_part(row.tree)
+            return clip(label, self._value_columns), "now" if self._note(row) else "strong"
         if row.tree.kind:
             text = row.tree.kind
         elif row.tree.items:
