@@ -16,7 +16,10 @@ most siblings, until none matches. Beside "Prepare view 0 · #3 write A by c1", 
     24       Prepare #2 write A by c1   more is added while it fits
     12       Prepare #2 A               the *minimum*: the least cut and the value
     10       Prep… #2 A                 the name is clipped before the minimum is
-     9       Prep… #2…                  a last resort, which may even lack the value
+     9       Prepa… A…                  a last resort: the value alone
+
+So a narrow label gives up, in this order: what its siblings have too, the end of its name, what
+tells it from them (a view, a route, a layer), and last the end of its value.
 """
 
 from __future__ import annotations
@@ -26,13 +29,13 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import cached_property, lru_cache
 from itertools import chain, islice
 from typing import NamedTuple
-from zlib import crc32
 
 from playground.core import Envelope, World
 from playground.protocol import Event
 from playground.protocol.execution import one_of_many
 from playground.protocol.labels import SEPARATOR, describe
 from playground.text.elision import count_common, elide
+from playground.text.layer_names import name_field, name_layer
 from playground.text.styled_text import clip, format_short, make_visible, width
 from playground.values import naturally, parts_of
 from playground.views.event_text import event_text
@@ -47,8 +50,11 @@ Cut = tuple[int, ...]
 MIN_NAME_COLUMNS = 5
 """The width to which a message's name may shrink, with its ellipsis."""
 
+MIN_VALUE_COLUMNS = 6
+"""The width at which a clipped value, with its ellipsis, can still be recognized: "RETRE…"."""
+
 MAX_FIELD_COLUMNS = 12
-"""The longest field that is added to a label. A longer one, such as a certificate, is hashed."""
+"""The longest field that is added to a label. A longer one, such as a certificate, is numbered."""
 
 MAX_VALUES = 20
 """The most values to look for in one message."""
@@ -56,22 +62,27 @@ MAX_VALUES = 20
 LOG_ENTRY = "₀"
 """What `_find_pattern` returns for a log's entry, which ends in its term as a subscript: "A₁"."""
 
-_VALUE = re.compile(r"(?:\w+=)?[A-Z](?![a-z])\S*")
-"""A word that holds a value, such as ATTACK, C₁ or x=A."""
+VALUE_FIELDS = (*PAYLOAD_FIELDS, "v")
+"""The fields that hold a value if they hold a text. A `v` that is a number is a view."""
+
+_VALUE = re.compile(r'(?:\w+=)?[A-Z](?![a-z])\S*|\{[A-Z]+(?:,[A-Z]+)*\}|"\d+"')
+"""A word that holds a value, such as ATTACK, C₁, x=A, {A,B} or "0"."""
 
 _WORD = re.compile(r"""(?:\([^()]*\)|\{[^{}]*\}|\[[^\[\]]*\]|"[^"]*"|\S)+""")
 """Text up to a space that is outside brackets and quotation marks."""
 
 
 class Payload(NamedTuple):
-    """A message, and the layer that it is for if its receiver has many alike: "slots.3"."""
+    """A message, and the layer that it is for if its receiver has many alike: "slots 3"."""
 
     message: Event
     layer: str = ""
 
     @classmethod
     def of(cls, envelope: Envelope, world: World) -> Payload:
-        return cls(envelope.message, one_of_many(world.nodes[envelope.dst], envelope.path))
+        node = world.nodes[envelope.dst]
+        layer = name_layer(node, envelope.path) if one_of_many(node, envelope.path) else ""
+        return cls(envelope.message, layer)
 
 
 class Value(NamedTuple):
@@ -112,7 +123,9 @@ def _make_label(payload: Payload, family: frozenset[Payload], shared_letters: in
     own = parts[payload]
     siblings = [other for other in parts.values() if other != own]
     name = split_label(payload.message)[0]
-    return Label(name, own, _find_value(payload.message, own), siblings, shared_letters)
+    rivals = {_format_value(each.message) for each in family} - {_format_value(payload.message)}
+    value = _find_value(payload.message)
+    return Label(name, own, value, siblings, shared_letters, frozenset(rivals))
 
 
 @lru_cache(maxsize=256)
@@ -132,29 +145,12 @@ def _tell_apart(payloads: list[Payload]) -> list[Parts]:
     """
     extras: list[Parts] = [() for _ in payloads]
     fields = _describe_differences("", [payload.message for payload in payloads])
-    for texts in chain([_name_layers([payload.layer for payload in payloads])], fields):
+    layers = [f"for {payload.layer or 'the node'}" for payload in payloads]
+    for texts in chain([layers], fields):
         longer = [(*extra, text) for extra, text in zip(extras, texts, strict=True)]
         if len(set(longer)) > len(set(extras)):
             extras = longer
     return extras
-
-
-def _name_layers(paths: list[str]) -> list[str]:
-    """Name layers by the first two neighbouring words of their paths that tell all of them apart.
-
-    "log.slots.3" and "log.slots.4" become "for slots 3" and "for slots 4".
-    """
-    words = [(path or "the node").replace("_", " ").split(".") for path in paths]
-    for start in range(max(map(len, words))):
-        pieces = [" ".join(each[start : start + 2] or each[-2:]) for each in words]
-        if len(set(pieces)) == len(set(paths)):
-            return [make_visible(f"for {piece}") for piece in pieces]
-    return [f"for layer {_hash(path)}" for path in paths]
-
-
-def _hash(text: str) -> str:
-    """Return four hexadecimal digits, which fit on a chip and seldom collide among a few labels."""
-    return f"h{crc32(text.encode()) % 16**4:04x}"
 
 
 def _describe_differences(
@@ -181,22 +177,30 @@ def _describe_differences(
 
 
 def _name_values(name: str, values: Sequence[object]) -> list[str]:
-    """Put a name before each value, or before its hash if the values are long or look alike."""
+    """Put a name before each value. Values that are long or look alike are only numbered."""
     texts = [describe(value) for value in values]
     look_alike = len(set(texts)) < len(set(values))
     if look_alike or max(map(width, texts)) > MAX_FIELD_COLUMNS:
-        texts = [_hash(format_short(value)) for value in values]
-    return [make_visible(f"{name.replace('_', ' ')} {text}".strip()) for text in texts]
+        variants = sorted(set(values), key=format_short)
+        texts = [f"variant {variants.index(value) + 1}" for value in values]
+    return [make_visible(f"{name_field(name)} {text}".strip()) for text in texts]
 
 
-def _find_value(message: Event, parts: Parts) -> Value | None:
+def _format_value(message: Event) -> str:
+    """Return the words of a message's label that are its value, or "" if it has none."""
+    value = _find_value(message)
+    return split_label(message)[1][value.part][value.start : value.end] if value else ""
+
+
+@lru_cache(maxsize=1024)
+def _find_value(message: Event) -> Value | None:
     """Find the words that show what a message proposes, writes or orders.
 
     They are taken from the first part that has any, and reach from its first value to its last.
     """
     fields = message.names()
     carried = {*islice(_list_carried(message), MAX_VALUES)}
-    for index, part in enumerate(parts):
+    for index, part in enumerate(split_label(message)[1]):
         words = [*_WORD.finditer(part)]
         values = [word[0] for word in words if _is_value(word[0], fields, carried)]
         if LOG_ENTRY in map(_find_pattern, values):
@@ -218,7 +222,7 @@ def _list_carried(value: object, is_payload: bool = False) -> Iterator[str]:
             yield from _list_carried(item, is_payload)
     else:
         for name, field in (parts_of(value) or {}).items():
-            yield from _list_carried(field, name in PAYLOAD_FIELDS)
+            yield from _list_carried(field, name in VALUE_FIELDS)
 
 
 def _is_value(word: str, fields: Sequence[str], carried: set[str]) -> bool:
@@ -257,8 +261,25 @@ def _find_pattern(word: str) -> str:
     return word
 
 
-def _clip_value(text: str, columns: int) -> str:
-    """Clip a long value after a word, or inside its first word if not even that fits."""
+def _clip_value(value: str, rivals: Iterable[str], columns: int) -> str:
+    """Clip a long value, after a word if one fits.
+
+    If a rival value begins with all that this would show, its start is dropped instead: beside
+    "no-op₁ A₁", the value "no-op₁ B₁" becomes "…B₁".
+    """
+    start = _clip_words(value, columns)
+    shared = max((count_common(value, rival) for rival in rivals), default=0)
+    hides_difference = len(start.rstrip(" …")) <= shared < len(value)
+    if not hides_difference or not shared or columns < len("…x…"):
+        return start
+    word_starts = (word.start() for word in re.finditer(r"\w[\w-]*", value[: shared + 1]))
+    rest = value[max(word_starts, default=0) :]
+    if width(rest) >= columns:  # no room for all of it, so begin at the very difference
+        rest = value[shared:]
+    return f"…{_clip_words(rest, columns - 1)}"
+
+
+def _clip_words(text: str, columns: int) -> str:
     words = elide(text, columns)
     return clip(text, columns) if words == "…" else words
 
@@ -273,8 +294,12 @@ class Label:
         value: Value | None,
         siblings: Iterable[Parts],
         shared_letters: int = 0,
+        rivals: frozenset[str] = frozenset(),
     ) -> None:
-        """`shared_letters` counts the first letters that `name` shares with another name."""
+        """`shared_letters` counts the first letters that `name` shares with another name, and
+        `rivals` are the values of the siblings that have another one.
+        """
+        self._rivals = rivals
         self.name = name
         self._parts = parts
         self._value = value
@@ -285,7 +310,7 @@ class Label:
         self._least_name_columns = min(max(MIN_NAME_COLUMNS, distinct_name_columns), width(name))
         self._least_cut = self._find_least_cut(value)
         self._fitted: dict[int, tuple[str, str]] = {}
-        self._identity = name, parts, value, self._least_cut, self._least_name_columns
+        self._identity = name, parts, value, self._least_cut, self._least_name_columns, rivals
 
     def __eq__(self, other: object) -> bool:
         """Labels are equal if they must keep the same, so a new sibling seldom redraws a row."""
@@ -305,6 +330,20 @@ class Label:
         return width(
             f"{self.name} {self._format(self._least_cut, self._value, tight=True)}".rstrip()
         )
+
+    @property
+    def value(self) -> str:
+        """The words that show what the message proposes or writes, or "" if it has none."""
+        return self._format(self._empty_cut, self._value)
+
+    @cached_property
+    def core_columns(self) -> int:
+        """The width of the shortest name with the value, or else with the minimum."""
+        content = width(self._format(self._least_cut, self._value, tight=True))
+        if self._value:
+            content = min(content, width(f"{self.value}…"), MIN_VALUE_COLUMNS)
+        name = min(MIN_NAME_COLUMNS, width(self.name))
+        return name + 1 + content if content else name
 
     @property
     def difference(self) -> str:
@@ -333,8 +372,10 @@ class Label:
             name_columns = self._least_name_columns
         else:  # the content has to lose something, so the name need not stay distinct either
             name_columns = min(MIN_NAME_COLUMNS, width(self.name))
+            if self.value and columns == MIN_NAME_COLUMNS + 1 + width(self.value):
+                name_columns = min(name_columns, MIN_NAME_COLUMNS - 1)  # for the value's ellipsis
         content = self.fit_content(columns - name_columns - 1, grow=is_roomy)
-        if not content and any(self._least_cut):  # not even an ellipsis has room after the name
+        if not content and (any(self._least_cut) or self._value):  # no room even for an ellipsis
             return clip(f"{self.name}…", columns), ""
         name_room = columns - width(content) - 1 if content else columns
         return clip(self.name, name_room), content
@@ -354,27 +395,20 @@ class Label:
         for text in self._list_last_resorts():
             if width(text) <= columns:
                 return text
-        bare_value = self._format(self._empty_cut, value)
-        if not bare_value:
-            return elide(tight, columns)
-        is_ambiguous = self._list_matching(self._empty_cut, value, self._siblings)
-        return _clip_value(f"{bare_value}…" if is_ambiguous else bare_value, columns)
+        return _clip_value(self.value, self._rivals, columns) if value else elide(tight, columns)
 
     def _list_last_resorts(self) -> Iterator[str]:
         """Yield forms that are shorter than the minimum, best first. An ellipsis marks the loss.
 
-        They are the value with a word that no sibling has ("A …c1"), the least cut without the
-        value ("#2…"), such a word alone ("…c1"), and the value alone ("A…").
+        They are the value with a word that no sibling has ("A …c1"), and the value alone ("A…").
+        A label without a value has only such a word ("…c1").
         """
-        bare_value = self._format(self._empty_cut, self._value)
         unique = self._list_unique_words() if self._siblings else []
-        if bare_value:
-            yield from (f"{bare_value} …{word}" for word in unique if word not in bare_value)
-        if separating := self._format(self._find_least_cut(None), None, tight=True):
-            yield f"{separating}…"
-        yield from (f"…{word}" for word in unique)
-        if bare_value:
-            yield f"{bare_value}…"
+        if value := self.value:
+            yield from (f"{value} …{word}" for word in unique if word not in value)
+            yield f"{value}…"
+        else:
+            yield from (f"…{word}" for word in unique)
 
     def _list_unique_words(self) -> list[str]:
         """Return the words that no sibling has, except numbers, which mean nothing alone."""

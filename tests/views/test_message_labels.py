@@ -58,10 +58,29 @@ def test_the_name_is_cut_before_the_value_but_not_to_look_like_another():
     assert shorten(11, PrepareRefused("A"), "A") == ["PrepareR… A", "Prepare A"]
 
 
-def test_a_label_that_loses_what_it_should_keep_says_so():
-    first, second = shorten(14, "RETREAT · via c>l1", "RETREAT · via c>l2")
-    assert first.endswith(("c>l1…", "…c>l1"))
-    assert first != second
+@pytest.mark.parametrize(
+    ("columns", "shown"),
+    [
+        (24, "Prepare RETREAT via c>l1"),
+        (19, "Prep… RETREAT …c>l1"),
+        (14, "Prep… RETREAT…"),
+        (13, "Pre… RETREAT…"),
+        (12, "Prep… RETRE…"),
+    ],
+)
+def test_the_route_goes_before_the_value_and_an_ellipsis_says_so(columns, shown):
+    assert shorten(columns, "RETREAT · via c>l1", "RETREAT · via c>l2")[0] == shown
+
+
+@pytest.mark.parametrize(
+    ("values", "shown"),
+    [
+        (["no-op₁ A₁", "no-op₁ B₁"], ["…A₁", "…B₁"]),
+        (["ATTACK_AT_DAWN", "ATTACK_AT_NOON"], ["…DAWN", "…NOON"]),
+    ],
+)
+def test_a_clipped_value_keeps_what_tells_it_from_another(values, shown):
+    assert [each.split()[-1] for each in shorten(13, *values)] == shown
 
 
 def test_different_messages_with_one_label_show_the_field_in_which_they_differ():
@@ -70,12 +89,11 @@ def test_different_messages_with_one_label_show_the_field_in_which_they_differ()
         "Prepare A · hidden 2",
     ]
     long = [Prepare("A", tuple(range(n, n + 9))) for n in (0, 1)]
-    first, second = shorten(40, *long)
-    assert first != second and len(first) == len("Prepare A · hidden h0000")
+    assert shorten(40, *long) == [f"Prepare A · hidden variant {n}" for n in (1, 2)]
 
 
 def test_equal_messages_for_different_layers_differ():
-    payloads = [Payload(Prepare("A"), f"slots.{n}") for n in (1, 2)]
+    payloads = [Payload(Prepare("A"), f"slots {n}") for n in (1, 2)]
     assert Labels(payloads)[payloads[1]].fit(23) == ("Prepare", "A · for slots 2")
 
 

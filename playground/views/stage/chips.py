@@ -1,7 +1,8 @@
 """The text of a message's chip: its name, and as much of its content as tells it from others.
 
 A chip is the box that stands for a message in flight, or for several equal ones. It reads
-"‖ p1: 2× Prepare 7": signs for its state, its senders, its count, and its label.
+"‖ p1: 2× Prepare 7": signs for its state, its senders, its count, and its label. The senders are a
+part of the route, so they give way to the value (see `message_labels`).
 """
 
 from __future__ import annotations
@@ -57,12 +58,29 @@ class ChipMaker:
             flight = scene.current
             is_current = True
         prefix = self._draw_prefix(flight, flights, columns, sender)
+        if sender:
+            prefix = self._make_room_for_value(flight, flights, prefix, columns)
         rows = self._draw_text(flight, prefix, columns - PADDING, tall)
         must_wait = why_not_deliverable(scene.state, flight) is not None
         if must_wait and not is_current:
             rows = [dim(row) for row in rows]
         keys = (flight.key, *(each.key for each in flights if each is not flight))
         return self._frame(rows, keys, is_current, "card" if must_wait else "chip")
+
+    def _make_room_for_value(
+        self,
+        flight: InFlightMessage,
+        flights: Sequence[InFlightMessage],
+        prefix: Line,
+        columns: int,
+    ) -> Line:
+        """Return the prefix without its senders, if these would cost the label its core."""
+        label = self._find_label(flight)
+        room = columns - PADDING - label.core_columns
+        if line_width(prefix) <= room:
+            return prefix
+        short = self._draw_prefix(flight, flights, columns, sender=False)
+        return short if label.value or line_width(short) <= room else prefix
 
     def _draw_text(
         self, flight: InFlightMessage, prefix: Line, columns: int, tall: bool
