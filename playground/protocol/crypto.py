@@ -12,6 +12,7 @@ value cannot know whether others will accept it.
 
 from __future__ import annotations
 
+from collections import OrderedDict
 from collections.abc import Iterator, Set
 from functools import lru_cache
 from hashlib import sha256
@@ -31,10 +32,22 @@ else:
 Digest = str
 """The hash of a value."""
 
+MAX_PREIMAGES = 4096
+"""The number of digests whose values are kept. It bounds the memory that a search takes."""
+
+PREIMAGES: OrderedDict[Digest, Any] = OrderedDict()
+"""The values of the latest digests. Only labels read them, so they cannot affect a run."""
+
 
 def digest(value: Any) -> Digest:
     """Return a short hash of a value, such as `h3fa9c1e`, which is assumed to be collision-free."""
-    return f"h{sha256(text(value).encode()).hexdigest()[:7]}"
+    hashed = f"h{sha256(text(value).encode()).hexdigest()[:7]}"
+    if type(value) not in (list, set, dict):  # these may change after they are hashed
+        PREIMAGES.pop(hashed, None)  # so that it is the newest again
+        PREIMAGES[hashed] = value
+        if len(PREIMAGES) > MAX_PREIMAGES:
+            PREIMAGES.popitem(last=False)
+    return hashed
 
 
 class Signed(Event, Generic[B]):

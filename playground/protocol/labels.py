@@ -3,8 +3,9 @@
 Labels are for display only: they may omit detail, so they are never parsed or compared by a
 protocol.  Protocol files import these names from `playground.protocol.display`.
 
-A value's `depth` says how far it is nested in the one being described. The deeper it is, the less
-is shown: below the top a record loses its field names, and beyond MAX_DEPTH a value its contents.
+A value's `depth` says how far it is nested in the one being described. Beyond MAX_DEPTH it loses
+its contents. Up to there a record reads the same at any depth, so that a reader can match a card's
+record with a message's. Only an event at the top has *parts*, which a narrow place may leave out.
 """
 
 from __future__ import annotations
@@ -12,7 +13,9 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import suppress
+from contextvars import ContextVar
 from dataclasses import dataclass, field
+from enum import Enum
 from fractions import Fraction
 from string import Formatter
 from typing import Any, TypeVar
@@ -20,7 +23,7 @@ from typing import Any, TypeVar
 from playground.nouns import SEPARATOR as SEPARATOR
 from playground.nouns import format_count
 from playground.protocol.accidents.calls import supervise_display
-from playground.protocol.crypto import Signed
+from playground.protocol.crypto import PREIMAGES, Signed
 from playground.protocol.events import Event, Message
 from playground.values import Map, Record, names_of, naturally, parts_of, replace, text
 
@@ -39,9 +42,15 @@ _PHRASE_SEPARATOR = ", "
 """The separator of entries that contain spaces themselves."""
 
 _EMPTY_PART = re.compile(r"(?<= )-(?= ·|$)")
-"""The notation's dash for a missing value, at the end of a part of a label. An event's label reads
-"none" there, whether it comes from its fields, or from a template or function of the protocol.
+"""The notation's dash for a missing value, at the end of a part of a label. A label reads "none"
+there, whether it comes from its fields, or from a template or function of the protocol.
 """
+
+_DIGEST = re.compile(r"\bh[0-9a-f]{7}\b")
+"""What `digest` returns."""
+
+_IS_IN_DIGEST = ContextVar("is_in_digest", default=False)
+"""Whether the value of a digest is being described. A label's own function resets the depth."""
 
 
 @dataclass(frozen=True)
@@ -126,7 +135,31 @@ def _find_string_label(value: Any) -> str | None:
             if pattern.fullmatch(value):
                 with suppress(Exception):  # a forged string may match, yet be malformed
                     return supervise_display(label, value)
+        if value in PREIMAGES:
+            return _name_digests(value)
     return None
+
+
+def label_text(words: str) -> str:
+    """Return a text that a protocol displays, without quotes, and with labels for its ids."""
+    return _find_string_label(words) or _name_digests(words)
+
+
+def _name_digests(label: str) -> str:
+    """Write each hash in a label as "digest of write A", if its value is known."""
+    return _DIGEST.sub(lambda found: _describe_digest(found[0]), label)
+
+
+def _describe_digest(hashed: str) -> str:
+    if hashed not in PREIMAGES:
+        return hashed
+    if _IS_IN_DIGEST.get():  # in a chain of hashes, each would repeat all earlier ones
+        return "digest"
+    token = _IS_IN_DIGEST.set(True)
+    try:
+        return f"digest of {_describe(PREIMAGES[hashed], 1)}"
+    finally:
+        _IS_IN_DIGEST.reset(token)
 
 
 class _Templates(Formatter):
@@ -146,7 +179,7 @@ def declared_label(value: Any) -> str | None:
         return None
     if isinstance(label, str):
         return _TEMPLATES.vformat(label, (), parts_of(value) or {})
-    return None if label is None else str(supervise_display(label, value))
+    return None if label is None else _name_digests(str(supervise_display(label, value)))
 
 
 def describe(value: Any) -> str:
@@ -160,7 +193,7 @@ def describe_in_full(value: Any, gap: str = " ", depth: int = 0) -> str:
     `gap` follows each comma and colon.
     """
     if parts_of(value) is not None or _is_certificate(value) or _find_string_label(value):
-        # Collections around a record cost it its field names, but never bring it beyond MAX_DEPTH.
+        # Collections around a record never bring it beyond MAX_DEPTH.
         return _describe(value, min(depth, 1))
     if not isinstance(value, tuple | frozenset | Map):
         return text(value)
@@ -215,7 +248,7 @@ def as_pairs(
 def _describe_entry(value: Any) -> str:
     """Format an entry of a protocol's own listing. A non-empty string is shown without quotes."""
     if isinstance(value, str) and value:
-        return _find_string_label(value) or value
+        return label_text(value)
     return _describe(value, 1)
 
 
@@ -275,8 +308,7 @@ def _describe(value: Any, depth: int) -> str:
     if isinstance(value, Signed):
         return _describe_signed(value, depth)
     if (fields := parts_of(value)) is not None:
-        label = _describe_record(value, fields, depth)
-        return _EMPTY_PART.sub("none", label) if isinstance(value, Event) else label
+        return _EMPTY_PART.sub("none", _describe_record(value, fields, depth))
     if string_label := _find_string_label(value):
         return string_label
     if _is_collection(value):
@@ -296,8 +328,8 @@ def _describe_collection(value: Any, depth: int) -> str:
 
 
 def _describe_record(value: Any, fields: dict[str, Any], depth: int) -> str:
-    """Format a record by its declared label, or else as "Accept ballot 1 · value A" at the top,
-    "Accept 1 A" further down, and "Accept" beyond MAX_DEPTH.
+    """Format a record by its declared label, or else as "Entry term 1 A", and as "Entry" beyond
+    MAX_DEPTH. An event at the top names all its fields: "Accept ballot 1 · value A".
     """
     name = type(value).__name__
     with suppress(Exception):  # a forged value may be one that its label cannot format
@@ -305,9 +337,20 @@ def _describe_record(value: Any, fields: dict[str, Any], depth: int) -> str:
             return f"{name} {label}".rstrip() if isinstance(value, Event) else label
     if depth > MAX_DEPTH:
         return name
-    if depth or _is_self_explanatory(value, fields):
+    if _is_self_explanatory(value, fields):
         return " ".join([name, *(_describe(held, depth + 1) for held in fields.values())])
-    return f"{name} {SEPARATOR.join(_describe_field(*each) for each in fields.items())}"
+    if isinstance(value, Event) and not depth:
+        return f"{name} {SEPARATOR.join(_describe_field(*each) for each in fields.items())}"
+    words = (
+        _describe_field(field, held) if _needs_name(held) else _describe(held, depth + 1)
+        for field, held in fields.items()
+    )
+    return " ".join([name, *words])
+
+
+def _needs_name(value: Any) -> bool:
+    """Return whether a value says nothing without its field's name: a number, a Boolean or None."""
+    return isinstance(value, int | Fraction | None) and not isinstance(value, Enum)
 
 
 def _is_self_explanatory(value: Any, fields: dict[str, Any]) -> bool:
@@ -322,7 +365,9 @@ def _is_self_explanatory(value: Any, fields: dict[str, Any]) -> bool:
 def _describe_field(name: str, value: Any) -> str:
     if isinstance(value, bool):
         return name if value else f"not {name}"
-    return f"{name} {_describe(value, 1)}"
+    label = "none" if value is None else _describe(value, 1)
+    repeats_name = label.lower().startswith(f"{name} ") and parts_of(value) is not None
+    return label if repeats_name else f"{name} {label}"
 
 
 def _describe_signed(value: Any, depth: int) -> str:

@@ -10,10 +10,18 @@ from typing import Any
 from playground.core import World
 from playground.protocol import Pid, Role, Signed
 from playground.protocol.display import OnDisk, Pane, declared_pane
-from playground.protocol.labels import MAX_ITEMS, SEPARATOR, Listing, describe, listing_of
+from playground.protocol.labels import (
+    MAX_ITEMS,
+    SEPARATOR,
+    Listing,
+    describe,
+    label_text,
+    listing_of,
+)
 from playground.protocol.roles import stack, variables
 from playground.text.delta import format_delta
 from playground.text.elision import count_common, fit_change, fit_entry, fit_listing
+from playground.text.layer_names import add_layer, name_field
 from playground.text.signatures import format_compact
 from playground.text.styled_text import format_short, make_visible, width
 from playground.values import Record, names_of, naturally, replace
@@ -48,6 +56,14 @@ class VariableRow(Record):
     entry: tuple[int, str] | None = None
     grew: bool = False
     table: tuple[tuple[str, ...], ...] = ()
+
+    @property
+    def title(self) -> str:
+        """The name in words. That of a layer's row, "order.promised", is "promised (order)"."""
+        *layers, field = self.name.split(".")
+        if not all(part.isidentifier() for part in (*layers, field)):  # a pane's own wording
+            return name_field(self.name)
+        return add_layer(name_field(field), name_field(" ".join(layers)))
 
     @property
     def whole(self) -> str:
@@ -135,7 +151,7 @@ def _headline_row(name: str, value: Any) -> VariableRow:
     stable = isinstance(value, OnDisk)
     value = value.value if stable else value
     listing = listing_of(value)
-    shown = (value or NO_VALUE) if isinstance(value, str) else describe(listing or value)
+    shown = label_text(value or NO_VALUE) if isinstance(value, str) else describe(listing or value)
     return VariableRow(name, make_visible(shown), stable, listing=listing, table=_tabulate(value))
 
 

@@ -57,7 +57,12 @@ def test_a_long_value_takes_spare_rows_or_else_loses_whole_words():
 def test_a_name_is_whole_where_its_value_leaves_room_and_gives_way_to_it_otherwise():
     assert body(VariableRow("incarnation", "0", stable=True), columns=15) == ["incarnation  0"]
     [row] = body(VariableRow("ofcons.read_ballot", "20", stable=True), columns=15)
-    assert row.endswith("… 20") and width(row) <= 15
+    assert row == "read ballot… 20" and width(row) <= 15
+
+
+def test_a_layers_row_is_named_without_its_path():
+    rows = (VariableRow(name, "1", stable=False) for name in ("order.last_seen", "v1.2"))
+    assert body(*rows, columns=30) == ["last seen (order)  1", "v1.2               1"]
 
 
 def test_values_are_aligned_unless_that_truncates_one():

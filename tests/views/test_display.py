@@ -77,8 +77,8 @@ def session(name, *commands):
         (tuple(range(100)), "(+93,93,94,95,96,97,98,99)"),
         (Signed(Signed("ATTACK", "c"), "l1"), "ATTACK by c,l1"),
         (frozenset(Signed(Block(2, ""), pid) for pid in ("r1", "r0")), "B2 by r0,r1"),
-        (Block("forged", "x"), "Block height forged · label x"),
-        (Fork(2, "x", 1), "Fork height 2 · label x · parent 1"),
+        (Block("forged", "x"), "Block forged x"),
+        (Fork(2, "x", 1), "Fork height 2 x parent 1"),
     ],
 )
 def test_values_have_readable_labels(value, label):

@@ -94,8 +94,8 @@ label_as(Brief, "{name}")
 
 def test_a_value_in_a_sentence_keeps_its_structure_and_labels_its_records():
     value = Map({2: (Entry(1, "A"), None), 10: frozenset({Brief("x", 1)})})
-    assert describe_in_full(value) == "{2: (Entry 1 A, -), 10: {x}}"
-    assert describe_in_full(value, gap="") == "{2:(Entry 1 A,-),10:{x}}"
+    assert describe_in_full(value) == "{2: (Entry term 1 A, -), 10: {x}}"
+    assert describe_in_full(value, gap="") == "{2:(Entry term 1 A,-),10:{x}}"
 
 
 def test_a_violation_uses_the_notation_for_values_whose_labels_are_equal():

@@ -63,7 +63,7 @@ def _node_line(view: NodeView) -> Line:
         cells += line((f"{make_visible(view.outcome)} ", view.outcome_tag))
     for row in view.rows:
         if row.now not in EMPTY_VALUES:
-            cells += line((f"{row.name} ", "dim"), f"{make_visible(row.now)} ")
+            cells += line((f"{row.title} ", "dim"), f"{make_visible(row.now)} ")
     return cells
 
 

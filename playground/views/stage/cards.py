@@ -319,7 +319,7 @@ def _draw_planned_fields(
 ) -> Iterator[Entry]:
     """Yield each field's row and the rows that it unfolds into, padded to the planned height."""
     detailed = scene.look.detailed
-    name_columns = max((width(view.rows[index].name) for index in plan.fields), default=0)
+    name_columns = max((width(view.rows[index].title) for index in plan.fields), default=0)
     for index, height in plan.fields.items():
         row = view.rows[index]
         below = unfold_field(row, _measure_field_room(scene, columns), height) if height else ()
@@ -382,7 +382,7 @@ def _draw_name_and_value(
     room = columns - len(disk)
     # A long name gives way to the value, but keeps a third of the row.
     room_beside_value = room - 1 - row.least_width
-    name = clip(row.name.replace("_", " "), max(room_beside_value, room // 3))
+    name = clip(row.title, max(room_beside_value, room // 3))
     value = draw_value(row, up, room - width(name) - 1)
     # The name is padded to the common width, but only as far as the value still fits.
     aligned_width = min(name_columns + 1, room - line_width(value) - 1)

@@ -127,7 +127,7 @@ class PeerTable:
 
 
 def _measure_field(rows: Sequence[VariableRow], rank: int) -> Column:
-    name = width(rows[0].name) + 1
+    name = width(rows[0].title) + 1
     whole = max(width(row.whole) for row in rows)
     least = max(row.least_width for row in rows)
     return Column(rank, name + min(least, whole), name + min(whole, VALUE_COLUMNS), name + whole)
@@ -143,7 +143,7 @@ def _measure_extras(entries: Sequence[Entry | None]) -> Column:
 @lru_cache(maxsize=512)
 def _draw_field(row: VariableRow, up: bool, columns: int) -> Line:
     changed = row.was is not None and up
-    name = f"{row.name.replace('_', ' ')}{'▸' if changed else ' '}"
+    name = f"{row.title}{'▸' if changed else ' '}"
     return line((name, "now" if changed else "dim"), *draw_value(row, up, columns - width(name)))
 
 

@@ -50,7 +50,7 @@ def _is_folded(row: VariableRow, columns: int) -> bool:
         return True
     # A short value is always whole, because its name gives way to it.
     is_long = width(row.whole) > SHORT_VALUE_COLUMNS
-    return is_long and width(f"{row.name} {row.whole}") > columns
+    return is_long and width(f"{row.title} {row.whole}") > columns
 
 
 def make_heading(row: VariableRow) -> VariableRow:

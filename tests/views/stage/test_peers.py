@@ -13,7 +13,14 @@ from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.text.styled_text import line_width, plain_text
 from playground.views.grouping import group_by
-from playground.views.stage.cards import Overflow, count_rows, draw_body, draw_header, draw_status, list_extras
+from playground.views.stage.cards import (
+    Overflow,
+    count_rows,
+    draw_body,
+    draw_header,
+    draw_status,
+    list_extras,
+)
 from playground.views.stage.inboxes import InboxLayout
 from playground.views.stage.layout import StageLayout
 from playground.views.stage.line_cards import PeerTable
@@ -55,7 +62,7 @@ def count_marked(lines):
 
 def find_fields(view, lines):
     """Return the row of each field whose name is shown whole."""
-    titles = [row.name.replace("_", " ") for row in view.rows]
+    titles = [row.title for row in view.rows]
     return {(title, y) for title in titles for y, text in enumerate(lines) if is_row(title, text)}
 
 
