@@ -19,7 +19,7 @@ from itertools import combinations, pairwise
 from typing import NamedTuple
 
 from playground.protocol.broadcast import CRASH_STOP, Copy, Delivered
-from playground.protocol.display import label_as
+from playground.protocol.display import as_list, label_as
 from playground.protocol.events import Decision, Input, Output, Pid
 from playground.protocol.observations import traces
 from playground.protocol.pictures import Table, grid, of_nodes, picture
@@ -46,7 +46,7 @@ class Installed(Decision):
     members: tuple[Pid, ...]
 
 
-label_as(Installed, "v{vid} · {members}")
+label_as(Installed, lambda view: f"view {view.vid} · {as_list(view.members)}")
 
 
 @answers(Leave, text="left the group")

@@ -243,7 +243,7 @@ label_as(Book, "{who} at {hours}")
 label_as(Booked, lambda b: f"{b.who} {describe(b.hour)} · {'final' if b.final else 'tentative'}")
 label_as(Shown, lambda shown: str(as_pairs(shown.calendar)))
 label_as(Request, lambda m: f"#{m.number} {_operation(m)} · seen {describe(m.seen)}")
-label_as(Reply, "#{number} {calendar} · known {known}")
+label_as(Reply, lambda m: f"#{m.number} {as_pairs(m.calendar)} · known {describe(m.known)}")
 label_as(Push, lambda m: f"committed {as_log(m.committed)} · tentative {as_log(m.tentative)}")
 
 

@@ -274,7 +274,7 @@ class Validator(Role):
             return as_list(f"{value}:{tally(-count, self.quorum)}" for count, value in ranked)
 
         def show_since(value: Value | None, round: int) -> str | None:
-            return None if value is None else f"{value} in r{round}"
+            return None if value is None else f"{value} r{round}"
 
         status = f"decided {self.decision}" if self.step == "decided" else self.step
         active = self.step not in ("idle", "decided")

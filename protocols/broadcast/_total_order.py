@@ -49,9 +49,9 @@ class Resume(Message,    label="RESUME"):    view: int
 
 
 label_as(Item, "{m}")
-label_as(Flush, "view {view} · {members}")
+label_as(Flush, lambda m: f"view {m.view} · {as_list(m.members)}")
 label_as(Flushed, lambda m: f"view {m.view} · log {as_log(m.log)} · open {as_list(m.open)}")
-label_as(Install, lambda m: f"view {m.view} · {describe(m.members)} · log {as_log(m.log)}")
+label_as(Install, lambda m: f"view {m.view} · {as_list(m.members)} · log {as_log(m.log)}")
 
 
 class Member(Broadcaster):

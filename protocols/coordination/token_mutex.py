@@ -27,7 +27,8 @@ from typing import Annotated
 
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Timer, Verdict
 from playground.protocol import always, exclusion, in_flight, initially, pids, ranked, upon
-from playground.protocol.display import Pane, as_list, describe, label_as
+from playground.protocol.display import Pane, as_list, label_as
+from playground.protocol.display import describe as describe  # importable in earlier releases
 from playground.protocol.exclusion import Enter, Entered, Leave, Left, Phase
 from playground.protocol.membership import NewView
 from playground.protocol.pictures import Network, picture, token_ring
@@ -148,8 +149,9 @@ class Process(exclusion.Competitor):
         )
 
 
-label_as(Token, "hop {hop} · ring {ring}")
-label_as(Had, lambda m: f"{'token' if m.had else 'no token'} · ring {describe(m.ring)}")
+label_as(Token, lambda m: f"hop {m.hop} · ring {as_list(m.ring)}")
+label_as(View, lambda m: f"ring {as_list(m.ring)}")
+label_as(Had, lambda m: f"{'token' if m.had else 'no token'} · ring {as_list(m.ring)}")
 
 
 def setup(n: int = 3) -> Nodes:

@@ -356,7 +356,7 @@ def founders(n: int, first: int | None) -> tuple[Pid, ...]:
 label_as(Rejoin, "removed in view {vid}")
 label_as(Depart, "in view {vid}")
 label_as(Decline, "view {vid} · attempt {n}")
-label_as(Install, "view {vid} · {plan[0]}")
+label_as(Install, lambda m: f"view {m.vid} · {as_list(m.plan[0])}")
 label_as(Propose, "view {vid} · attempt {n}")
 label_as(Accepted, "view {vid} · attempt {n}")
 label_as(
@@ -364,11 +364,11 @@ label_as(
     lambda m: phrase(
         f"view {m.vid}",
         f"attempt {describe(m.n)}",
-        m.accepted and f"accepted {describe(m.accepted[1][0])}",
+        m.accepted and f"accepted {as_list(m.accepted[1][0])}",
         m.held and f"{len(m.held)} unstable",
     ),
 )
-label_as(Accept, "view {vid} · {plan[0]} · attempt {n}")
+label_as(Accept, lambda m: f"view {m.vid} · {as_list(m.plan[0])} · attempt {describe(m.n)}")
 label_as(Refused, "view {vid} · seen {seen}")
 
 

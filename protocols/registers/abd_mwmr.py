@@ -127,7 +127,7 @@ class Client(Role):
         return Pane(
             phase=self.phase,
             quorum="" if self.phase == "idle" else tally(replies, majority(self.servers)),
-            stores=f"{describe(value)} {describe(t)}" if t != ZERO else "",
+            stores=f"{describe(value)} · t {describe(t)}" if t != ZERO else "",
         )
 
 

@@ -191,7 +191,7 @@ class RememberingReader(Reader):
 
 
 def _version(pair: Pair) -> str:
-    return f"{describe(pair[1])} · t {pair[0]}"
+    return f"{'none' if pair[1] is None else describe(pair[1])} · t {pair[0]}"
 
 
 label_as(Store, "{v} · t {t}")

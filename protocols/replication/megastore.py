@@ -363,8 +363,8 @@ class Replica(Proposer):
         unapplied = [position for position in self.accepted if position not in self.log]
         return Pane(
             "replica" if self.phase == "idle" else f"replica · {self.phase}",
-            log=as_log(self.log, lambda at: f"#{at}:{describe(self.log[at])}"),
-            accepted=as_log(unapplied, lambda at: f"#{at}:{describe(self.accepted[at][1])}"),
+            log=as_log(self.log, lambda at: f"#{at} {describe(self.log[at])}"),
+            accepted=as_log(unapplied, lambda at: f"#{at} {describe(self.accepted[at][1])}"),
             acks=tally(self.accepts, len(self.replicas)) if self.accepts else "",
         )
 

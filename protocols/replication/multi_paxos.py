@@ -355,7 +355,7 @@ class Server(Role):
 
         def entry(slot: Slot) -> str:
             gap = slot > 1 and slot - 1 not in self.log
-            return (f"#{slot}:" if gap else "") + logs.command_label(self.log[slot])
+            return (f"#{slot} " if gap else "") + logs.command_label(self.log[slot])
 
         return Pane(
             status,
@@ -384,7 +384,7 @@ class Founder(Server):
 
 
 def _accepted(votes: Map[Slot, Vote]) -> Listing:
-    return as_log(votes, lambda slot: f"#{slot}:{logs.command_label(votes[slot][1])}")
+    return as_log(votes, lambda slot: f"#{slot} {logs.command_label(votes[slot][1])}")
 
 
 label_as(Read, "{ballot} · from #{start}")

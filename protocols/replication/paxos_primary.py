@@ -186,7 +186,7 @@ class Replica(Role):
         )
 
 
-label_as(Group, "epoch {epoch} {members}")
+label_as(Group, lambda group: f"epoch {group.epoch} {as_list(group.members)}")
 label_as(
     Copy,
     lambda m: (

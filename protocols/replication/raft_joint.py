@@ -33,7 +33,8 @@ from dataclasses import field, replace
 from playground.protocol import Ask, Clash, Input, Message, Model, Nodes, Output, Pid, System
 from playground.protocol import Verdict, always, eventually, majority, pids, upon
 from playground.protocol.demos import Demo
-from playground.protocol.display import Pane, as_list, label_as, tally
+from playground.protocol.display import Pane, label_as, tally
+from playground.protocol.display import as_list as as_list  # importable in earlier releases
 from playground.protocol.logs import Submit
 from playground.protocol.model import CrashGroup, minority_of
 from playground.protocol.replies import answers, carries
@@ -187,8 +188,8 @@ class Server(Careful):
         votes = " ".join(tally(self.votes & group, majority([*group])) for group in groups)
         pane = super().__pane__()
         return pane.plus(
-            config=as_list(sorted(groups[0])),
-            new=as_list(sorted(groups[1])) if self.is_joint() else None,
+            config=frozenset(groups[0]),
+            new=frozenset(groups[1]) if self.is_joint() else None,
             leader=votes if self.state.endswith("candidate") else self.leader,
         ).only("log", "config", "new", "commit", "leader")
 

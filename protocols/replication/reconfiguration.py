@@ -26,7 +26,8 @@ from dataclasses import field
 
 from playground.protocol import Ask, Instant, Layers, Map, Model, Nodes, Pid, Record, System
 from playground.protocol import logs, upon
-from playground.protocol.display import Pane, as_list, label_as
+from playground.protocol.display import Pane, label_as
+from playground.protocol.display import as_list as as_list  # importable in earlier releases
 from playground.protocol.logs import Slot, Submit
 from playground.protocol.model import CrashGroup, minority_of
 from protocols.replication import multi_paxos
@@ -103,7 +104,7 @@ class Server(multi_paxos.Server):
             self.send(Read(self.ballot, self.done + 1), to=missing)
 
     def __pane__(self) -> Pane:
-        pane = super().__pane__().plus(config=as_list(self.acceptors(self.done + 1)))
+        pane = super().__pane__().plus(config=frozenset(self.acceptors(self.done + 1)))
         return pane.only("log", "accepted", "promised", "quorum", "config")
 
 

@@ -54,7 +54,7 @@ def _is_folded(row: VariableRow, columns: int) -> bool:
 
 
 def make_heading(row: VariableRow) -> VariableRow:
-    """Return what stays beside an unfolded field's name: its size, or a record's first field."""
+    """Return what stays beside an unfolded field's name: its size, or a label's first part."""
     first, separator, _ = row.now.partition(SEPARATOR)
     head = first if separator else ""
     if row.listing:
