@@ -23,6 +23,7 @@ from playground.session.requests import ClientRequest, can_be_answered
 from playground.session.schedule import why_not_deliverable
 from playground.session.state import State
 from playground.text.elision import elide, elide_line
+from playground.text.layer_names import name_field
 from playground.text.notation import to_snake_case
 from playground.text.signatures import format_labelled
 from playground.text.styled_text import Cell, Line, line, make_visible, pad, width
@@ -107,7 +108,7 @@ def _describe_futility(request: ClientRequest, state: State) -> str:
     It is *too late* if it had an effect, but a final decision preceded it, its node has decided,
     and it has no reply. The first case that applies is taken:
 
-        ignored, after a decision or at a condition  "ignored: p1 has busy = true"
+        ignored, after a decision or at a condition  "ignored: p1 has phase closed"
         ignored, and no reply is expected            "ignored: nothing changed at p1"
         ignored, and the expected reply is missing   "changed nothing at p1"
         too late                                     "too late: already ..."
@@ -242,8 +243,8 @@ def request_lines(
 def _explain_ignored(world: World, pid: Pid, asked: Input) -> str:
     """Name the variables of the condition that stopped the handler; "" if none stopped it.
 
-    The input is given again under a tracer. If the handler ends at `if self.busy: return`, the
-    result is "p1 has busy = true".
+    The input is given again under a tracer. If the handler ends at `if self.phase != "open":
+    return`, the result is "p1 has phase closed", in the words of its card.
     """
     _, calls = trace_handlers(partial(perform, world, Ask(pid, asked)))
     if not calls or not last_condition(calls[-1]):
@@ -254,7 +255,8 @@ def _explain_ignored(world: World, pid: Pid, asked: Input) -> str:
     tested = conditions[-1]  # the source text of the last condition that ran
     names = re.findall(r"\bself\.(\w+)", tested)
     calls_method = re.search(r"\bself\.[\w.]+\(", tested)
-    facts = [f"{n} = {format_labelled(v)}" for n, v, _ in variables(world.nodes[pid]) if n in names]
+    read = [(name, value) for name, value, _ in variables(world.nodes[pid]) if name in names]
+    facts = [f"{name_field(name)} {format_labelled(value)}" for name, value in read]
     if not facts or len(calls) > 1 or calls_method:
         return f"nothing changed at {pid}"  # the reason may lie in a layer or a method
     return make_visible(f"{pid} has {', '.join(facts)}")

@@ -48,7 +48,7 @@ def run_workload(name):
         (
             "ring_lcr",
             ["ask p1 Elect", RUN, "ask p1 Elect"],
-            f"ignored: p1 has stands = true{AGAIN}",
+            f"ignored: p1 has stands true{AGAIN}",
         ),
         ("raft", [RUN, "ask p2 RemoveServer server=p3"], "ignored: nothing changed at p2"),
         ("om", [RETREAT], "changed nothing at c"),  # RETREAT is the default
