@@ -148,7 +148,6 @@ PROPOSE = "ask p1 Propose value=A"
         ("paxos", [PROPOSE, "deliver m1"], "reach chosen copies=1", "set copies=0"),
         ("paxos", [PROPOSE, "crash a1 after=1"], "reach chosen crashes=1", "set crashes=0"),
         ("paxos", [PROPOSE], "search chosen", "reach chosen"),
-        ("paxos", [PROPOSE], "show duel", "with way"),
         ("paxos", [PROPOSE], "way agreement violated and a1 down", "the violation alone"),
         ("paxos", [PROPOSE], "way a1 down and agreement violated or a2 down", "violation alone"),
         ("raft_lease", [], "search", "without clocks"),
@@ -159,11 +158,25 @@ def test_rules_that_no_search_covers_are_refused_with_the_fix(protocol, script, 
         make_task(protocol, script, goal)
 
 
-def test_grading_against_a_showpiece_is_refused_with_the_fix(cli):
-    Path("task.toml").write_text(
-        'title = "Two"\nprotocol = "raft"\n[challenge]\ngoal = "show two_leaders"\n'
-    )
-    assert "state the situation with way" in cli("grade", "task.toml").out
+def write_challenge_of_raft(goal: str) -> None:
+    head = 'title = "Two"\nprotocol = "raft"\n'
+    Path("task.toml").write_text(f'{head}[challenge]\ngoal = "{goal}"\npar = 5\n')
+    Path("run.toml").write_text(f'{head}[[step]]\ndo = ["fire p1 ElectionTimeout"]\n')
+
+
+@pytest.mark.parametrize("goal", ["show two_leaders", "fuzz"])
+def test_a_goal_that_no_run_can_meet_is_the_mistake_of_the_challenge(cli, goal):
+    write_challenge_of_raft(goal)
+    for command in (["grade", "run.toml", "--challenge"], ["check"]):
+        refused = cli(*command, "task.toml")
+        assert refused.status == 2 and "task.toml:4:1: " in refused.err and "way" in refused.err
+        assert "not solved" not in refused.out
+
+
+def test_a_challenge_to_show_a_situation_can_be_exported(cli):
+    write_challenge_of_raft("show two_leaders")
+    assert cli("export", "task.toml", "--to", "markdown", "-o", "deck").status == 0
+    assert any("two_leaders" in page.read_text("utf-8") for page in Path("deck").glob("*.md"))
 
 
 def test_inputs_of_the_student_and_a_par_that_tells_the_answer_are_refused():

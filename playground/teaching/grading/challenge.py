@@ -78,9 +78,12 @@ class Grade(NamedTuple):
 
 
 class Task:
-    """A loaded challenge. Raises BadInput if it is invalid."""
+    """A loaded challenge. Raises BadInput if it is invalid.
 
-    def __init__(self, file: ScenarioFile) -> None:
+    is_graded  False if it is only stated, as on a slide, for which its goal may also be `show`
+    """
+
+    def __init__(self, file: ScenarioFile, *, is_graded: bool = True) -> None:
         if file.scenario.challenge is None:
             raise BadInput(f"{file.path.name} is not a challenge: it has no [challenge] table")
         self.file = file
@@ -95,6 +98,8 @@ class Task:
             self.request = read(begun, self.challenge.goal, stored=True)
             if self.request.verb == "fuzz":
                 raise BadInput("fuzz is not a goal; use search, reach or way")
+            if self.request.verb == "show" and is_graded:
+                raise BadInput("a run can't be graded against show; state the situation with way")
         except BadInput as error:
             raise error.at(file.place("challenge", "goal")) from None
         # The budgets by option name, such as "crashes". None means unlimited.
@@ -301,8 +306,6 @@ class Task:
 
         Dead ends and livelocks can't be seen in a single state; `_is_stuck` checks those.
         """
-        if self.request.verb == "show":
-            raise BadInput("a run can't be graded against show; state the situation with way")
         states = _walk_states(session, since)
         if self.request.verb == "way":
             holds = read_condition(session, self.request.what).holds

@@ -6,8 +6,8 @@ amount of time pass. A challenge that allows such a move is refused. That does n
 answer, or a student could tell from the allowed moves that the goal is possible.
 
 A challenge's goal is a search command. Its verb is `search` (violate a property), `reach` (reach a
-goal), `way` (make a condition true) or `show` (reach one of the protocol's notable situations). A
-*gap* is something that a student may do and the search does not try.
+goal) or `way` (make a condition true). A *gap* is something that a student may do and the search
+does not try.
 """
 
 from __future__ import annotations
@@ -48,8 +48,6 @@ def list_gaps(
 
 
 def _find_goal_gaps(start: Session, request: SearchRequest) -> Iterator[str]:
-    if request.verb == "show":
-        yield "show takes short cuts; state the situation with way"
     if request.verb == "search":
         named = map(start.protocol.property, request.what.split())
         for goal in (p.name for p in named if p.kind == "eventually"):

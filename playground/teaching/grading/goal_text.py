@@ -25,8 +25,6 @@ def describe_missing(session: Session, request: SearchRequest) -> str:
     """Say which parts of the goal do not hold in the session's state, and never how to get them."""
     if request.verb == "way":
         return read_condition(session, request.what).explain(session.state)
-    if request.verb == "show":
-        return f"{request.what} has not happened"
     named = _find_named(session, request)
     if request.verb == "reach":
         unmet = (p for p in named if p.name not in session.state.goals)

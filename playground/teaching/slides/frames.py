@@ -148,7 +148,7 @@ def record_scenario(playback: Playback, until: Until | None) -> Iterator[Frame]:
     steps = playback.scenario.step
     [recorder] = follow(playback)
     shown = choose_steps(steps, playback.numbering, until)
-    task = Task(playback.file) if playback.scenario.challenge else None
+    task = Task(playback.file, is_graded=False) if playback.scenario.challenge else None
     task_step = _find_task(steps, shown, playback.numbering.last)
     if not shown:
         frame = Frame("", 0, [], None, [recorder.take(ScenarioStep(), {}, last=True)])
