@@ -10,11 +10,13 @@ from typing import Literal
 from playground.model_checker.result import LOST_GOAL_VERDICT, Result, Violation
 from playground.model_checker.scope import list_scope
 from playground.protocol import Clash, Property
+from playground.session.outlook import foresee_from
 from playground.session.session import Session
+from playground.session.verdicts import run_to_end
 from playground.text.english import capitalise, format_count, join_words
 from playground.text.property_names import distinct_label, name_in_sentence
 from playground.text.verdict import STUCK, Verdict
-from playground.views.progress import judge_goals
+from playground.views.progress import list_rows
 
 Answer = Literal["possible", "impossible", "unknown"]
 
@@ -45,7 +47,10 @@ def name_cause(shown: Verdict, goal: Property, end: Session) -> Verdict:
     They try one fair order of events, which may reach the goal from a cycle, or be too long to
     decide. Then what the search or the fuzzer has `shown` stands.
     """
-    played = judge_goals(end).get(goal.name)
+    # A session judges no goal before its first event, but a dead end may begin there.
+    foreseeing = end.foresee() if end.state.step else foresee_from(end.state, end.properties)
+    rows = list_rows(end, end.state, run_to_end(foreseeing))
+    played = next((row.verdict for row in rows if row.name == goal.name), None)
     if played is None or played.word not in STUCK:
         return shown
     # After "blocked until c recovers", "it is unreachable" would read as a contradiction.

@@ -186,3 +186,41 @@ def test_no_text_of_a_checker_has_steps_or_acquits_by_itself(folder: str) -> Non
     texts = [text for text in list_texts(folder) if not other_steps.search(text)]
     assert texts and not [text for text in texts if STEP.search(text)]
     assert not [text for text in texts if re.search(r"BUG|[Nn]ot a bug", text)]
+
+
+SPINNING = """
+from playground.protocol import *
+
+class Flip(Timer): ...
+
+class Switch(Role):
+    is_on: bool = False
+
+    def start(self):
+        self.set_timer(Flip())
+
+    @upon(Flip)
+    def on_flip(self):
+        self.is_on = not self.is_on
+        self.set_timer(Flip())
+
+@eventually()
+def done(system):
+    return False
+
+def setup():
+    return [Switch("s")]
+
+def model(nodes):
+    return Model()
+
+def workload(nodes):
+    return []
+"""
+
+
+def test_a_dead_end_without_events_has_the_word_that_a_run_gets(cli) -> None:
+    Path("spinning.py").write_text(SPINNING)
+    found = cli("search", "spinning.py").out
+    assert "The starting state already shows" in found
+    assert "done may never be reached: livelock" in found
