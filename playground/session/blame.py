@@ -17,6 +17,9 @@ from playground.protocol.properties import LOST_GOAL_HINT
 from playground.session.state import BrokenProperty, State
 from playground.text.english import capitalise, join_words
 
+NOT_A_BUG = "Not a bug"
+"""The opening of every excuse for a failure."""
+
 ASSUMPTION_PHRASES = {
     "drift": "a bound on clock drift",
     "no duplication": "links without duplicates",
@@ -29,17 +32,19 @@ ACQUITTALS = {
     "unproved": "This may be a bug, but a search proved no dead end.",
     "reachable": "Not a dead end: another order of messages and timeouts reaches it.",
     "other_inputs": "Not counted as a bug: the run's inputs differ from the workload.",
-    "refused_request": "Not a bug: a client whose request is refused or ignored has to ask again.",
-    "failed_node": "Not a bug: after a node has failed, clients may have to ask again.",
-    "not_promised": "Not a bug: the model does not promise this goal.",
+    "refused_request": (
+        f"{NOT_A_BUG}: a client whose request is refused or ignored has to ask again."
+    ),
+    "failed_node": f"{NOT_A_BUG}: after a node has failed, clients may have to ask again.",
+    "not_promised": f"{NOT_A_BUG}: the model does not promise this goal.",
 }
 """Why a goal that needed further requests fails no random run, the most suspicious reason first."""
 
 EXEMPT_DEAD_END = (
-    "Not a bug: its assumptions exclude that run, or a recovery or a new request unblocks it."
+    f"{NOT_A_BUG}: its assumptions exclude that run, or a recovery or a new request unblocks it."
 )
 UNDECLARED_CRASH = (
-    "Not a bug: the model declares no crash. If nodes may crash, add crashes=1 to it."
+    f"{NOT_A_BUG}: the model declares no crash. If nodes may crash, add crashes=1 to it."
 )
 
 

@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from playground.core import World
 from playground.core.assumptions import tolerated_traitors
 from playground.protocol.model import Assumption
+from playground.session.blame import NOT_A_BUG
 from playground.text.english import format_count, join_words
 from playground.why.explanation import Explanation
 from playground.why.summary.point import Point, make_point
@@ -46,11 +47,11 @@ def describe_excuse(found: Explanation) -> Point:
         # Groups of nodes have bounds of their own, so no single number can be given.
         has_groups = bool(found.run.last.world.rules.groups)
         if {*broken} == {"byzantine bound"} and not has_groups:
-            return make_point("Not a bug", [_describe_tolerance(found.run.last.world)])
+            return make_point(NOT_A_BUG, [_describe_tolerance(found.run.last.world)])
         clauses = [f"the protocol assumes {name_assumptions(broken)}"] if broken else []
-        return make_point("Not a bug", clauses)
+        return make_point(NOT_A_BUG, clauses)
     needs = f"this property needs {name_assumptions(blame.missing)}, which the model does not give"
-    return make_point("Not a bug", [needs] if blame.missing else [])
+    return make_point(NOT_A_BUG, [needs] if blame.missing else [])
 
 
 def _describe_tolerance(world: World) -> str:

@@ -23,10 +23,9 @@ from playground.core import CannotStep, Crash, Cut, Envelope, Heal, Recover, Wor
 from playground.protocol import Pid
 from playground.session.budget import LOOKAHEAD_WORK
 from playground.session.long_run import Slices
-from playground.session.release import Release
+from playground.session.release import Release, list_fault_ends
 from playground.session.state import State
 from playground.session.transitions import SessionAction, advance
-from playground.values import naturally
 from playground.why.continuation import continue_fairly
 from playground.why.faults import Fault, undo_others
 from playground.why.replay import Replayer
@@ -87,21 +86,16 @@ def _list_kept_faults(needed: list[Fault]) -> Iterator[list[Fault]]:
             yield [fault for fault in needed if fault is not undone]
 
 
-def _list_late_repairs(world: World, release: Release | None) -> list[list[SessionAction]]:
+def _list_late_repairs(world: World, release: Release | None) -> list[Sequence[SessionAction]]:
     """Return the actions that end all faults, and then those that end only one kind of them.
 
     If the release ends only one kind, that comes first. Otherwise a node would be said to wait for
     a crashed peer, under the verdict that it only takes the network to heal.
     """
-    heal: list[SessionAction] = [Heal()] if world.cuts else []
-    recover: list[SessionAction] = [Recover(pid) for pid in naturally(world.down)]
-    if not (heal and recover):
-        return [heal + recover]
-    if release and release.heals and not release.recovers:
-        return [heal, heal + recover, recover]
-    if release and release.recovers and not release.heals:
-        return [recover, heal + recover, heal]
-    return [heal + recover, heal, recover]
+    ends = list_fault_ends(world)
+    by_kind = (tuple(each for each in ends if isinstance(each, kind)) for kind in (Heal, Recover))
+    named = {type(each) for each in release.repairs} & {Heal, Recover} if release else set()
+    return sorted(dict.fromkeys([ends, *by_kind]), key=lambda each: {*map(type, each)} != named)
 
 
 def continue_after(
