@@ -57,7 +57,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from playground.core import Ask, Elapse, Fire, Tick, World, step
 from playground.core.enabled import time_until_due
 from playground.core.ranks import canonical_key
-from playground.protocol import Input, Pid, Property, Timer
+from playground.protocol import Input, Instant, Pid, Property, Timer
 from playground.protocol.detector import Accuse, Appoint, Clear
 from playground.protocol.execution import can_handle
 from playground.protocol.membership import NewView
@@ -140,21 +140,33 @@ class LiveSchedule:
 class SteadyStateDetector:
     """Detects a steady state in a live run: every timer has fired and no node has changed.
 
-    `nodes` returns the part of a world that is compared.
+    `nodes` returns the part of a world that is compared. If the nodes keep changing, but for as
+    long have only returned to earlier states, the run is not steady, and `is_cycling` is set.
     """
 
     def __init__(self, nodes: Callable[[World], object] = lambda world: world.nodes) -> None:
+        self.is_cycling = False
         self._nodes = nodes
-        self._since: State | None = None
+        self._last: object = None
+        self._seen: set[object] = set()
+        self._changed_at: Instant | int = 0
+        self._new_at: Instant | int = 0
 
     def __call__(self, state: State) -> bool:
         if state.world.time is not None:
             return False
-        if self._since is None or self._nodes(self._since.world) != self._nodes(state.world):
-            self._since = state
-        longest = max((each.duration for each in state.clock.running.values()), default=0)
+        now = state.clock.now
         # One period lets every timer fire, and a second one those that were started meanwhile.
-        return state.clock.now - self._since.clock.now > 2 * longest
+        window = 2 * max((each.duration for each in state.clock.running.values()), default=0)
+        nodes = self._nodes(state.world)
+        if nodes != self._last:
+            self._last = nodes
+            self._changed_at = now
+            if nodes not in self._seen:
+                self._seen.add(nodes)
+                self._new_at = now
+            self.is_cycling = now - self._new_at > window
+        return now - self._changed_at > window
 
 
 class SettlingSchedule(LiveSchedule):

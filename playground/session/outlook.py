@@ -2,7 +2,8 @@
 
 A status says that a goal is stuck if the run goes on as it is. Its `Stall` adds the cause, which is
 what would release it. A cycle that a repair ends is only the nodes' way of waiting for that repair,
-so such a goal is called blocked, although its status is "livelock".
+so such a goal is called blocked, although its status is "livelock". No goal is said to wait for the
+end of a fault if the fair or the live schedule reaches it with the fault in place.
 
 A goal is about the whole system, so one node that is cut off blocks it while all clients are
 served. To tell who is affected, the outlook also lets the run settle under the live schedule.
@@ -58,16 +59,18 @@ class Stall(NamedTuple):
     until     repairs after which a fair continuation reaches the goal
     despite   the ends of all outstanding faults, if it misses the goal even after those
     attempts  what keeps the cycle of a livelock going
+    is_race   only early timeouts block it: a live run reaches it without any repair
     """
 
     word: Literal["blocked", "livelock"]
     until: Release | None = None
     despite: Release | None = None
     attempts: tuple[Attempt, ...] = ()
+    is_race: bool = False
 
     @property
-    def awaits_only_reports(self) -> bool:
-        return self.until is not None and self.until.repairs == (Reports(),)
+    def ends_in_live_run(self) -> bool:
+        return self.is_race or (self.until is not None and self.until.repairs == (Reports(),))
 
 
 class Outlook(NamedTuple):
@@ -113,13 +116,14 @@ def foresee_from(state: State, properties: tuple[Property, ...]) -> Computation[
     """Compute an outlook that needs no history, which a live run changes meanwhile."""
     statuses = quick_verdicts(state, properties)
     open_goals = [p for p in properties if statuses[p.name] == "open"]
-    unknown: frozenset[str] = frozenset()
+    judgement = Judgement(statuses)
     if open_goals:
         future = yield from look_ahead(state, properties, budget=Budget())
         unknown = frozenset(p.name for p in open_goals if future.is_undecided(p.name))
         if not required_inputs(future.state.world):  # else it only waits for the user
             statuses |= {p.name: future.goal_status(p, cycle=False) for p in open_goals}
-    return (yield from _complete(state, properties, Judgement(statuses, unknown), {}))
+        judgement = Judgement(statuses, unknown, future=future)
+    return (yield from _complete(state, properties, judgement, {}))
 
 
 def _complete(
@@ -130,23 +134,46 @@ def _complete(
 ) -> Computation[Outlook]:
     """`attempts` are those in the cycles that the run itself has completed, by goal."""
     statuses = judgement.statuses
+    outlook = Outlook(statuses, judgement.unknown)
     stuck = tuple(p for p in properties if statuses[p.name] in STUCK)
-    trials = Trials(state, properties, stuck)
-    stalls = {}
-    for goal in stuck:
-        if statuses[goal.name] == "livelock":
-            stall = yield from _explain_cycle(trials, goal, attempts.get(goal.name))
-        else:
-            stall = yield from _explain_block(trials, goal.name)
-        stalls[goal.name] = stall
-    outlook = Outlook(statuses, judgement.unknown, stalls)
     may_settle = not judgement.unknown  # else a longer run has already failed to
     if not (stuck or (may_settle and has_requests_at_risk(state))):
         return outlook
     end = yield from _settle(state, properties, stuck)
+    trials = Trials(state, properties, stuck)
+    stalls = {}
+    for goal in stuck:
+        future = judgement.future
+        assert future is not None, "only a lookahead finds a goal stuck"
+        is_reached_live = end is not None and goal.name in end.goals
+        if goal.name in future.goals:  # nothing but the run's order of events keeps its cycle up
+            stall = Stall("livelock")
+        elif is_reached_live:
+            stall = _explain_without_repair(trials, statuses[goal.name])
+        elif statuses[goal.name] == "livelock":
+            stall = yield from _explain_cycle(trials, goal)
+        else:
+            stall = yield from _explain_block(trials, goal.name)
+        if stall.word == "livelock":
+            own = attempts.get(goal.name)
+            seen = (yield from _observe_attempts(future.state, goal)) if own is None else own
+            stall = stall._replace(attempts=seen)
+        stalls[goal.name] = stall
+    outlook = outlook._replace(stalls=stalls)
     if end is None:
         return outlook
     return outlook._replace(unanswered=_list_still_pending(state, end), settled=end.world)
+
+
+def _explain_without_repair(trials: Trials, status: Status) -> Stall:
+    """Explain a goal that the live run reaches, although the fair run misses it.
+
+    The live run differs in two ways: it gives the failure detector's reports, and it lets no
+    timeout fire before the heartbeat that would restart it.
+    """
+    if trials.due_reports.repairs:
+        return Stall("blocked", until=trials.due_reports)
+    return Stall("livelock") if status == "livelock" else Stall("blocked", is_race=True)
 
 
 def _explain_block(trials: Trials, goal: str) -> Computation[Stall]:
@@ -158,26 +185,16 @@ def _explain_block(trials: Trials, goal: str) -> Computation[Stall]:
     return Stall("blocked", despite=ends if is_in_vain else None)
 
 
-def _explain_cycle(
-    trials: Trials, goal: Property, attempts: tuple[Attempt, ...] | None
-) -> Computation[Stall]:
-    """Call a cycle a livelock only if it is known to outlast the outstanding faults.
-
-    `attempts` is None if only a fair continuation has the cycle, and the run itself not yet.
-    """
-    if attempts is not None and (yield from trials.reaches(goal.name, ())):
-        return Stall("livelock", attempts=attempts)  # nothing but the order of events keeps it up
+def _explain_cycle(trials: Trials, goal: Property) -> Computation[Stall]:
+    """Call a cycle a livelock only if it is known to outlast the outstanding faults."""
     block = yield from _explain_block(trials, goal.name)
     if block.until:
         return block
-    ends = trials.fault_ends.repairs
-    future = yield from trials.run(ends)
-    keeps_cycling = future is not None and future.goal_status(goal, cycle=False) == "livelock"
-    if ends and not keeps_cycling:
-        return block
-    if attempts is None and (unrepaired := (yield from trials.run(()))):
-        attempts = yield from _observe_attempts(unrepaired.state, goal)
-    return Stall("livelock", attempts=attempts or ())
+    if ends := trials.fault_ends.repairs:
+        future = yield from trials.run(ends)
+        if future is None or future.goal_status(goal, cycle=False) != "livelock":
+            return block
+    return Stall("livelock")
 
 
 def _observe_attempts(state: State, goal: Property) -> Computation[tuple[Attempt, ...]]:
@@ -210,15 +227,19 @@ def _settle(
         are_reached = all(goal.name in now.goals for goal in stuck)
         return are_reached and not any(each.pending for each in now.requests)
 
+    def is_done(now: State) -> bool:
+        return is_settled(now) or live.is_steady.is_cycling
+
     monitor = Monitor(stuck, state.world.rules.observed)
     budget = Budget(SETTLING_WORK)
     live_budget = budget.share(1 / 3)
-    live = SettlingSchedule(properties, is_settled, by_rank=True)
+    live = SettlingSchedule(properties, is_done, by_rank=True)
     start = release_held(state, monitor)
     end = yield from run_schedule(live, start, monitor, LIVE_STEPS, budget=live_budget)
-    if end.step - start.step < LIVE_STEPS and not live_budget.is_spent:
+    ran_out = end.step - start.step >= LIVE_STEPS or live_budget.is_spent
+    if not (ran_out or live.is_steady.is_cycling):
         return end
-    # A live run with clocks never counts as steady, but a state that recurs settles it too.
+    # A live run with clocks or a cycle never counts as steady, but a state that recurs settles it.
     fair = FairRun(is_settled)
     last = yield from run_schedule(fair, end, monitor, FAIR_STEPS, budget=budget)
     return None if fair.period is None else last  # without a period, it neither ended nor recurred

@@ -98,6 +98,8 @@ class Trials:
         self._budget = Budget()
         self._results: dict[tuple[Repair, ...], Continuation | None] = {}
         self.fault_ends = Release(state.world, list_fault_ends(state.world))
+        is_report_due = _Oracle(properties).next(state) is not None
+        self.due_reports = Release(state.world, (Reports(),) if is_report_due else ())
 
     def find_release(self, goal: str) -> Computation[Release | None]:
         """Return repairs after which the goal is reached, or None if no trial reaches it."""
@@ -114,12 +116,11 @@ class Trials:
         Paxos needs another proposer where two-phase commit needs its coordinator back. A recovery
         releases both, and would hide that difference.
         """
-        is_report_due = _Oracle(self._properties).next(self._state) is not None
-        reports = (Reports(),) if is_report_due else ()
+        reports = self.due_reports.repairs
         repeats = _list_repeats(self._state)
         yield from filter(None, [reports, (*reports, *repeats)])
         # The end of a fault may itself be news to the failure detector.
-        later_reports = (Reports(),) if is_report_due or self._state.reports else ()
+        later_reports = (Reports(),) if reports or self._state.reports else ()
         heal = (Heal(),) if self.fault_ends.heals else ()
         for ends in filter(None, [heal, self.fault_ends.repairs]):
             yield ends

@@ -99,11 +99,13 @@ class Judgement(NamedTuple):
 
     unknown  the open goals that the lookahead has neither reached nor found to be stuck
     cycles   for each goal that the run itself has missed in a cycle, the steps of the latest one
+    future   the fair continuation, if a goal needed one
     """
 
     statuses: Mapping[str, Status]
     unknown: frozenset[str] = frozenset()
     cycles: Mapping[str, range] = Map()
+    future: Continuation | None = None
 
 
 def verdicts(
@@ -136,7 +138,7 @@ def verdicts(
     not_waiting = (p for p in unreached if p.name not in waiting)
     statuses |= {p.name: future.goal_status(p, p.name in livelocked) for p in not_waiting}
     still_open = frozenset(name for name in unknown if statuses[name] == "open")
-    return Judgement(statuses, still_open, livelocked)
+    return Judgement(statuses, still_open, livelocked, future)
 
 
 def quick_verdicts(state: State, properties: Iterable[Property]) -> dict[str, Status]:

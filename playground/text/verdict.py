@@ -15,7 +15,7 @@ from playground.text.english import add_full_stop, capitalise, join_words
 Word = Literal[
     "violated",  # a run breaks a safety property
     "blocked",  # a goal is not reached, even if the run goes on
-    "livelock",  # the same, in a cycle that no repair of an outstanding fault ends
+    "livelock",  # the same, in a cycle that outlasts all repairs, or that a fair order leaves
     "possible",  # a run reaches a condition
     "impossible",  # no run within the bounds does
     "complete",  # no run within the bounds fails

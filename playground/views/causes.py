@@ -21,6 +21,8 @@ def describe_cause(stall: Stall) -> str:
         return _describe_release(stall.until)
     if stall.despite:
         return f"even if {join_words(_list_clauses(stall.despite))}"
+    if stall.is_race:
+        return "if a timeout fires too early"
     return _describe_attempts(stall.attempts)
 
 

@@ -65,10 +65,10 @@ def _judge_open_goal(
     if waiting := list_unanswerable(state, outlook):
         return replace(row, why=f"no answer to {_name_requests(waiting)}")
     cut_off = list_cut_off(state)
-    if cut_off and outlook.is_reached_without(goal, cut_off):
+    if cut_off and not stall.is_race and outlook.is_reached_without(goal, cut_off):
         row = replace(row, why=f"it would hold without {name_nodes(cut_off)}")
     has_fault = bool(state.world.down or state.world.cuts)
-    if not (has_fault or stall.awaits_only_reports):
+    if not (has_fault or stall.ends_in_live_run):
         return row
     # A mere warning only restates the note on which side is served, if there is one.
     return replace(row, is_mild=True, is_news=not describe_service(state))

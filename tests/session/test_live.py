@@ -3,6 +3,7 @@
 import pytest
 
 from playground.catalog.catalog import load
+from playground.session.live import SettlingSchedule
 from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.simulate import Plan, simulate
@@ -203,3 +204,11 @@ def test_committed_waits_for_an_open_command(protocol):
 def test_an_idle_run_says_what_helps(protocol, lines, said):
     run = played(protocol, *lines)
     assert said in why_idle(run.state, run.properties)
+
+
+def test_nodes_that_only_return_to_earlier_states_are_cycling_and_not_steady():
+    run = played("raft", "cut {p1} | {p2} | {p3}")
+    live = SettlingSchedule(run.properties, lambda _: live.is_steady.is_cycling, by_rank=True)
+    run.run(live, 200)
+    assert live.is_steady.is_cycling and not live.is_steady(run.state)
+    assert run.state.step < 100

@@ -13,7 +13,7 @@ from playground.catalog import catalog, scenarios
 from playground.catalog.catalog import load
 from playground.catalog.scenario import load as load_scenario
 from playground.core import Ask
-from playground.session.live import LiveSchedule
+from playground.session.live import LiveSchedule, SettlingSchedule
 from playground.session.playback.playback import Playback
 from playground.session.verdicts import run_to_end
 from playground.text.errors import BadInput
@@ -75,6 +75,26 @@ def test_a_stuck_goal_names_the_repairs_that_it_needs(protocol, lines, goal, wor
 )
 def test_a_lesson_ends_on_its_cause(lesson, goal, words):
     assert judge_goals(play_lesson(lesson))[goal].format_word() == words
+
+
+def test_a_goal_that_a_live_run_reaches_waits_for_no_repair():
+    session = with_workload(load("viewstamped_replication"))
+    partition = ("run fifo 9", "cut {p1} | {p2,p3}", "run live 7")
+    for line in (*partition, "drop m11", "run live 6", "cut p3>p2"):
+        session.say(line)
+    assert session.verdicts()["committed"] == "blocked"
+    verdict = judge_goals(session)["committed"]
+    assert verdict.format_word() == "blocked if a timeout fires too early"
+    assert not verdict.detail
+    session.say("run live 5")
+    assert session.verdicts()["committed"] == "reached"
+
+
+def test_a_cycle_that_the_fair_order_leaves_is_a_livelock_despite_a_partition():
+    session = with_workload(load("raft_snapshots"))
+    for line in ("cut p2>p1", "cut p1>p3", "run live 20"):
+        session.say(line)
+    assert judge_goals(session)["committed"].word == "livelock"
 
 
 def test_a_tolerated_crash_beside_a_partition_is_not_the_cause():
@@ -146,6 +166,12 @@ def carry_out(session, release):
             session.history.do(Ask(release.find_repeater(repeat.owner), asked))
 
 
+def is_reached_live(session, goal):
+    live = SettlingSchedule(session.properties, lambda state: goal in state.goals, by_rank=True)
+    session.run(live, 100)
+    return goal in session.state.goals
+
+
 @pytest.mark.sampled
 @pytest.mark.parametrize("name", catalog.names())
 def test_the_named_repairs_release_the_goal_in_every_protocol(name):
@@ -158,8 +184,11 @@ def test_the_named_repairs_release_the_goal_in_every_protocol(name):
         assert stalls.keys() == {goal for goal, word in session.verdicts().items() if word in STUCK}
         for goal, stall in stalls.items():
             session.history.go(stuck_at)
-            if stall.until:
-                assert stall.word == "blocked"
+            if stall.ends_in_live_run:
+                assert is_reached_live(session, goal)
+            elif stall.until:
+                assert stall.word == "blocked" and not is_reached_live(session, goal)
+                session.history.go(stuck_at)
                 carry_out(session, stall.until)
                 future = run_to_end(continue_fairly(session.state, goals[goal], 0, lambda: 0))
                 assert goal in future.last.goals, stall.until.repairs
