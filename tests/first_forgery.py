@@ -5,6 +5,8 @@
 presses `f enter enter` after that many deliveries, and runs on, in each protocol.
 """
 
+# ruff: noqa: T201
+
 from __future__ import annotations
 
 import sys

@@ -12,11 +12,13 @@ from playground.protocol import Message, attack, name_fields
 from playground.search.attacks.forger import Forger
 from playground.search.attacks.order import LONG_RUN
 from playground.search.attacks.ready import search_attacks
-from playground.search.attacks.rows import Draft
+from playground.search.attacks.rows import Draft, label_part
 from playground.search.attacks.trials import Attack, describe_attack
 from playground.session.session import Session
 from playground.session.verdicts import run_to_end
 from playground.text.styled_text import plain_text
+from playground.text.syntax_trees import BracketedItems
+from playground.tui.forms.console import build_console
 from tests.first_forgery import (
     classify_first,
     go_back,
@@ -114,10 +116,30 @@ def test_a_violation_that_the_run_has_anyway_does_not_count() -> None:
     session = open_protocol("two_phase_commit")
     session.say("forge Decision c>p1 outcome=commit")
     session.say("forge Decision c>p2 outcome=abort")
-    forger, found = press_f(session)
+    _, found = press_f(session)
     session.say(f"run live {LONG_RUN}")
     assert list_violated(session)
     assert not list_violated(session) & {each.violates_later for each in found}
+
+
+CODE = re.compile(r"`|\b[A-Z]\w*\(|\b[a-z_]{2,}\.[a-z_]{2,}|\w_\w+\.\w+\.\d|[!=]=")
+"""A backtick, a constructor, a dotted path, a raw digest or a comparison."""
+
+
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", names())
+def test_a_traitors_attacks_and_options_show_no_code(name: str) -> None:
+    session = open_protocol(name, deliveries=3)
+    for flight in session.state.in_flight()[:1]:
+        session.say(f"corrupt {flight.envelope.src}")
+    forger, found = press_f(session)
+    texts = [each.name for each in found]
+    texts += [plain_text(describe_attack(forger, each, 200)) for each in found]
+    rows = (row for each in found for row in forger.list_rows(each.draft))
+    texts += [label_part(row.tree) for row in rows if not isinstance(row.tree, BracketedItems)]
+    for options in build_console(session, {}).options.values():
+        texts += [f"{label} {option.effect}" for label, option in options.items()]
+    assert not list(filter(CODE.search, texts))
 
 
 def test_a_violation_by_another_kind_follows_the_message_that_the_user_selected() -> None:

@@ -168,6 +168,7 @@ async def test_the_sheet_is_drawn_and_takes_keys_before_any_attack_is_tried(name
     async with playing(name) as d:
         await d.press("f")
         assert "searching…" in d.text() and "Fields" in d.text()
+        assert ":forge " not in d.text() and "▸" not in d.pane("attacks")
         await d.press("escape", "f", "tab")
         assert "searching…" in d.text() and ":forge " in d.text()
         await d.press("escape", "f", "down")
@@ -175,6 +176,41 @@ async def test_the_sheet_is_drawn_and_takes_keys_before_any_attack_is_tried(name
         best = d.app.screen.query_one(AttackList).attacks[0].draft
         await d.press("escape", "f", "enter")
         assert Draft.of(d.session.state.in_flight()[-1].envelope) == best
+
+
+@on_screen
+async def test_the_attacks_start_from_a_message_only_if_the_user_has_selected_it() -> None:
+    async with playing("paxos") as d:
+        await d.press("f", "enter")
+        assert str(d.session.transcript[-1][0]).startswith("forge Decide")
+        await d.press("f")  # the screen has selected the forgery, but the user has not
+        assert not d.play.selection.by_hand
+        await d.press("escape", "u", "down")
+        real = d.play.selection.flight.envelope
+        await d.press("f", "enter")
+        assert str(d.session.transcript[-1][0]).startswith(f"forge Prepare p1>{real.dst} ")
+
+
+@pytest.mark.parametrize(
+    "name", ["two_phase_commit", "primary_backup"]
+)  # the second has FIFO links
+@on_screen
+async def test_a_later_violation_follows_when_the_user_runs_on(name: str) -> None:
+    async with playing(name, (80, 24)) as d:
+        await d.press("f")
+        await d.until(lambda: "✗ Later violates" in d.pane("attacks"))
+        await d.press("enter", "enter")
+        assert not d.session.state.list_alarms()
+        await d.press("r")
+        await d.until(lambda: d.session.state.list_alarms())
+
+
+@on_screen
+async def test_if_no_edit_can_be_sent_the_sheet_says_why_instead_of_listing_them() -> None:
+    async with playing("byzantine/pbft") as d:
+        await d.press("e")
+        await d.until(lambda: "No ready-made attack can be sent: c1 never signed" in d.text())
+        assert "Attacks" not in d.text() and "C corrupts a node" in d.text()
 
 
 @on_screen

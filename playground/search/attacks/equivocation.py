@@ -8,7 +8,7 @@ come first. `name_messages` then gives the alternatives short names that tell th
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from itertools import islice
 from typing import Any
@@ -21,7 +21,7 @@ from playground.search.attacks.trials import Attack, try_attack
 from playground.search.attacks.variants import declare_variants, derive_variants
 from playground.text.errors import BadInput
 from playground.text.signatures import format_labelled
-from playground.text.styled_text import format_short
+from playground.values import parts_of
 
 MAX_TRIALS = 160
 """The number of messages to try on all receivers together."""
@@ -87,8 +87,8 @@ def name_messages(messages: Sequence[Message], taken: Collection[str] = ()) -> d
     """Name some different messages of one kind, apart from each other and from the names `taken`.
 
     A name is one value, if that sets the message apart. Otherwise it lists the fields that differ
-    from the first message: without signatures or, if that is still ambiguous, by `format_short`.
-    That is the last attempt, so two names can still be equal.
+    from the first message or, if that is still ambiguous, the innermost parts that do. That is the
+    last attempt, so two names can still be equal.
 
     Order(round=1, value=A), Order(1, B) and Order(2, A) get the names "A", "B" and "round=2".
     """
@@ -100,11 +100,11 @@ def name_messages(messages: Sequence[Message], taken: Collection[str] = ()) -> d
     if names[first] in taken:
         names[first] = f"{main}={names[first]}"
     names |= {message: _name_by_value(first, message) for message in rest}
-    for format_value in (_format_unsigned, format_short):
+    for list_changes in (_list_changed_fields, _list_changed_parts):
         uses = Counter([*taken, *names.values()])
         for message in rest:
             if uses[names[message]] > 1:
-                names[message] = _list_changes(first, message, format_value)
+                names[message] = list_changes(first, message)
     return names
 
 
@@ -139,8 +139,31 @@ def _name_by_value(old: Message, new: Message) -> str:
     return _format_field(field, getattr(new, field))
 
 
-def _list_changes(old: Message, new: Message, format_value: Callable[[Any], str]) -> str:
-    return " ".join(f"{name}={format_value(value)}" for name, value in _changed_fields(old, new))
+def _list_changed_fields(old: Message, new: Message) -> str:
+    changes = _changed_fields(old, new)
+    return " ".join(f"{name}={_format_unsigned(value)}" for name, value in changes)
+
+
+def _list_changed_parts(old: Message, new: Message) -> str:
+    changes = _find_changed_parts("", old, new)
+    return " ".join(f"{name}={format_labelled(value)}" for name, value in changes)
+
+
+def _find_changed_parts(name: str, old: Any, new: Any) -> Iterator[tuple[str, Any]]:
+    """Yield the innermost parts of `new` that differ from `old`, each with its field's name."""
+    if old == new:
+        return
+    is_same_type = type(old) is type(new)
+    parts = parts_of(new)
+    shows_signers = isinstance(new, Signed) and format_labelled(old) != format_labelled(new)
+    if is_same_type and parts and not shows_signers:
+        for field, value in parts.items():
+            yield from _find_changed_parts(field, getattr(old, field), value)
+    elif is_same_type and isinstance(new, tuple) and len(old) == len(new):
+        for was, value in zip(old, new, strict=True):
+            yield from _find_changed_parts(name, was, value)
+    else:
+        yield name, new
 
 
 def _informativeness(value: Any) -> int:

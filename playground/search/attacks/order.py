@@ -32,6 +32,11 @@ SHORT_RUN = 60
 LONG_RUN = 200
 """The most events of the run without a forgery, and of that after a harmless first attack."""
 
+TOLERATED_WEIGHT = 5
+"""How much more an event counts against the budget if the model allows the attack. Only a bug
+could then lead to a violation, so the wait for the list is rarely repaid.
+"""
+
 
 class Harm(IntEnum):
     """What an attack does, in the order of the list."""
@@ -132,7 +137,8 @@ class AttackOrder:
             sequel = yield from run_on(self._forger.session, start, SHORT_RUN, self._known)
             if label := self._find_new_alarm(sequel):
                 return attack._replace(violates_later=label)
-            left -= sequel.end.step - start.step
+            weight = TOLERATED_WEIGHT if self._is_tolerated(attack) else 1
+            left -= weight * (sequel.end.step - start.step)
             if left <= 0:
                 break
         return None
@@ -165,11 +171,12 @@ class AttackOrder:
             missed=next(missed, ""),
             is_absorbed=bool(outputs) and outputs == _list_last_outputs(honest),
             is_undone=end.world.nodes == honest.world.nodes,
-            tolerated=src if self._tolerates_traitor(src) else "",
+            tolerated=src if self._is_tolerated(attack) else "",
         )
 
-    def _tolerates_traitor(self, pid: Pid) -> bool:
-        """Check whether the run would be inside the model if this node were Byzantine."""
+    def _is_tolerated(self, attack: Attack) -> bool:
+        """Check whether the run would be inside the model if the sender were Byzantine."""
+        pid, _ = self._forger.endpoints(attack.draft)
         state = self._forger.state
         try:
             if pid not in state.world.corrupt:
