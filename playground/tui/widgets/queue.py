@@ -53,7 +53,8 @@ class Queue(CursorLines):
         self.reveal(self.cursor)
 
     def watch_cursor(self, old: int, new: int) -> None:
-        self.selection.move(new - self.selection.index)
+        if new != old:  # Textual also calls this on mounting, which is no choice of the user's
+            self.selection.move(new - self.selection.index)
         super().watch_cursor(old, new)
 
     def truncated_text(self, columns: int) -> str:
