@@ -63,7 +63,7 @@ class VariableRow(Record):
         *layers, field = self.name.split(".")
         if not all(part.isidentifier() for part in (*layers, field)):  # a pane's own wording
             return name_field(self.name)
-        return add_layer(name_field(field), name_field(" ".join(layers)))
+        return add_layer(name_field(field), name_field("".join(layers[-1:])))
 
     @property
     def whole(self) -> str:
