@@ -26,13 +26,14 @@ These terms are used throughout. The module on the right has the details.
 from playground.why.analysis import explain, explain_in_slices
 from playground.why.explanation import Explanation
 from playground.why.replay import MAX_REPLAYED_STEPS
-from playground.why.survival.report import explain_survival
+from playground.why.survival.report import Survival, explain_survival
 from playground.why.unanswered import explain_unanswered
 from playground.why.wording import describe_no_failure
 
 __all__ = [
     "MAX_REPLAYED_STEPS",
     "Explanation",
+    "Survival",
     "describe_no_failure",
     "explain",
     "explain_in_slices",

@@ -60,6 +60,21 @@ class _Answer(NamedTuple):
         return (self.found.failed.name, self.found.step) == (violation.property, violation.step)
 
 
+class _Survival(NamedTuple):
+    """What became of the faults of a run up to `step`, with the branch that holds that step."""
+
+    rows: list[Row]
+    owner: Branch
+    step: int
+
+    def cites(self, history: History) -> bool:
+        """Check whether the current step is an earlier one that a row leads to."""
+        branch = history.branch
+        is_on_branch = self.step <= branch.tip and branch.owner(self.step) is self.owner
+        is_cited = any(row.step == history.step for row in self.rows)
+        return is_on_branch and is_cited and history.step < self.step
+
+
 class Why(GesturePart):
     """The answer is kept, so that it can be opened again from any of the steps that it cites."""
 
@@ -68,6 +83,7 @@ class Why(GesturePart):
         self._commands = commands
         self._dialogs = dialogs
         self._answer: _Answer | None = None
+        self._survival: _Survival | None = None
 
     @property
     def _current(self) -> _Answer | None:
@@ -118,6 +134,9 @@ class Why(GesturePart):
         if answer and not name and session.state.step <= answer.found.step:
             self._open(answer.found)
             return None
+        if self._survival and not name and self._survival.cites(session.history):
+            self._push(_list_items(self._survival.rows), f":goto {session.state.step}")
+            return None
         slices = why.explain_in_slices(session, name or None)
         work = LongTask("why", why.MAX_REPLAYED_STEPS, slices)
         return self._commands.wait_for(
@@ -144,11 +163,17 @@ class Why(GesturePart):
             if work.stopped:
                 return
             if work.result and work.result.rows:
-                self._push(_list_items(work.result.rows))
+                self._show_survival(work.result)
             else:
                 self._say_no_failure(name)
 
         self.report(self._commands.wait_for(work, show))
+
+    def _show_survival(self, found: why.Survival) -> None:
+        history = self.session.history
+        if found.fates:
+            self._survival = _Survival(found.rows, history.branch.owner(history.step), history.step)
+        self._push(_list_items(found.rows))
 
     def _say_no_failure(self, name: str) -> None:
         self.play.notice(why.describe_no_failure(self.session, name), wrong=False)

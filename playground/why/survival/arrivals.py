@@ -7,15 +7,16 @@ the arrival of the second copy, whichever of the two comes second.
 from __future__ import annotations
 
 from collections import defaultdict
+from typing import Any
 
 from playground.core import Envelope
-from playground.protocol import Message, Output, Pid
+from playground.protocol import Event, Message, Output, Pid
 from playground.protocol.crypto import unproved
 from playground.session.long_run import Slices
 from playground.values import replace
 from playground.why.faults import Fault
 from playground.why.replay import OutOfSteps, Replayer
-from playground.why.run import Move, ReplayedStep, route_of
+from playground.why.run import Move, ReplayedStep
 from playground.why.survival.evidence import Evidence
 from playground.why.survival.findings import (
     AnswersIgnored,
@@ -27,7 +28,6 @@ from playground.why.survival.findings import (
     Reaction,
     Rejected,
     SameOutputs,
-    TooEarly,
     Vanished,
 )
 from playground.why.survival.ledger import list_outputs, list_until, read_envelope
@@ -41,7 +41,7 @@ def follow_duplicate(evidence: Evidence, fault: Fault, place: int) -> Fate:
     if place < len(arrivals):
         return follow_arrival(evidence, fault, arrivals[place], evidence.moves[arrivals[0]])
     if original.number in evidence.numbers_in_flight:
-        return Fate(fault, "too early", (TooEarly(None), InFlight(None, original.envelope)))
+        return Fate(fault, "too early", (InFlight(None, original.envelope),))
     return Fate(fault, "never arrived", (Vanished(None),))
 
 
@@ -51,7 +51,7 @@ def follow_injection(evidence: Evidence, fault: Fault) -> Fate:
     if arrivals := evidence.ledger.copies[made.number]:
         return follow_arrival(evidence, fault, arrivals[0])
     if made.number in evidence.numbers_in_flight:
-        return Fate(fault, "too early", (TooEarly(None), InFlight(None, made.envelope)))
+        return Fate(fault, "too early", (InFlight(None, made.envelope),))
     return Fate(fault, "never arrived", (Vanished(None),))
 
 
@@ -156,17 +156,30 @@ def _sort_outputs(
 def _find_dissent(
     evidence: Evidence, reaction: Reaction, output: SameOutputs
 ) -> tuple[Contradicted, ...]:
-    """Return the other message of a forgery's kind that most other nodes sent, up to an output."""
+    """Return the nodes that sent a forgery's receiver the value of its output, if the forgery has
+    another value in the same field.
+    """
     forged = read_envelope(reaction.move)
     assert output.step is not None
-    supporters: dict[Message, dict[Pid, Move]] = defaultdict(dict)
-    for pid in evidence.world.nodes:
-        route = route_of(forged)._replace(src=pid)
-        for index in list_until(evidence.ledger.routes[route], output.step - 1):
-            arrival = evidence.moves[index]
-            message = read_envelope(arrival).message
-            if pid != forged.src and message != forged.message:
-                supporters[message].setdefault(pid, arrival)
-    most = max(supporters.values(), key=len, default={})
-    arrivals = tuple(sorted(most.values(), key=lambda arrival: arrival.step))
-    return (Contradicted(arrivals[-1].step, arrivals),) if len(arrivals) > 1 else ()
+    earlier = list_until(evidence.ledger.inboxes[reaction.pid], output.step - 1)
+    arrivals = [evidence.moves[index] for index in earlier if output.pid == reaction.pid]
+    others = [each for each in arrivals if read_envelope(each).src != forged.src]
+    for name, lie in _read_fields(forged.message).items():
+        for value in _read_fields(output.output).values():
+            if value != lie and len(senders := _list_senders(others, name, value)) > 1:
+                return (Contradicted(senders[-1].step, senders, value),)
+    return ()
+
+
+def _read_fields(event: Event) -> dict[str, Any]:
+    return {name: getattr(event, name) for name in event.names()}
+
+
+def _list_senders(arrivals: list[Move], name: str, value: Any) -> tuple[Move, ...]:
+    """Return each sender's first arrival whose message has this value in this field."""
+    firsts: dict[Pid, Move] = {}
+    for arrival in arrivals:
+        envelope = read_envelope(arrival)
+        if (name, value) in _read_fields(envelope.message).items():
+            firsts.setdefault(envelope.src, arrival)
+    return tuple(firsts.values())

@@ -119,8 +119,9 @@ class Evidence:
 
     def find_goal(self, since: int, until: int) -> Reached | None:
         """Return the last goal that was reached between two moves, and has held since."""
-        end = self.moves[until].step if until < self.end else self.state.step + 1
-        between = range(self.moves[since].step + 1, end)
+        # These count moves, as goals do, whereas a crash point's own number is out of order.
+        last = self.moves[until - 1].after.step
+        between = range(self.moves[since].after.step + 1, last + 1)
         steps = self.state.goals
         reached = [Reached(steps[p.name], p.name, p.label) for p in self._goals if p.name in steps]
         timely = (each for each in reached if each.step in between)
@@ -138,7 +139,7 @@ class Evidence:
         """Return the fate of a fault that no progress has followed, with what is `known` of it."""
         if unnoticed := self._find_completion(fault):
             return Fate(fault, "unnoticed", (*known, unnoticed))
-        return Fate(fault, "too early", (TooEarly(None), *known))
+        return Fate(fault, "too early", (*known, TooEarly(None)))
 
     def _find_completion(self, fault: Fault) -> Unnoticed | None:
         """Check whether the run has no more to show about a fault.

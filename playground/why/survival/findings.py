@@ -20,7 +20,7 @@ Outcome = Literal[
     "relayed",
     "followed",
     "bypassed",
-    "left behind",
+    "lacking",
     "rejected",
     "ignored",
     "answered",
@@ -164,9 +164,10 @@ class AnswersIgnored(Finding):
 
 
 class Contradicted(Finding):
-    """Several other nodes sent the receiver of a forgery one and the same other message."""
+    """Several other nodes sent the receiver of a forgery another value, which it then output."""
 
     arrivals: tuple[Move, ...]
+    value: Any
 
 
 class SameOutputs(Finding):

@@ -90,9 +90,11 @@ def _follow_lack(evidence: Evidence, fault: Fault, lost: InFlightMessage, lack: 
     if sequel is None and later is not None:
         sequel = _read_replacement(evidence.ledger, lost, later)
     if sequel := sequel or _find_progress(evidence, fault, lost):
-        return Fate(fault, "left behind", (sequel, lack))
-    fate = evidence.conclude(fault, lack)
-    return fate._replace(outcome="left behind") if fate.outcome == "unnoticed" else fate
+        return Fate(fault, "lacking", (sequel, lack))
+    fate = evidence.conclude(fault)
+    if fate.outcome == "too early":  # so soon after a loss, a lack says nothing
+        return fate
+    return Fate(fault, "lacking", (lack, *fate.findings))
 
 
 def _find_equal(ledger: Ledger, lost: InFlightMessage) -> int | None:

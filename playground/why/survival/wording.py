@@ -41,10 +41,8 @@ MESSAGE_NOUNS = {
 def describe_fate(fate: f.Fate) -> str:
     """Say in one sentence what became of a fault."""
     first, *rest = (_describe(fate, finding) for finding in fate.findings)
-    if fate.outcome == "too early" and rest:
-        return f"{first}: {'; '.join(rest)}."
     is_concluded = isinstance(fate.findings[-1], f.Unnoticed)
-    if fate.outcome in ("took effect", "left behind") and not is_concluded:
+    if fate.outcome in ("took effect", "lacking") and not is_concluded:
         rest.append(NO_VIOLATION)
     return "; ".join([_begin_sentence(first, fate.fault.move.after.world.nodes), *rest]) + "."
 
@@ -78,7 +76,8 @@ def _describe(fate: f.Fate, finding: f.AnyFinding) -> str:
             now = "the run has come to rest" if is_at_rest else "every goal holds"
             return f"{now}, and {NO_VIOLATION}"
         case f.TooEarly():
-            return "It is too early to tell"
+            more = "" if finding is fate.findings[0] else " more"
+            return f"it is too early to tell{more}"
         case _:
             assert_never(finding)
 
@@ -200,7 +199,7 @@ def _name_cause(finding: f.Produced | f.Answered) -> str:
 
 def _name_circumstance(fault: Fault) -> str:
     if isinstance(fault.move.action, Crash):
-        return f"without {fault.move.action.pid}"
+        return f"while {fault.move.action.pid} was down"
     if fault.kind == "partition":
         return "during the partition"
     return "without it" if fault.kind == "drop" else "all the same"
@@ -263,7 +262,7 @@ def _describe_miss(
 ) -> str:
     """Say why a message has had no effect."""
     if isinstance(finding, f.Unsent):
-        return "it was the adversary's own message, so nothing that a node had sent was lost here"
+        return "the lost message was itself forged, edited or replayed"
     noun = MESSAGE_NOUNS[fault.kind]
     match finding:
         case f.Rejected(arrival=arrival, author=author):
@@ -272,8 +271,10 @@ def _describe_miss(
         case f.Discarded(arrival=arrival):
             return f"{read_envelope(arrival).dst} discarded {noun}: its handler failed on it"
         case f.InFlight(envelope=envelope):
-            return f"{noun} has not reached {envelope.dst} yet"
-    return f"{noun} was lost or edited before it could arrive"
+            return f"it is too early to tell: {noun} has not reached {envelope.dst} yet"
+    if fault.kind == "duplicate":
+        return "no extra copy arrived, since one was lost or edited"
+    return f"{noun} never arrived: it was lost, or replaced by a later edit"
 
 
 def _describe_aftermath(finding: f.AnswersIgnored | f.Contradicted | f.SameOutputs) -> str:
@@ -282,12 +283,11 @@ def _describe_aftermath(finding: f.AnswersIgnored | f.Contradicted | f.SameOutpu
             envelopes = [*map(read_envelope, arrivals)]
             receivers = name_nodes(each.dst for each in envelopes)
             return f"{receivers} ignored that {_name_kinds(envelopes)}"
-        case f.Contradicted(arrivals=arrivals):
-            message = format_value(read_envelope(arrivals[0]).message)
-            return f"{_name_senders(arrivals)} sent it {message} instead"
+        case f.Contradicted(arrivals=arrivals, value=value):
+            return f"{_name_senders(arrivals)} sent it {format_value(value)} instead"
     nodes = "loyal nodes" if finding.has_traitors else "nodes"
     example = f"{finding.pid}'s {format_value(finding.output)}"
-    return f"yet a replay without the fault gives the {nodes} the same outputs, such as {example}"
+    return f"a replay without the fault gives the {nodes} the same outputs, such as {example}"
 
 
 def _describe_trial(finding: f.Lacking | f.Obsolete) -> str:
@@ -314,7 +314,9 @@ def _describe_outage(fault: Fault, finding: f.Ended | f.Lasting | f.Forgot | f.D
             return f"{pid} lost {lost} with its disk"
     if isinstance(action, Crash):
         return f"{finding.pid} has not reached this crash point"
-    return f"{finding.pid} still follows the protocol; the adversary can only speak in its name"
+    return (
+        f"{finding.pid} itself behaves as before, and the adversary can send messages in its name"
+    )
 
 
 def _describe_repair(fault: Fault, repair: Move) -> str:

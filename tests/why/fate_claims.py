@@ -1,0 +1,398 @@
+"""Checks what `why` says became of each fault, against the run played again in a fresh session.
+
+Only the classes of the findings come from `playground.why`. Each check scans the whole run.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+
+from playground.core import Ask, Crash, Cut, Deliver, Fire, Heal, Recover, Tick
+from playground.core.step import perform
+from playground.protocol import Map
+from playground.protocol.detector import Clear
+from playground.protocol.events import Emit, Send
+from playground.protocol.roles import variables
+from playground.session.schedule import why_not_deliverable
+from playground.session.transitions import MessageAction
+from playground.values import replace
+from playground.why.survival import findings as f
+from tests.why.fresh_run import record
+from tests.why.reenactment import Reenactment
+
+
+def list_false_findings(session, fates):
+    """Return the findings that do not come true, each with the step of its fault."""
+    run = record(session, session.state.step)
+    checks = (_Check(run, fate) for fate in fates)
+    return [
+        (check.fault.step, type(finding).__name__)
+        for check in checks
+        for finding in check.fate.findings
+        if not check.holds(finding)
+    ]
+
+
+def _list_outputs(result):
+    steps = result.node_steps
+    return [(s.pid, e.output) for s in steps for e in s.effects if isinstance(e, Emit)]
+
+
+def _compare(old, new):
+    earlier = {name: value for name, value, _ in variables(old)}
+    return [(n, earlier.get(n), v) for n, v, _ in variables(new) if earlier.get(n) != v]
+
+
+def _read_flight(event):
+    return event.before.flights[event.action.key]
+
+
+def _read_delivery(event):
+    action = event.result.action
+    return action.envelope if isinstance(action, Deliver) else None
+
+
+def _strip(envelope):
+    return replace(envelope, at=None)
+
+
+class _Check:
+    def __init__(self, run, fate):
+        self.run = run
+        self.fate = fate
+        self.kind = fate.fault.kind
+        self.events = run.events
+        self.state = run.session.state
+        self.places = {event.step: place for place, event in enumerate(run.events)}
+        self.fault = self.look_up(fate.fault.move)
+        self.lost = _read_flight(self.fault) if self.kind == "drop" else None
+
+    def look_up(self, move):
+        """Return the fresh run's event with a move's number, which must be the same event."""
+        event = self.events[self.places[move.step]]
+        assert event.result.action == move.result.action
+        assert event.result.step.sent == move.result.step.sent
+        assert _list_outputs(event.result.step) == _list_outputs(move.result.step)
+        return event
+
+    def place(self, event):
+        return -1 if event is None else self.places[event.step]
+
+    def find_sender(self, flight):
+        """Return the event that gave a message its number, or None for the start."""
+        numbering = (e for e in self.events if e.before.numbers < flight.number <= e.after.numbers)
+        return next(numbering, None)
+
+    def list_arrivals(self, number):
+        return [e for e in self.events if _read_delivery(e) and _read_flight(e).number == number]
+
+    def is_genuine(self, arrival):
+        sender = self.find_sender(_read_flight(arrival))
+        is_sent = sender is None or bool(sender.result.step.node_steps)
+        return is_sent and not arrival.result.step.rejected
+
+    def holds(self, finding):
+        checks = {
+            f.Received: self.check_received,
+            f.SentAgain: self.check_sent_again,
+            f.Relayed: self.check_relayed,
+            f.OthersAnswered: self.check_others_answered,
+            f.OthersSent: self.check_others_sent,
+            f.Produced: self.check_produced,
+            f.Answered: self.check_answered,
+            f.Reached: self.check_reached,
+            f.Lacking: self.check_lacking,
+            f.Obsolete: lambda _: self.try_lost() == ([], []),
+            f.Reaction: self.check_reaction,
+            f.Rejected: self.check_rejected,
+            f.Discarded: lambda each: self.look_up(each.arrival).result.step.discarded,
+            f.AnswersIgnored: self.check_answers_ignored,
+            f.Contradicted: self.check_contradicted,
+            f.SameOutputs: self.check_same_outputs,
+            f.InFlight: lambda _: self.is_missing(in_flight=True),
+            f.Vanished: lambda _: self.is_missing(in_flight=False),
+            f.Unsent: lambda _: not self.find_sender(self.lost).result.step.node_steps,
+            f.Ended: self.check_ended,
+            f.Lasting: lambda _: all(map(self.is_out, self.list_outage(len(self.events)))),
+            f.Forgot: self.check_forgot,
+            f.Dormant: self.check_dormant,
+            f.Unnoticed: self.check_unnoticed,
+            f.TooEarly: lambda _: not self.is_at_rest(),
+        }
+        return checks[type(finding)](finding)
+
+    # ---- lost messages
+
+    def check_received(self, finding):
+        arrival = self.look_up(finding.arrival)
+        is_copy = _read_flight(arrival).number == self.lost.number
+        is_equal = _strip(_read_delivery(arrival)) == _strip(self.lost.envelope)
+        return is_equal and is_copy == finding.is_copy
+
+    def check_sent_again(self, finding):
+        arrival = self.look_up(finding.arrival)
+        sending = self.look_up(finding.sending)
+        new = _strip(_read_delivery(arrival))
+        old = _strip(self.lost.envelope)
+        return (
+            self.is_genuine(arrival)
+            and self.find_sender(_read_flight(arrival)) is sending
+            and self.place(sending) > self.place(self.find_sender(self.lost))
+            and type(new.message) is type(old.message)
+            and replace(new, message=old.message) == old
+            and (new == old) == finding.is_equal
+        )
+
+    def check_relayed(self, finding):
+        arrival = self.look_up(finding.arrival)
+        new = _read_delivery(arrival)
+        old = self.lost.envelope
+        received = _read_delivery(self.find_sender(_read_flight(arrival)))
+        is_passed_on = (received.dst, received.message) == (new.src, new.message)
+        return (
+            is_passed_on and new.src != old.src and (new.dst, new.message) == (old.dst, old.message)
+        )
+
+    def has_gone_on(self, arrivals):
+        """Check that all arrive at one node, which acts on the last."""
+        last = arrivals[-1].result.step
+        receivers = {_read_delivery(each).dst for each in arrivals}
+        return len(receivers) == 1 and bool(last.sent or _list_outputs(last))
+
+    def check_others_answered(self, finding):
+        answers = [*map(self.look_up, finding.answers)]
+        requests = [_read_flight(self.find_sender(_read_flight(each))) for each in answers]
+        [broadcast] = {self.place(self.find_sender(each)) for each in requests}
+        kind = type(requests[0].envelope.message)
+        asker = _read_delivery(answers[0]).dst
+        if broadcast < 0:
+            batch = [*self.run.first.flights.values()]
+            asked = set(self.run.first.world.nodes)
+        else:
+            event = self.events[broadcast]
+            batch = [each for each in event.after.in_flight() if each.key >= event.before.keys]
+            effects = (e for s in event.result.step.node_steps if s.pid == asker for e in s.effects)
+            asked = {e.to for e in effects if isinstance(e, Send) and type(e.message) is kind}
+        absent = self.lost.envelope.dst if self.lost else self.fault.action.pid
+        missed = [
+            each for each in batch if (each.envelope.src, each.envelope.dst) == (asker, absent)
+        ]
+        end = self.place(answers[-1])
+        unheard = [
+            m for m in missed if all(self.place(e) > end for e in self.list_arrivals(m.number))
+        ]
+        return (
+            self.has_gone_on(answers)
+            and (finding.absent, finding.asked) == (absent, len(asked))
+            and all(each.envelope.src == asker and each.envelope.dst != absent for each in requests)
+            and any(type(each.envelope.message) is kind for each in unheard)
+            and (self.lost is None or self.lost.number in {each.number for each in unheard})
+        )
+
+    def check_others_sent(self, finding):
+        arrivals = [*map(self.look_up, finding.arrivals)]
+        lost = self.lost.envelope
+        return self.has_gone_on(arrivals) and all(
+            self.is_genuine(arrival)
+            and (each.dst, type(each.message)) == (lost.dst, type(lost.message))
+            and each.src != lost.src
+            for arrival in arrivals
+            for each in [_read_delivery(arrival)]
+        )
+
+    def try_lost(self):
+        """Return what the lost message would change and output now."""
+        envelope = self.lost.envelope
+        world = replace(self.state.world, cuts=frozenset(), crash_points=Map())
+        result = perform(replace(world, network=world.network.put(envelope)), Deliver(envelope))
+        changes = _compare(world.nodes[envelope.dst], result.world.nodes[envelope.dst])
+        return changes, [output for _, output in _list_outputs(result)]
+
+    def check_lacking(self, finding):
+        is_unheard = not self.list_arrivals(self.lost.number)
+        return is_unheard and self.try_lost() == ([*finding.changes], [*finding.outputs])
+
+    # ---- progress
+
+    def is_timely(self, event):
+        """Check that progress follows the fault, and comes during an outage if that is said."""
+        place = self.place(event)
+        if self.kind in ("crash", "partition") and self.fate.outcome == "bypassed":
+            return self.is_out(self.events[place - 1]) and place > self.place(self.fault)
+        if self.fate.outcome == "ended":
+            return place >= self.places[self.fate.findings[0].step]
+        return place > self.place(self.fault)
+
+    def check_timeout(self, finding):
+        if finding.timeout is None:
+            return True
+        root = self.run.trace_chains()[self.places[finding.move.step]]
+        return root is self.look_up(finding.timeout) and isinstance(root.action, Fire)
+
+    def check_produced(self, finding):
+        event = self.look_up(finding.move)
+        heard = [*map(self.look_up, finding.heard)]
+        in_round = all(
+            (_read_delivery(each).dst, each.before.ticks) == (finding.pid, event.before.ticks)
+            for each in heard
+        )
+        return (
+            (finding.pid, finding.output) in _list_outputs(event.result.step)
+            and in_round
+            and (not heard or isinstance(event.action, Tick))
+            and self.is_timely(event)
+            and self.check_timeout(finding)
+        )
+
+    def check_answered(self, finding):
+        event = self.look_up(finding.move)
+        request = finding.request
+        was_open = any(r.pending and r.input == request.input for r in event.before.requests)
+        is_answered = request in event.after.requests and request.reply is not None
+        return was_open and is_answered and self.is_timely(event) and self.check_timeout(finding)
+
+    def check_reached(self, finding):
+        [goal] = [p for p in self.run.session.properties if p.name == finding.goal]
+        # A crash in the middle of an event has its number after that event, but comes before it.
+        place = max(self.places[finding.step], self.places.get(finding.step - 1, 0))
+        event = self.events[place]
+        holds = all(goal(each.after.world) for each in self.events[place:])
+        return holds and not goal(event.before.world) and self.is_timely(event)
+
+    def is_at_rest(self):
+        world = self.state.world
+        is_stuck = all(why_not_deliverable(self.state, each) for each in self.state.in_flight())
+        return is_stuck and not world.timers and world.rules.model.timing != "rounds"
+
+    def check_unnoticed(self, finding):
+        goals = [p for p in self.run.session.properties if p.kind == "eventually"]
+        if finding.is_at_rest:
+            return self.is_at_rest()
+        return goals and all(goal(self.state.world) for goal in goals)
+
+    # ---- messages that arrive
+
+    def list_subjects(self):
+        """Return the number of the fault's message, and its arrivals from the fault's own on."""
+        if self.kind != "duplicate":
+            number = self.fault.after.numbers
+            return number, self.list_arrivals(number)
+        number = _read_flight(self.fault).number
+        made = (e for e in self.events[: self.place(self.fault) + 1] if _is_duplication(e))
+        count = sum(_read_flight(each).number == number for each in made)
+        return number, self.list_arrivals(number)[count:]
+
+    def find_subject(self):
+        """Return the event in which a node meets the fault."""
+        return self.fault if self.kind in ("reorder", "detector") else self.list_subjects()[1][0]
+
+    def is_missing(self, in_flight):
+        number, arrivals = self.list_subjects()
+        numbers = {each.number for each in self.state.in_flight()}
+        return not arrivals and (number in numbers) == in_flight
+
+    def check_reaction(self, finding):
+        event = self.look_up(finding.move)
+        subject = self.find_subject()
+        if finding is not self.fate.findings[0]:  # a reaction to the answer
+            subject = event if self.find_sender(_read_flight(event)) is subject else None
+        old, new = event.before.world.nodes[finding.pid], event.after.world.nodes[finding.pid]
+        keeps_timers = event.before.world.timers == event.after.world.timers
+        has_crashed = finding.pid in event.after.world.down
+        return (
+            event is subject
+            and finding.is_changed in (None, old != new)
+            and [*finding.changes] == _compare(old, new)
+            and [*finding.outputs] == [output for _, output in _list_outputs(event.result.step)]
+            and (finding.has_set_timers or keeps_timers or has_crashed)
+            and (not finding.is_repeat or self.repeats_first(event))
+        )
+
+    def repeats_first(self, event):
+        first = self.list_arrivals(_read_flight(event).number)[0]
+        sent, again = ([*map(_strip, each.result.step.sent)] for each in (first, event))
+        return first is not event and sent == again
+
+    def check_rejected(self, finding):
+        event = self.look_up(finding.arrival)
+        envelope = event.result.step.rejected
+        is_blamed = envelope and (envelope.genuine or finding.author == envelope.src)
+        return event is self.find_subject() and is_blamed
+
+    def check_answers_ignored(self, finding):
+        subject = self.find_subject()
+        arrivals = [*map(self.look_up, finding.arrivals)]
+        return len(arrivals) == len(subject.result.step.sent) and all(
+            self.find_sender(_read_flight(each)) is subject
+            and each.before.world.nodes == each.after.world.nodes
+            and not each.result.step.sent
+            and not _list_outputs(each.result.step)
+            for each in arrivals
+        )
+
+    def check_contradicted(self, finding):
+        forged = _read_delivery(self.find_subject())
+        arrivals = [*map(self.look_up, finding.arrivals)]
+        others = [*map(_read_delivery, arrivals)]
+        return (
+            len({each.src for each in others} - {forged.src}) == len(others) > 1
+            and all(map(self.is_genuine, arrivals))
+            and all(each.dst == forged.dst and finding.value in [*each.message] for each in others)
+        )
+
+    def check_same_outputs(self, finding):
+        world = self.state.world
+        traitors = world.corrupt | world.rules.traitors
+
+        def collect(run):
+            outputs = defaultdict(list)
+            for event in run.events:
+                for pid, output in _list_outputs(event.result.step):
+                    outputs[pid] += [] if pid in traitors else [output]
+            return {pid: told for pid, told in outputs.items() if told}
+
+        outputs = collect(self.run)
+        without = collect(Reenactment(self.run, without={self.fault.step}).play())
+        return outputs == without and finding.output in outputs[finding.pid]
+
+    # ---- outages
+
+    def is_out(self, event):
+        """Check whether the fault's node is down, or one of its links cut, after an event."""
+        action = self.fault.action
+        world = event.after.world
+        return (
+            bool(action.links & world.cuts) if isinstance(action, Cut) else action.pid in world.down
+        )
+
+    def list_outage(self, end):
+        """Return the events from the one at which a crash or partition takes effect to `end`."""
+        later = self.events[self.place(self.fault) : end]
+        return later[[*map(self.is_out, later)].index(True) :]
+
+    def check_ended(self, finding):
+        event = self.look_up(finding.move)
+        action = self.fault.action
+        if isinstance(action, Ask):
+            is_later = self.place(event) > self.place(self.fault)
+            return is_later and event.action == Ask(action.pid, Clear(action.input.who))
+        has_lasted = all(map(self.is_out, self.list_outage(self.place(event))))
+        if isinstance(action, Cut):
+            return has_lasted and isinstance(event.action, Heal) and not self.is_out(event)
+        return has_lasted and isinstance(event.action, Recover) and event.action.pid == action.pid
+
+    def check_forgot(self, finding):
+        node = self.fault.before.world.nodes[finding.pid]
+        values = {name: (value, is_stable) for name, value, is_stable in variables(node)}
+        return all(values[each.name] == (each.old, True) for each in finding.changes)
+
+    def check_dormant(self, finding):
+        if isinstance(self.fault.action, Crash):
+            return self.run.list_faults()[self.fault.step] == "crash point"
+        later = self.events[self.place(self.fault) :]
+        role = type(self.fault.before.world.nodes[finding.pid])
+        return all(type(each.after.world.nodes[finding.pid]) is role for each in later)
+
+
+def _is_duplication(event):
+    return isinstance(event.action, MessageAction) and event.action.verb == "duplicate"

@@ -1,0 +1,65 @@
+"""Runs whose first message is dropped or duplicated, as by a newcomer's first key.
+
+`python -m tests.why.first_faults` counts what `why` says about them, in all protocols.
+"""
+
+# ruff: noqa: T201
+
+from __future__ import annotations
+
+from collections import Counter
+
+from playground.catalog.catalog import load, names
+from playground.session.session import Session
+from playground.session.simulate import workload
+from playground.session.verdicts import run_to_end
+from playground.views.selection import Selection
+from playground.why import explain, explain_survival
+from tests.why.fate_claims import list_false_findings
+
+VERBS = ("drop", "duplicate")
+SEQUELS = ("run live 200", "finish")
+
+MAX_QUIET_STEPS = 30
+"""How long a protocol may take to send its first message."""
+
+
+def open_protocol(name):
+    """Return a session as the screen opens it, run on until a message is in flight."""
+    session = Session(load(name))
+    for line in workload(session):
+        session.say(line)
+    for _ in range(MAX_QUIET_STEPS):
+        if not session.state.flights:
+            session.say("run live 1")
+    return session
+
+
+def play_first_fault(name, verb, sequel):
+    """Return the session after the fault and its sequel, or None if no message is ever sent."""
+    session = open_protocol(name)
+    flight = Selection(session.state).flight
+    if flight is None:
+        return None
+    session.say(f"{verb} {flight.name}")
+    session.say(sequel)
+    return session
+
+
+def classify(session):
+    """Return the outcome of a run's only fault, after checking it, or why it has none."""
+    if session is None:
+        return "no message"
+    if explain(session):
+        return "fails"
+    fates = run_to_end(explain_survival(session)).fates
+    if list_false_findings(session, fates):
+        return "false"
+    return fates[0].outcome if fates else "leaves a request unanswered"
+
+
+if __name__ == "__main__":
+    for sequel in SEQUELS:
+        for verb in VERBS:
+            counts = Counter(classify(play_first_fault(name, verb, sequel)) for name in names())
+            print(f"{verb}, {sequel}: {dict(counts.most_common())}", flush=True)

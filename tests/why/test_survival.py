@@ -1,0 +1,164 @@
+"""What `why` says became of the faults of a run in which nothing fails."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from playground.catalog.catalog import load, names
+from playground.session.schedule import Odds, RandomSchedule
+from playground.session.verdicts import run_to_end
+from playground.text.styled_text import plain_text
+from playground.values import replace
+from playground.why import explain_survival
+from playground.why.run import read_run
+from playground.why.survival import report
+from playground.why.survival.fates import list_fates
+from playground.why.survival.wording import describe_fate
+from tests.helpers import played
+from tests.why.fate_claims import list_false_findings
+from tests.why.first_faults import VERBS, open_protocol, play_first_fault
+from tests.why.random_runs import make_run
+
+CODE = re.compile(r"`|\b[A-Z]\w+\(|\b[a-z]+\.[a-z_]{2,}\b|\bm\d+'*\s")
+
+
+def play(name, *lines):
+    session = open_protocol(name)
+    for line in lines:
+        session.say(line)
+    return session
+
+
+def find_fates(session):
+    run = run_to_end(read_run(session, session.state.step))
+    return run_to_end(list_fates(session, run))
+
+
+def read_answer(session):
+    return [plain_text(row.text).strip() for row in run_to_end(explain_survival(session)).rows]
+
+
+def assert_true(session):
+    fates = find_fates(session)
+    assert list_false_findings(session, fates) == []
+    assert [text for text in map(describe_fate, fates) if CODE.search(text)] == []
+    return fates
+
+
+@pytest.mark.parametrize(
+    ("name", "lines", "outcome", "sentence"),
+    [
+        ("paxos", "drop m1", "too early", "It is too early to tell."),
+        (
+            "paxos",
+            "drop m1; finish",
+            "bypassed",
+            "A majority answered without it: p1 got Promise from a2 and a3,",
+        ),
+        ("raft", "drop m1; finish", "bypassed", "p1 did not wait for p2: it got Vote from p3,"),
+        (
+            "paxos",
+            "deliver m1; drop Promise *; finish",
+            "bypassed",
+            "p1 did without it: it got Promise from a2 and a3",
+        ),
+        ("pbft", "drop m1; finish", "repeated", "c1 sent Request again after its Retry timer"),
+        ("paxos", "duplicate m1; drop m1; finish", "never arrived", "No extra copy arrived"),
+        ("reliable_broadcast", "drop m1; finish", "relayed", "p3 relayed the same RB to p2."),
+        ("flood_set", "drop m1; finish", "followed", "As a new round began, p1 sent a new Vals"),
+        ("abd_regular", "drop m1; finish", "lacking", "S1 still lacks the lost message"),
+        ("two_phase_commit", "drop m1; finish", "lacking", "abort, after c's VoteTimeout timer"),
+        ("om", "drop m1; finish", "bypassed", "after a round with Order from l2 and l3."),
+        ("paxos", "duplicate m1", "too early", "the extra copy has not reached a1 yet"),
+        ("paxos", "duplicate m1; finish", "answered", "a1 answered with Promise again"),
+        ("pbft", "duplicate m1; finish", "ignored", "r0 ignored the extra copy: nothing changed."),
+        ("central_mutex", "duplicate m1; finish", "absorbed", "s changed its variable queue;"),
+        ("logical_clocks", "duplicate m1; finish", "took effect", "; no property is violated."),
+        ("om", "edit m1 value=RETREAT; finish", "absorbed", "l2 and l3 sent it ATTACK instead"),
+        ("sm", "replay m1 to=l2; finish", "rejected", "it lacks c's signature."),
+        ("paxos", "crash a1; finish", "bypassed", "A majority answered without a1:"),
+        ("paxos", "crash a1; recover a1; finish", "ended", "a1 recovered at event 3; then"),
+        ("paxos", "crash p2 after=1", "unnoticed", "p2 has not reached this crash point."),
+        ("paxos", "cut p1>a1; run fifo 20", "bypassed", "The run went on during the partition:"),
+        ("om", "corrupt l1", "unnoticed", "l1 itself behaves as before"),
+        ("multi_paxos", "suspect p2 p3; finish", "bypassed", "p2 trusted p3 again at event"),
+        ("cristian", "clock s rate=1.01; finish", "bypassed", "The run went on all the same:"),
+    ],
+)
+def test_each_kind_of_fate_has_its_sentence(name, lines, outcome, sentence):
+    first, *_ = assert_true(play(name, *lines.split("; ")))
+    assert sentence in describe_fate(first)
+    assert first.outcome == outcome
+
+
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", names())
+def test_a_first_drop_or_duplicate_has_a_true_fate_once_the_run_is_finished(name):
+    for verb in VERBS:
+        session = play_first_fault(name, verb, "finish")
+        if session and session.reached(session.state) and not session.state.broken:
+            [fate] = assert_true(session)
+            assert fate.outcome != "too early", verb
+
+
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", names())
+def test_the_fates_in_random_runs_are_true(name):
+    for seed in range(3):
+        session = make_run(load(name), seed)
+        if not session.state.broken:
+            assert not assert_true(session) or session.state.has_faults
+
+
+@pytest.mark.parametrize(
+    ("name", "lines", "falsify"),
+    [
+        ("paxos", "drop m1; finish", lambda found: {"asked": 2}),
+        ("paxos", "drop m1; finish", lambda found: {"answers": found.answers[:1]}),
+        ("pbft", "drop m1; finish", lambda found: {"sending": found.arrival}),
+        ("flood_set", "drop m1; finish", lambda found: {"is_equal": True}),
+        ("central_mutex", "duplicate m1; finish", lambda found: {"is_changed": False}),
+        ("reliable_transport", "duplicate m1; finish", lambda found: {"is_repeat": True}),
+    ],
+)
+def test_the_checker_notices_a_false_finding(name, lines, falsify):
+    session = play(name, *lines.split("; "))
+    [fate] = find_fates(session)
+    true = fate.findings[0]
+    false = replace(true, **falsify(true))
+    assert list_false_findings(session, [fate._replace(findings=(false,))])
+
+
+def test_a_run_without_faults_has_no_answer():
+    session = play("paxos", "finish")
+    assert read_answer(session) == [] and not session.state.has_faults
+
+
+def test_open_requests_come_first():
+    answer = read_answer(play("paxos", "drop m1"))
+    assert answer[0] == "Propose A at p1 has no answer."
+    assert answer[-1] == "It is too early to tell."
+
+
+def test_a_fault_that_leaves_a_request_unanswered_has_no_fate():
+    session = played("abd_atomic", "ask w1 Write value=A", "duplicate m1", "crash w1", "finish")
+    survival = run_to_end(explain_survival(session))
+    assert [fate.fault.kind for fate in survival.fates] == ["duplicate"]
+    assert "What became of the other fault:" in read_answer(session)
+
+
+def test_many_faults_are_grouped_by_kind_and_outcome():
+    session = open_protocol("heartbeat")
+    odds = Odds(loss=0.2, duplicate=0.2)
+    session.run(RandomSchedule(1, odds), 600)
+    survival = run_to_end(explain_survival(session))
+    groups = {(fate.fault.kind, fate.outcome) for fate in survival.fates}
+    assert len(survival.fates) > 100 and len(survival.rows) <= 2 + 3 * len(groups)
+
+
+def test_a_run_that_is_too_long_says_so(monkeypatch):
+    monkeypatch.setattr(report, "MAX_STEPS", 5)
+    answer = read_answer(play("paxos", "drop m1", "finish"))
+    assert answer[-1] == "Faults are followed only in runs of up to 5 events."
