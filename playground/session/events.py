@@ -302,7 +302,7 @@ def _find_mishap(
     if isinstance(action, CrashInStep):
         return None, _describe_interruption(before, result.state)
     if step.rejected:
-        return "rejected", _describe_rejection(step.rejected, before.world.rules.model.auth)
+        return "rejected", describe_rejection(step.rejected, before.world.rules.model.auth)
     if step.discarded:
         return "discarded", "; ".join(map(str, step.discarded))
     if step.lost:
@@ -315,7 +315,7 @@ def _find_mishap(
     return None, _describe_hidden_effect(result)
 
 
-def _describe_rejection(envelope: Envelope, auth: Auth) -> str:
+def describe_rejection(envelope: Envelope, auth: Auth) -> str:
     """Say why a message fails authentication."""
     author = unproved(envelope.message, auth, envelope.dst)
     if envelope.genuine and author is not None:

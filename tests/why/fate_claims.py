@@ -315,9 +315,7 @@ class _Check:
 
     def check_rejected(self, finding):
         event = self.look_up(finding.arrival)
-        envelope = event.result.step.rejected
-        is_blamed = envelope and (envelope.genuine or finding.author == envelope.src)
-        return event is self.find_subject() and is_blamed
+        return event is self.find_subject() and event.result.step.rejected
 
     def check_answers_ignored(self, finding):
         subject = self.find_subject()

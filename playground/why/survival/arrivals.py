@@ -11,7 +11,6 @@ from typing import Any
 
 from playground.core import Envelope
 from playground.protocol import Event, Message, Output, Pid
-from playground.protocol.crypto import unproved
 from playground.session.long_run import Slices
 from playground.values import replace
 from playground.why.faults import Fault
@@ -61,7 +60,7 @@ def follow_arrival(evidence: Evidence, fault: Fault, index: int, first: Move | N
     envelope = read_envelope(move)
     step = move.result.step
     if step.rejected:
-        return Fate(fault, "rejected", (Rejected(move.step, move, _find_author(move)),))
+        return Fate(fault, "rejected", (Rejected(move.step, move),))
     if step.discarded:
         return Fate(fault, "rejected", (Discarded(move.step, move),))
     reaction = evidence.read_reaction(move, envelope.dst)
@@ -73,13 +72,6 @@ def follow_arrival(evidence: Evidence, fault: Fault, index: int, first: Move | N
     if step.sent:
         return Fate(fault, "answered", (reaction, *_follow_answers(evidence, index)))
     return Fate(fault, "ignored", (reaction,))
-
-
-def _find_author(arrival: Move) -> Pid:
-    """Return the node whose signature or MAC a rejected message lacks."""
-    envelope = read_envelope(arrival)
-    author = unproved(envelope.message, arrival.before.world.rules.model.auth, envelope.dst)
-    return author if envelope.genuine and author is not None else envelope.src
 
 
 def _list_contents(envelopes: tuple[Envelope, ...]) -> list[tuple[Pid, Message]]:

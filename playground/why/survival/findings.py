@@ -145,10 +145,9 @@ class Reaction(Finding):
 
 
 class Rejected(Finding):
-    """A message failed authentication, since it lacks the signature or MAC of `author`."""
+    """A message failed authentication."""
 
     arrival: Move
-    author: Pid
 
 
 class Discarded(Finding):

@@ -8,6 +8,7 @@ from typing import assert_never
 from playground.core import Ask, Crash, Deliver, Envelope, Fire, Heal, Recover, Tick
 from playground.protocol import Event, Output, Pid
 from playground.protocol.detector import Accuse, Oracle
+from playground.session.events import describe_rejection
 from playground.session.transitions import is_choice
 from playground.text.english import capitalise, join_words
 from playground.text.layer_names import name_field
@@ -265,9 +266,10 @@ def _describe_miss(
         return "the lost message was itself forged, edited or replayed"
     noun = MESSAGE_NOUNS[fault.kind]
     match finding:
-        case f.Rejected(arrival=arrival, author=author):
-            proof = "MAC" if arrival.before.world.rules.model.auth == "mac" else "signature"
-            return f"{read_envelope(arrival).dst} rejected {noun}: it lacks {author}'s {proof}"
+        case f.Rejected(arrival=arrival):
+            envelope = read_envelope(arrival)
+            reason = describe_rejection(envelope, arrival.before.world.rules.model.auth)
+            return f"{envelope.dst} rejected {noun}: {reason}"
         case f.Discarded(arrival=arrival):
             return f"{read_envelope(arrival).dst} discarded {noun}: its handler failed on it"
         case f.InFlight(envelope=envelope):
