@@ -220,9 +220,16 @@ def step_record(before: State, action: SessionAction, result: Transition) -> Ste
 def _is_inert(before: State, result: Transition) -> bool:
     if not isinstance(result.action, Deliver):
         return False
-    # Setting a timer that is already set restarts it, which only the nominal clock shows.
-    has_restarted = before.clock.started != result.state.clock.started
-    return not (has_restarted or result.step.has_effect(before.world, result.action.envelope.dst))
+    has_effect = result.step.has_effect(before.world, result.action.envelope.dst)
+    return not (has_effect or has_changed_timers(before, result.state))
+
+
+def has_changed_timers(before: State, after: State) -> bool:
+    """Check whether a node's step has set, cancelled or restarted a timer."""
+    # Setting a timer that is already set may restart it, which only the clocks show.
+    has_restarted = before.clock.started != after.clock.started
+    is_put_off = before.world.time != after.world.time
+    return has_restarted or is_put_off or before.world.timers != after.world.timers
 
 
 def _last_entries(noted: Sequence[Noted], step: int) -> Sequence[Noted]:

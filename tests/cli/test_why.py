@@ -25,6 +25,20 @@ def test_before_the_failure_there_is_nothing_to_explain(cli):
     assert cli("why", "rf_figure8", "--until", "4", "--json").json["why"] is None
 
 
+def test_a_harmless_fault_has_its_fate_in_the_text_and_in_json(cli, tmp_path):
+    path = tmp_path / "drop.toml"
+    steps = '[[step]]\ndo = ["ask p1 Propose value=A", "drop m1", "finish"]\n'
+    path.write_text(f'title = "A loss"\nprotocol = "paxos"\n{steps}')
+    ran = cli("why", str(path))
+    assert ran.status == 0 and ran.out.startswith("No property is violated")
+    assert "A majority answered without it" in ran.out
+    report = cli("why", str(path), "--json").json
+    [fate] = report["fates"]
+    assert report["why"] is None
+    assert (fate["step"], fate["kind"], fate["outcome"]) == (2, "drop", "bypassed")
+    assert cli("why", "rf_figure8", "--json").json["fates"] == []
+
+
 def test_bad_input_names_its_cause(cli):
     for arguments, cause in (
         (["rf_figure8", "--until", "9"], "has only 5 steps"),

@@ -38,6 +38,21 @@ async def test_a_run_without_a_failure_has_nothing_to_explain():
 
 
 @on_screen
+async def test_the_fate_of_a_harmless_fault_leads_to_its_event_and_opens_again_there():
+    async with playing("paxos", size=(80, 24)) as d:
+        assert "! why" not in d.text()
+        await d.press("x")
+        assert "! why" in d.text()
+        await d.command("finish")
+        await d.press(WHY)
+        await d.until(lambda: "A majority answered without it" in d.text())
+        await d.press("end", "enter")
+        assert "p1 received Promise" in d.text()
+        await d.press(WHY)
+        await d.until(lambda: "A majority answered without it" in d.text())
+
+
+@on_screen
 async def test_a_blocked_goal_is_explained_in_a_lecture_on_a_small_screen():
     async with playing("ra_crash", size=(80, 24), until=99) as d:
         await d.press("L", WHY)

@@ -9,8 +9,11 @@ import pytest
 from playground.catalog.catalog import load
 from playground.protocol import Model
 from playground.session.session import Session
+from playground.text.styled_text import plain_text
 from playground.views.narration import narrate
-from tests.helpers import session
+from playground.views.stage.captions import describe_step
+from tests.helpers import played, session
+from tests.why.first_faults import play_first_fault
 
 TOWNS = '''"""Towns: nodes with blanks and signs in their names."""
 from playground.protocol import Ask, Input, Message, Model, Nodes, Role, upon
@@ -93,3 +96,21 @@ def test_nodes_may_have_any_names(tmp_path: Path) -> None:
         "The network is healed: New York reaches {Rome}.",
         "Aix > after=1 crashes. This is outside the model: 1 crash > 0.",
     ]
+
+
+def test_the_narration_and_the_caption_say_when_a_delivery_changes_nothing():
+    lines = "ask p1 Propose value=A", "deliver m1", "duplicate m4", "deliver m4"
+    run = played("paxos", *lines)
+    assert "Nothing changes" not in plain_text(describe_step(run.last()))
+    run.say("deliver m4'")
+    assert narrate(run.last()).endswith(". Nothing changes.")
+    assert plain_text(describe_step(run.last())).endswith("from a1. Nothing changes.")
+
+
+def test_a_delivery_that_sets_a_timer_is_not_said_to_change_nothing():
+    run = play_first_fault("ntp", "duplicate", "deliver m1")
+    run.say("advance 1")
+    run.say("deliver m1'")
+    step = run.last()
+    assert not (step.changes or step.sent or step.told)
+    assert "Nothing changes" not in narrate(step)

@@ -17,6 +17,7 @@ from playground.why.survival import report
 from playground.why.survival.fates import list_fates
 from playground.why.survival.wording import describe_fate
 from tests.helpers import played
+from tests.maelstrom.programs import opened
 from tests.why.fate_claims import list_false_findings
 from tests.why.first_faults import VERBS, open_protocol, play_first_fault
 from tests.why.random_runs import make_run
@@ -76,7 +77,7 @@ def assert_true(session):
         ("pbft", "duplicate m1; finish", "ignored", "r0 ignored the extra copy: nothing changed."),
         ("central_mutex", "duplicate m1; finish", "absorbed", "s changed its variable queue;"),
         ("logical_clocks", "duplicate m1; finish", "took effect", "; no property is violated."),
-        ("om", "edit m1 value=RETREAT; finish", "absorbed", "l2 and l3 sent it ATTACK instead"),
+        ("om", "edit m1 value=RETREAT; finish", "absorbed", "l1 got ATTACK from l2 and l3 instead"),
         ("sm", "replay m1 to=l2; finish", "rejected", "it lacks c's signature."),
         ("paxos", "crash a1; finish", "bypassed", "A majority answered without a1:"),
         ("paxos", "crash a1; recover a1; finish", "ended", "a1 recovered at event 3; then"),
@@ -129,6 +130,15 @@ def test_the_checker_notices_a_false_finding(name, lines, falsify):
     true = fate.findings[0]
     false = replace(true, **falsify(true))
     assert list_false_findings(session, [fate._replace(findings=(false,))])
+
+
+def test_a_program_is_not_said_to_keep_its_state():
+    session = opened(
+        "broadcast.py", "broadcast", "ask c0 Broadcast message=1", "duplicate m1", "finish"
+    )
+    [fate] = assert_true(session)
+    assert describe_fate(fate).startswith("On the extra copy, n0 sent broadcast_ok to c0")
+    assert fate.outcome == "took effect" and "state" not in describe_fate(fate)
 
 
 def test_a_run_without_faults_has_no_answer():

@@ -79,10 +79,9 @@ def _list_contents(envelopes: tuple[Envelope, ...]) -> list[tuple[Pid, Message]]
 
 
 def _has_changed(reaction: Reaction) -> bool:
-    """Check whether a step did more than send and set timers. A program's state is unknown."""
-    is_silent_program = reaction.is_changed is None and not reaction.move.result.step.sent
+    """Check whether a step may have done more than send and set timers, as a program always may."""
     has_crashed = reaction.pid in reaction.move.after.world.down
-    return bool(reaction.is_changed or reaction.outputs or is_silent_program or has_crashed)
+    return reaction.is_changed is not False or bool(reaction.outputs) or has_crashed
 
 
 def _follow_answers(evidence: Evidence, index: int) -> tuple[AnyFinding, ...]:

@@ -10,8 +10,8 @@ from collections.abc import Callable
 
 from playground.core import Fire, Tick, World
 from playground.protocol import Output, Pid, Role
-from playground.protocol.events import CancelTimer, SetTimer
 from playground.protocol.roles import variables
+from playground.session.events import has_changed_timers
 from playground.session.requests import ClientRequest
 from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
@@ -63,16 +63,13 @@ class Evidence:
     def read_reaction(self, move: Move, pid: Pid) -> Reaction:
         old = move.before.world.nodes[pid]
         new = move.after.world.nodes[pid]
-        steps = move.result.step.node_steps
-        effects = {type(effect) for each in steps for effect in each.effects}
-        has_restarted = any(each.restarted for each in steps)
         return Reaction(
             move.step,
             move,
             pid,
             compare_nodes(old, new),
             is_changed=None if self.is_program(pid) else old != new,
-            has_set_timers=has_restarted or not effects.isdisjoint((SetTimer, CancelTimer)),
+            has_set_timers=has_changed_timers(move.before, move.after),
             outputs=tuple(output for _, output in list_outputs(move)),
         )
 

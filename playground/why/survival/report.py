@@ -9,12 +9,12 @@ from playground.session.long_run import Slices
 from playground.session.session import Session
 from playground.views.grouping import group_by
 from playground.why.analysis import MAX_STEPS
-from playground.why.phrases import describe_faults, name_steps
+from playground.why.phrases import describe_faults
 from playground.why.rows import MARGIN, Row, cite, make_heading, make_row
 from playground.why.run import read_run
 from playground.why.survival.fates import list_fates
 from playground.why.survival.findings import Fate
-from playground.why.survival.wording import describe_fate
+from playground.why.survival.wording import describe_fate, describe_others
 from playground.why.unanswered import examine_unanswered
 from playground.why.wording import NO_FAILURE, describe_unknown
 
@@ -81,6 +81,6 @@ def _describe_fates(fates: list[Fate], are_others: bool) -> Iterator[Row]:
         step = first.fault.move.step
         yield cite(step, (describe_faults([first.fault]), "warn"))
         yield make_row(" " * MARGIN, describe_fate(first), step=first.step or step, indent=MARGIN)
-        if steps := [fate.fault.move.step for fate in rest]:
-            more = f"… and {len(steps):,} more like this, at {name_steps(steps)}"
-            yield make_row(" " * MARGIN, (more, "dim"), step=steps[0], indent=MARGIN)
+        if rest:
+            more = (describe_others(rest), "dim")
+            yield make_row(" " * MARGIN, more, step=rest[0].fault.move.step, indent=MARGIN)

@@ -15,7 +15,7 @@ from playground.text.layer_names import name_field
 from playground.text.property_names import caption, quote_title
 from playground.views.grouping import group_by
 from playground.why.faults import Fault
-from playground.why.phrases import format_value, name_nodes
+from playground.why.phrases import MAX_STEP_NUMBERS, format_value, name_nodes, name_steps
 from playground.why.run import Move
 from playground.why.survival import findings as f
 from playground.why.survival.ledger import list_outputs, read_envelope
@@ -38,6 +38,33 @@ MESSAGE_NOUNS = {
 }
 """By the kind of a fault, what a node reacts to."""
 
+SHARED_OUTCOMES: dict[f.Outcome, str] = {
+    "repeated": "an equal message arrived",
+    "relayed": "another node relayed the message",
+    "followed": "a later message of the same kind arrived",
+    "bypassed": "the run went on",
+    "lacking": "the receiver still lacks the message",
+    "rejected": "the message was rejected",
+    "ignored": "no variable changed, and nothing was sent",
+    "answered": "the receiver sent messages, and its state did not change",
+    "absorbed": "the outputs are the same without the fault",
+    "took effect": "the message was handled",
+    "never arrived": "the adversary's message or copy never arrived",
+    "ended": "the run went on once the fault had ended",
+    "unnoticed": NO_VIOLATION,
+    "too early": "it is too early to tell",
+}
+"""What is true of every fate with an outcome."""
+
+
+def describe_others(fates: Sequence[f.Fate]) -> str:
+    """Sum up further faults with one kind and outcome."""
+    steps = [fate.fault.move.step for fate in fates]
+    where = (
+        name_steps(steps) if len(steps) <= MAX_STEP_NUMBERS else f"events {steps[0]} to {steps[-1]}"
+    )
+    return f"… and {len(steps):,} more ({where}) where {SHARED_OUTCOMES[fates[0].outcome]}"
+
 
 def describe_fate(fate: f.Fate) -> str:
     """Say in one sentence what became of a fault."""
@@ -59,7 +86,7 @@ def _describe(fate: f.Fate, finding: f.AnyFinding) -> str:
         case f.Received() | f.SentAgain() | f.Relayed():
             return _describe_replacement(finding, is_sequel=finding is not fate.findings[0])
         case f.OthersAnswered() | f.OthersSent():
-            return _describe_others(fate, finding)
+            return _describe_stand_ins(fate, finding)
         case f.Produced() | f.Answered() | f.Reached():
             return _describe_progress(fate, finding)
         case f.Reaction():
@@ -136,7 +163,7 @@ def _name_kinds(envelopes: Iterable[Envelope]) -> str:
     return join_words(dict.fromkeys(_name_kind(each.message) for each in envelopes))
 
 
-def _describe_others(fate: f.Fate, finding: f.OthersAnswered | f.OthersSent) -> str:
+def _describe_stand_ins(fate: f.Fate, finding: f.OthersAnswered | f.OthersSent) -> str:
     """Begin a sentence with the nodes that stood in for a message or for its receiver."""
     arrivals = finding.arrivals if isinstance(finding, f.OthersSent) else finding.answers
     envelopes = [*map(read_envelope, arrivals)]
@@ -286,7 +313,8 @@ def _describe_aftermath(finding: f.AnswersIgnored | f.Contradicted | f.SameOutpu
             receivers = name_nodes(each.dst for each in envelopes)
             return f"{receivers} ignored that {_name_kinds(envelopes)}"
         case f.Contradicted(arrivals=arrivals, value=value):
-            return f"{_name_senders(arrivals)} sent it {format_value(value)} instead"
+            pid = read_envelope(arrivals[0]).dst
+            return f"{pid} got {format_value(value)} from {_name_senders(arrivals)} instead"
     nodes = "loyal nodes" if finding.has_traitors else "nodes"
     example = f"{finding.pid}'s {format_value(finding.output)}"
     return f"a replay without the fault gives the {nodes} the same outputs, such as {example}"
