@@ -21,6 +21,7 @@ from playground.session.simulate import workload
 from playground.teaching.grading.challenge import Task
 from playground.text.errors import BadInput
 from playground.tui.forms.suggest import possible_commands
+from playground.tui.session.open_session import OpenSession
 from playground.values import text
 from playground.web.shared import collect
 from tests.cli.challenges import ELECTION, write_challenge
@@ -171,6 +172,8 @@ def test_a_goal_that_no_run_can_meet_is_the_mistake_of_the_challenge(cli, goal):
         refused = cli(*command, "task.toml")
         assert refused.status == 2 and "task.toml:4:1: " in refused.err and "way" in refused.err
         assert "not solved" not in refused.out
+    with pytest.raises(BadInput, match="way"):
+        OpenSession.open("task.toml")
 
 
 def test_a_challenge_to_show_a_situation_can_be_exported(cli):

@@ -50,12 +50,14 @@ if TYPE_CHECKING:
     from playground.session.journal.reload import PastMove, ReloadedSession
     from playground.session.playback import save
     from playground.teaching.grading import attempt as attempts
+    from playground.teaching.grading import challenge as grading
     from playground.tui.forms import setup_form
     from playground.tui.session.review import Review
 else:
     save = lazy_import("playground.session.playback.save")
     setup_form = lazy_import("playground.tui.forms.setup_form")
     attempts = lazy_import("playground.teaching.grading.attempt")
+    grading = lazy_import("playground.teaching.grading.challenge")
 
 MAX_EARLY_STEPS = 100
 """The number of initial steps to scan for values to colour."""
@@ -104,6 +106,8 @@ class OpenSession:
         """
         if scenarios.exists(name):
             playback = Playback(scenario.load(scenarios.find(name)))
+            if playback.scenario.challenge:
+                grading.Task(playback.file)  # a mistake in it must raise before the screen is built
             opened = cls(playback.session, playback, Journal.begin(playback.session, playback))
             opened._go_to(playback.scenario.start if until is None else until)
             return opened.open_task() if until is None else opened
