@@ -117,7 +117,7 @@ async def test_a_maximised_pane_keeps_updating() -> None:
 
 
 @on_screen
-async def test_help_begins_with_the_focused_pane() -> None:
+async def test_help_explains_the_focused_pane() -> None:
     async with playing() as d:
         await d.press("3", "question_mark")
         text = d.text()

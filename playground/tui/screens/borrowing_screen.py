@@ -10,7 +10,7 @@ from abc import abstractmethod
 from collections.abc import Sequence
 from typing import ClassVar
 
-from textual import events
+from textual import events, on
 
 from playground.tui.keys.actions import (
     PLAY_ACTIONS,
@@ -46,7 +46,8 @@ class BorrowingScreen(CommandScreen):
         id = action_for(key, PLAY_ACTIONS)
         return next((each for each in available_actions(PLAY_ACTIONS) if each.id == id), None)
 
-    async def on_key(self, event: events.Key) -> None:
+    @on(events.Key)
+    async def _handle_play_key(self, event: events.Key) -> None:
         if self.typing or (action := self.find_play_action(event.key)) is None:
             return
         event.stop()
