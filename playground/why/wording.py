@@ -363,7 +363,7 @@ def _describe_rule(rule: Rule, wrong: str, right: str) -> Iterator[Row]:
 
 def _describe_loss(lost: LostState, world: World) -> Row:
     fields = [
-        f"{phrases.name_possession(world, lost.pid, name)} {format_value(value)}"
+        f"{phrases.name_possession(world, lost.pid, name)}, which is {format_value(value)}"
         for name, value in lost.fields
     ]
-    return cite(lost.step, join_words(fields, "and" if lost.together else "or"))
+    return cite(lost.step, ("; and " if lost.together else "; or ").join(fields))

@@ -79,7 +79,7 @@ async def test_a_cue_is_announced_unless_the_user_has_intervened(
         await d.press(*first, "r")
         await wait(d, 2)
         assert d.step > 7 and bool(d.session.world.down) == crashes
-        assert ("the demo adds `crash p3`" in d.notices()) == crashes
+        assert ("the demo adds “crash p3”" in d.notices()) == crashes
 
 
 @on_screen
@@ -89,7 +89,7 @@ async def test_a_cue_that_does_not_apply_is_skipped() -> None:
     async with playing("mine.py") as d:
         await d.press("r")
         await wait(d, 2)
-        assert d.step > 7 and "the demo skips `crash p9`" in d.notices()
+        assert d.step > 7 and "the demo skips “crash p9”" in d.notices()
 
 
 @on_screen

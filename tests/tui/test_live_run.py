@@ -11,7 +11,7 @@ async def test_every_way_to_step_an_idle_run_names_a_key():
             d.app.clear_notifications()
             d.play.gestures.act(command)
             await d.until(d.notices)
-            assert "`a` submits one" in d.notices(), command
+            assert "“a” submits one" in d.notices(), command
 
 
 @on_screen
@@ -19,7 +19,7 @@ async def test_running_a_challenge_that_has_not_begun_points_to_its_script():
     async with playing("one_forged_yes") as d:
         await d.press("r")
         await d.until(d.notices)
-        assert "`space` continues it" in d.notices()
+        assert "“space” continues it" in d.notices()
         await d.press("space")
         assert d.step == 2
 

@@ -64,7 +64,7 @@ async def test_a_refused_or_rejected_forgery_is_visible() -> None:
         await d.command("forge Order l1>l2 order=Signed(ATTACK,c)")
         assert "! forged ✗ bad tag" in d.text()
         await d.command("deliver m3")
-        assert "○" in d.text() and "rejected: bad tag (sig: the forger has" in d.text()
+        assert "○" in d.text() and "rejected: it lacks" in d.text()
 
 
 @on_screen

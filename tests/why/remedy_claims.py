@@ -96,9 +96,12 @@ class RemedyChecker(Checker):
             results = [_summarize(event.result) for event in run.events if event.step == step]
             yield Claim("rule", results != [_summarize(wrong.result)], bug.rule.wrong.name)
         line = next((line for line in self.found.lines if "with the bug, " in line), "")
-        for pid, name in re.findall(r"(?:bug,|;) (\w+)\.(\S+) (?:is|differs)", line):
-            values = [read_fields(event.after.world, pid).get(name) for event in (wrong, right)]
-            yield Claim("difference", values[0] != values[1], line)
+        stated = r"(?:bug,|;) (\w+)'s ([\w ]+?)(?: \([^)]*\))? (?:is|differs)\b"
+        for pid, words in re.findall(stated, line):
+            actual, correct = (read_fields(event.after.world, pid) for event in (wrong, right))
+            changed = (name for name in actual if actual[name] != correct.get(name))
+            names = {name.rpartition(".")[2].replace("_", " ").strip() for name in changed}
+            yield Claim("difference", words in names, line)
         for pid, verb in re.findall(r"(?:bug,|;) (\w+) (sends|does not send) ", line):
             sent = [Counter(event.result.step.sent) for event in (wrong, right)]
             only = sent[0] - sent[1] if verb == "sends" else sent[1] - sent[0]

@@ -61,7 +61,7 @@ def test_figure_8_is_decided_by_counting_an_old_entry():
     assert found.decisive == (30,) and found.steps == (6, 9, 10, 19, 20, 30, 31, 34)
     wrong, right = found.bug.rule.find_difference()
     assert "== self.term" in "".join(right) and "== self.term" not in "".join(wrong)
-    assert "p1.commit_index is 1 instead of 0" in "\n".join(found.lines)
+    assert "p1's commit index is 1 instead of 0" in "\n".join(found.lines)
 
 
 def test_another_property_can_be_chosen():
@@ -230,4 +230,4 @@ def test_subsets_are_minimal_and_take_few_tries():
 
 
 def test_the_difference_in_a_clashing_variable_is_shown_before_other_differences():
-    assert "with the bug, b2.log is () instead of" in text("kafka_lost_record")
+    assert "with the bug, b2's log is () instead of" in text("kafka_lost_record")

@@ -142,7 +142,7 @@ def test_the_late_write_is_named_rather_than_a_message_that_would_keep_a_node_bu
     late, rival, difference = race_lines(rollout(*DOWNGRADE), "no_downgrade")
     assert late.startswith("3 Install version 1 from m1 to host is sent, but arrives only")
     assert rival.endswith("just before host receives Install version 2 from m2")
-    assert difference == "8 then host.versions is (1,2) instead of (2,1)"
+    assert difference == "8 then host's versions is (1,2) instead of (2,1)"
 
 
 def test_the_same_work_in_another_order_is_preferred_to_skipping_the_harmful_write(rollout):

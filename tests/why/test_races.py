@@ -206,7 +206,7 @@ def test_the_steps_of_a_race_are_not_folded_away(booking):
          "p1 would not output Suspect p2"),
         ("bully_slow", "Election from p2 to p3", "the messages that follow (Ok and Coordinator to "
          "p2) arrive just before p2's timer NoAnswer fires", "p2 would not output Elected p2"),
-        ("lease_from_receipt", "LeaseGrant", "time passes", "h1.expiry is 10 instead of 19"),
+        ("lease_from_receipt", "LeaseGrant", "time passes", "h1's expiry is 10 instead of 19"),
         ("pb_late_update", "meanwhile p1 crashes at event 2", "p2 receives", "Committed"),
         ("gm_install_crash", "Install view 2", "p2 receives Pack", "would not output Installed"),
         ("ra_untagged", "is duplicated, but the copy arrives only at event 13", "Enter", "Entered"),
