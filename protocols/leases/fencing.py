@@ -476,6 +476,8 @@ def one_writer(before: System, after: System) -> Verdict:
     """All requests that the storage serves in one epoch come from the same client."""
     for old, new in zip(before.all(Storage), after.all(Storage), strict=True):
         if new.epoch == old.epoch and new.writer != old.writer:
+            if old.writer is None:  # only a forged request has the initial epoch
+                return Clash(f"{new.writer} writes in epoch {new.epoch}, which no client was given")
             return Clash(f"{old.writer} and {new.writer} both write in epoch {new.epoch}")
     return True
 

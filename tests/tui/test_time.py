@@ -104,7 +104,7 @@ async def test_any_two_steps_can_be_compared_across_branches() -> None:
         for line in ("run fifo 3", "undo 2", "drop m2", "bookmark lost"):
             assert d.play.gestures.execute(line) is None
         await d.press("D")
-        assert ":changed 2 3" in d.text() and "m2 Prepare (1,p1) p1>a2" in d.text()
+        assert ":changed 2 3" in d.text() and "Prepare (1,p1) p1 → a2" in d.text()
         await d.type("b1.4")
         await d.press("tab")
         await d.type("lots")

@@ -249,7 +249,7 @@ def test_a_lost_field_is_named_if_a_recovery_alone_would_not_reach_the_goal():
         found.lines[-2]
         == "The goal is reached if this state survives the crash, and the faults end:"
     )
-    assert "p1.recordings" in found.lines[-1]
+    assert "p1's recordings" in found.lines[-1]
 
 
 def test_a_goal_that_is_unknown_is_not_said_to_be_fine(monkeypatch):
@@ -262,7 +262,7 @@ def test_a_goal_that_is_unknown_is_not_said_to_be_fine(monkeypatch):
         return Judgement(statuses, frozenset({"chosen"}))
 
     monkeypatch.setattr(session, "judge", give_up)
-    verdict = 'Unknown: whether the run will reach "Value chosen" (chosen).'
+    verdict = 'Unknown: whether the run will reach "Value chosen".'
     assert describe_no_failure(session, None) == verdict
     assert plain_text(run_to_end(explain_unanswered(session))[0].text) == verdict
     assert describe_no_failure(session, "decided").startswith("Nothing to explain")
