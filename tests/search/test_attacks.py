@@ -29,6 +29,9 @@ from tests.first_forgery import (
 )
 from tests.helpers import played
 
+CODE = re.compile(r"`|\b[A-Z]\w*\(|\b[a-z_]{2,}\.[a-z_]{2,}|\w_\w+\.\w+\.\d|[!=]=")
+"""A backtick, a constructor, a dotted path, a raw digest or a comparison."""
+
 
 def attacks_on(session: Session, kind: str = "", edit: bool = False) -> tuple[Forger, list[Attack]]:
     """Return the attacks after the user has selected the oldest message of a kind, or none."""
@@ -40,11 +43,16 @@ def attacks_on(session: Session, kind: str = "", edit: bool = False) -> tuple[Fo
 
 
 def check_attacks(forger: Forger, found: list[Attack]) -> int:
-    """Carry out each attack and compare with its row. Return the number that have an effect."""
+    """Carry out each attack and compare with its row, which shows no code. Return the number of
+    attacks that have an effect.
+    """
     session = forger.session
     assert session.state is forger.state
     for each in found:
         said = plain_text(describe_attack(forger, each, 200))
+        parts = (row.tree for row in forger.list_rows(each.draft))
+        values = [label_part(tree) for tree in parts if not isinstance(tree, BracketedItems)]
+        assert not list(filter(CODE.search, [each.name, said, *values]))
         if each.trial is None:
             command = forger.spell(each.draft).splitlines()[-1]
             assert each.obstacle and session.refusal(command), each.name
@@ -122,24 +130,13 @@ def test_a_violation_that_the_run_has_anyway_does_not_count() -> None:
     assert not list_violated(session) & {each.violates_later for each in found}
 
 
-CODE = re.compile(r"`|\b[A-Z]\w*\(|\b[a-z_]{2,}\.[a-z_]{2,}|\w_\w+\.\w+\.\d|[!=]=")
-"""A backtick, a constructor, a dotted path, a raw digest or a comparison."""
-
-
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", names())
-def test_a_traitors_attacks_and_options_show_no_code(name: str) -> None:
+@pytest.mark.parametrize("name", ["nakamoto", "abcast_skeen", "pbft_mac", "sm", "bg_from_ic"])
+def test_a_traitors_options_show_no_code(name: str) -> None:
     session = open_protocol(name, deliveries=3)
-    for flight in session.state.in_flight()[:1]:
-        session.say(f"corrupt {flight.envelope.src}")
-    forger, found = press_f(session)
-    texts = [each.name for each in found]
-    texts += [plain_text(describe_attack(forger, each, 200)) for each in found]
-    rows = (row for each in found for row in forger.list_rows(each.draft))
-    texts += [label_part(row.tree) for row in rows if not isinstance(row.tree, BracketedItems)]
-    for options in build_console(session, {}).options.values():
-        texts += [f"{label} {option.effect}" for label, option in options.items()]
-    assert not list(filter(CODE.search, texts))
+    session.say(f"corrupt {session.state.in_flight()[0].envelope.src}")
+    rows = build_console(session, {}).options.values()
+    texts = [f"{label} {option.effect}" for row in rows for label, option in row.items()]
+    assert texts and not list(filter(CODE.search, texts))
 
 
 def test_a_violation_by_another_kind_follows_the_message_that_the_user_selected() -> None:
