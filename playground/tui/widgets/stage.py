@@ -142,9 +142,9 @@ class Stage(Lines):
             self._layout_columns = columns
         return self._layout
 
-    def draw_in(self, columns: int, rows: int) -> StageDrawing:
-        """Return the drawing for a pane of this size, which also holds the caption."""
-        return self.choose_layout(columns).draw(max(rows - self.caption_rows, 0))
+    def draw_cards(self, columns: int, rows: int) -> StageDrawing:
+        """Return the cards that a pane of this size would show. It also holds the caption."""
+        return self.choose_layout(columns).draw_cards(max(rows - self.caption_rows, 0))
 
     def show_selection(self, look: Look | None = None) -> None:
         """Take a new selection or look. Call `redraw` afterwards."""
@@ -159,7 +159,7 @@ class Stage(Lines):
         if self.hidden or not columns or not self._limit:
             self.drawing = None
             return
-        self.drawing = self.draw_in(columns, rows)
+        self.drawing = self.choose_layout(columns).draw(max(rows - self.caption_rows, 0))
         caption = self._draw_caption(columns)
         self._still = [*self.drawing.lines(), *caption]
         self.show(self._still)

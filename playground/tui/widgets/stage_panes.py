@@ -183,7 +183,7 @@ class StagePanes:
         if listed and can_cards_tell_all(state):
             plan = self._divide_area(area, limit, screen_rows, listed=0)
             rows = plan.get("stage", Region()).height
-            if shows_requests(self.stage.draw_in(area.width, rows), state):
+            if shows_requests(self.stage.draw_cards(area.width, rows), state):
                 return plan
         return self._divide_area(area, limit, screen_rows, listed)
 

@@ -195,25 +195,45 @@ class StageLayout:
     def draw(self, rows: int) -> StageDrawing:
         """Draw the stage into `rows`. If they are too few for the past, it is left out."""
         surface = Surface(self._columns, rows, self._scene.look.plain)
+        if not self._has_room_for_past(rows):
+            return self._draw_present(self._scene, surface, rows)
+        if self._cards_above_past:
+            return self._draw_cards_above_past(self._cards_above_past, surface)
+        return self._draw_crowd_above_past(surface)
+
+    def draw_cards(self, rows: int) -> StageDrawing:
+        """Draw the cards as `draw` does, but save the time that wires and the past would take."""
+        surface = Surface(self._columns, rows, self._scene.look.plain)
+        has_past = self._has_room_for_past(rows)
+        if has_past and not self._cards_above_past:
+            rows = self._count_crowd_rows()
+        if self._cards is None:
+            return self._draw_present(self._scene, surface, rows)
+        keeps_height = has_past and self._cards_above_past
+        places = self._cards if keeps_height else self._shorten(self._cards, self._scene, rows)
+        drawing = StageDrawing(surface)
+        CardRow(self._scene, self._decks, places, drawing).draw(0)
+        return drawing
+
+    def _has_room_for_past(self, rows: int) -> bool:
         if cards := self._cards_above_past:
-            if rows > TOP_ROW + cards.rows + MIN_PAST_ROWS + NAMES_ROW:
-                return self._draw_cards_above_past(cards, surface)
-        elif self._has_history and rows > self._count_crowd_rows() + NAMES_ROW:
-            return self._draw_crowd_above_past(surface)
-        return self._draw_present(self._scene, surface, rows)
+            return rows > TOP_ROW + cards.rows + MIN_PAST_ROWS + NAMES_ROW
+        return self._has_history and rows > self._count_crowd_rows() + NAMES_ROW
+
+    def _shorten(self, cards: CardPlaces, scene: Scene, rows: int) -> CardPlaces:
+        """Shrink the cards for the messages down to their minimum, and further for the screen."""
+        room = rows - TOP_ROW
+        stacked = 0 if scene.look.detailed else self._count_message_rows(scene)[0]
+        beside_messages = max(room - stacked, MIN_CARD_ROWS)
+        return cards._replace(rows=max(min(cards.rows, beside_messages, room), 1))
 
     def _draw_present(self, scene: Scene, surface: Surface, rows: int) -> StageDrawing:
         """Draw the nodes and the messages. If rows are short, the cards give up some of theirs."""
         if self._cards is None:
             inbox_rows = self._inbox_rows if self.needs.least <= rows else 1
             return InboxLayout(scene, self._decks, inbox_rows, surface).draw(rows)
-        room = rows - TOP_ROW
-        stacked = 0 if scene.look.detailed else self._count_message_rows(scene)[0]
-        # The cards shrink for the messages only down to their minimum, and further for the screen.
-        beside_messages = max(room - stacked, MIN_CARD_ROWS)
-        shortened = min(self._cards.rows, beside_messages, room)
         drawing = StageDrawing(surface)
-        cards = CardRow(scene, self._decks, self._cards._replace(rows=max(shortened, 1)), drawing)
+        cards = CardRow(scene, self._decks, self._shorten(self._cards, scene, rows), drawing)
         cards.draw(rows)
         if below := range(cards.top + GAP_ROW, rows):
             Wires(scene, cards, drawing).draw(below, roomy=True)

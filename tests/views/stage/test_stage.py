@@ -225,3 +225,14 @@ PROPOSAL = "ask p1 Propose value=A"
 )
 def test_the_requests_are_listed_only_if_that_adds_to_the_cards(size, commands, is_listed):
     assert lists_requests(play("paxos", *commands), *size) == is_listed
+
+
+@pytest.mark.parametrize("name", ["pbft", "dynamo"])
+def test_the_cards_alone_are_drawn_as_on_the_whole_stage(name):
+    for frame in list_frames(name, scripted=False, most=1):
+        whole = frame.drawing
+        alone = frame.panes.stage.draw_cards(frame.size[0], frame.plan["stage"].height)
+        for columns, rows, _ in (spot for spot in whole.spots if isinstance(spot.target, str)):
+            assert all(
+                alone.surface.read(columns, y) == whole.surface.read(columns, y) for y in rows
+            )
