@@ -109,7 +109,7 @@ class _Check:
             f.AnswersIgnored: self.check_answers_ignored,
             f.Contradicted: self.check_contradicted,
             f.SameOutputs: self.check_same_outputs,
-            f.InFlight: lambda _: self.is_missing(in_flight=True),
+            f.InFlight: self.check_in_flight,
             f.Vanished: lambda _: self.is_missing(in_flight=False),
             f.Unsent: lambda _: not self.find_sender(self.lost).result.step.node_steps,
             f.Ended: self.check_ended,
@@ -290,6 +290,10 @@ class _Check:
         number, arrivals = self.list_subjects()
         numbers = {each.number for each in self.state.in_flight()}
         return not arrivals and (number in numbers) == in_flight
+
+    def check_in_flight(self, finding):
+        is_down = finding.envelope.dst in self.state.world.down
+        return self.is_missing(in_flight=True) and finding.is_down == is_down
 
     def check_reaction(self, finding):
         event = self.look_up(finding.move)

@@ -73,6 +73,7 @@ def assert_true(session):
         ("two_phase_commit", "drop m1; finish", "lacking", "abort, after c's VoteTimeout timer"),
         ("om", "drop m1; finish", "bypassed", "after a round with Order from l2 and l3."),
         ("paxos", "duplicate m1", "too early", "the extra copy has not reached a1 yet"),
+        ("paxos", "duplicate m1; crash a1", "too early", "waits for a1, which is down."),
         ("paxos", "duplicate m1; finish", "answered", "a1 answered with Promise again"),
         ("pbft", "duplicate m1; finish", "ignored", "r0 ignored the extra copy: nothing changed."),
         ("central_mutex", "duplicate m1; finish", "absorbed", "s changed its variable queue;"),

@@ -12,6 +12,7 @@ from typing import Any
 from playground.core import Envelope
 from playground.protocol import Event, Message, Output, Pid
 from playground.session.long_run import Slices
+from playground.session.state import InFlightMessage
 from playground.values import replace
 from playground.why.faults import Fault
 from playground.why.replay import OutOfSteps, Replayer
@@ -39,9 +40,7 @@ def follow_duplicate(evidence: Evidence, fault: Fault, place: int) -> Fate:
     arrivals = evidence.ledger.copies[original.number]
     if place < len(arrivals):
         return follow_arrival(evidence, fault, arrivals[place], evidence.moves[arrivals[0]])
-    if original.number in evidence.numbers_in_flight:
-        return Fate(fault, "too early", (InFlight(None, original.envelope),))
-    return Fate(fault, "never arrived", (Vanished(None),))
+    return _follow_absent(evidence, fault, original)
 
 
 def follow_injection(evidence: Evidence, fault: Fault) -> Fate:
@@ -49,9 +48,15 @@ def follow_injection(evidence: Evidence, fault: Fault) -> Fate:
     made = next(evidence.ledger.list_sent(fault.position))
     if arrivals := evidence.ledger.copies[made.number]:
         return follow_arrival(evidence, fault, arrivals[0])
-    if made.number in evidence.numbers_in_flight:
-        return Fate(fault, "too early", (InFlight(None, made.envelope),))
-    return Fate(fault, "never arrived", (Vanished(None),))
+    return _follow_absent(evidence, fault, made)
+
+
+def _follow_absent(evidence: Evidence, fault: Fault, flight: InFlightMessage) -> Fate:
+    """Follow a message, or an extra copy of it, that has not arrived."""
+    if flight.number not in evidence.numbers_in_flight:
+        return Fate(fault, "never arrived", (Vanished(None),))
+    is_down = flight.envelope.dst in evidence.world.down
+    return Fate(fault, "too early", (InFlight(None, flight.envelope, is_down),))
 
 
 def follow_arrival(evidence: Evidence, fault: Fault, index: int, first: Move | None = None) -> Fate:

@@ -178,9 +178,10 @@ class SameOutputs(Finding):
 
 
 class InFlight(Finding):
-    """A message has not arrived yet."""
+    """A message has not arrived yet. `is_down` says whether its receiver is."""
 
     envelope: Envelope
+    is_down: bool
 
 
 class Vanished(Finding):

@@ -299,6 +299,8 @@ def _describe_miss(
             return f"{envelope.dst} rejected {noun}: {reason}"
         case f.Discarded(arrival=arrival):
             return f"{read_envelope(arrival).dst} discarded {noun}: its handler failed on it"
+        case f.InFlight(envelope=envelope, is_down=True):
+            return f"it is too early to tell: {noun} waits for {envelope.dst}, which is down"
         case f.InFlight(envelope=envelope):
             return f"it is too early to tell: {noun} has not reached {envelope.dst} yet"
     if fault.kind == "duplicate":
