@@ -69,15 +69,15 @@ async def test_the_key_and_the_command_explain_the_violation_of_the_banner():
         assert "✗ Decided commit" in d.text() and "✗ Decided abort" in d.text()
         await d.command("why")
         await d.until(lambda: d.where == "PickScreen")
-        assert "(agreement) is violated at event 18" in d.text()
+        assert "Uniform Agreement is violated at event 18" in d.text()
         await d.press("escape", WHY)
         await d.until(lambda: d.where == "PickScreen")
-        assert "(agreement) is violated at event 18" in d.text()
+        assert "Uniform Agreement is violated at event 18" in d.text()
         await d.press("escape", "L")
         assert "✗ Decided commit" in d.text() and "✗ Decided abort" in d.text()
         await d.press(WHY)
         await d.until(lambda: d.where == "PickScreen")
-        assert "(agreement) is violated at event 18" in d.text()
+        assert "Uniform Agreement is violated at event 18" in d.text()
 
 
 @on_screen
