@@ -61,7 +61,7 @@ COMMAND_GROUPS = {
             accepts=("protocol", "scenario"),
         ),
         "why": CommandEntry(
-            "why:command", "Explain a scenario's failure, or its harmless faults.", accepts=("scenario",)
+            "why:command", "Explain a scenario's failure or its faults.", accepts=("scenario",)
         ),
     },
     "Test real systems": {
