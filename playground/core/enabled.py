@@ -12,6 +12,7 @@ from playground.core.network import Envelope
 from playground.core.step import perform
 from playground.core.world import World
 from playground.protocol import Choice, Instant, Pid, Timer
+from playground.protocol.execution import can_handle
 
 
 def enabled_actions(world: World) -> Iterator[Action]:
@@ -76,6 +77,8 @@ def next_inputs(world: World) -> list[Ask]:
         for pid, program in world.programs.items()
         if not (program.busy or pid in world.down or pid in world.choosing)
     ]
+    if asks and world.corrupt:  # a traitor's strategy may have replaced the role that took them
+        asks = [ask for ask in asks if can_handle(world.nodes[ask.pid], type(ask.input))]
     if world.rules.model.capacity is None:
         return asks
     assert isinstance(world, World), "link capacity needs a World, which has the network"

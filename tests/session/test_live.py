@@ -212,3 +212,11 @@ def test_nodes_that_only_return_to_earlier_states_are_cycling_and_not_steady():
     run.run(live, 200)
     assert live.is_steady.is_cycling and not live.is_steady(run.state)
     assert run.state.step < 100
+
+
+def test_the_program_of_a_client_that_turns_silent_does_not_stop_the_run():
+    run = played("lamport_mutex", "ask p2 Enter then Leave", "deliver *", "deliver *")
+    assert run.world.programs["p2"].busy is False
+    run.say("corrupt p2 silent")
+    run.say("run live 30")
+    assert not run.state.flights and "p2" in run.world.programs

@@ -1,4 +1,4 @@
-"""A player's first moves show no code: not on the stage, in a toast, in the forge sheet or in `!`."""
+"""A player's first moves show no code on the stage, in a toast, in the forge sheet or in `!`."""
 
 import re
 
