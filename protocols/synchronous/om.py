@@ -151,11 +151,11 @@ class Lieutenant(byzantine.Lieutenant):
 
 
 def _describe_order(order: Order) -> str:
-    """Name the value and its route: "ATTACK · from c", or "ATTACK · from c via l1>l2"."""
+    """Name the value and its route: "ATTACK · by c", or "ATTACK · by c via l1>l2"."""
     origin = "".join(order.path[:1]) or "nobody"  # a forged path may be empty
     relays = ">".join(order.path[1:])
     route = f"{origin} via {relays}" if relays else origin
-    return f"{order.value} · from {route}"
+    return f"{order.value} · by {route}"
 
 
 label_as(Order, _describe_order)

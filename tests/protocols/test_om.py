@@ -384,4 +384,4 @@ def test_an_ignored_command_or_a_late_decision_is_noticed(wrong: Any, name: str)
     [(("c",), "c"), (("c", "l2"), "c via l2"), (("c", "l2", "l1"), "c via l2>l1"), ((), "nobody")],
 )
 def test_an_order_names_its_route(path, route):
-    assert describe(Order(path, "ATTACK")).endswith(f"ATTACK · from {route}")
+    assert describe(Order(path, "ATTACK")).endswith(f"ATTACK · by {route}")
