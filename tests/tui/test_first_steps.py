@@ -156,3 +156,10 @@ def test_the_list_includes_challenges(capsys):
 
 def test_every_kind_of_exercise_has_an_instruction() -> None:
     assert set(get_args(get_type_hints(Exercise)["action"])) == set(INSTRUCTIONS)
+
+
+@on_screen
+async def test_a_drop_before_the_first_message_names_the_way_to_one() -> None:
+    async with playing("om", until=None) as d:
+        await d.press("x")
+        assert d.notices() == "nothing is in flight; “enter” takes the next event"

@@ -11,6 +11,7 @@ from playground.text.commands import Verb
 from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.dialogs import Dialogs
 from playground.tui.gestures.part import GesturePart, PlayView
+from playground.tui.keys.actions import key_of
 from playground.tui.keys.enter import explain_obstacle, explain_refusal
 from playground.tui.lazy import lazy_import
 from playground.views.selection import is_blocked
@@ -31,9 +32,11 @@ class MessageGestures(GesturePart):
     def _selected_flight(self) -> InFlightMessage | None:
         """Return the current message, which must be visible when a key acts on it."""
         self.play.show_selection()
-        if self.play.selection.flight is None:
-            self.play.notice("nothing is in flight")
-        return self.play.selection.flight
+        selection = self.play.selection
+        if selection.flight is None:
+            way_on = f"; `{key_of('deliver')}` takes the next event" if selection.action else ""
+            self.play.notice(f"nothing is in flight{way_on}")
+        return selection.flight
 
     def _apply_to_messages(self, verb: Verb) -> None:
         """Apply a verb to the marked messages, or else to the current one."""
