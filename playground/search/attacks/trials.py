@@ -170,12 +170,15 @@ def _describe_harmless(attack: Attack) -> Line:
     harmless = attack.harmless
     if harmless is None:
         return ()
+    tolerance = f"the protocol tolerates {harmless.tolerated} as a traitor"
     if harmless.events is not None:
         sentence = f"A live run violates nothing within {format_count(harmless.events, 'event')}."
     elif harmless.missed:
         sentence = f"A live run then settles without reaching {harmless.missed}."
     elif harmless.is_absorbed and harmless.tolerated:
-        sentence = f"It is absorbed: the protocol tolerates {harmless.tolerated} as a traitor."
+        sentence = f"It is absorbed: {tolerance}."
+    elif harmless.tolerated:
+        sentence = f"No violation follows: {tolerance}."
     elif harmless.is_undone:
         sentence = "That does not last: in a live run, the nodes end as without it."
     elif harmless.is_absorbed:
