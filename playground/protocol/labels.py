@@ -157,7 +157,8 @@ def _describe_digest(hashed: str) -> str:
         return "digest"
     token = _IS_IN_DIGEST.set(True)
     try:
-        return f"digest of {_describe(PREIMAGES[hashed], 1)}"
+        value = PREIMAGES[hashed]
+        return f"digest of {'none' if value is None else _describe(value, 1)}"
     finally:
         _IS_IN_DIGEST.reset(token)
 
@@ -362,7 +363,8 @@ def _is_self_explanatory(value: Any, fields: dict[str, Any]) -> bool:
     return len(fields) < 2 and not (numeric and isinstance(value, Message))
 
 
-def _describe_field(name: str, value: Any) -> str:
+def _describe_field(field: str, value: Any) -> str:
+    name = field.replace("_", " ").strip()
     if isinstance(value, bool):
         return name if value else f"not {name}"
     label = "none" if value is None else _describe(value, 1)

@@ -42,6 +42,7 @@ def copy_session(session: Session) -> Session:
     other = copy(session)
     other.history = session.history.alone()
     other.listeners = []
+    other.transcript = [*session.transcript]
     return other
 
 

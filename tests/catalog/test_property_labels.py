@@ -46,7 +46,7 @@ def test_a_protocols_page_and_verdicts_lead_with_labels(name, monkeypatch):
     for p in protocol.properties:
         assert f"\n- **{p.label}**" in text
         lead = p.label if distinct_label(p.name, p.label) else p.name  # as in total_order
-        assert any(row.partition("open")[2].lstrip().startswith(lead) for row in rows)
+        assert any(row.partition("open")[2].lstrip().startswith(p.label) for row in rows)
         noun = "goal" if p.kind == "eventually" else "property"
         sentence = format_failure(Verdict("violated"), p, name_first=False)
         assert sentence.replace('"', "").startswith(f"The {noun} {lead}")

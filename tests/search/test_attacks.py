@@ -241,3 +241,46 @@ def test_wrong_declarations_are_refused() -> None:
         attack(Ping, "Lie")  # type: ignore[arg-type]
     with pytest.raises(TypeError, match="none of these classes has a field m"):
         name_fields(Ping, m="request")
+
+
+TILL = '''"""A till whose receipts leave no trace in the shopper's state."""
+
+from playground.protocol import Input, Message, Model, Nodes, Output, Pid, Role, upon
+
+
+class Buy(Input): ...
+class Pay(Message): ...
+class Receipt(Message): number: int
+class Bought(Output): number: int
+
+
+class Node(Role):
+    @upon(Buy)
+    def buy(self) -> None:
+        self.send(Pay(), to="b")
+
+    @upon(Pay)
+    def pay(self, src: Pid) -> None:
+        self.send(Receipt(1), to=src)
+
+    @upon(Receipt)
+    def finish(self, src: Pid, number: int) -> None:
+        self.output(Bought(number))
+
+
+def setup() -> Nodes:
+    return [Node("a"), Node("b")]
+
+def model(nodes):
+    return Model()
+
+def workload(nodes):
+    return [("a", Buy())]
+'''
+
+
+def test_a_forged_output_is_not_said_to_vanish(tmp_path: Path) -> None:
+    (tmp_path / "till.py").write_text(TILL)
+    _, [first, *_] = attacks_on(played(str(tmp_path / "till.py"), "ask a Buy"))
+    assert first.trial.step.told and first.harmless.events is None
+    assert not (first.harmless.is_undone or first.harmless.is_absorbed)

@@ -49,7 +49,7 @@ async def test_the_first_entry_of_the_menu_teaches_each_action(size):
             assert narrator.heading == f"exercise {number} of {len(exercises)}"
             assert f"Press {keys[0]} to" in d.text() and not read_completed()
             taught.add(keys[0])
-            assert {*map(key_of, narrator.taught_actions)} == taught
+            assert {*map(key_of, narrator.taught_actions)} - {"u"} == taught - {"u"}
             assert f" {keys[0]} " in d.pane("keys")
             assert bool(d.session.state.broken) == (number == 7)
             await d.press(*keys)
@@ -163,3 +163,18 @@ async def test_a_drop_before_the_first_message_names_the_way_to_one() -> None:
     async with playing("om", until=None) as d:
         await d.press("x")
         assert d.notices() == "nothing is in flight; “enter” takes the next event"
+
+
+@on_screen
+async def test_the_tutorial_offers_undo_after_a_fault_before_it_is_taught() -> None:
+    async with playing("tutorial", (80, 24), until=None) as d:
+        assert "u undo" not in d.text().splitlines()[-1]
+        await d.press("x")
+        assert "u undo" in d.text().splitlines()[-1]
+
+
+@on_screen
+async def test_a_challenge_does_not_offer_to_undo_its_whole_opening() -> None:
+    async with playing("one_forged_yes", until=None) as d:
+        assert d.step > 1 and "undo all" not in d.text()
+        assert not d.play.opened.played  # although the footer has tried what `enter` would do

@@ -166,11 +166,13 @@ class AttackOrder:
         goals = (p for p in self._forger.session.properties if p.name in honest.goals)
         missed = (caption(p.name, p.label) for p in goals if p.name not in end.goals)
         outputs = _list_last_outputs(end)
+        # An output cannot be taken back, even if the nodes later return to their usual states.
+        is_traceless = not (attack.trial and attack.trial.step and attack.trial.step.told)
         return Harmless(
             events=None,
             missed=next(missed, ""),
-            is_absorbed=bool(outputs) and outputs == _list_last_outputs(honest),
-            is_undone=end.world.nodes == honest.world.nodes,
+            is_absorbed=is_traceless and bool(outputs) and outputs == _list_last_outputs(honest),
+            is_undone=is_traceless and end.world.nodes == honest.world.nodes,
             tolerated=src if self._is_tolerated(attack) else "",
         )
 

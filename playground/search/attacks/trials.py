@@ -42,6 +42,8 @@ class Harmless(NamedTuple):
     is_absorbed  each node's last output is the same as in that run
     is_undone    all nodes end in the same state as in that run
     tolerated    the sender, if the model allows it to be Byzantine, or ""
+
+    An attack whose delivery has an output is neither absorbed nor undone.
     """
 
     events: int | None

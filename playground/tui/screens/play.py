@@ -431,7 +431,7 @@ class Play(QuizScreen, CommandScreen):
             skippable=narrator.hints.have_begun and opened.following is not None,
             has_rules=narrator.has_rules,
             diverged=opened.has_left_script and bool(narrator.withheld),
-            ran=opened.session.state.step - opened.began > 1,
+            ran=opened.played and opened.session.state.step - opened.began > 1,
             covered=self.panes.details or bool(self.panes.alone),
         )
         return offer_actions(situation)

@@ -134,6 +134,8 @@ class TutorialNarrator(ScriptNarrator):
         waiting = self._next_exercise  # first, since it brings the count up to date
         shown = self._exercises[: self._completed + 1]
         newest_first: list[ActionId] = [exercise.action for exercise in reversed(shown)]
+        if self._opened.session.state.has_faults and "undo" not in newest_first:
+            newest_first.append("undo")
         if waiting:
             return (*newest_first, "menu")
         return ("app.following", "details", "help", "menu", *newest_first)
