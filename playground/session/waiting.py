@@ -9,7 +9,7 @@ from playground.core import World
 from playground.core.client_programs import required_inputs
 from playground.protocol import Input, Pid, Property
 from playground.protocol.detector import Oracle
-from playground.protocol.replies import declared_reply, expects_reply
+from playground.protocol.replies import expects_reply
 from playground.protocol.roles import stack
 from playground.session.live import LiveSchedule
 from playground.session.requests import ClientRequest, can_be_answered
@@ -65,8 +65,7 @@ def list_unanswered(state: State, spell: Callable[[Input], str] = spell_event) -
     for pid, program in world.programs.items():
         why = f"{pid} is down" if pid in world.down else "the run stops before its turn"
         if program.awaited is not None:
-            reply = "answer to" if declared_reply(program.awaited) else "Decision for"
-            why = f"{pid} has output no {reply} {spell(program.awaited)}"
+            why = f"{pid} has output no answer to {spell(program.awaited)}"
         found += [Unanswered(pid, spell(each), False, why) for each in program.inputs]
     return found
 
@@ -97,7 +96,7 @@ def _explain_unanswered(request: ClientRequest, world: World) -> str:
     if request.ignored is not None:
         return f"it changed nothing at {request.pid}"
     if not can_be_answered(request, world):
-        return "this protocol outputs no Decision"
+        return "the protocol declares no reply to it"
     if request.crashed:
         return f"{request.pid} crashed"
     return f"{request.pid} started another request" if request.abandoned else ""

@@ -94,7 +94,7 @@ def request_outcome(request: ClientRequest, state: State, again_key: str = "") -
     if request.sequel is not None:
         return RequestOutcome("no reply", f"{pid} has since output {event_text(request.sequel)}")
     if not can_be_answered(request, state.world):
-        return RequestOutcome("no reply", "submitted; this protocol outputs no Decision as a reply")
+        return RequestOutcome("no reply", "submitted; the protocol declares no reply to it")
     if request.abandoned:
         why = f"{pid} crashed" if request.crashed else f"{pid} started another request"
         return RequestOutcome("unknown", f"outcome unknown: {why}")

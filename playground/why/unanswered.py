@@ -12,7 +12,7 @@ from playground.protocol import Input, Pid, System, eventually
 from playground.session.long_run import Slices
 from playground.session.requests import ClientRequest, can_be_answered
 from playground.session.session import Session
-from playground.session.waiting import list_unanswered, summarize_unanswered
+from playground.session.waiting import Unanswered, list_unanswered, summarize_unanswered
 from playground.views.event_text import event_text
 from playground.why.analysis import MAX_STEPS
 from playground.why.change import Change
@@ -20,10 +20,13 @@ from playground.why.continuation import continue_fairly
 from playground.why.explanation import Explanation
 from playground.why.faults import Fault, find_needed, list_faults
 from playground.why.replay import OutOfSteps, Replayer, Rerun, Undecided
-from playground.why.rows import Row, make_heading, make_row
+from playground.why.rows import Row, make_row
 from playground.why.run import RecordedRun, read_run
 from playground.why.stall import explain_stall
 from playground.why.wording import describe_unknown
+
+UNKNOWN_ANSWER = "Whether an answer will come is unknown: none came in a limited look ahead."
+UNKNOWN_CAUSE = "The search for the cause was cut short, since its replays ran too long."
 
 
 @eventually()
@@ -53,28 +56,37 @@ class _RequestReplayer(Replayer):
 def explain_unanswered(session: Session) -> Slices[list[Row]]:
     """Explain the inputs that `play` reports as unanswered. Return [] if there are none."""
     rows, _ = yield from examine_unanswered(session)
-    return rows
+    unknown = describe_unknown(session) if rows else ""
+    return [make_row((unknown, "warn")), *rows] if unknown else rows
 
 
 def examine_unanswered(session: Session) -> Slices[tuple[list[Row], list[Fault]]]:
-    """Work like `explain_unanswered`, and also return the faults that the rows blame."""
+    """Return the rows about the unanswered inputs, and the faults that they blame."""
     state = session.state
-    sentences = summarize_unanswered((each, "") for each in list_unanswered(state, event_text))
-    if not sentences:
-        return [], []
-    lines = filter(None, [describe_unknown(session), *sentences])
-    rows = [make_row((text, "warn")) for text in lines]
+    unanswered = list_unanswered(state, event_text)
     requests = _list_open(r for r in state.requests if can_be_answered(r, state.world))
     is_program = any(session.protocol.hosts_program(state.world, pid) for pid in state.world.nodes)
-    if not requests or is_program or state.step > MAX_STEPS:
-        return rows, []
+    if not unanswered or not requests or is_program or state.step > MAX_STEPS:
+        return _list_inputs(unanswered), []
     run = yield from read_run(session, state.step)
-    causes, blamed = yield from _replay(_RequestReplayer(run, requests))
-    return rows + causes, blamed
+    found = yield from _replay(_RequestReplayer(run, requests))
+    if found is None:
+        subject = "It" if len(unanswered) == 1 else "The pending requests"
+        outlook = make_row(f"{subject} will be answered if the run goes on fairly.")
+        return [*_list_inputs(unanswered, is_coming=True), outlook], []
+    return _list_inputs(unanswered) + found.rows(verdict=False), found.needed or []
 
 
-def _replay(replayer: Replayer) -> Slices[tuple[list[Row], list[Fault]]]:
-    """Return the rows that say who waits for what, and the faults that keep the requests open."""
+def _list_inputs(unanswered: list[Unanswered], is_coming: bool = False) -> list[Row]:
+    """Describe the inputs. `is_coming` says that the pending ones will get their answers."""
+    notes = ((each, " yet" if is_coming and not each.why else "") for each in unanswered)
+    return [make_row((sentence, "warn")) for sentence in summarize_unanswered(notes)]
+
+
+def _replay(replayer: Replayer) -> Slices[Explanation | None]:
+    """Find who waits for what, and the faults that keep the requests open. Return None if a fair
+    continuation answers them.
+    """
     run = replayer.run
     found = Explanation(
         never_reached, "blocked", run.last.step, run, faults=list_faults(run, blocked=True)
@@ -82,7 +94,7 @@ def _replay(replayer: Replayer) -> Slices[tuple[list[Row], list[Fault]]]:
     try:
         stalled = yield from replayer.replay(Change())
         if not stalled.fails:
-            return [make_heading("A fair continuation answers the pending requests.")], []
+            return None
         found.stalled = stalled
         if _keeps_changing(stalled):
             found.verdict = "livelock"
@@ -90,9 +102,9 @@ def _replay(replayer: Replayer) -> Slices[tuple[list[Row], list[Fault]]]:
         found.needed = needed or None  # the sentence for no needed fault speaks of a goal
         if any(request.pending and not request.crashed for request in stalled.last.requests):
             yield from explain_stall(found, replayer, stalled, needed)
-    except OutOfSteps as error:
-        found.limit = str(error)
-    return found.rows(verdict=False), found.needed or []
+    except OutOfSteps:
+        found.limit = UNKNOWN_CAUSE if found.stalled else UNKNOWN_ANSWER
+    return found
 
 
 def _keeps_changing(stalled: Rerun) -> bool:

@@ -19,7 +19,8 @@ def test_json_explains_the_earliest_violation_and_text_that_of_the_banner(cli):
 
 def test_before_the_failure_there_is_nothing_to_explain(cli):
     ran = cli("why", "rf_figure8", "--until", "4")
-    assert ran.status == 0 and ran.out.startswith("Submit y at p3 has no answer.")
+    assert ran.status == 0 and ran.out.startswith("No property is violated")
+    assert "Submit y at p3 has no answer" in ran.out
     ran = cli("why", "px_happy")
     assert ran.status == 0 and ran.out.startswith("Nothing to explain")
     assert cli("why", "rf_figure8", "--until", "4", "--json").json["why"] is None

@@ -170,7 +170,7 @@ def test_retries_that_pile_up_until_a_new_leader_is_named_leave_a_goal_open_and_
 def test_why_blames_no_fault_after_a_continuation_that_was_given_up(counter):
     rows = run_to_end(explain_unanswered(played(counter, "ask c Begin", "crash s")))
     text = " ".join(plain_text(row.text) for row in rows)
-    assert str(Undecided()) in text and "crash" not in text
+    assert "an answer will come is unknown" in text and "crash" not in text
 
 
 def test_why_names_no_needed_faults_if_a_replay_without_one_was_given_up(counter):

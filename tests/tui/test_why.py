@@ -53,6 +53,15 @@ async def test_the_fate_of_a_harmless_fault_leads_to_its_event_and_opens_again_t
 
 
 @on_screen
+async def test_the_fate_of_a_fault_that_was_undone_is_not_shown_again():
+    async with playing("paxos", size=(80, 24)) as d:
+        await d.press("x", "x", WHY)
+        await d.until(lambda: "What became of the 2 faults" in d.text())
+        await d.press("escape", "u", WHY)
+        await d.until(lambda: "What became of the fault:" in d.text())
+
+
+@on_screen
 async def test_a_blocked_goal_is_explained_in_a_lecture_on_a_small_screen():
     async with playing("ra_crash", size=(80, 24), until=99) as d:
         await d.press("L", WHY)

@@ -12,10 +12,12 @@ from playground.core.step import perform
 from playground.protocol import Map
 from playground.protocol.detector import Clear
 from playground.protocol.events import Emit, Send
-from playground.protocol.roles import variables
+from playground.protocol.execution import reset_all
 from playground.session.schedule import why_not_deliverable
-from playground.session.transitions import MessageAction
+from playground.session.transitions import EditInFlight, MessageAction
+from playground.text.layer_names import name_variable
 from playground.values import replace
+from playground.views.node_view import node_view
 from playground.why.survival import findings as f
 from tests.why.fresh_run import record
 from tests.why.reenactment import Reenactment
@@ -38,9 +40,14 @@ def _list_outputs(result):
     return [(s.pid, e.output) for s in steps for e in s.effects if isinstance(e, Emit)]
 
 
-def _compare(old, new):
-    earlier = {name: value for name, value, _ in variables(old)}
-    return [(n, earlier.get(n), v) for n, v, _ in variables(new) if earlier.get(n) != v]
+def _compare(state, pid, old, new):
+    """Return the rows that the screen marks on a card if the node goes from `old` to `new`."""
+    before, after = (
+        replace(state, world=replace(state.world, nodes=Map({**state.world.nodes, pid: node})))
+        for node in (old, new)
+    )
+    rows = node_view(pid, before, after).rows
+    return tuple(name_variable(new, row.name) for row in rows if row.was is not None)
 
 
 def _read_flight(event):
@@ -102,7 +109,7 @@ class _Check:
             f.Answered: self.check_answered,
             f.Reached: self.check_reached,
             f.Lacking: self.check_lacking,
-            f.Obsolete: lambda _: self.try_lost() == ([], []),
+            f.Obsolete: lambda _: self.try_lost() == (False, (), (), ()),
             f.Reaction: self.check_reaction,
             f.Rejected: self.check_rejected,
             f.Discarded: lambda each: self.look_up(each.arrival).result.step.discarded,
@@ -110,8 +117,8 @@ class _Check:
             f.Contradicted: self.check_contradicted,
             f.SameOutputs: self.check_same_outputs,
             f.InFlight: self.check_in_flight,
-            f.Vanished: lambda _: self.is_missing(in_flight=False),
-            f.Unsent: lambda _: not self.find_sender(self.lost).result.step.node_steps,
+            f.Vanished: self.check_vanished,
+            f.Unsent: self.check_unsent,
             f.Ended: self.check_ended,
             f.Lasting: lambda _: all(map(self.is_out, self.list_outage(len(self.events)))),
             f.Forgot: self.check_forgot,
@@ -159,6 +166,23 @@ class _Check:
         receivers = {_read_delivery(each).dst for each in arrivals}
         return len(receivers) == 1 and bool(last.sent or _list_outputs(last))
 
+    def is_all_heard(self, heard, since, absent):
+        """Check that these are all arrivals of their kinds from one place on, and that `absent`
+        has no part in them, not even by an equal message that came earlier.
+        """
+        envelopes = [*map(_read_delivery, heard)]
+        kinds = {(each.dst, type(each.message), each.path) for each in envelopes}
+        arrivals = [
+            event
+            for event in self.events[: self.place(heard[-1]) + 1]
+            if (each := _read_delivery(event))
+            and (each.dst, type(each.message), each.path) in kinds
+            and not (event.result.step.rejected or event.result.step.discarded)
+        ]
+        own = [each.message for each in map(_read_delivery, arrivals) if each.src == absent]
+        is_complete = [e.step for e in arrivals if self.place(e) > since] == [e.step for e in heard]
+        return is_complete and not any(each.message in own for each in envelopes)
+
     def check_others_answered(self, finding):
         answers = [*map(self.look_up, finding.answers)]
         requests = [_read_flight(self.find_sender(_read_flight(each))) for each in answers]
@@ -183,6 +207,8 @@ class _Check:
         ]
         return (
             self.has_gone_on(answers)
+            and finding.heard[-1].step == answers[-1].step
+            and self.is_all_heard([*map(self.look_up, finding.heard)], broadcast, absent)
             and (finding.absent, finding.asked) == (absent, len(asked))
             and all(each.envelope.src == asker and each.envelope.dst != absent for each in requests)
             and any(type(each.envelope.message) is kind for each in unheard)
@@ -190,27 +216,36 @@ class _Check:
         )
 
     def check_others_sent(self, finding):
-        arrivals = [*map(self.look_up, finding.arrivals)]
+        heard = [*map(self.look_up, finding.heard)]
         lost = self.lost.envelope
-        return self.has_gone_on(arrivals) and all(
-            self.is_genuine(arrival)
-            and (each.dst, type(each.message)) == (lost.dst, type(lost.message))
-            and each.src != lost.src
-            for arrival in arrivals
-            for each in [_read_delivery(arrival)]
+        sender = self.find_sender(self.lost)
+        root = sender and self.run.trace_chains()[self.place(sender)]
+        kinds = {(each.dst, type(each.message)) for each in map(_read_delivery, heard)}
+        return (
+            self.has_gone_on(heard)
+            and kinds == {(lost.dst, type(lost.message))}
+            and self.is_all_heard(heard, self.place(root), lost.src)
         )
 
     def try_lost(self):
-        """Return what the lost message would change and output now."""
+        """Return whether the lost message would now change its receiver, and the rows, the
+        messages and the outputs.
+        """
         envelope = self.lost.envelope
         world = replace(self.state.world, cuts=frozenset(), crash_points=Map())
         result = perform(replace(world, network=world.network.put(envelope)), Deliver(envelope))
-        changes = _compare(world.nodes[envelope.dst], result.world.nodes[envelope.dst])
-        return changes, [output for _, output in _list_outputs(result)]
+        old, new = world.nodes[envelope.dst], result.world.nodes[envelope.dst]
+        outputs = tuple(output for _, output in _list_outputs(result))
+        return old != new, _compare(self.state, envelope.dst, old, new), result.sent, outputs
 
     def check_lacking(self, finding):
-        is_unheard = not self.list_arrivals(self.lost.number)
-        return is_unheard and self.try_lost() == ([*finding.changes], [*finding.outputs])
+        claim = finding.is_changed, finding.rows, finding.sent, finding.outputs
+        return not self.list_arrivals(self.lost.number) and self.try_lost() == claim
+
+    def check_unsent(self, finding):
+        maker = self.find_sender(self.lost)
+        [made] = [each.made for each in maker.after.in_flight() if each.number == self.lost.number]
+        return not maker.result.step.node_steps and made == finding.made
 
     # ---- progress
 
@@ -248,7 +283,8 @@ class _Check:
         event = self.look_up(finding.move)
         request = finding.request
         was_open = any(r.pending and r.input == request.input for r in event.before.requests)
-        is_answered = request in event.after.requests and request.reply is not None
+        is_answered = request in event.after.requests
+        is_answered &= (finding.pid, request.reply) in _list_outputs(event.result.step)
         return was_open and is_answered and self.is_timely(event) and self.check_timeout(finding)
 
     def check_reached(self, finding):
@@ -291,6 +327,14 @@ class _Check:
         numbers = {each.number for each in self.state.in_flight()}
         return not arrivals and (number in numbers) == in_flight
 
+    def check_vanished(self, finding):
+        number, _ = self.list_subjects()
+        removals = [
+            e.step for e in self.events if _is_removal(e) and _read_flight(e).number == number
+        ]
+        cited = [self.look_up(finding.removal).step] if finding.removal else []
+        return self.is_missing(in_flight=False) and cited == removals[-1:]
+
     def check_in_flight(self, finding):
         is_down = finding.envelope.dst in self.state.world.down
         return self.is_missing(in_flight=True) and finding.is_down == is_down
@@ -306,7 +350,7 @@ class _Check:
         return (
             event is subject
             and finding.is_changed in (None, old != new)
-            and [*finding.changes] == _compare(old, new)
+            and finding.rows == _compare(event.after, finding.pid, old, new)
             and [*finding.outputs] == [output for _, output in _list_outputs(event.result.step)]
             and (finding.has_set_timers or keeps_timers or has_crashed)
             and (not finding.is_repeat or self.repeats_first(event))
@@ -339,7 +383,12 @@ class _Check:
         return (
             len({each.src for each in others} - {forged.src}) == len(others) > 1
             and all(map(self.is_genuine, arrivals))
-            and all(each.dst == forged.dst and finding.value in [*each.message] for each in others)
+            and all((e.dst, type(e.message)) == (forged.dst, type(forged.message)) for e in others)
+            and any(
+                getattr(forged.message, name) != finding.value
+                and all(getattr(each.message, name) == finding.value for each in others)
+                for name in forged.message.names()
+            )
         )
 
     def check_same_outputs(self, finding):
@@ -385,8 +434,8 @@ class _Check:
 
     def check_forgot(self, finding):
         node = self.fault.before.world.nodes[finding.pid]
-        values = {name: (value, is_stable) for name, value, is_stable in variables(node)}
-        return all(values[each.name] == (each.old, True) for each in finding.changes)
+        rows = _compare(self.fault.before, finding.pid, node, reset_all(node))
+        return (finding.is_changed, finding.rows) == (node != reset_all(node), rows)
 
     def check_dormant(self, finding):
         if isinstance(self.fault.action, Crash):
@@ -394,6 +443,11 @@ class _Check:
         later = self.events[self.place(self.fault) :]
         role = type(self.fault.before.world.nodes[finding.pid])
         return all(type(each.after.world.nodes[finding.pid]) is role for each in later)
+
+
+def _is_removal(event):
+    is_drop = isinstance(event.action, MessageAction) and event.action.verb == "drop"
+    return is_drop or isinstance(event.action, EditInFlight)
 
 
 def _is_duplication(event):

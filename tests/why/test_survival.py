@@ -7,6 +7,7 @@ import re
 import pytest
 
 from playground.catalog.catalog import load, names
+from playground.cli.play import open_playback
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.verdicts import run_to_end
 from playground.text.styled_text import plain_text
@@ -15,6 +16,7 @@ from playground.why import explain_survival
 from playground.why.run import read_run
 from playground.why.survival import report
 from playground.why.survival.fates import list_fates
+from playground.why.survival.findings import Contradicted, Obsolete
 from playground.why.survival.wording import describe_fate
 from tests.helpers import played
 from tests.maelstrom.programs import opened
@@ -23,6 +25,7 @@ from tests.why.first_faults import VERBS, open_protocol, play_first_fault
 from tests.why.random_runs import make_run
 
 CODE = re.compile(r"`|\b[A-Z]\w+\(|\b[a-z]+\.[a-z_]{2,}\b|\bm\d+'*\s")
+FORGE = "forge Promise a1>p1 n=(1,p1) accepted=None"
 
 
 def play(name, *lines):
@@ -76,9 +79,16 @@ def assert_true(session):
         ("paxos", "duplicate m1; crash a1", "too early", "waits for a1, which is down."),
         ("paxos", "duplicate m1; finish", "answered", "a1 answered with Promise again"),
         ("pbft", "duplicate m1; finish", "ignored", "r0 ignored the extra copy: nothing changed."),
-        ("central_mutex", "duplicate m1; finish", "absorbed", "s changed its variable queue;"),
+        ("central_mutex", "duplicate m1; finish", "absorbed", "s changed queue on its card;"),
         ("logical_clocks", "duplicate m1; finish", "took effect", "; no property is violated."),
         ("om", "edit m1 value=RETREAT; finish", "absorbed", "l1 got ATTACK from l2 and l3 instead"),
+        ("om", "edit m1 value=RETREAT; finish", "absorbed", "l1 changed RETREAT on its card;"),
+        ("bracha_broadcast", "run live 10; drop m11; finish", "bypassed", "p3 did without it:"),
+        ("paxos", f"drop m1; {FORGE}; finish", "bypassed", "The run went on without it:"),
+        ("paxos", f"{FORGE}; drop Promise *", "never arrived", "it was lost at event 3."),
+        ("paxos", f"{FORGE}; edit m4 n=(2,p1)", "never arrived", "it was edited at event 3."),
+        ("flood_set", "crash p1; finish", "bypassed", "p2's request Propose B was answered"),
+        ("cristian", "drop m1; finish", "followed", "would still make s send TimeReply."),
         ("sm", "replay m1 to=l2; finish", "rejected", "it lacks c's signature."),
         ("paxos", "crash a1; finish", "bypassed", "A majority answered without a1:"),
         ("paxos", "crash a1; recover a1; finish", "ended", "a1 recovered at event 3; then"),
@@ -119,6 +129,11 @@ def test_the_fates_in_random_runs_are_true(name):
     [
         ("paxos", "drop m1; finish", lambda found: {"asked": 2}),
         ("paxos", "drop m1; finish", lambda found: {"answers": found.answers[:1]}),
+        ("paxos", "drop m1; finish", lambda found: {"heard": found.heard[1:]}),
+        ("paxos", "deliver m1; drop m4; finish", lambda found: {"heard": found.heard[1:]}),
+        ("flood_set", "crash p1; finish", lambda found: {"pid": "p1"}),
+        ("om", "edit m1 value=RETREAT; finish", lambda found: {"rows": ("heard",)}),
+        ("paxos", "duplicate m1; drop m1; finish", lambda found: {"removal": None}),
         ("pbft", "drop m1; finish", lambda found: {"sending": found.arrival}),
         ("flood_set", "drop m1; finish", lambda found: {"is_equal": True}),
         ("central_mutex", "duplicate m1; finish", lambda found: {"is_changed": False}),
@@ -127,10 +142,29 @@ def test_the_fates_in_random_runs_are_true(name):
 )
 def test_the_checker_notices_a_false_finding(name, lines, falsify):
     session = play(name, *lines.split("; "))
-    [fate] = find_fates(session)
+    fate, *_ = find_fates(session)
     true = fate.findings[0]
     false = replace(true, **falsify(true))
     assert list_false_findings(session, [fate._replace(findings=(false,))])
+
+
+def test_a_message_that_would_be_answered_is_not_obsolete():
+    session = play("cristian", "drop m1", "finish")
+    [fate] = find_fates(session)
+    assert list_false_findings(session, [fate._replace(findings=(Obsolete(None, "s"),))])
+
+
+def test_a_lost_forgery_is_called_one():
+    _, loss = assert_true(play("paxos", FORGE, "drop Promise *"))
+    assert describe_fate(loss) == "The lost message was itself a forgery."
+
+
+def test_only_messages_of_its_kind_contradict_a_forgery():
+    playback = open_playback("pbft_equivocate_one", None)
+    for _ in playback.play(None):
+        pass
+    findings = [each for fate in assert_true(playback.session) for each in fate.findings]
+    assert findings and not any(isinstance(each, Contradicted) for each in findings)
 
 
 def test_a_program_is_not_said_to_keep_its_state():
@@ -147,9 +181,13 @@ def test_a_run_without_faults_has_no_answer():
     assert read_answer(session) == [] and not session.state.has_faults
 
 
-def test_open_requests_come_first():
+def test_open_requests_follow_the_verdict():
     answer = read_answer(play("paxos", "drop m1"))
-    assert answer[0] == "Propose A at p1 has no answer."
+    assert answer[:3] == [
+        "No property is violated, and no goal is blocked.",
+        "Propose A at p1 has no answer yet.",
+        "It will be answered if the run goes on fairly.",
+    ]
     assert answer[-1] == "It is too early to tell."
 
 

@@ -249,7 +249,7 @@ def test_a_users_deadlock_is_found_without_a_wait_for_graph(tmp_path, n):
 @pytest.mark.parametrize(
     ("protocol", "lines", "sentence"),
     [
-        ("paxos", "ask p1 Propose value=A", "A fair continuation answers the pending requests."),
+        ("paxos", "ask p1 Propose value=A", "It will be answered if the run goes on fairly."),
         ("abd_atomic", "ask w1 Write value=A; crash w1; recover w1; finish", "2  w1 crashes"),
         ("register_channel", "crash p2; ask p1 Transmit to=p2 body=a", "1  p2 crashes"),
     ],

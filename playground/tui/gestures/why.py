@@ -7,12 +7,14 @@ the *other order*, as a new branch.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, NamedTuple
 
 from playground.session.branch import Branch
 from playground.session.history import History
 from playground.session.long_run import LongTask
+from playground.session.session import Session
+from playground.session.transcript import Entry
 from playground.text.property_names import short_titles
 from playground.text.styled_text import Cell, line, make_visible
 from playground.tui.gestures.commands import Commands
@@ -60,19 +62,17 @@ class _Answer(NamedTuple):
         return (self.found.failed.name, self.found.step) == (violation.property, violation.step)
 
 
-class _Survival(NamedTuple):
-    """What became of the faults of a run up to `step`, with the branch that holds that step."""
+class _Visit(NamedTuple):
+    """A jump from the list of what became of the faults: its rows, and the command that jumped."""
 
     rows: list[Row]
-    owner: Branch
+    jump: Entry
     step: int
 
-    def cites(self, history: History) -> bool:
-        """Check whether the current step is an earlier one that a row leads to."""
-        branch = history.branch
-        is_on_branch = self.step <= branch.tip and branch.owner(self.step) is self.owner
-        is_cited = any(row.step == history.step for row in self.rows)
-        return is_on_branch and is_cited and history.step < self.step
+    def is_current(self, session: Session) -> bool:
+        """Check that the user has not moved since."""
+        is_last = bool(session.transcript) and session.transcript[-1] is self.jump
+        return is_last and session.state.step == self.step
 
 
 class Why(GesturePart):
@@ -83,7 +83,7 @@ class Why(GesturePart):
         self._commands = commands
         self._dialogs = dialogs
         self._answer: _Answer | None = None
-        self._survival: _Survival | None = None
+        self._visit: _Visit | None = None
 
     @property
     def _current(self) -> _Answer | None:
@@ -134,8 +134,8 @@ class Why(GesturePart):
         if answer and not name and session.state.step <= answer.found.step:
             self._open(answer.found)
             return None
-        if self._survival and not name and self._survival.cites(session.history):
-            self._push(_list_items(self._survival.rows), f":goto {session.state.step}")
+        if self._visit and not name and self._visit.is_current(session):
+            self._open_survival(self._visit.rows, f":goto {session.state.step}")
             return None
         slices = why.explain_in_slices(session, name or None)
         work = LongTask("why", why.MAX_REPLAYED_STEPS, slices)
@@ -163,17 +163,19 @@ class Why(GesturePart):
             if work.stopped:
                 return
             if work.result and work.result.rows:
-                self._show_survival(work.result)
+                self._open_survival(work.result.rows)
             else:
                 self._say_no_failure(name)
 
         self.report(self._commands.wait_for(work, show))
 
-    def _show_survival(self, found: why.Survival) -> None:
-        history = self.session.history
-        if found.fates:
-            self._survival = _Survival(found.rows, history.branch.owner(history.step), history.step)
-        self._push(_list_items(found.rows))
+    def _open_survival(self, rows: list[Row], first: str = "") -> None:
+        def follow(choice: str | None) -> None:
+            self._dialogs.run_choice(choice)
+            if choice and self.session.transcript:
+                self._visit = _Visit(rows, self.session.transcript[-1], self.session.state.step)
+
+        self._push(_list_items(rows), follow, first)
 
     def _say_no_failure(self, name: str) -> None:
         self.play.notice(why.describe_no_failure(self.session, name), wrong=False)
@@ -188,16 +190,22 @@ class Why(GesturePart):
                 text = line((f"Also failed: {make_visible(titles[other])}", "dim"))
                 items.append(pick_screen.Item(text, f":why {other}"))
         first = f":goto {found.decisive[0]}" if found.decisive else ""
-        self._push(items, first, has_race=found.race is not None)
+        self._push(items, self._follow, first, has_race=found.race is not None)
 
-    def _push(self, items: list[pick_screen.Item], first: str = "", has_race: bool = False) -> None:
+    def _push(
+        self,
+        items: list[pick_screen.Item],
+        follow: Callable[[str | None], None],
+        first: str,
+        has_race: bool = False,
+    ) -> None:
         """Open the list, with its cursor on the item whose value is `first`."""
         keys = {OTHER_ORDER_KEY: OTHER_ORDER} if has_race else {}
         hints = [(key, value, f"dismiss({value!r})") for key, value in keys.items()]
         page = pick_screen.PickScreen(
             "why", items, WIDEST_COLUMNS, keys, enter="go there", at=first, hints=hints
         )
-        self.screen.call_later(self.screen.app.push_screen, page, self._follow)
+        self.screen.call_later(self.screen.app.push_screen, page, follow)
 
     def _follow(self, choice: str | None) -> None:
         if choice == OTHER_ORDER:

@@ -54,7 +54,8 @@ def follow_injection(evidence: Evidence, fault: Fault) -> Fate:
 def _follow_absent(evidence: Evidence, fault: Fault, flight: InFlightMessage) -> Fate:
     """Follow a message, or an extra copy of it, that has not arrived."""
     if flight.number not in evidence.numbers_in_flight:
-        return Fate(fault, "never arrived", (Vanished(None),))
+        removal = evidence.ledger.removals.get(flight.number)
+        return Fate(fault, "never arrived", (Vanished(removal.step if removal else None, removal),))
     is_down = flight.envelope.dst in evidence.world.down
     return Fate(fault, "too early", (InFlight(None, flight.envelope, is_down),))
 
@@ -153,13 +154,14 @@ def _find_dissent(
     evidence: Evidence, reaction: Reaction, output: SameOutputs
 ) -> tuple[Contradicted, ...]:
     """Return the nodes that sent a forgery's receiver the value of its output, if the forgery has
-    another value in the same field.
+    another value in the same field of the same kind of message.
     """
     forged = read_envelope(reaction.move)
     assert output.step is not None
     earlier = list_until(evidence.ledger.inboxes[reaction.pid], output.step - 1)
     arrivals = [evidence.moves[index] for index in earlier if output.pid == reaction.pid]
-    others = [each for each in arrivals if read_envelope(each).src != forged.src]
+    alike = (e for e in arrivals if type(read_envelope(e).message) is type(forged.message))
+    others = [each for each in alike if read_envelope(each).src != forged.src]
     for name, lie in _read_fields(forged.message).items():
         for value in _read_fields(output.output).values():
             if value != lie and len(senders := _list_senders(others, name, value)) > 1:

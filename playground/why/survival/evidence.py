@@ -10,18 +10,19 @@ from collections.abc import Callable
 
 from playground.core import Fire, Tick, World
 from playground.protocol import Output, Pid, Role
-from playground.protocol.roles import variables
+from playground.protocol.display import pane_of
 from playground.session.events import has_changed_timers
 from playground.session.requests import ClientRequest
 from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
 from playground.session.transitions import is_choice
+from playground.text.layer_names import name_variable
+from playground.views.node_rows import headline_rows
 from playground.why.faults import Fault
 from playground.why.run import START, Move
 from playground.why.survival.findings import (
     Answered,
     AnyFinding,
-    Changed,
     Fate,
     Produced,
     Reached,
@@ -32,11 +33,19 @@ from playground.why.survival.findings import (
 from playground.why.survival.ledger import Ledger, list_after, list_outputs, list_until
 
 
-def compare_nodes(old: Role, new: Role) -> tuple[Changed, ...]:
-    """Return the visible variables in which two states of a node differ."""
-    earlier = {name: value for name, value, _ in variables(old)}
-    changes = (Changed(name, earlier.get(name), value) for name, value, _ in variables(new))
-    return tuple(change for change in changes if change.old != change.new)
+def name_changed_rows(world: World, pid: Pid, old: Role, new: Role) -> tuple[str, ...]:
+    """Name the rows in which the cards of two states of a node differ, at the time of `world`."""
+    if old == new:
+        return ()
+    clock = world.time.local(pid) if world.time else None
+    rows = headline_rows(pane_of(new, clock), pane_of(old, clock))
+    return tuple(name_variable(new, row.name) for row in rows if row.was is not None)
+
+
+def _find_answerer(move: Move, request: ClientRequest) -> Pid:
+    """Return the node whose output in a move answered a request, preferably the request's own."""
+    pids = [pid for pid, output in list_outputs(move) if output == request.reply]
+    return request.pid if request.pid in pids else pids[0]
 
 
 class Evidence:
@@ -67,17 +76,21 @@ class Evidence:
             move.step,
             move,
             pid,
-            compare_nodes(old, new),
+            name_changed_rows(move.after.world, pid, old, new),
             is_changed=None if self.is_program(pid) else old != new,
             has_set_timers=has_changed_timers(move.before, move.after),
             outputs=tuple(output for _, output in list_outputs(move)),
         )
 
     def find_progress(self, since: int, until: int) -> Answered | Reached | None:
-        """Return an answer between two moves, preferably to an earlier request, or else a goal."""
+        """Return an answer between two moves, or else a goal.
+
+        Requests of nodes that no crash has interrupted are preferred, and of those an earlier one.
+        """
         made_by = self.moves[since].after.step
         return (
-            self.find_answer(since, until, lambda request: request.step <= made_by)
+            self.find_answer(since, until, lambda each: not each.crashed and each.step <= made_by)
+            or self.find_answer(since, until, lambda each: not each.crashed)
             or self.find_answer(since, until, lambda _: True)
             or self.find_goal(since, until)
         )
@@ -111,7 +124,9 @@ class Evidence:
                 if index < until and is_wanted(request):
                     timeout = self._find_timeout(since, index)
                     move = self.moves[index]
-                    return Answered(move.step, request, move, timeout)
+                    return Answered(
+                        move.step, _find_answerer(move, request), request, move, timeout
+                    )
         return None
 
     def find_goal(self, since: int, until: int) -> Reached | None:

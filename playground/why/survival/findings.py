@@ -1,7 +1,7 @@
 """The facts that can be stated about a fault. Each becomes one clause of its sentence.
 
 An *arrival* is a move that delivers a message. `step` is the event at which a finding can be seen,
-or None if it is about the end of the run.
+or None if it is about the end of the run. `rows` names the rows of a node's card that change.
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ from typing import Any, Literal, NamedTuple
 from playground.core import Envelope
 from playground.protocol import Output, Pid
 from playground.session.requests import ClientRequest
+from playground.session.state import Made
 from playground.values import Record
 from playground.why.faults import Fault
 from playground.why.run import Move
@@ -32,14 +33,6 @@ Outcome = Literal[
     "too early",
 ]
 """What became of a fault, as JSON names it."""
-
-
-class Changed(NamedTuple):
-    """A variable by its dotted name, with its values before and after a step."""
-
-    name: str
-    old: Any
-    new: Any
 
 
 class Finding(Record):
@@ -72,17 +65,22 @@ class OthersAnswered(Finding):
 
     absent  the receiver that had not got it
     asked   the number of nodes to which it went
+    heard   the answers and all other arrivals of their kinds since the broadcast, even forged ones
     """
 
     absent: Pid
     answers: tuple[Move, ...]
     asked: int
+    heard: tuple[Move, ...]
 
 
 class OthersSent(Finding):
-    """The receiver of a lost message got its kind from other nodes, and acted on the last one."""
+    """The receiver of a lost message got its kind from other nodes, and acted on the last one.
 
-    arrivals: tuple[Move, ...]
+    heard  all arrivals of that kind since the lost message's chain began, even forged ones
+    """
+
+    heard: tuple[Move, ...]
 
 
 class Produced(Finding):
@@ -100,8 +98,9 @@ class Produced(Finding):
 
 
 class Answered(Finding):
-    """A request got its first answer. `timeout` is as for `Produced`."""
+    """A request got its first answer, an output of `pid`. `timeout` is as for `Produced`."""
 
+    pid: Pid
     request: ClientRequest
     move: Move
     timeout: Move | None
@@ -115,15 +114,17 @@ class Reached(Finding):
 
 
 class Lacking(Finding):
-    """A lost message would still change these variables, or cause these outputs, if it came now."""
+    """A lost message would still cause a change of state, messages or outputs if it came now."""
 
     pid: Pid
-    changes: tuple[Changed, ...]
+    is_changed: bool
+    rows: tuple[str, ...]
+    sent: tuple[Envelope, ...]
     outputs: tuple[Output, ...]
 
 
 class Obsolete(Finding):
-    """A lost message would change no variable and cause no output if it came now."""
+    """A lost message would change at most its receiver's timers if it came now."""
 
     pid: Pid
 
@@ -137,7 +138,7 @@ class Reaction(Finding):
 
     move: Move
     pid: Pid
-    changes: tuple[Changed, ...]
+    rows: tuple[str, ...]
     is_changed: bool | None
     has_set_timers: bool
     outputs: tuple[Output, ...]
@@ -163,7 +164,9 @@ class AnswersIgnored(Finding):
 
 
 class Contradicted(Finding):
-    """Several other nodes sent the receiver of a forgery another value, which it then output."""
+    """Several other nodes sent the receiver of a forgery its kind of message with another value,
+    which it then output.
+    """
 
     arrivals: tuple[Move, ...]
     value: Any
@@ -185,11 +188,15 @@ class InFlight(Finding):
 
 
 class Vanished(Finding):
-    """A message was lost or edited before it could arrive."""
+    """A message is no longer in flight. `removal` is the last loss or edit of a copy, if any."""
+
+    removal: Move | None
 
 
 class Unsent(Finding):
-    """A lost message was one that no node had sent."""
+    """A lost message was one that no node had sent. `made` says how it came about."""
+
+    made: Made
 
 
 class Ended(Finding):
@@ -203,10 +210,11 @@ class Lasting(Finding):
 
 
 class Forgot(Finding):
-    """A node lost the values of these variables in a crash, or with its disk."""
+    """A node lost its disk."""
 
     pid: Pid
-    changes: tuple[Changed, ...]
+    is_changed: bool
+    rows: tuple[str, ...]
 
 
 class Dormant(Finding):

@@ -21,7 +21,8 @@ from playground.protocol.detector import Clear
 from playground.protocol.events import Emit, Path
 from playground.session.long_run import Slices
 from playground.session.requests import ClientRequest
-from playground.session.state import InFlightMessage
+from playground.session.state import InFlightMessage, Made
+from playground.session.transitions import EditInFlight, MessageAction
 from playground.why.run import START, Move, RecordedRun, ReplayedStep, Route, route_of, trace_causes
 
 MAX_SCANNED = 200
@@ -43,6 +44,18 @@ class Gathering(NamedTuple):
     dst: Pid
     kind: type[Message]
     path: Path
+
+
+class Intake(NamedTuple):
+    """The messages of one kind that go to one node."""
+
+    dst: Pid
+    kind: type[Message]
+    path: Path
+
+
+def read_intake(envelope: Envelope) -> Intake:
+    return Intake(envelope.dst, type(envelope.message), envelope.path)
 
 
 def read_content(envelope: Envelope) -> Content:
@@ -75,11 +88,19 @@ def _is_retraction(move: Move) -> bool:
     return isinstance(move.action, Ask) and isinstance(move.action.input, Clear)
 
 
+def _is_removal(move: Move) -> bool:
+    is_drop = isinstance(move.action, MessageAction) and move.action.verb == "drop"
+    return is_drop or isinstance(move.action, EditInFlight)
+
+
 class Ledger:
     """The index of a run. `read_ledger` fills it.
 
     senders     by number, the move in which a node sent the message; START for the initial state
     copies      by number, the arrivals of a message and its duplicates
+    made        by number, how a message that no node has sent came about
+    removals    by number, the last move that lost or edited a copy of the message
+    intakes     by intake, the arrivals that were handled, whether or not a node had sent them
     repeats     by sender and content, the arrivals of sent messages
     relays      by content, the arrivals of messages that a node sent on receiving an equal one
     routes      by route, the arrivals of sent messages
@@ -97,6 +118,9 @@ class Ledger:
         self._roots = trace_causes(run.moves)
         self.senders = {flight.number: START for flight in run.first.flights.values()}
         self.copies: dict[int, list[int]] = defaultdict(list)
+        self.made: dict[int, Made] = {}
+        self.removals: dict[int, Move] = {}
+        self.intakes: dict[Intake, list[int]] = defaultdict(list)
         self.repeats: dict[tuple[Pid, Content], list[int]] = defaultdict(list)
         self.relays: dict[Content, list[int]] = defaultdict(list)
         self.routes: dict[Route, list[int]] = defaultdict(list)
@@ -133,6 +157,10 @@ class Ledger:
         move = self.moves[index]
         if move.result.step.node_steps:
             self.senders |= {flight.number: index for flight in self.list_sent(index)}
+        else:
+            self.made |= {f.number: f.made for f in self.list_sent(index) if f.made != "copy"}
+        if move.flight and _is_removal(move):
+            self.removals[move.flight.number] = move
         if move.delivered and move.flight:
             self._add_arrival(index, move.flight)
         if isinstance(move.action, Recover | Heal) or _is_retraction(move):
@@ -145,9 +173,12 @@ class Ledger:
     def _add_arrival(self, index: int, flight: InFlightMessage) -> None:
         self.copies[flight.number].append(index)
         step = self.moves[index].result.step
-        if flight.number not in self.senders or step.rejected or step.discarded:
+        if step.rejected or step.discarded:
             return
         envelope = flight.envelope
+        self.intakes[read_intake(envelope)].append(index)
+        if flight.number not in self.senders:
+            return
         content = read_content(envelope)
         self.repeats[envelope.src, content].append(index)
         self.equals[content].append(index)

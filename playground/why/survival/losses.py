@@ -8,16 +8,18 @@ arrived, the lost one is tried on the last state, which shows whether its receiv
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from playground.core import CannotStep, Deliver, Envelope
 from playground.core.step import perform
-from playground.protocol import Decision, Map, Output
+from playground.protocol import Decision, Map, Output, Pid
 from playground.protocol.events import Emit, Send
 from playground.session.requests import ClientRequest
 from playground.session.state import InFlightMessage
 from playground.values import replace
 from playground.why.faults import Fault
 from playground.why.run import START, Move, route_of
-from playground.why.survival.evidence import Evidence, compare_nodes
+from playground.why.survival.evidence import Evidence, name_changed_rows
 from playground.why.survival.findings import (
     Answered,
     AnyFinding,
@@ -34,12 +36,14 @@ from playground.why.survival.findings import (
     Unsent,
 )
 from playground.why.survival.ledger import (
+    MAX_SCANNED,
     Ledger,
     list_after,
     list_outputs,
     list_until,
     read_content,
     read_envelope,
+    read_intake,
 )
 
 
@@ -51,7 +55,7 @@ def follow_loss(evidence: Evidence, fault: Fault) -> Fate:
         arrival = evidence.moves[copies[0]]
         return Fate(fault, "repeated", (Received(arrival.step, arrival, is_copy=True),))
     if lost.number not in ledger.senders:
-        return Fate(fault, "never arrived", (Unsent(None),))
+        return Fate(fault, "never arrived", (Unsent(None, ledger.made[lost.number]),))
     index = _find_equal(ledger, lost)
     if index is None:
         return _follow_lasting_loss(evidence, fault, lost)
@@ -64,23 +68,29 @@ def follow_loss(evidence: Evidence, fault: Fault) -> Fate:
 
 
 def _follow_lasting_loss(evidence: Evidence, fault: Fault, lost: InFlightMessage) -> Fate:
-    """Follow a message that has reached its receiver neither by a resending nor by a relay."""
+    """Follow a message that has reached its receiver neither by a resending nor by a relay.
+
+    A server answers even an outdated request. So if the message would only make its receiver send,
+    it counts as lacking only if the run shows nothing else.
+    """
     trial = _try_on_last_state(evidence, lost.envelope)
-    if isinstance(trial, Lacking):
+    if isinstance(trial, Lacking) and (trial.is_changed or trial.outputs):
         return _follow_lack(evidence, fault, lost, trial)
-    obsolete = (trial,) if trial else ()
+    tried = (trial,) if trial else ()
     later = _find_later(evidence.ledger, lost)
     if bypass := _find_bypass(evidence, fault, lost, evidence.end if later is None else later):
         return Fate(fault, "bypassed", (bypass,))
     if later is not None:
-        return Fate(fault, "followed", (_read_replacement(evidence.ledger, lost, later), *obsolete))
+        return Fate(fault, "followed", (_read_replacement(evidence.ledger, lost, later), *tried))
     if earlier := evidence.ledger.repeats[lost.envelope.src, read_content(lost.envelope)]:
         arrival = evidence.moves[earlier[-1]]
-        return Fate(fault, "repeated", (Received(arrival.step, arrival, is_copy=False), *obsolete))
+        return Fate(fault, "repeated", (Received(arrival.step, arrival, is_copy=False), *tried))
     progress = _find_progress(evidence, fault, lost)
     if progress := progress or evidence.find_output(fault.position, lost.envelope.dst, Output):
-        return Fate(fault, "bypassed", (progress, *obsolete))
-    return evidence.conclude(fault, *obsolete)
+        return Fate(fault, "bypassed", (progress, *tried))
+    if isinstance(trial, Lacking):
+        return _follow_lack(evidence, fault, lost, trial)
+    return evidence.conclude(fault, *tried)
 
 
 def _follow_lack(evidence: Evidence, fault: Fault, lost: InFlightMessage, lack: Lacking) -> Fate:
@@ -168,12 +178,30 @@ def find_other_answers(
     for flight in batch:
         if flight.envelope.dst != envelope.dst:
             answers += _list_answers(ledger, flight)
-    timely = [ledger.moves[index] for index in sorted(answers) if index < until]
-    enough = _take_until_action(timely)
-    if not enough:
+    enough = _take_until_action(ledger, sorted(answers), until)
+    heard = _list_heard_without(ledger, envelope.dst, enough, since=sender)
+    if not heard:
         return None
     asked = _count_receivers(ledger, sender, envelope)
-    return OthersAnswered(enough[-1].step, envelope.dst, enough, asked)
+    direct = tuple(ledger.moves[index] for index in enough)
+    return OthersAnswered(heard[-1].step, envelope.dst, direct, asked, heard)
+
+
+def _list_heard_without(
+    ledger: Ledger, absent: Pid, enough: list[int], since: int
+) -> tuple[Move, ...]:
+    """Return all arrivals of the kinds of `enough`, from the move `since` to the last of those.
+
+    Any of them may have counted towards a quorum. So return () if one is in the name of `absent`,
+    if that node's vote had come even earlier, or if there are too many to tell.
+    """
+    intakes = {read_intake(read_envelope(ledger.moves[index])) for index in enough}
+    scanned = sorted(i for each in intakes for i in list_until(ledger.intakes[each], enough[-1]))
+    heard = tuple(ledger.moves[index] for index in scanned if index > since)
+    votes = [read_envelope(each).message for each in heard]
+    envelopes = (read_envelope(ledger.moves[index]) for index in scanned)
+    has_voted = any(each.src == absent and each.message in votes for each in envelopes)
+    return () if has_voted or len(heard) >= MAX_SCANNED else heard
 
 
 def _is_same_broadcast(one: Envelope, other: Envelope) -> bool:
@@ -206,12 +234,12 @@ def _has_acted(arrival: Move) -> bool:
     return bool(list_outputs(arrival)) or any(each.dst != received.src for each in news)
 
 
-def _take_until_action(arrivals: list[Move]) -> tuple[Move, ...]:
-    """Return the arrivals up to the first on which their receiver acts, or () if there is none."""
-    for count, arrival in enumerate(arrivals, 1):
-        if _has_acted(arrival):
-            return tuple(arrivals[:count])
-    return ()
+def _take_until_action(ledger: Ledger, arrivals: Sequence[int], until: int) -> list[int]:
+    """Return the arrivals up to the first on which their receiver acts before the move `until`."""
+    for count, index in enumerate(arrivals, 1):
+        if index < until and _has_acted(ledger.moves[index]):
+            return [*arrivals[:count]]
+    return []
 
 
 def _find_other_senders(ledger: Ledger, lost: InFlightMessage, until: int) -> OthersSent | None:
@@ -222,10 +250,11 @@ def _find_other_senders(ledger: Ledger, lost: InFlightMessage, until: int) -> Ot
     gathering = ledger.gatherings[ledger.find_gathering(lost)]
     peers = [*list_until(gathering, sender), *list_after(gathering, sender)]
     equals = list_after(ledger.equals[read_content(lost.envelope)], sender)
+    root = ledger.find_root(sender)
     for indices in peers, equals:
-        enough = _take_until_action([ledger.moves[index] for index in indices if index < until])
-        if enough and all(read_envelope(each).src != lost.envelope.src for each in enough):
-            return OthersSent(enough[-1].step, enough)
+        enough = _take_until_action(ledger, indices, until)
+        if heard := _list_heard_without(ledger, lost.envelope.src, enough, since=root):
+            return OthersSent(heard[-1].step, heard)
     return None
 
 
@@ -247,7 +276,11 @@ def _try_on_last_state(evidence: Evidence, envelope: Envelope) -> Lacking | Obso
         return None
     if step.discarded:
         return None
-    changes = compare_nodes(world.nodes[pid], step.world.nodes[pid])
+    old = world.nodes[pid]
+    new = step.world.nodes[pid]
     effects = (effect for each in step.node_steps for effect in each.effects)
     outputs = tuple(effect.output for effect in effects if isinstance(effect, Emit))
-    return Lacking(None, pid, changes, outputs) if changes or outputs else Obsolete(None, pid)
+    if old == new and not step.sent and not outputs:
+        return Obsolete(None, pid)
+    rows = name_changed_rows(world, pid, old, new)
+    return Lacking(None, pid, old != new, rows, step.sent, outputs)

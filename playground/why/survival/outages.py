@@ -16,7 +16,7 @@ from playground.protocol.detector import Accuse, Clear
 from playground.protocol.execution import reset_all
 from playground.why.faults import Fault, find_crash
 from playground.why.run import Move
-from playground.why.survival.evidence import Evidence, compare_nodes
+from playground.why.survival.evidence import Evidence, name_changed_rows
 from playground.why.survival.findings import (
     AnyFinding,
     Dormant,
@@ -99,7 +99,9 @@ def follow_amnesia(evidence: Evidence, fault: Fault) -> Fate:
     assert isinstance(fault.move.action, Recover)
     pid = fault.move.action.pid
     node = fault.move.before.world.nodes[pid]
-    forgot = Forgot(fault.move.step, pid, compare_nodes(node, reset_all(node)))
+    blank = reset_all(node)
+    rows = name_changed_rows(fault.move.before.world, pid, node, blank)
+    forgot = Forgot(fault.move.step, pid, node != blank, rows)
     return follow_disturbance(evidence, fault, forgot)
 
 

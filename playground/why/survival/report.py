@@ -50,7 +50,7 @@ def explain_survival(session: Session) -> Slices[Survival]:
     state = session.state
     rows, blamed = yield from examine_unanswered(session)
     if not state.has_faults:
-        return Survival(rows, [])
+        return Survival(_add_verdict(session, rows), [])
     fates: list[Fate] = []
     if state.step > MAX_STEPS:
         listed = [
@@ -62,10 +62,16 @@ def explain_survival(session: Session) -> Slices[Survival]:
         found = yield from list_fates(session, run)
         fates = [fate for fate in found if fate.fault.position not in positions]
         listed = [*_describe_fates(fates, are_others=bool(blamed))]
-    if listed and not rows:
-        unknown = describe_unknown(session)
-        rows = [make_row((unknown, "warn") if unknown else (NO_FAILURE, "good"))]
-    return Survival(rows + listed, fates)
+    return Survival(_add_verdict(session, rows + listed), fates)
+
+
+def _add_verdict(session: Session, rows: list[Row]) -> list[Row]:
+    """Begin an answer, unless it is empty, by saying that nothing has failed."""
+    if not rows:
+        return []
+    if unknown := describe_unknown(session):
+        return [make_row(("No property is violated.", "good")), make_row((unknown, "warn")), *rows]
+    return [make_row((NO_FAILURE, "good")), *rows]
 
 
 def _describe_fates(fates: list[Fate], are_others: bool) -> Iterator[Row]:

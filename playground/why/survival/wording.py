@@ -9,9 +9,8 @@ from playground.core import Ask, Crash, Deliver, Envelope, Fire, Heal, Recover, 
 from playground.protocol import Event, Output, Pid
 from playground.protocol.detector import Accuse, Oracle
 from playground.session.events import describe_rejection
-from playground.session.transitions import is_choice
+from playground.session.transitions import EditInFlight, is_choice
 from playground.text.english import capitalise, join_words
-from playground.text.layer_names import name_field
 from playground.text.property_names import caption, quote_title
 from playground.views.grouping import group_by
 from playground.why.faults import Fault
@@ -20,8 +19,8 @@ from playground.why.run import Move
 from playground.why.survival import findings as f
 from playground.why.survival.ledger import list_outputs, read_envelope
 
-MAX_VARIABLES = 3
-"""The most variables that a clause names."""
+MAX_ROWS = 3
+"""The most rows of a card that a clause names."""
 
 MAX_OUTPUTS = 2
 """The most outputs that a clause names."""
@@ -37,6 +36,9 @@ MESSAGE_NOUNS = {
     "detector": "the report",
 }
 """By the kind of a fault, what a node reacts to."""
+
+ORIGINS = {"forged": "a forgery", "edited": "the result of an edit", "replay": "a replay"}
+"""By how it was made, what a message is that no node has sent."""
 
 SHARED_OUTCOMES: dict[f.Outcome, str] = {
     "repeated": "an equal message arrived",
@@ -69,8 +71,7 @@ def describe_others(fates: Sequence[f.Fate]) -> str:
 def describe_fate(fate: f.Fate) -> str:
     """Say in one sentence what became of a fault."""
     first, *rest = (_describe(fate, finding) for finding in fate.findings)
-    is_concluded = isinstance(fate.findings[-1], f.Unnoticed)
-    if fate.outcome in ("took effect", "lacking") and not is_concluded:
+    if fate.outcome == "took effect":
         rest.append(NO_VIOLATION)
     return "; ".join([_begin_sentence(first, fate.fault.move.after.world.nodes), *rest]) + "."
 
@@ -165,14 +166,13 @@ def _name_kinds(envelopes: Iterable[Envelope]) -> str:
 
 def _describe_stand_ins(fate: f.Fate, finding: f.OthersAnswered | f.OthersSent) -> str:
     """Begin a sentence with the nodes that stood in for a message or for its receiver."""
-    arrivals = finding.arrivals if isinstance(finding, f.OthersSent) else finding.answers
-    envelopes = [*map(read_envelope, arrivals)]
+    envelopes = [*map(read_envelope, finding.heard)]
     pid = envelopes[0].dst
-    got = f"got {_name_kinds(envelopes)} from {_name_senders(arrivals)}"
-    story = f"{got}, and {_describe_next(arrivals[-1])}"
+    got = f"got {_name_kinds(envelopes)} from {_name_senders(finding.heard)}"
+    story = f"{got}, and {_describe_next(finding.heard[-1])}"
     if isinstance(finding, f.OthersSent):
         return f"{pid} did without it: it {story}"
-    if len({each.src for each in envelopes}) * 2 > finding.asked:
+    if len({read_envelope(each).src for each in finding.answers}) * 2 > finding.asked:
         absent = "it" if fate.fault.kind == "drop" else finding.absent
         return f"A majority answered without {absent}: {pid} {story}"
     return f"{pid} did not wait for {finding.absent}: it {story}"
@@ -194,16 +194,20 @@ def _describe_progress(fate: f.Fate, finding: f.Produced | f.Answered | f.Reache
     if isinstance(finding, f.Reached):
         progress = f"the goal {quote_title(caption(finding.goal, finding.label))} was reached"
     elif isinstance(finding, f.Answered):
-        request = finding.request
-        asked = f"{request.pid}'s request {format_value(request.input)}"
-        progress = (
-            f"{asked} was answered with {format_value(request.reply)}, {_name_cause(finding)}"
-        )
+        progress = f"{_describe_answer(finding)}, {_name_cause(finding)}"
     else:
         progress = f"{finding.pid} output {format_value(finding.output)}, {_name_cause(finding)}"
     if finding is not fate.findings[0]:
         return f"then {progress}" if fate.outcome == "ended" else f"the run went on, and {progress}"
     return f"the run went on {_name_circumstance(fate.fault)}: {progress}"
+
+
+def _describe_answer(finding: f.Answered) -> str:
+    request = finding.request
+    asked = f"{request.pid}'s request {format_value(request.input)}"
+    if finding.pid == request.pid:
+        return f"{asked} was answered with {format_value(request.reply)}"
+    return f"{finding.pid} output {format_value(request.reply)} in answer to {asked}"
 
 
 def _name_cause(finding: f.Produced | f.Answered) -> str:
@@ -233,12 +237,9 @@ def _name_circumstance(fault: Fault) -> str:
     return "without it" if fault.kind == "drop" else "all the same"
 
 
-def _name_variables(changes: Sequence[f.Changed]) -> str:
-    """Name variables as in "variables term and vote", without their layers, to follow "its"."""
-    names = [*dict.fromkeys(name_field(each.name.rpartition(".")[2]) for each in changes)]
-    if not 0 < len(names) <= MAX_VARIABLES:
-        return "state"
-    return f"variable {names[0]}" if len(names) == 1 else f"variables {join_words(names)}"
+def _name_change(rows: Sequence[str]) -> str:
+    """Name what changes at a node, as in "term and vote on its card"."""
+    return f"{join_words(rows)} on its card" if 0 < len(rows) <= MAX_ROWS else "its state"
 
 
 def _describe_reaction(reaction: f.Reaction, noun: str) -> str:
@@ -260,7 +261,7 @@ def _describe_reaction(reaction: f.Reaction, noun: str) -> str:
 
 
 def _list_deeds(reaction: f.Reaction) -> list[str]:
-    deeds = [f"changed its {_name_variables(reaction.changes)}"] if reaction.is_changed else []
+    deeds = [f"changed {_name_change(reaction.rows)}"] if reaction.is_changed else []
     if reaction.move.result.step.sent:
         deeds.append(_describe_sends(reaction))
     if reaction.outputs:
@@ -290,7 +291,7 @@ def _describe_miss(
 ) -> str:
     """Say why a message has had no effect."""
     if isinstance(finding, f.Unsent):
-        return "the lost message was itself forged, edited or replayed"
+        return f"the lost message was itself {ORIGINS[finding.made]}"
     noun = MESSAGE_NOUNS[fault.kind]
     match finding:
         case f.Rejected(arrival=arrival):
@@ -303,9 +304,12 @@ def _describe_miss(
             return f"it is too early to tell: {noun} waits for {envelope.dst}, which is down"
         case f.InFlight(envelope=envelope):
             return f"it is too early to tell: {noun} has not reached {envelope.dst} yet"
-    if fault.kind == "duplicate":
-        return "no extra copy arrived, since one was lost or edited"
-    return f"{noun} never arrived: it was lost, or replaced by a later edit"
+    is_copy = fault.kind == "duplicate"
+    missed = "no extra copy arrived" if is_copy else f"{noun} never arrived"
+    if finding.removal is None:
+        return missed
+    removed = "edited" if isinstance(finding.removal.action, EditInFlight) else "lost"
+    return f"{missed}: {'a copy' if is_copy else 'it'} was {removed} at event {finding.step}"
 
 
 def _describe_aftermath(finding: f.AnswersIgnored | f.Contradicted | f.SameOutputs) -> str:
@@ -325,11 +329,16 @@ def _describe_aftermath(finding: f.AnswersIgnored | f.Contradicted | f.SameOutpu
 def _describe_trial(finding: f.Lacking | f.Obsolete) -> str:
     pid = finding.pid
     if isinstance(finding, f.Obsolete):
-        return f"the lost message would now change none of {pid}'s variables"
-    would = f"change its {_name_variables(finding.changes)}"
+        return f"the lost message would now neither change {pid}'s state nor make it send anything"
+    lacks = f"{pid} still lacks the lost message, which would"
     if finding.outputs:
-        would = f"make it output {_name_outputs(finding.outputs)}"
-    return f"{pid} still lacks the lost message, which would {would}"
+        return f"{lacks} make it output {_name_outputs(finding.outputs)}"
+    if not finding.sent:
+        return f"{lacks} change {_name_change(finding.rows)}"
+    send = f"send {_name_kinds(finding.sent)}"
+    if finding.is_changed:
+        return f"{lacks} change {_name_change(finding.rows)}, and make it {send}"
+    return f"the lost message would still make {pid} {send}"
 
 
 def _describe_outage(fault: Fault, finding: f.Ended | f.Lasting | f.Forgot | f.Dormant) -> str:
@@ -341,9 +350,9 @@ def _describe_outage(fault: Fault, finding: f.Ended | f.Lasting | f.Forgot | f.D
             return f"{action.pid} is still down"
         case f.Lasting():
             return "the partition has not fully healed"
-        case f.Forgot(pid=pid, changes=changes):
-            lost = f"its {_name_variables(changes)}" if changes else "no variable"
-            return f"{pid} lost {lost} with its disk"
+        case f.Forgot(pid=pid, is_changed=is_changed, rows=rows):
+            changed = _name_change(rows) if is_changed else "nothing"
+            return f"{pid} lost its disk, which changed {changed}"
     if isinstance(action, Crash):
         return f"{finding.pid} has not reached this crash point"
     return (
