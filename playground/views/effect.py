@@ -23,6 +23,7 @@ from playground.session.state import State
 from playground.session.transitions import MessageAction, advance
 from playground.text.elision import elide, elide_line
 from playground.text.layer_names import name_variable
+from playground.text.property_names import quote_title
 from playground.text.styled_text import Line, line, line_width, make_visible
 from playground.values import Record, replace
 from playground.views.event_text import event_text, is_refusal
@@ -135,7 +136,7 @@ def describe_trial(session: Session, trial: TriedStep, columns: int) -> Line:
 def _describe_alarm(step: StepRecord, caveat: str) -> Line:
     if step.alarms:
         caption, _ = step.alarms[0]
-        return line((f" ✗ Violates {make_visible(caption)}.", "bad"))
+        return line((f" ✗ Violates {make_visible(quote_title(caption))}.", "bad"))
     if caveat:
         return line((" It would overtake an earlier message.", "warn"))
     return line((" This breaks an assumption.", "warn")) if step.outside else ()

@@ -25,6 +25,7 @@ from playground.session.state import State
 from playground.text.elision import elide, elide_line
 from playground.text.layer_names import name_field
 from playground.text.notation import to_snake_case
+from playground.text.property_names import quote_title
 from playground.text.signatures import format_labelled
 from playground.text.styled_text import Cell, Line, line, make_visible, pad, width
 from playground.values import naturally, parts_of
@@ -174,7 +175,7 @@ def _judge_replies(
     replies = _format_replies(request, traitors)
     violation = find_violation(state)
     if violation and any(request.replies.get(pid) == record for pid, record in violation.results):
-        violated = make_visible(violation.caption)
+        violated = make_visible(quote_title(violation.caption))
         return RequestOutcome("failed", f"{replies}, which violates {violated}")
     if is_refused(first):
         return RequestOutcome("failed", replies)

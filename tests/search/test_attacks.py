@@ -67,14 +67,14 @@ def check_prediction(forger: Forger, attack: Attack, said: str) -> None:
     key = press_enter_twice(forger, attack)
     assert (key in session.state.flights) == attack.waits == said.startswith("In its turn")
     violated_at_once = [caption for caption, _ in session.last().alarms if not attack.waits]
-    assert re.findall(r"✗ Violates (.*)\.", said) == violated_at_once[:1]
+    assert re.findall(r'✗ Violates "?(.*?)"?\.$', said) == violated_at_once[:1]
     while key in session.state.flights:
         assert session.say("run live 1")
     assert session.last() == attack.trial.step, attack.name
     assert session.world.nodes == attack.trial.after.world.nodes, attack.name
     if "Later violates" in said or attack.harmless:
         session.say(f"run live {LONG_RUN}")
-        later = re.findall(r"✗ Later violates (.*) in a live run", said)
+        later = re.findall(r'✗ Later violates "?(.*?)"? in a live run', said)
         assert set(later) <= list_violated(session)
         assert later or len(session.state.list_alarms()) == len(forger.state.list_alarms())
 

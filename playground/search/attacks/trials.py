@@ -15,6 +15,7 @@ from playground.session.state import State
 from playground.text.elision import elide_line
 from playground.text.english import add_full_stop, format_count
 from playground.text.errors import BadInput
+from playground.text.property_names import quote_title
 from playground.text.styled_text import Line, line, line_width, make_visible, wrap
 from playground.values import replace
 from playground.views.effect import TriedStep, describe_trial, try_delivery
@@ -162,7 +163,7 @@ def _describe_delivery(forger: Forger, trial: TriedStep, waits: bool, columns: i
 
 
 def _describe_violation(caption: str, columns: int) -> Line:
-    brief = f"✗ Later violates {make_visible(caption)}"
+    brief = f"✗ Later violates {make_visible(quote_title(caption))}"
     full = line((f"{brief} in a live run.", "bad"))
     return full if line_width(full) <= columns else elide_line(line((f"{brief}.", "bad")), columns)
 
@@ -176,7 +177,7 @@ def _describe_harmless(attack: Attack) -> Line:
     if harmless.events is not None:
         sentence = f"A live run violates nothing within {format_count(harmless.events, 'event')}."
     elif harmless.missed:
-        sentence = f"A live run then settles without reaching {harmless.missed}."
+        sentence = f"A live run then settles without reaching {quote_title(harmless.missed)}."
     elif harmless.is_absorbed and harmless.tolerated:
         sentence = f"It is absorbed: {tolerance}."
     elif harmless.tolerated:

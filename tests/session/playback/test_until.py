@@ -132,8 +132,8 @@ def test_on_another_line_another_message_may_have_the_same_name() -> None:
     session = paxos("ask p1 Propose value=A", "deliver m1", "undo 1", "deliver m2")
     told = [plain_text(cells) for cells in compare_steps(session, "b1")]
     assert told[:2] == ["a1", "  promised (1,p1) → (0,none)"]
-    assert "  m4 Promise (1,p1) · accepted none a1>p1" in told
-    assert "  m4 Promise (1,p1) · accepted none a2>p1" in told
+    assert "  Promise (1,p1) · accepted none a1 → p1" in told
+    assert "  Promise (1,p1) · accepted none a2 → p1" in told
     assert not compare_steps(session, "b2", "2")
 
 
