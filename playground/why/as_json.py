@@ -29,7 +29,7 @@ def to_json(found: Explanation) -> dict[str, Any]:
         "step": found.step,
         "message": found.message,
         "bug": found.blame.bug if found.blame else None,
-        "facts": [_fact_json(fact, found.run.last.world) for fact in found.facts],
+        "facts": [_fact_json(fact, found.run.find_world(fact.step)) for fact in found.facts],
         "faults": _faults_json(found.faults, found.needed),
         "also_enough": [[fault.move.step for fault in faults] for faults in found.alternatives],
         "known_bug": _bug_json(found.bug) if found.bug else None,

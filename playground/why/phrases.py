@@ -34,8 +34,9 @@ from playground.core import (
     World,
 )
 from playground.core.assumptions import name_breaches
-from playground.protocol import Event, Input, Message, Output, Pid, Role
+from playground.protocol import Event, Input, Map, Message, Output, Pid, Role
 from playground.protocol.detector import Accuse, Oracle
+from playground.protocol.display import pane_of
 from playground.protocol.events import Crashed, Emit, Send
 from playground.session.spelling import make_corrupt_command, spell_links
 from playground.session.transitions import CrashInStep, Transition
@@ -48,6 +49,7 @@ from playground.text.layer_names import name_field, name_variable
 from playground.text.signatures import format_labelled
 from playground.text.styled_text import clip, width
 from playground.values import naturally, text
+from playground.views.node_rows import headline_rows
 from playground.why.facts import Fact, list_changes
 from playground.why.faults import Fault
 from playground.why.run import Move, ReplayedStep
@@ -113,7 +115,7 @@ def describe_facts(facts: Sequence[Fact], world: World) -> str:
 
 
 def describe_fact(fact: Fact, world: World) -> str:
-    """State a fact, as in "p1 crashes" or "a1 sets promised to 2"."""
+    """State a fact, as in "p1 crashes" or "a1 sets promised to 2". `world` follows its step."""
     pid = fact.pid
     value = fact.value
     if predicate := _describe_predicate(fact, world):
@@ -154,10 +156,27 @@ def _describe_fields(fact: Fact, node: Role) -> str:
     [name] = names
     if not fact.step:
         return f"starts with {name} {format_value(value)}"
+    if listed := _find_listing(fact, node):
+        return f"sets {name} to {_shorten(listed)}"
     is_long = fact.kind == "field" and width(format_labelled(value)) > VALUE_COLUMNS
     if is_long and (delta := format_delta(fact.was, value, format_labelled)):
         return f"changes {name} by {_shorten(delta)}"
     return f"sets {name} to {format_value(value)}"
+
+
+def _find_listing(fact: Fact, node: Role) -> str:
+    """Return a variable's entries as its node's card lists them, or "" if the card does not."""
+    if getattr(node, fact.name, None) != fact.value:
+        return ""
+    pane = pane_of(node)
+    rows = (row for row in headline_rows(pane, pane) if row.name == fact.name)
+    # A card may list only the last entries, or those that matter at present.
+    whole = (row for row in rows if row.listing and row.listing.total == _count_entries(fact.value))
+    return next((row.whole for row in whole if not row.is_empty), "")
+
+
+def _count_entries(value: Any) -> int | None:
+    return len(value) if isinstance(value, tuple | frozenset | Map) else None
 
 
 def _describe_event(event: Any) -> str:

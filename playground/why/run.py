@@ -129,6 +129,10 @@ class RecordedRun(NamedTuple):
         """Yield each step's number, with the worlds before and after it."""
         return ((move.step, move.before.world, move.after.world) for move in self.moves)
 
+    def find_world(self, step: int) -> World:
+        """Return the world after a step of the session. Step 0 gives the first."""
+        return next((move.after for move in self.moves if move.step == step), self.first).world
+
 
 def route_of(envelope: Envelope) -> Route:
     return Route(envelope.src, envelope.dst, type(envelope.message).__name__, envelope.path)

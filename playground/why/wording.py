@@ -164,7 +164,6 @@ def _describe_requirements(found: Explanation, moves: dict[int, Move]) -> Iterat
 def _describe_facts(found: Explanation, moves: dict[int, Move]) -> Iterator[Row]:
     """Yield a row for the facts of each step and node, with the event that led to them."""
     facts = found.facts
-    world = found.run.last.world
     groups: dict[tuple[int, str], list[Fact]] = {}
     for fact in facts:
         groups.setdefault((fact.step, fact.pid), []).append(fact)
@@ -177,6 +176,7 @@ def _describe_facts(found: Explanation, moves: dict[int, Move]) -> Iterator[Row]
             cause = f" ({phrases.describe_replies(replied.messages, pid, replied.finished)})"
         elif step and not any(map(_is_own_cause, same)):
             cause = f" ({phrases.describe_cause(moves[step], pid)})"
+        world = found.run.find_world(step)
         rows.append(cite(step, phrases.describe_facts(same, world), (cause, "dim")))
     if rows:
         yield make_heading("The facts that clash:" if len(facts) > 1 else "The fact behind it:")

@@ -4,7 +4,10 @@ import re
 
 import pytest
 
+from playground import why
+from playground.catalog import scenario, scenarios
 from playground.catalog.catalog import names
+from playground.session.playback.playback import Playback
 from playground.tui.dialogs.forge_sheet import ForgeSheet
 from tests.tui.driver import on_screen, playing
 from tests.views.code_on_screen import find_code
@@ -54,8 +57,17 @@ async def test_the_code_of_a_known_bug_is_shown_on_request():
         await d.press("exclamation_mark")
         await d.until(lambda: "The decisive event" in d.text())
         assert find_code(d.text().splitlines()[1:]) == []
-        await d.click("Show the code that differs", times=2)
-        await d.until(lambda: "self.log" in d.text())
+        await d.press("end", "up", "enter")  # the last line leads to another violation
+        await d.until(lambda: "self." in d.text())
+        assert "Show the code" not in d.text()
+
+
+def test_a_fact_lists_entries_as_the_card_does():
+    playback = Playback(scenario.load(scenarios.find("rf_figure8")))
+    while playback.done < playback.total:
+        playback.skip()
+    found = why.explain(playback.session, "Leader Completeness")
+    assert any("p1 sets log to x₁ (on Submit)" in line for line in found.lines)
 
 
 @pytest.mark.parametrize(

@@ -285,7 +285,7 @@ async def test_a_bug_is_called_a_bug() -> None:
 async def test_a_click_on_the_verdicts_opens_their_page_with_violations_first() -> None:
     async with playing(details=True) as d:
         await d.pilot.click("#verdicts", offset=(115, 0))
-        assert d.where == "PickScreen" and "✓ holds    agreement" in d.text()
+        assert d.where == "PickScreen" and "✓ holds    Agreement" in d.text()
         await d.press("escape", "space", "space")
         for line in ("forge Accept p2>a1,a2 n=(9,p2) value=X", "deliver Accept p2>*"):
             await d.command(line)

@@ -50,7 +50,7 @@ def test_a_negative_title_is_quoted_in_a_violation() -> None:
     assert '"no_gaps" is violated' in bar(80, violated)
 
 
-def test_the_verdict_page_and_the_search_form_give_the_label_and_the_name() -> None:
+def test_the_verdict_page_gives_label_and_name_and_the_search_form_offers_the_label() -> None:
     session = played("consensus/paxos")
     page = [
         plain_text(item.text)
@@ -59,5 +59,6 @@ def test_the_verdict_page_and_the_search_form_give_the_label_and_the_name() -> N
     assert any("Termination (decided)" in row for row in page)
     form = search_form(session, {"kind": "a path to a goal", "what": "decided"})
     [note] = search_preview(session, form, form.values())
-    assert plain_text(note).startswith("Termination (decided)  ")
+    assert plain_text(note) == "Every learner that is up has decided."
+    assert form.fields[1].labels["decided"] == "Termination"
     assert form.spell(form.values()) == "reach decided"

@@ -54,8 +54,8 @@ def test_a_timer_that_was_just_set_is_marked_as_new() -> None:
 def test_a_timer_of_a_layer_shows_its_deadline_and_its_command_fires_it() -> None:
     session = Session(load("consensus/omega_consensus"), {"omega": "detectors/omega"})
     first, second, _ = node_view("p1", None, session.state).timers
-    assert (str(first), first.brief) == ("omega.Beat at 10", "Beat at 10")
-    assert str(second) == "omega.Check p2 at 12"
+    assert (str(first), first.brief) == ("Beat at 10 (omega)", "Beat at 10")
+    assert str(second) == "Check p2 at 12 (omega)"
     form = fault_forms.fire_form(session, {"timer": second.command.removeprefix("fire ")})
     assert form.spell(form.values()) == second.command == "fire p1 omega.Check of=p2"
     assert second.command in completions(session, "fire p1")
