@@ -60,7 +60,7 @@ def test_a_timer_of_a_layer_shows_its_deadline_and_its_command_fires_it() -> Non
     assert form.spell(form.values()) == second.command == "fire p1 omega.Check of=p2"
     assert second.command in completions(session, "fire p1")
     session.say("advance 10")
-    assert str(node_view("p1", None, session.state).timers[0]) == "omega.Beat due"
+    assert str(node_view("p1", None, session.state).timers[0]) == "Beat due (omega)"
     session.say(second.command)
 
 
