@@ -16,7 +16,7 @@ import typer
 from playground.catalog import comparisons, courses
 from playground.catalog.parts import Until
 from playground.cli import names
-from playground.cli.compare import comparison_json, open_comparison
+from playground.cli.compare import open_comparison
 from playground.cli.export_names import advise_on_format, describe_misleading_name
 from playground.cli.options import UntilOption, argument, complete_among, option
 from playground.cli.out import (
@@ -28,7 +28,7 @@ from playground.cli.out import (
     print_text,
     print_warning,
 )
-from playground.cli.play import open_playback, scenario_json
+from playground.cli.play import open_playback, script_json
 from playground.cli.table import DECK_FORMATS
 from playground.formats.export.recognition import is_export
 from playground.text.errors import BadInput, describe_unknown
@@ -81,12 +81,8 @@ class ExportSubject:
 
 
 def as_json(wanted: ExportSubject) -> str:
-    """Return the JSON that `playground play --json` or `compare --json` prints."""
-    if wanted.compared:
-        found = comparison_json(wanted.name, open_comparison(wanted.name), wanted.until)
-    else:
-        found = scenario_json(wanted.name, wanted.until)
-    return json.dumps(found, indent=2) + "\n"
+    """Return the JSON that `playground play --json` prints."""
+    return json.dumps(script_json(wanted.name, wanted.until), indent=2) + "\n"
 
 
 def as_text(wanted: ExportSubject) -> str:

@@ -30,9 +30,13 @@ def _complete_comparison(incomplete: str) -> list[Completion]:
     return _match_prefix(incomplete, sides)
 
 
+def complete_script(incomplete: str) -> list[Completion]:
+    return [*complete_scenario(incomplete), *_complete_comparison(incomplete)]
+
+
 def complete_exportable(incomplete: str) -> list[Completion]:
     lectures = _match_prefix(incomplete, courses.titles())
-    return [*complete_scenario(incomplete), *_complete_comparison(incomplete), *lectures]
+    return [*complete_script(incomplete), *lectures]
 
 
 def complete_any_name(incomplete: str) -> list[Completion]:

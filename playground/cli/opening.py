@@ -133,14 +133,10 @@ def _play_as_text(name: str, until: Until | None, setup: dict[str, Any]) -> int:
         from playground.cli.course_text import print_course
 
         return print_course(name)
-    if comparisons.exists(name):
-        from playground.cli import compare
+    if comparisons.exists(name) or scenarios.exists(name):
+        from playground.cli import play
 
-        return compare.command([name], until=until)
-    if scenarios.exists(name):
-        from playground.cli.play import open_playback, print_playback
-
-        return print_playback(open_playback(name), until=until)
+        return play.command([name], until=until)
     if until is not None:
         raise BadInput("--until needs a terminal or a scenario")
     return _play_workload(name, setup)

@@ -30,10 +30,14 @@ if TYPE_CHECKING:
 
 
 Scenarios = Annotated[
-    list[str], argument("SCENARIO...", "Names or files (.toml).", names.complete_scenario)
+    list[str],
+    argument(
+        "SCENARIO...", "Scenarios or comparisons: names or files (.toml).", names.complete_script
+    ),
 ]
 Speed = Annotated[
-    float | None, option("--speed X", "Playback speed in events per second.", min=0.01)
+    float | None,
+    option("--speed X", "Events per second; for a comparison, steps of its script.", min=0.01),
 ]
 
 
@@ -45,15 +49,17 @@ def command(
     seed: Seed = None,
     verbose: Verbose = False,
 ) -> int:
-    """Play scenarios as text and check their expectations.
+    """Play scenarios or comparisons as text and check their expectations.
 
     Exits with 0 if all expectations are met, with 1 if any is not, and with 2 on bad input.
     """
+    _check_seed(scenario, seed)
     if as_json:
         return _print_json(scenario, until, seed)
     check_speed(speed, "events")
     if len(scenario) == 1:
-        return print_playback(open_playback(scenario[0], seed), speed, until, verbose)
+        status, _ = _print_script(scenario[0], speed, until, seed, verbose)
+        return status
     return _print_several(scenario, speed, until, seed, verbose)
 
 
@@ -62,23 +68,46 @@ def check_speed(speed: float | None, unit: str) -> None:
         raise BadInput(f"--speed should be a number of {unit} per second, not nan")
 
 
+def _check_seed(names: list[str], seed: int | None) -> None:
+    if seed is None:
+        return
+    for name in filter(comparisons.exists, names):
+        raise BadInput(f"--seed applies only to scenarios, and {name} is a comparison; omit --seed")
+
+
+def _print_script(
+    name: str, speed: float | None, until: Until | None, seed: int | None, verbose: bool
+) -> tuple[int, list[Expectation]]:
+    """Print a scenario or a comparison. Return the exit status and the checked expectations."""
+    from playground.cli.compare import open_comparison, print_comparison
+    from playground.cli.play_text import PlaybackPrinter
+
+    if not comparisons.exists(name):
+        printer = PlaybackPrinter(open_playback(name, seed), speed, verbose)
+        return printer.play(until), printer.compared
+    lanes = open_comparison(name)
+    status = print_comparison(lanes, speed, until, verbose)
+    of_steps = [expectation for row in lanes.rows for _, expectation in row.expectations]
+    return status, of_steps + [expectation for _, expectation in lanes.conclude()]
+
+
 def _print_several(
     names: list[str], speed: float | None, until: Until | None, seed: int | None, verbose: bool
 ) -> int:
     """Play each scenario, even after a file that is bad input, and end with a summary."""
     from playground.cli.narrate import count_expectations
-    from playground.cli.play_text import PlaybackPrinter, print_summary
+    from playground.cli.play_text import print_summary
 
     for name in names:
-        if not scenarios.exists(name):  # a mistyped name is refused before anything is played
-            open_playback(name)
+        if not scenarios.exists(name) and not comparisons.exists(name):
+            open_playback(name)  # refuses a mistyped name before anything is played
     failed: list[str] = []
     unplayable: list[str] = []
     for name in names:
         try:
-            printer = PlaybackPrinter(open_playback(name, seed), speed, verbose)
-            if printer.play(until) != EXIT_OK:
-                sentence, _ = count_expectations(printer.compared)
+            status, compared = _print_script(name, speed, until, seed, verbose)
+            if status != EXIT_OK:
+                sentence, _ = count_expectations(compared)
                 failed.append(f"{name}: {sentence}")
         except BadInput as bad:
             sys.stdout.flush()
@@ -102,12 +131,23 @@ def _print_json(names: list[str], until: Until | None, seed: int | None) -> int:
         return results[0] if len(names) == 1 else several
 
     try:
-        results.extend(scenario_json(name, until, seed) for name in names)
+        results.extend(script_json(name, until, seed) for name in names)
     except KeyboardInterrupt as interrupt:  # `results` has those that were finished
-        results.append({"scenario": names[len(results)], **report_interrupt(interrupt)})
+        name = names[len(results)]
+        key = "script" if comparisons.exists(name) else "scenario"
+        results.append({key: name, **report_interrupt(interrupt)})
         raise PartialResult(str(interrupt), report()) from None
     print_json(report())
     return EXIT_FAILED if report()["verdict"] == "fail" else EXIT_OK
+
+
+def script_json(name: str, until: Until | None = None, seed: int | None = None) -> dict[str, Any]:
+    """Return the run of a scenario, or those of a comparison, as one JSON object."""
+    from playground.cli.compare import comparison_json, open_comparison
+
+    if comparisons.exists(name):
+        return comparison_json(name, open_comparison(name), until)
+    return scenario_json(name, until, seed)
 
 
 def scenario_json(name: str, until: Until | None = None, seed: int | None = None) -> dict[str, Any]:

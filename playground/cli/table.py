@@ -35,8 +35,8 @@ COMMAND_GROUPS = {
         "explain": CommandEntry("explain:command", "Describe a protocol.", accepts=("protocol",)),
         "play": CommandEntry(
             "play:command",
-            "Play scenarios as plain text and check their expectations.",
-            accepts=("scenario",),
+            "Play scenarios or comparisons as text and check their expectations.",
+            accepts=("scenario", "comparison"),
         ),
         "compare": CommandEntry(
             "compare:command",

@@ -44,7 +44,7 @@ def refused(ran: Ran) -> str:
         ("open nonesuch", "unknown scenario or protocol 'nonesuch'; playground list shows"),
         ("help play", "try playground play --help"),
         ("explain paxos raft", "unexpected argument raft"),
-        ("play cap_tour", "try playground compare cap_tour"),
+        ("why cap_tour", "try playground compare cap_tour"),
         ("play courses/cap", "courses/cap is a course; try playground course courses/cap"),
         ("search cap_tour", "cap_tour is a comparison, not a protocol"),
         ("search courses/cap", "courses/cap is a course, not a protocol"),
@@ -187,7 +187,8 @@ def test_check_knows_comparisons_by_name_and_by_their_lanes(cli: Cli, tmp_path: 
     ran = cli("check", "cap_tour", path)
     assert ran.status == 2 and ran.out == "cap_tour: fine\n"
     assert "mine.toml:2:1: lane" in ran.err
-    assert "is a comparison" in refused(cli("play", path))
+    assert "mine.toml:2:1: lane" in refused(cli("play", path))
+    assert "is a comparison" in refused(cli("why", path))
 
 
 def test_a_file_that_is_no_text_is_reported(cli: Cli, tmp_path: Path) -> None:

@@ -133,3 +133,33 @@ def test_bad_input_is_one_sentence_and_status_2(
     ran = cli("compare", *arguments)
     assert ran.status == 2 and ran.out == "" and sentence in ran.err
     assert ran.err.count("\n") == 1
+
+
+@pytest.mark.parametrize(
+    "options", [(), ("--json",), ("--verbose",), ("--until", "2"), ("--speed", "1000")]
+)
+def test_play_prints_a_comparison_as_compare_does(cli: Cli, options: tuple[str, ...]) -> None:
+    played = cli("play", "three_generals", *options)
+    assert played.status == 0
+    assert played == cli("compare", "three_generals", *options)
+
+
+def test_play_takes_comparisons_among_scenarios(cli: Cli, tmp_path: Path) -> None:
+    wrong = tmp_path / "wrong.toml"
+    lanes = [f'[[lane]]\nname = "{name}"\nprotocol = "paxos"\n' for name in "ab"]
+    step = '[[step]]\ndo = ["crash a1"]\nexpect.b.agreement = "violated"\n'
+    wrong.write_text("".join(['title = "Wrong"\n', *lanes, step]))
+    names = "three_generals", wrong, "px_happy"
+    ran = cli("play", *names)
+    assert ran.status == 1
+    assert ran.out.endswith(f"✗ {wrong}: 1 of 1 expectations are not met: see step 1.\n")
+    assert "2 of 3 scenarios passed, 1 failed:" in ran.out
+    results = cli("play", *names, "--json").json["results"]
+    assert [each["verdict"] for each in results] == ["pass", "fail", "pass"]
+
+
+@pytest.mark.parametrize("others", [(), ("px_happy",), ("--json",)])
+def test_play_refuses_a_seed_for_a_comparison(cli: Cli, others: tuple[str, ...]) -> None:
+    ran = cli("play", *others, "cap_tour", "--seed", "1")
+    assert (ran.status, ran.out) == (2, "")
+    assert "--seed applies only to scenarios, and cap_tour is a comparison" in ran.err
