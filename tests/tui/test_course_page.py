@@ -44,7 +44,7 @@ async def test_large_letters_keep_links_and_the_indent_of_a_list() -> None:
         await d.press("space")
         rows = [row for row in d.pane("narration").splitlines() if row.strip()]
         assert "· A" not in d.text()
-        assert max(len(row) - len(row.lstrip()) for row in rows) >= 10
+        assert max(len(row) - len(row.lstrip()) for row in rows) >= 8
 
 
 @on_screen

@@ -10,17 +10,15 @@ from hypothesis import strategies as st
 
 from playground.text.styled_text import line, line_width, plain_text
 from playground.tui.widgets.large import (
-    FONTS,
     LARGE_FONT,
     QUARTER_BLOCKS,
-    Font,
     bitmap_of,
     draw_large,
     load_bitmaps,
 )
-from playground.tui.widgets.narration_layout import NarrationText, arrange
+from playground.tui.widgets.narration_layout import MARGIN, NarrationText, arrange
 
-WORDS = st.lists(st.text(ascii_letters + digits + ".,'()", min_size=1, max_size=12), min_size=1)
+WORDS = st.lists(st.text(ascii_letters + digits + ".,'", min_size=1, max_size=12), min_size=1)
 
 
 def dots(rows: list[str]) -> list[str]:
@@ -35,14 +33,13 @@ def dots(rows: list[str]) -> list[str]:
     return told
 
 
-@pytest.mark.parametrize("font", FONTS)
-def test_every_ascii_character_has_a_distinct_bitmap(font: Font) -> None:
-    found = load_bitmaps(font)
+def test_every_ascii_character_has_a_distinct_bitmap() -> None:
+    found = load_bitmaps()
     assert {char for char in printable if char.isprintable() and char != " "} <= set(found)
     drawn = [found[char] for char in ascii_letters + digits]
     assert len(set(drawn)) == len(drawn)
     for char, rows in found.items():
-        assert len(rows) == font.height and len({len(row) for row in rows}) == 1, char
+        assert len(rows) == LARGE_FONT.height and len({len(row) for row in rows}) == 1, char
         assert {dot for row in rows for dot in row} <= {".", "#"}, char
 
 
@@ -93,3 +90,29 @@ def test_accents_are_composed_and_typographic_marks_become_ascii() -> None:
 def test_choices_are_shown_also_where_only_the_narration_asks(enlarge: bool) -> None:
     told = NarrationText([line("Well?")], (), [line("1 yes"), line("2 no")])
     assert len(arrange(told, 100, 20, enlarge).choices) == 2
+
+
+@pytest.mark.parametrize(
+    ("text", "last_line"),
+    [("p1 retries with (2, p1).", "(2, p1)."), ("Which order came from c?", "from c?")],
+)
+def test_a_line_breaks_neither_in_a_bracket_nor_before_a_short_last_word(text, last_line) -> None:
+    columns = max(map(line_width, draw_large(line(text), 999))) - 2
+    first_line = text.removesuffix(f" {last_line}")
+    drawn = dots([plain_text(row).ljust(columns) for row in draw_large(line(text), columns)])
+    alone = dots([plain_text(row).ljust(columns) for row in draw_large(line(first_line), columns)])
+    assert drawn[: LARGE_FONT.height] == alone
+
+
+@pytest.mark.parametrize("most", [2, 3, 8, 20])
+def test_narration_begins_at_one_place_in_any_letters(most: int) -> None:
+    told = NarrationText([line("Now what?")], line("Who?"), [line("  1  p1"), line("  2  p2")])
+    first = plain_text(arrange(told, 100, most, enlarge=True).lines[0])
+    assert len(first) - len(first.lstrip()) == MARGIN
+
+
+def test_choices_share_a_line_where_rows_are_short() -> None:
+    told = NarrationText([], line("Who?"), [line("  1  p1"), line("  2  p2")])
+    layout = arrange(told, 80, 2, enlarge=False)
+    row = plain_text(layout.lines[1])
+    assert [row[xs.start : xs.stop].strip() for _, xs in layout.choices] == ["1  p1", "2  p2"]

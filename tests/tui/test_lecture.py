@@ -13,7 +13,7 @@ from playground.teaching.lecture import place as lecture_place
 from playground.text.styled_text import line
 from playground.tui.screens.lecture import Lecture
 from playground.tui.screens.presenter import MIN_SECONDS
-from playground.tui.widgets.large import LARGE_FONT, MEDIUM_FONT, Font, draw_large
+from playground.tui.widgets.large import draw_large
 from playground.tui.widgets.narration import Narration
 from playground.tui.widgets.spacetime import SpaceTime
 from tests.tui.driver import Driver, contents, on_screen, playing, starting
@@ -28,9 +28,9 @@ def lecture(d: Driver) -> Lecture:
     return screen
 
 
-def written_large(d: Driver, text: str, font: Font = LARGE_FONT) -> bool:
+def written_large(d: Driver, text: str) -> bool:
     """Return whether the text appears in large letters."""
-    letters = draw_large(line(text), 999, font)
+    letters = draw_large(line(text), 999)
     assert letters is not None
     return all("".join(t for t, _ in row).rstrip() in d.text() for row in letters)
 
@@ -92,11 +92,11 @@ async def test_a_question_stays_large_however_many_vote() -> None:
 
 @on_screen
 async def test_a_question_is_large_also_above_choices_too_long_for_that() -> None:
-    async with playing("px_happy", (100, 30)) as d:
+    async with playing("px_happy", (160, 50)) as d:
         await d.press("L", "tab")
         while not lecture(d).narrator.open:
             await d.press("space")
-        assert written_large(d, "After which event", MEDIUM_FONT)
+        assert written_large(d, "After which event")
         narration = d.app.screen.query_one(Narration)
         [(rows, columns, _), (below, _, number), *_] = narration.places()
         assert "the first acceptor stores A" in d.text() and below[0] == rows[-1] + 1
@@ -203,10 +203,10 @@ async def test_a_large_screen_has_large_letters_but_not_for_the_title(
 
 
 @on_screen
-async def test_a_long_narration_has_only_its_start_in_large_letters() -> None:
+async def test_a_long_narration_stays_in_normal_letters() -> None:
     async with playing(size=(100, 30)) as d:
         await d.press("L", "space")
-        assert written_large(d, "p1 wants to propose A.", MEDIUM_FONT)
+        assert "p1 wants to propose A." in d.text()
         assert "so p1 sends them A in Accept requests." in " ".join(d.text().split())
 
 

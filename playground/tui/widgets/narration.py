@@ -1,4 +1,4 @@
-"""A lecture's narration and heading. The narration uses the largest letters that fit."""
+"""A lecture's narration and heading. The narration uses large letters where they fit."""
 
 from __future__ import annotations
 
@@ -11,21 +11,27 @@ from playground.text.elision import elide_line
 from playground.text.styled_text import Line, line, plain_text, width
 from playground.tui.widgets.bars import Hint, Title
 from playground.tui.widgets.lines import Lines
-from playground.tui.widgets.narration_layout import NarrationText, arrange
+from playground.tui.widgets.narration_layout import MARGIN, NarrationText, arrange
 
 MIN_LARGE_COLUMNS = 100
 MIN_LARGE_ROWS = 30
 """The smallest screen that gets large letters; a smaller one already implies a large font."""
 
 
+def count_top_rows(screen_rows: int) -> int:
+    """Return the blank rows above the narration, which a low screen cannot spare."""
+    return 1 if screen_rows >= MIN_LARGE_ROWS else 0
+
+
 class Narration(Lines, can_focus=False):
-    """Paragraphs in the middle of the screen."""
+    """Paragraphs that begin in the same row and column, whatever their letters."""
 
     PROSE: ClassVar[bool] = True
 
     def __init__(self) -> None:
         super().__init__(id="narration")
         self._content = NarrationText(())
+        self._top = 0  # the blank rows above the text
         self._choices: Sequence[tuple[range, range]] = ()
 
     def set_content(
@@ -40,17 +46,18 @@ class Narration(Lines, can_focus=False):
         self._content = content
         columns, rows = size
         letters = enlarge and columns >= MIN_LARGE_COLUMNS and rows >= MIN_LARGE_ROWS
-        layout = arrange(content, columns, most, letters)
+        self._top = count_top_rows(rows)
+        layout = arrange(content, columns, most - self._top, letters)
         self._choices = layout.choices
-        self.show(layout.lines)
-        return len(layout.lines)
+        self.show([*[line()] * self._top, *layout.lines])
+        return self.count()
 
     def show_status(self, status: Sequence[Line], columns: int) -> None:
         """Show status lines instead of narration, one row each, to keep the layout stable."""
         self._content = NarrationText(status)
         self._choices = ()
-        bold = (line(" ", *((text, tag or "strong") for text, tag in each)) for each in status)
-        self.show([elide_line(each, columns) for each in bold])
+        bold = ([(text, tag or "strong") for text, tag in each] for each in status)
+        self.show([elide_line(line(" " * MARGIN, *each), columns) for each in bold])
 
     def choice_at(self, x: int, y: int) -> int:
         """Return the number of the choice at a position, counted from 1, or 0 for none."""
@@ -60,7 +67,8 @@ class Narration(Lines, can_focus=False):
 
     def places(self) -> Iterator[tuple[range, range, int]]:
         """Yield the rows, columns and number of each choice."""
-        return ((*place, number) for number, place in enumerate(self._choices, start=1))
+        for number, (rows, columns) in enumerate(self._choices, start=1):
+            yield range(self._top + rows.start, self._top + rows.stop), columns, number
 
     @property
     def text(self) -> str:

@@ -1,24 +1,23 @@
-"""Typesets a lecture's narration, with as much of it in large letters as fits.
+"""Typesets a lecture's narration, in large letters where a whole paragraph fits in them.
 
 A *layout* is a list of blocks, one for each paragraph, question or group of choices. The typesetter
-proposes layouts in order of preference, beginning with everything in the largest font. The first
-that fits with blank lines between its blocks is taken, or else the last that fits without them. If
-none fits, all is set in normal letters, and only that result may be taller than the limit.
+proposes layouts in order of preference, from all in large letters to all in normal ones. The first
+that fits is taken, with blank lines between its blocks if there is room for them. Every layout
+begins in the first row and at the same margin. Only the last may be taller than the limit.
 
 To *set* is to typeset, and *small* letters are the terminal's normal ones.
 """
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
-from itertools import pairwise, product
+from itertools import accumulate, chain, pairwise
 from typing import TYPE_CHECKING, NamedTuple
 
 from playground.text.blocks import BULLET, LEVEL_COLUMNS, Paragraph, Table, split_tag
-from playground.text.styled_text import Line, line, line_width, plain_text, slice_line, wrap
+from playground.text.styled_text import Line, line, line_width, plain_text, wrap
 from playground.tui.lazy import lazy_import
-from playground.tui.widgets.large import FIXED_SPACE, FONTS, MEDIUM_FONT, Font, draw_large
+from playground.tui.widgets.large import FIXED_SPACE, LARGE_FONT, draw_large
 from playground.tui.widgets.prose import measure_hanging_indent
 
 if TYPE_CHECKING:
@@ -26,26 +25,20 @@ if TYPE_CHECKING:
 else:
     terminal = lazy_import("playground.text.pages.terminal")
 
-TEXT_COLUMNS = 68
-WIDE_TEXT_COLUMNS = 92
-"""A comfortable line width, and a wider one that saves rows for large letters."""
+MARGIN = 2
+"""The blank columns on either side. The text begins where that of the cards and the table does."""
 
-MIN_MARGIN = 2
-
-COLUMNS_PER_MARGIN = 25
-"""Beside large letters, each margin has one column for this many of the screen."""
+TEXT_COLUMNS = 96
+"""The greatest width of a line in normal letters."""
 
 CHOICE_INDENT = 5
 """The width of a choice's number with its spaces. Continuation lines begin below its text."""
-
-MIN_HEADLINE_WORDS = 3
-"""The minimum number of words for setting the start of a paragraph in large letters."""
 
 LARGE_LEVEL_COLUMNS = 6
 """The indent of each level of a list in large letters."""
 
 CHOICE_GAP = f"{FIXED_SPACE * 3} "
-"""The gap between choices on one line."""
+"""The gap between choices on one line of large letters."""
 
 VOTE_BLOCK = "▇"
 MAX_BAR_LENGTH = 6
@@ -86,21 +79,13 @@ BLANK_BLOCK = Block([()])
 
 
 def arrange(content: NarrationText, columns: int, most: int, enlarge: bool) -> Block:
-    """Return the largest layout within `most` rows, or else one in normal letters."""
-    if enlarge and most >= MEDIUM_FONT.rows and (large := _arrange_large(content, columns, most)):
-        return large
-    roomy = _stack_with_gaps(_set_all_small(content, columns, TEXT_COLUMNS))
-    if len(roomy.lines) <= most:
-        return roomy
-    return _stack(_set_all_small(content, columns, WIDE_TEXT_COLUMNS))
-
-
-def _arrange_large(content: NarrationText, columns: int, most: int) -> Block | None:
-    margin = max(columns // COLUMNS_PER_MARGIN, MIN_MARGIN)
-    setter = _Typesetter(columns, margin, WIDE_TEXT_COLUMNS)
-    propose = setter.question_layouts if content.choices else setter.statement_layouts
-    last_tight = None
-    for layout in propose(content):
+    """Return the first layout within `most` rows, or else the lowest."""
+    setter = _Typesetter(columns, MARGIN, TEXT_COLUMNS)
+    layouts = setter.propose_small(content)
+    if enlarge and most >= LARGE_FONT.rows:
+        layouts = chain(setter.propose_large(content), layouts)
+    tight = BLANK_BLOCK
+    for layout in layouts:
         blocks = [block for block in layout if block is not None]
         if len(blocks) < len(layout):  # the font cannot draw a part of it
             continue
@@ -109,21 +94,12 @@ def _arrange_large(content: NarrationText, columns: int, most: int) -> Block | N
             return spaced
         tight = _stack(blocks)
         if len(tight.lines) <= most:
-            last_tight = tight
-    return last_tight
-
-
-def _set_all_small(content: NarrationText, columns: int, measure: int) -> list[Block]:
-    setter = _Typesetter(columns, max((columns - measure) // 2, MIN_MARGIN), measure)
-    blocks = [*map(setter.set_small, content.paragraphs), *setter.set_small_page(content.page)]
-    if content.choices:
-        question = setter.set_small(content.asked)
-        blocks.append(_stack([question, setter.list_choices(content.choices)]))
-    return blocks
+            break
+    return tight
 
 
 class _Typesetter(NamedTuple):
-    """Typesets text between two margins.  A block is None if its font can't draw it.
+    """Typesets text between two margins. A block is None if the font can't draw it.
 
     measure  the greatest width of a line in normal letters
     """
@@ -132,59 +108,64 @@ class _Typesetter(NamedTuple):
     margin: int
     measure: int
 
-    def statement_layouts(self, content: NarrationText) -> Iterator[Sequence[Block | None]]:
-        """Yield layouts that enlarge everything, the first paragraph, or its first sentences."""
-        paragraphs = content.paragraphs
-        for font in FONTS:
-            page = [self._set_large_block(block, font) for block in content.page]
-            yield [*(self.set_large(each, font) for each in paragraphs), *page]
-        others = [*map(self.set_small, paragraphs[1:]), *self.set_small_page(content.page)]
-        if others:
-            for font in FONTS:
-                yield [self.set_large(paragraphs[0], font), *others]
-        for head, tail in _split_headlines(paragraphs[0] if paragraphs else ()):
-            yield [self.set_large(head, MEDIUM_FONT), self.set_small(tail), *others]
+    def propose_large(self, content: NarrationText) -> Iterator[Sequence[Block | None]]:
+        """Yield layouts that enlarge everything, and then only a question or a page's title."""
+        large = [*map(self.set_large, content.paragraphs)]
+        if not content.choices:
+            yield [*large, *map(self._set_large_block, content.page)]
+            yield [*large, *self.set_small_page(content.page)]
+            return
+        small = [*map(self.set_small, content.paragraphs)]
+        question = self.set_large(content.asked)
+        choices = self._set_large_choices(content)
+        yield [*large, question, choices]
+        yield [*small, question, choices]
+        yield [*small, question, self.list_choices(content.choices)]
 
-    def question_layouts(self, content: NarrationText) -> Iterator[Sequence[Block | None]]:
-        """Yield layouts that enlarge the question and choices first, since they are voted on."""
-        paragraphs = [*map(self.set_small, content.paragraphs)]
-        for font in FONTS:
-            asked = [self.set_large(content.asked, font), self.set_choices(content, font)]
-            yield [*(self.set_large(each, font) for each in content.paragraphs), *asked]
-            yield [*paragraphs, *asked]
-        for font in FONTS:
-            question = self.set_large(content.asked, font)
-            yield [*paragraphs, question, self.list_choices(content.choices)]
+    def propose_small(self, content: NarrationText) -> Iterator[Sequence[Block | None]]:
+        """Yield layouts in normal letters: with a line for each choice, and then one for all."""
+        blocks = [*map(self.set_small, content.paragraphs), *self.set_small_page(content.page)]
+        if not content.choices:
+            yield blocks
+            return
+        blocks.append(self.set_small(content.asked))
+        yield [*blocks, self.list_choices(content.choices)._replace(clings=True)]
+        for choices in (content.choices, content.barless_choices):
+            if row := self._line_up_small(choices):
+                yield [*blocks, row]
 
-    def set_choices(self, content: NarrationText, font: Font) -> Block | None:
-        """Set the choices side by side, or else stacked.
-
-        To fit one line, they first give up this font for the medium one, and then their vote bars.
-        """
-        for choices, letters in product(
-            (content.choices, content.barless_choices), (font, MEDIUM_FONT)
-        ):
-            if row := self._set_side_by_side(choices, letters):
+    def _set_large_choices(self, content: NarrationText) -> Block | None:
+        """Set the choices side by side, if need be without their vote bars, or else stacked."""
+        for choices in (content.choices, content.barless_choices):
+            if row := self._line_up_large(choices):
                 return row
         blocks = []
         for choice in content.choices:
-            block = self.set_large(choice, font)
+            block = self.set_large(choice)
             if block is None:
                 return None
             blocks.append(self._mark_as_choice(block))
         return _stack(blocks)
 
-    def _set_side_by_side(self, choices: Sequence[Line], font: Font) -> Block | None:
+    def _line_up_large(self, choices: Sequence[Line]) -> Block | None:
         """Set the choices on one line of large letters, if they fit."""
-        whole = self.set_large(_join_choices(choices), font) if choices else None
-        if whole is None or len(whole.lines) > font.rows:
+        whole = self.set_large(_join_choices(choices)) if choices else None
+        if whole is None or len(whole.lines) > LARGE_FONT.rows:
             return None
         # A choice ends where the line would end without the later ones.
         prefixes = (_join_choices(choices[: n + 1]) for n in range(len(choices)))
-        blocks = (self.set_large(prefix, font) for prefix in prefixes)
+        blocks = map(self.set_large, prefixes)
         ends = [max(map(line_width, block.lines)) for block in blocks if block]
-        places = [(range(font.rows), range(start, end)) for start, end in pairwise([0, *ends])]
-        return Block(whole.lines, places)
+        return _locate_choices(whole.lines, ends)
+
+    def _line_up_small(self, choices: Sequence[Line]) -> Block | None:
+        """Set the choices on one line of normal letters, if they fit."""
+        parts = [line(*choice, "  ") for choice in choices]
+        whole = self.set_small(line(*chain(*parts))[:-1])
+        if not choices or len(whole.lines) > 1:
+            return None
+        ends = [self.margin + end for end in accumulate(map(line_width, parts))]
+        return _locate_choices(whole.lines, ends)._replace(clings=True)
 
     def list_choices(self, choices: Sequence[Line]) -> Block:
         return _stack(
@@ -194,9 +175,9 @@ class _Typesetter(NamedTuple):
     def _mark_as_choice(self, block: Block) -> Block:
         return Block(block.lines, [(range(len(block.lines)), range(self.columns))])
 
-    def set_large(self, paragraph: Line, font: Font) -> Block | None:
+    def set_large(self, paragraph: Line) -> Block | None:
         emphatic = tuple((text, "now" if tag == "strong" else tag) for text, tag in paragraph)
-        lines = draw_large(emphatic, self.columns - 2 * self.margin, font)
+        lines = draw_large(emphatic, self.columns - 2 * self.margin)
         return None if lines is None else self._indent(lines)
 
     def set_small(self, paragraph: Line, indent: int = 0) -> Block:
@@ -207,15 +188,15 @@ class _Typesetter(NamedTuple):
             indent = 2 if is_list_item else measure_hanging_indent(paragraph)
         return self._indent(wrap(bold, min(self.measure, self.columns - 2 * self.margin), indent))
 
-    def _set_large_block(self, block: Paragraph | Table, font: Font) -> Block | None:
+    def _set_large_block(self, block: Paragraph | Table) -> Block | None:
         if isinstance(block, Table):
             return None
         cells = tuple((text, split_tag(tag)[0]) for text, tag in block.marked_cells)
-        return self._narrow(LARGE_LEVEL_COLUMNS * block.depth).set_large(cells, font)
+        return self._narrow(LARGE_LEVEL_COLUMNS * block.depth).set_large(cells)
 
     def set_small_page(self, page: Sequence[Paragraph | Table]) -> Iterator[Block]:
         """Set a page in normal letters. A table may be wider than the text."""
-        room = self.columns - self.margin - MIN_MARGIN
+        room = self.columns - self.margin - MARGIN
         for block in terminal.replace_wide_tables(page, room) if page else ():
             if isinstance(block, Table):
                 yield self._indent([*map(_brighten, terminal.format_table(block, room))])
@@ -242,13 +223,10 @@ def _brighten(cells: Line) -> Line:
     return tuple((text, brighter.get(tag, tag)) for text, tag in cells)
 
 
-def _split_headlines(paragraph: Line) -> Iterator[tuple[Line, Line]]:
-    """Yield splits of a paragraph after a sentence, then after a colon, longest head first."""
-    text = plain_text(paragraph)
-    for mark in (r'[.!?]"?(?=\s)', r"[:;](?=\s)"):
-        for end in reversed([found.end() for found in re.finditer(mark, text)]):
-            if len(text[:end].split()) >= MIN_HEADLINE_WORDS:
-                yield slice_line(paragraph, 0, end), slice_line(paragraph, end + 1, len(text))
+def _locate_choices(lines: list[Line], ends: Sequence[int]) -> Block:
+    """Return a block of choices that stand side by side, given the column at which each ends."""
+    places = [(range(len(lines)), range(start, end)) for start, end in pairwise([0, *ends])]
+    return Block(lines, places)
 
 
 def _join_choices(choices: Sequence[Line]) -> Line:
@@ -256,11 +234,11 @@ def _join_choices(choices: Sequence[Line]) -> Line:
 
 
 def _stack_with_gaps(blocks: Sequence[Block]) -> Block:
-    """Stack the blocks with blank lines around and between them."""
-    spaced = []
+    """Stack the blocks with blank lines between them."""
+    spaced: list[Block] = []
     for block in blocks:
-        spaced += [block] if block.clings else [BLANK_BLOCK, block]
-    return _stack([*spaced, BLANK_BLOCK])
+        spaced += [block] if block.clings or not spaced else [BLANK_BLOCK, block]
+    return _stack(spaced)
 
 
 def _stack(blocks: Sequence[Block]) -> Block:
