@@ -70,7 +70,7 @@ def open_comparison(script: str, lanes: list[str] | None = None) -> SideBySide:
 
     side_by_side = SideBySide(find(script), lanes)
     for name, session in side_by_side.sessions.items():
-        print_warning(session.mask.describe("file"), f"lane {name}")
+        print_warning(session.mask.describe("file"), f'lane "{name}"')
     return side_by_side
 
 

@@ -46,7 +46,8 @@ async def click(d, text, times=1):
 async def test_a_number_key_answers_once_and_then_selects_panes_again():
     async with playing(until=3) as d:
         await d.press("2")
-        assert all(each in d.text() for each in ("Incorrect. If two of p1's", "✗ B", "✓ either"))
+        assert """Incorrect. The answer is "either". If two of p1's""" in d.text()
+        assert "✗ B" in d.text() and "✓ either" in d.text()
         await d.press("3")
         assert "Incorrect" in d.text() and d.app.focused.id == "diagram"
         await d.press("U", "space", "space")

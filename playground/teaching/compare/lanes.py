@@ -62,11 +62,11 @@ class SideBySide:
         names = [lane.name for lane in self.lanes]
         for name in names:
             if names.count(name) > 1:
-                raise BadInput(f"lane {name} appears twice; give each lane a unique name")
+                raise BadInput(f'lane "{name}" appears twice; give each lane a unique name')
         headings = [lane.heading for lane in self.lanes]
         for heading in headings:
             if headings.count(heading) > 1:
-                raise BadInput(f"two lanes are called {heading}; give each lane a unique title")
+                raise BadInput(f'two lanes are called "{heading}"; give each lane a unique title')
         if len(self.lanes) < 2:
             raise BadInput(
                 f"a comparison needs at least two lanes; choose from {', '.join(self._numbers)}"
@@ -247,7 +247,7 @@ class SideBySide:
         """
         for word in re.findall(r"\$(\w+)", line):
             if word not in lane.words:
-                sentence = describe_unknown(f"word of lane {lane.name}", word, lane.words)
+                sentence = describe_unknown(f'word of lane "{lane.name}"', word, lane.words)
                 raise BadInput(sentence, self.file.place(*keys) if keys else None)
         if re.fullmatch(r"\$\w+", line):
             expansion = lane.words[line[1:]]

@@ -15,6 +15,7 @@ from playground.catalog.scenario import Scenario
 from playground.teaching.lecture.place import LecturePlace
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible
+from playground.views.feedback import give_feedback
 
 Script = Scenario | Comparison
 
@@ -83,8 +84,7 @@ def _current_notes(script: Script, done: int, of_part: str) -> Iterator[list[Lin
     step = script.step[done - 1]
     yield parse_paragraphs(Joining(script).collect_notes(done))
     if step.ask:
-        answer = line(("the answer: ", "dim"), (make_visible(step.ask.answer), "good"))
-        yield [*_add_label("the question", step.ask.question), answer]
+        yield [*_add_label("the question", step.ask.question), *give_feedback(step.ask)]
     yield _add_label("in this part", of_part)
     if done >= numbering.last:
         yield _add_label("key idea", script.lesson)

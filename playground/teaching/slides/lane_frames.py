@@ -136,7 +136,7 @@ def _describe_unmet(checked: Sequence[tuple[str, Expectation]]) -> list[str]:
 def _describe_refusals(lanes: SideBySide, row: ComparisonRow) -> Iterator[Paragraph]:
     for lane in lanes.lanes:
         for why in row.views[lane.name].refused:
-            yield Paragraph(line((f"{lane.heading} refused: {why}", "warn")))
+            yield Paragraph(line((f'The lane "{lane.heading}" refused: {why}', "warn")))
 
 
 def _explain_lanes(lanes: SideBySide, standing: Standing) -> list[tuple[Snapshot, Explanation]]:

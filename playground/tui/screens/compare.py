@@ -270,7 +270,7 @@ class Compare(QuizScreen, BorrowingScreen):
             return StoryPage([], text, [line((f"{key} ", "key"), "starts the script.")])
         if narrator.withheld:
             return StoryPage([], text, self._list_unmet() if narrator.left is None else [])
-        prompt = [*filter(None, question_lines(narrator, self.app.size.width - FRAME_COLUMNS))]
+        prompt = question_lines(narrator, self.app.size.width - FRAME_COLUMNS)
         if narrator.open:
             prompt[0] += line((f"  {answer_hint(narrator, key)}", "dim"))
         elif narrator.finished and not narrator.has_more:

@@ -36,6 +36,7 @@ from playground.tui.widgets.lines import FRAME_COLUMNS
 from playground.tui.widgets.narration import Heading, Narration
 from playground.tui.widgets.narration_layout import NarrationText, vote_bar
 from playground.tui.widgets.prose import Prose
+from playground.views.feedback import give_feedback
 
 if TYPE_CHECKING:
     from playground.tui.dialogs import form_screen, vote_form
@@ -150,10 +151,15 @@ class Presenter(BorrowingScreen):
         return NarrationText([line(make_visible(title))])
 
     def add_question(self, lines: list[Line]) -> NarrationText:
-        """Combine the narration with the current question and its votes."""
+        """Combine the narration with the current question and its votes.
+
+        A revealed answer's explanation takes the place of the narration, which has been read.
+        """
         question = self.narrator.question
         if question is None:
             return NarrationText(lines)
+        if self.narrator.answered and question.why:
+            lines = give_feedback(question)
         words = ((text, tag or "strong") for text, tag in style_prose(question.question))
         choices = self._draw_choices(question, with_bars=True)
         barless = self._draw_choices(question, with_bars=False)

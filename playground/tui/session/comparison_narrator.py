@@ -7,7 +7,7 @@ from playground.catalog.course import CoursePlace
 from playground.catalog.scenario import Question
 from playground.teaching.compare.joined_turns import JoinedTurns
 from playground.teaching.compare.lanes import SideBySide
-from playground.text.english import join_words
+from playground.text.english import format_count, join_words
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible
 from playground.tui.session.divergence import CONTRADICTION_LINE, divergence_line
@@ -62,6 +62,11 @@ class ComparisonNarrator(RulesNarrator):
         done = " · ".join(commands) or turn.heading.replace("\n", " · ")
         return line(("in all lanes: ", "dim"), (make_visible(done), "code"))
 
+    def _introduce_lanes(self) -> Line:
+        """List the lanes. Their names are quoted, since they need not be nouns."""
+        names = [f'"{make_visible(name)}"' for name in self._lanes.sessions]
+        return line(f"One script runs in {format_count(len(names), 'lane')}: {join_words(names)}.")
+
     def current_text(self) -> list[Line]:
         """Return the current step's narration or, before the first step, the lanes' names."""
         if reason := self.withheld:
@@ -73,7 +78,7 @@ class ComparisonNarrator(RulesNarrator):
         if self.concluded:
             return conclusion_lines(self._lesson)
         if not done:
-            return [line(make_visible(f"One script runs on {join_words(self._lanes.sessions)}."))]
+            return [self._introduce_lanes()]
         return parse_paragraphs(comparison.step[done - 1].say)
 
     @property

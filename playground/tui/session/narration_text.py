@@ -13,7 +13,7 @@ from playground.catalog.scenario import Question, Scenario
 from playground.session.given import GivenState
 from playground.session.playback.expectations import Expectation
 from playground.text.elision import elide
-from playground.text.markdown import parse_line, parse_paragraphs
+from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, line_width, make_visible, style_prose
 from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
@@ -74,7 +74,7 @@ def question_lines(narrator: Questions, columns: int = MAX_SHORT_LENGTH) -> list
     beside = line(*chain.from_iterable(choices))
     together = [beside] if line_width(beside) <= columns else choices
     asking = line(("? ", "now"), *brighten(style_prose(question.question)))
-    return [_feedback_line(narrator, question), asking, *together]
+    return [*narrator.feedback, asking, *together]
 
 
 def _choice_line(narrator: Questions, question: Question, number: int) -> Line:
@@ -86,15 +86,6 @@ def _choice_line(narrator: Questions, question: Question, number: int) -> Line:
     if number == narrator.picked:
         return line((f"  ✗ {make_visible(choice)}", "bad"))
     return line(("  · ", "dim"), make_visible(choice))
-
-
-def _feedback_line(narrator: Questions, question: Question) -> Line:
-    """Return a line that says whether the user's answer is correct, and explains the right one."""
-    if narrator.picked is None:
-        return parse_line(question.why) if narrator.answered else ()
-    if question.choices[narrator.picked - 1] == question.answer:
-        return line(("Correct. ", "good"), *parse_line(question.why))
-    return line(("Incorrect. ", "bad"), *parse_line(question.why or "✓ marks the answer."))
 
 
 def answer_hint(narrator: Questions, reveal_key: str) -> str:

@@ -11,6 +11,7 @@ from playground.catalog.scenario import Question
 from playground.teaching.lecture.place import LecturePlace, Wave
 from playground.text.styled_text import Line
 from playground.tui.session.answers import record_answer
+from playground.views.feedback import give_feedback
 
 
 class Questions(ABC):
@@ -123,6 +124,15 @@ class Questions(ABC):
     def picked(self) -> int | None:
         """The choice that the user answered with."""
         return self._picked.get(self._question_key)
+
+    @property
+    def feedback(self) -> list[Line]:
+        """The verdict on the user's choice and the explanation, once the answer is revealed."""
+        question = self.question
+        if question is None or not self.answered:
+            return []
+        chosen = None if self.picked is None else question.choices[self.picked - 1]
+        return give_feedback(question, chosen)
 
     def reveal(self) -> bool:
         """Reveal the answer to the open question. Return False if there is none."""

@@ -137,7 +137,7 @@ def test_a_custom_lane_can_join_those_of_another_file(tmp_path: Path) -> None:
     others = ("write_left", "write_right", "read_left", "read_right", "again")
     lines = "".join(f'{word} = ""\n' for word in others)
     path.write_text(BESIDE + lines)
-    with pytest.raises(BadInput, match="word of lane two copies") as caught:
+    with pytest.raises(BadInput, match='word of lane "two copies"') as caught:
         SideBySide(path)
     assert caught.value.place is not None and caught.value.place.file.endswith("cap_tour.toml")
     path.write_text(BESIDE + lines + 'patience = ""\n[lane.end]\nnothing = 1\n')
@@ -245,7 +245,7 @@ def test_an_error_names_its_location(
 def test_unknown_duplicate_and_single_lanes_are_refused(tmp_path: Path) -> None:
     with pytest.raises(BadInput, match="did you mean Paxos"):
         opened(tmp_path, lanes=["2PC", "Paxoss"])
-    with pytest.raises(BadInput, match="lane Paxos appears twice"):
+    with pytest.raises(BadInput, match='lane "Paxos" appears twice'):
         opened(tmp_path, SCRIPT.replace('name = "2PC"', 'name = "Paxos"'))
     with pytest.raises(BadInput, match="needs at least two lanes"):
         opened(tmp_path, lanes=["2PC"])
@@ -280,7 +280,7 @@ def test_a_scenario_is_played_on_other_protocols_as_well() -> None:
     [
         (FAULTS, ["paxos"], "name two protocols to compare"),
         (FAULTS, ["paxos", "paxso"], "did you mean paxos?"),
-        (FAULTS, ["paxos", "paxos"], "lane paxos appears twice"),
+        (FAULTS, ["paxos", "paxos"], 'lane "paxos" appears twice'),
         ("# nothing\n", ["paxos", "om"], "has no commands"),
         (f"{FAULTS}crahs p1\n", ["paxos", "om"], "faults.txt:6: unknown command 'crahs'"),
     ],
