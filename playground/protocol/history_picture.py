@@ -76,15 +76,27 @@ def _double_positions(op: Operation) -> Operation:
 
 
 def _describe_order(order: Sequence[Operation]) -> str:
-    """Describe a linearization of the latest operations on the last key used, if any overlap."""
+    """Describe a linearization of the latest operations on the last key used, if any overlap.
+
+    Overlapping updates get none. The nodes have put them in an order, or kept both, and a history
+    need not show which. So the order that the checker found could contradict what they hold.
+    """
     key = max(order, key=lambda op: op.invoked).key if order else None
     same = [op for op in order if op.key == key]
     if not any(a.concurrent(b) for a, b in pairwise(same[-RECENT:])):
         return ""
     is_shortened = len(same) > RECENT + 1  # "…" is not worth it for one
     shown = same[-RECENT:] if is_shortened else same
+    if any(_races_with_update(op, same) for op in shown):
+        return ""
     listed = ", ".join(f"{op.process} {_format_briefly(op)}" for op in shown)
     return f"possible order: …, {listed}" if is_shortened else f"possible order: {listed}"
+
+
+def _races_with_update(op: Operation, operations: Sequence[Operation]) -> bool:
+    """Check whether an operation is an update that overlaps another."""
+    others = (each for each in operations if each is not op and each.f not in FETCHES)
+    return op.f not in FETCHES and any(op.concurrent(other) for other in others)
 
 
 def _format_with_process(op: Operation) -> str:

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import pickle
+import re
+from random import Random
 
 import pytest
 
@@ -227,16 +229,34 @@ def test_a_ballot_leads_only_while_its_proposer_knows_it():
     assert find_status() == "3 promises"
 
 
-def test_a_read_of_siblings_ends_the_possible_order():
-    def find_note():
-        return drawing_of(session.protocol.pictures[0], session.world).note
+def find_note(session):
+    return text_of(drawing_of(session.protocol.pictures[0], session.world).note)
 
+
+def test_siblings_get_no_possible_order():
     writes = ("ask w1 Put key=x value=A", "ask w2 Put key=x value=B", "finish")
     session = played("dynamo", *writes, setup={"writers": 2})
-    assert find_note().startswith("possible order: ")
+    assert find_note(session) == ""
     session.say("ask w1 Get key=x")
     session.say("finish")
-    assert find_note() == ""
+    assert find_note(session) == ""
+
+
+def test_a_possible_order_ends_with_the_write_that_the_servers_hold():
+    offered = 0
+    for seed in range(30):
+        chance = Random(seed)
+        session = played("abd_mwmr", setup={"servers": 3, "writers": 2, "readers": 1})
+        for request in ("ask w1 Write value=A", "ask w2 Write value=B", "ask r1 Read"):
+            session.say(request)
+            for _ in range(chance.randrange(20)):
+                if names := sorted(flight.name for flight in session.state.flights.values()):
+                    session.say(f"deliver {chance.choice(names)}")
+        session.say("finish")
+        if written := re.findall(r"write (\w)", find_note(session)):
+            offered += 1
+            assert {session.world.nodes[pid].v for pid in ("S1", "S2", "S3")} == {written[-1]}
+    assert offered
 
 
 def check_violation(session, log):
