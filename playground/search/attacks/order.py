@@ -17,6 +17,7 @@ from playground.core import CannotStep, Corrupt
 from playground.protocol import Event, Pid
 from playground.search.attacks.forger import Forger, is_invented
 from playground.search.attacks.lookahead import Sequel, is_foreseeable, run_on
+from playground.search.attacks.rows import Draft
 from playground.search.attacks.trials import Attack, Harmless, Outcome
 from playground.search.attacks.variants import interleave
 from playground.session.long_run import Slices
@@ -67,6 +68,7 @@ class AttackOrder:
         self._usual = usual
         self._declared = declared
         self._honest: Sequel | None = None
+        self._sequels: dict[tuple[Draft, int], Sequel] = {}  # by attack and length of the run
         self._known = _name_alarms(forger.state)  # violated without a forgery
 
     def classify(self, attack: Attack) -> Harm:
@@ -134,7 +136,7 @@ class AttackOrder:
         for attack in _take_kinds_in_turn(attacks):
             assert attack.trial
             start = attack.trial.after
-            sequel = yield from run_on(self._forger.session, start, SHORT_RUN, self._known)
+            sequel = yield from self._run_after(attack.draft, start, SHORT_RUN)
             if label := self._find_new_alarm(sequel):
                 return attack._replace(violates_later=label)
             weight = TOLERATED_WEIGHT if self._is_tolerated(attack) else 1
@@ -142,6 +144,13 @@ class AttackOrder:
             if left <= 0:
                 break
         return None
+
+    def _run_after(self, draft: Draft, start: State, limit: int) -> Slices[Sequel]:
+        """Run on after an attack, but only once, since a part of the list may be sorted again."""
+        if (draft, limit) not in self._sequels:
+            session = self._forger.session
+            self._sequels[draft, limit] = yield from run_on(session, start, limit, self._known)
+        return self._sequels[draft, limit]
 
     def _find_new_alarm(self, sequel: Sequel) -> str:
         alarms = sequel.end.list_alarms()
@@ -152,7 +161,7 @@ class AttackOrder:
         if not (attack.trial and attack.outcome and self._honest):
             return attack
         start = attack.trial.after
-        sequel = yield from run_on(self._forger.session, start, LONG_RUN, self._known)
+        sequel = yield from self._run_after(attack.draft, start, LONG_RUN)
         if label := self._find_new_alarm(sequel):
             return attack._replace(violates_later=label)
         if _name_alarms(sequel.end) != _name_alarms(self._forger.state):
