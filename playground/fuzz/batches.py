@@ -27,7 +27,6 @@ from playground.model_checker.exhaustive.coverage import LineTracer
 from playground.model_checker.walks.campaign import Batch, Poll, Report, run_within
 from playground.model_checker.walks.tally import Failure, Tally
 from playground.search.cluster import make_loader
-from playground.search.counterexample import copy_session
 from playground.search.snapshot import SessionSnapshot
 from playground.session.session import Session
 from playground.text.errors import BadInput
@@ -41,7 +40,7 @@ def fuzzer_for(session: Session, scope: Scope) -> Fuzzer:
     stall call handlers too, so they are traced as well as the runs.
     """
     lines = LineTracer(session.world.nodes.values())
-    plan = lines.trace(make_plan, copy_session(session), scope)  # a copy has no cached runs
+    plan = lines.trace(make_plan, session.fork(), scope)  # a copy has no cached runs
     plan = replace(plan, forgeries=cache(partial(lines.trace, plan.forgeries)))
     fuzzer = Fuzzer(plan, partial(lines.trace, confirm_stall, session))
     fuzzer.meter.lines = lines

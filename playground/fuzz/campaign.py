@@ -18,7 +18,6 @@ from playground.fuzz.workers import open_workers
 from playground.model_checker.alarm import Alarm
 from playground.model_checker.walks.campaign import Budget, Campaign, Status
 from playground.model_checker.walks.tally import Effort
-from playground.search.counterexample import copy_session
 from playground.search.failing_run import FailingRun
 from playground.search.find import convert_errors
 from playground.search.outcome import is_large
@@ -47,7 +46,7 @@ def fuzz(
     """Look for a bug from the present state, which does not change.  Raises BadInput, and its
     subclass FailingRun if a handler raises an exception. `load` adds a timed run to the short runs
     of a program."""
-    start = copy_session(session)
+    start = session.fork()
     if session.world.cuts:  # runs make their own partitions, and goals need this one to end
         start.history.do(Heal())
     if not is_program(session.protocol.name):
@@ -108,7 +107,7 @@ def _fuzz_protocol(
 ) -> FuzzResult:
     """Run one campaign from `start`, which is `session` after any partition has healed."""
     healing = (Heal(),) if session.world.cuts else ()
-    with convert_errors(copy_session(session), healing), pause_gc():
+    with convert_errors(session.fork(), healing), pause_gc():
         sampler, campaign, problems = _sample_protocol(start, scope, budget, progress)
         with sampler.fuzzer.meter.lines.monitor():
             found = campaign.conclude()
@@ -121,7 +120,7 @@ def _fuzz_protocol(
     fuzzer = sampler.fuzzer
     reach = campaign.tally.reach
     return FuzzResult(
-        session=copy_session(session),
+        session=session.fork(),
         violation=found,
         stopped=None if found else campaign.stopped or "steps",
         seed=scope.seed,

@@ -34,7 +34,6 @@ from playground.protocol import Clash, Property
 from playground.protocol.properties import Excuse
 from playground.search import verdicts
 from playground.search.counterexample import (
-    copy_session,
     hint_at_recovery,
     narrate_steps,
     replay_actions,
@@ -190,7 +189,7 @@ def declare_excuse(goal: Property, excuse: Excuse) -> str:
 def confirm_stall(session: Session, stall: Stall) -> StallKind | None:
     """Check whether the live schedule also misses the goal, and whether it ends in a dead end."""
     first = session.state.step
-    session = copy_session(session)
+    session = session.fork()
     replay_actions(session, stall.faulty)
     live = run_live(session, stall)
     # A crash bound may depend on the state, so even these steps without faults can exceed it.
@@ -327,7 +326,7 @@ def _confirm_violation(
     session: Session, name: str, actions: tuple[Action, ...], minimal: bool
 ) -> Finding:
     """Replay a run that violates this property. Raises SearchError if the replay does not."""
-    session = copy_session(session)
+    session = session.fork()
     steps = replay_actions(session, actions)
     broken = next((b for b in session.state.broken if b.property == name), None)
     if broken is None:
@@ -341,12 +340,12 @@ def _confirm_violation(
 
 def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Finding | None:
     """Replay a stall, or return None if the live schedule reaches its goal."""
-    session = copy_session(session)
+    session = session.fork()
     steps = replay_actions(session, stall.faulty)
-    after_faults = copy_session(session)
+    after_faults = session.fork()
     # `stall.requests` are rounds of new requests. A trial with all of them rules out that one was
     # merely lost. The counterexample then keeps only the first round, since it reads better.
-    if run_live(copy_session(session), stall) is None:
+    if run_live(session.fork(), stall) is None:
         return None
     live = run_live(session, stall._replace(requests=stall.requests[:1]))
     if live is None:

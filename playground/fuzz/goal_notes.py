@@ -28,7 +28,7 @@ from playground.model_checker.walks.runner import Run
 from playground.model_checker.walks.safety import Checker
 from playground.model_checker.walks.tally import Failure, Suspect
 from playground.protocol import Clash, Property
-from playground.search.counterexample import copy_session, replay_actions
+from playground.search.counterexample import replay_actions
 from playground.search.folding import Counterexample, ScriptLine, fold_run
 from playground.search.sentences import Sentence
 from playground.session.blame import ACQUITTALS
@@ -197,7 +197,7 @@ def _confirm(
     if stuck is None:
         return None
     session, ending = stuck
-    sequel = LiveContinuation(copy_session(session), hang.goal)
+    sequel = LiveContinuation(session.fork(), hang.goal)
     if not any(sequel.advance(requests) for requests in rounds):
         return None
     verdict = hang.goal(session.world)
@@ -210,7 +210,7 @@ def _replay_hang(
     start: Session, goal: Property, actions: tuple[Action, ...]
 ) -> tuple[Session, tuple[ScriptLine, ...]] | None:
     """Replay a run and let it settle. Return None if it reaches the goal, or a fair run would."""
-    session = copy_session(start)
+    session = start.fork()
     steps = replay_actions(session, actions)
     live = LiveContinuation(session, goal)
     # `advance` returns whether the live schedule reaches the goal.

@@ -26,7 +26,7 @@ from playground.fuzz.runs.shrinker import Shrinker
 from playground.model_checker.errors import SearchError, Stopped
 from playground.model_checker.walks.tally import Failure
 from playground.protocol import Property
-from playground.search.counterexample import copy_session, replay_actions
+from playground.search.counterexample import replay_actions
 from playground.session.session import Session
 from playground.session.verdicts import Blame
 
@@ -107,7 +107,7 @@ def shrink_hang(fuzzer: Fuzzer, failure: Failure, accept: Callable[[Hang], bool]
 def _build_finding(
     session: Session, goal: Property, trace: tuple[Action, ...], minimal: bool
 ) -> Finding:
-    session = copy_session(session)
+    session = session.fork()
     first = session.state.step
     replay_actions(session, trace)
     breaches = [o.breach for o in session.state.outside if o.breach.assumption in goal.needs]

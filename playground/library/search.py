@@ -35,7 +35,7 @@ from playground.model_checker.faults import Faults
 from playground.model_checker.result import NO_PROPERTIES_WARNING, Bounds, Progress, Result
 from playground.portfolio.check import check_protocol
 from playground.protocol import Map, Nodes, Property
-from playground.search.counterexample import copy_session, replay_actions
+from playground.search.counterexample import replay_actions
 from playground.search.options import GIVEN_INPUTS, SearchOptions
 from playground.search.outcome import SearchOutcome
 from playground.search.save_run import check_destination, save_counterexample
@@ -337,7 +337,7 @@ def _save(
         raise BadSearch("a saved run names its protocol; search the protocol instead of a world")
     with _unify_errors():
         session = Session(extend_protocol(protocol, (broken.property,)), setup)
-        end = copy_session(session)
+        end = session.fork()
         replay_actions(end, broken.trace)
         is_bug = any(b.property == broken.property.name for b in bugs(end.state, end.properties))
         blamed = Blame(is_bug, given=session.world.rules.given)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from copy import copy
 
 from playground.catalog.changes import runs_change
 from playground.core import (
@@ -35,15 +34,6 @@ from playground.views.narration import narrate
 
 MESSAGE_VERBS: dict[type, Verb] = {Deliver: "deliver", Drop: "drop", Duplicate: "duplicate"}
 """The verb of the session action for each core action on a message in flight."""
-
-
-def copy_session(session: Session) -> Session:
-    """Return a copy of a session that can move without affecting it."""
-    other = copy(session)
-    other.history = session.history.alone()
-    other.listeners = []
-    other.transcript = [*session.transcript]
-    return other
 
 
 def hint_at_recovery(world: World, actions: Iterable[object]) -> Iterator[str]:

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from playground.catalog.scenario import Scenario
 from playground.core import Action
 from playground.model_checker.errors import Raised
-from playground.search.counterexample import copy_session, replay_actions, spell_action
+from playground.search.counterexample import replay_actions, spell_action
 from playground.search.folding import fold_run
 from playground.search.saved_scenario import build_scenario
 from playground.session.session import Session
@@ -24,7 +24,7 @@ class FailingRun(BadInput):
     def __init__(self, session: Session, raised: Raised, first: Iterable[Action] = ()) -> None:
         super().__init__(f"{session.protocol.name}: {raised}")
         *actions, last = *first, *raised.actions
-        replayed = copy_session(session)
+        replayed = session.fork()
         replay_actions(replayed, actions)
         self.run = fold_run(replayed, session.state.step, None)
         self.trace = (*self.run.trace, spell_action(self.run.session, last))

@@ -31,7 +31,7 @@ from playground.core import Action, CannotStep, Crash, Elapse, Fire, Tick
 from playground.model_checker.traces.replay import Actions
 from playground.model_checker.traces.simplify import make_crashes_plain
 from playground.protocol import Property
-from playground.search.counterexample import copy_session, replay_actions, trace_lines
+from playground.search.counterexample import replay_actions, trace_lines
 from playground.search.straighten import MIN_FOLDED_STEPS, pad, straighten
 from playground.session.events import StepRecord
 from playground.session.schedule import FairSchedule
@@ -202,7 +202,7 @@ def fold_run(
 
     `ending` are the commands of its last steps, which stay as they are.
     """
-    run = _Run(copy_session(session), first, failed, ending)
+    run = _Run(session.fork(), first, failed, ending)
     if may_reorder and not is_program(session.protocol.name):  # each new order starts processes
         run = run.simplify()
     commands = run.count_commands() if may_pad else 0
@@ -286,9 +286,9 @@ class _Run:
 
     def _rewind(self) -> Session:
         """Return a session of its own at step `first`."""
-        session = copy_session(self.session)
+        session = self.session.fork()
         session.history.go(self.first)
-        return copy_session(session)  # a copy has no steps beyond its current one
+        return session.fork()  # a copy has no steps beyond its current one
 
     def _rewrite(self, actions: Actions) -> _Run | None:
         """Return the run with another body, or None unless that differs and fails in the same way:

@@ -14,7 +14,7 @@ from playground.model_checker.exhaustive.coverage import Line, find_idle_handler
 from playground.model_checker.packed.space import LARGE_CLUSTER
 from playground.model_checker.result import Result, Violation
 from playground.search.auto_report import AutoReport
-from playground.search.counterexample import copy_session, replay_actions
+from playground.search.counterexample import replay_actions
 from playground.search.folding import Counterexample, fold_run
 from playground.search.idle_options import list_idle_options
 from playground.search.options import SearchOptions
@@ -86,7 +86,7 @@ class SearchOutcome:
 
     def replay(self) -> Session:
         """Return a session of its own at the end of the run."""
-        session = copy_session(self.session)
+        session = self.session.fork()
         replay_actions(session, self.actions)
         return session
 

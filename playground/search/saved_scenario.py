@@ -11,7 +11,7 @@ from typing import Any
 from playground.catalog.scenario import Scenario, ScenarioStep
 from playground.protocol import Output
 from playground.protocol.roles import variables
-from playground.search.counterexample import copy_session, trace_lines
+from playground.search.counterexample import trace_lines
 from playground.search.folding import Counterexample
 from playground.session.events import StepRecord
 from playground.session.playback.outside import BreachDescriptions
@@ -33,7 +33,7 @@ def build_scenario(found: Counterexample, title: str, lesson: str) -> Scenario:
     start = [ScenarioStep(say="The events before the search.", do=before)] if before else []
     script = _narrate_script(found)
     end = _expect_verdicts(found)
-    earlier = copy_session(found.session)
+    earlier = found.session.fork()
     for fact in found.explanation.facts if found.explanation else ():
         earlier.history.go(fact.step)
         expected = _expect_fact(earlier, fact)

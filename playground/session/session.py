@@ -5,6 +5,7 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
+from copy import copy
 from typing import Any, assert_never
 
 from playground.catalog.catalog import ProtocolFile
@@ -123,6 +124,14 @@ class Session:
         if self._resolver.pids != self.world.rules.pids:
             self._resolver = Resolver(self.protocol, self.world)
         return self._resolver
+
+    def fork(self) -> Session:
+        """Return a copy that can move and take steps without affecting this one or its journal."""
+        other = copy(self)
+        other.history = self.history.alone()
+        other.listeners = []
+        other.transcript = [*self.transcript]
+        return other
 
     def say(self, line: str) -> range:
         """Parse and execute one line of the notation."""

@@ -58,7 +58,7 @@ from playground.why.races.ranking import Clues
 from playground.why.races.search import find_race
 from playground.why.replay import MAX_REPLAYED_STEPS, OutOfSteps, Replayer, Rerun
 from playground.why.replies import find_replies
-from playground.why.run import Move, RecordedRun, copy_session, read_run
+from playground.why.run import Move, RecordedRun, read_run
 from playground.why.stall import explain_stall
 
 MAX_STEPS = 10_000
@@ -289,7 +289,7 @@ def _explain_earlier(session: Session, wanted: str | None) -> _Work[Explanation 
     if not goals or session.state.step > MAX_STEPS:
         return None
     run = yield from read_run(session, session.state.step)
-    past = copy_session(session)
+    past = session.fork()
     states = {step: result.state for step, result in past.history.walk(1, run.last.step)}
     unreached = {step for step, state in states.items() if not goals.issubset(state.goals)}
     for step in (yield from _list_possible_blocks(run, unreached)):

@@ -13,7 +13,6 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from copy import copy
 from typing import NamedTuple
 
 from playground.core import CannotStep, Crash, Deliver, Envelope, World
@@ -166,15 +165,6 @@ def trace_causes(steps: Sequence[Move | ReplayedStep]) -> list[int]:
         sent_keys = range(step.before.keys, step.result.state.keys)
         cause_by_key |= dict.fromkeys(sent_keys, cause)
     return causes
-
-
-def copy_session(session: Session) -> Session:
-    """Return a session that can move and take steps without affecting this one or its journal."""
-    other = copy(session)
-    other.history = session.history.alone()
-    other.listeners = []
-    other.transcript = []
-    return other
 
 
 def read_run(session: Session, last: int) -> Slices[RecordedRun]:

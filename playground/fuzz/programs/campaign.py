@@ -34,7 +34,6 @@ from playground.maelstrom.timed.schedule import (
 )
 from playground.model_checker.walks.campaign import Budget, Campaign, Status
 from playground.model_checker.walks.tally import Effort
-from playground.search.counterexample import copy_session
 from playground.session.session import Session
 from playground.text.errors import BadInput
 
@@ -87,7 +86,7 @@ def _move_to_real_time(subject: Subject) -> Subject:
         )
     subject.program.stop()
     session = Session(session.protocol, {**session.setup, "real_time": True}, world.rules.model)
-    return Subject(session, copy_session(session), subject.scope)
+    return Subject(session, session.fork(), subject.scope)
 
 
 def _list_notes(subject: Subject) -> Iterator[str]:
@@ -116,7 +115,7 @@ class _ProgramCampaign:
         self._nodes = [node.pid for node in subject.start.world.all(Node)]
         self._model = subject.start.world.rules.model
         self._result = FuzzResult(
-            session=copy_session(subject.session),
+            session=subject.session.fork(),
             violation=None,
             stopped=None,
             seed=subject.seed,

@@ -24,7 +24,7 @@ from playground.maelstrom.settling import Abandoned
 from playground.model_checker.errors import Stopped
 from playground.model_checker.traces.replay import Actions
 from playground.model_checker.walks.campaign import Poll
-from playground.search.counterexample import copy_session, replay_actions
+from playground.search.counterexample import replay_actions
 from playground.search.folding import ScriptLine
 from playground.session.session import Session
 from playground.session.verdicts import Blame, blame
@@ -144,7 +144,7 @@ class ProgramReduction:
         failure = self._failure
         subject = self._subject
         self._verify()
-        session = copy_session(subject.start)
+        session = subject.start.fork()
         replay_actions(session, failure.actions)
         settling_steps = self._finish(session)
         ending = ScriptLine("finish", settling_steps, FINISH_NARRATION)

@@ -15,7 +15,6 @@ from playground.catalog import protocol_index, scenario, scenarios
 from playground.catalog.given_settings import flatten_setup
 from playground.catalog.program_names import is_program
 from playground.catalog.scenario import Scenario, ScenarioFile
-from playground.search.counterexample import copy_session
 from playground.session.branch import Branch
 from playground.session.session import Session
 from playground.teaching.grading.challenge import Task
@@ -137,7 +136,7 @@ class Attempt:
             return ""
         if not task.grade_session(session).unfinished:  # it is solved, or has broken a rule
             return ""
-        trial = copy_session(session)
+        trial = session.fork()
         try:
             for command in map(parse, typed.splitlines()):
                 trial.do(_limit_run(command))

@@ -30,7 +30,7 @@ from playground.text.errors import BadInput
 from playground.why.change import Flip
 from playground.why.facts import Variable, list_changes
 from playground.why.replay import Rerun
-from playground.why.run import Move, ReplayedStep, copy_session
+from playground.why.run import Move, ReplayedStep
 
 
 class Effect(NamedTuple):
@@ -158,7 +158,7 @@ class OtherOrder(NamedTuple):
         """Return the replay as commands, or None unless a session that runs them ends alike."""
         steps = self._list_shown(end)
         script = Script(steps[0].before.step, tuple(_spell_steps(steps)))
-        other = copy_session(session)
+        other = session.fork()
         other.history.go(script.first)
         try:
             for command in script.commands:
