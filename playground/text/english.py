@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 
 from playground.nouns import add_article as add_article  # defined where the core can use them
@@ -14,6 +15,12 @@ def join_words(words: Iterable[str], conjunction: str = "and") -> str:
     if len(listed) < 2:
         return listed[0] if listed else ""
     return f"{', '.join(listed[:-1])} {conjunction} {listed[-1]}"
+
+
+def list_words(text: str) -> frozenset[str]:
+    """Return the words of a text, each also without a plural "s"."""
+    words = re.findall(r"\w+", text)
+    return frozenset([*words, *(word.removesuffix("s") for word in words)])
 
 
 def add_full_stop(title: str) -> str:

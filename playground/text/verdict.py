@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from typing import Literal, NamedTuple
 
-from playground.text.english import add_full_stop, capitalise, join_words
+from playground.text.english import add_full_stop, capitalise, join_words, list_words
 
 Word = Literal[
     "violated",  # a run breaks a safety property
@@ -47,6 +47,11 @@ _MISSES: dict[Word, str] = {
     "open": " not reached yet",
 }
 """What follows the name of a goal that does not hold."""
+
+
+def mentions_stuck(narration: str) -> bool:
+    """Check whether narration is probably about a goal that is stuck."""
+    return not list_words(narration.lower()).isdisjoint({*STUCK, "block", "deadlock"})
 
 
 class Verdict(NamedTuple):

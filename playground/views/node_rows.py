@@ -223,3 +223,8 @@ def constant_rows(node: Role) -> list[VariableRow]:
     others = {"pid", *node.variables(), *node.layers, *node.__hidden__}
     names = [f.name for f in fields(node) if f.name not in others]
     return [VariableRow(name, format_short(getattr(node, name)), False) for name in names]
+
+
+def spell_none(value: str) -> str:
+    """Return a value for an audience, to whom the sign for None would mean nothing."""
+    return "(none)" if value == describe(None) else value

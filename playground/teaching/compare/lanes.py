@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
@@ -29,6 +30,7 @@ from playground.teaching.compare.summaries import (
     LaneSummary,
     summarize,
 )
+from playground.text.commands import Command, CutCommand
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.grammar import parse
 
@@ -76,6 +78,23 @@ class SideBySide:
     def titled(self) -> dict[str, Session]:
         """The sessions by what slides call their lanes."""
         return {lane.heading: self.sessions[lane.name] for lane in self.lanes}
+
+    @cached_property
+    def scripted(self) -> dict[str, list[Command]]:
+        """The commands of the whole script in each lane."""
+        written = [line for step in self.comparison.step for line in step.do]
+        return {
+            lane.name: [parse(each) for line in written for each in self._expand_line(lane, line)]
+            for lane in self.lanes
+        }
+
+    def has_partition(self, turns: int | None = None) -> bool:
+        """Check whether the script has a partition, or one of the first `turns` has left one."""
+        commands = (command for own in self.scripted.values() for command in own)
+        if any(isinstance(each, CutCommand) and each.groups for each in commands):
+            return True
+        views = (view for row in self.rows[:turns] for view in row.views.values())
+        return any(len(view.partition_status.sides) > 1 for view in views)
 
     @property
     def total(self) -> int:

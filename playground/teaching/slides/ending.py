@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from playground.teaching.slides.diagram.summary import list_words
 from playground.teaching.slides.figure_page import divide_text, make_figure_page
 from playground.teaching.slides.frames import Frame
 from playground.teaching.slides.lane_shots import shoot_last_lanes
@@ -12,6 +11,7 @@ from playground.teaching.slides.narration_blocks import read_narration
 from playground.teaching.slides.page import Page, Paragraph
 from playground.teaching.slides.shots import Shot, shoot
 from playground.teaching.slides.text_page import make_text_pages
+from playground.text.english import list_words
 
 
 def make_ending(title: str, last: Frame, conclusion: str) -> list[Page]:

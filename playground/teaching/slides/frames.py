@@ -18,10 +18,10 @@ from playground.catalog.scenario import FigureName, Question, Scenario, Scenario
 from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
+from playground.teaching.compare.overview.standing import Standing
 from playground.teaching.grading.challenge import Task
 from playground.teaching.grading.par import find_par
 from playground.teaching.slides.challenge_text import describe_goal, describe_moves
-from playground.teaching.slides.lane_standing import Standing
 from playground.teaching.slides.narration import parse_narration
 from playground.teaching.slides.narration_blocks import read_narration
 from playground.teaching.slides.snapshots import Recorder, ScriptStep, Snapshot
@@ -38,6 +38,19 @@ MAX_UNNARRATED_STEPS = 300
 """The most steps of a script without any narration, each of which gets a slide."""
 
 
+class LaneChoice(NamedTuple):
+    """What a step of a comparison asks to see.
+
+    is_chosen      its `figure` names the overview
+    has_own_lanes  it chooses its `lanes`, rather than only naming them in its narration
+    twins          the two lanes that it is about, if the script has called them indistinguishable
+    """
+
+    is_chosen: bool = False
+    has_own_lanes: bool = False
+    twins: Sequence[int] = ()
+
+
 class Frame(NamedTuple):
     """A narrated step.
 
@@ -45,7 +58,7 @@ class Frame(NamedTuple):
     done      the same, as the number of the script's tables that have been played
     runs      one for a scenario, and one for each lane of a comparison
     featured  the indexes of those that get `figures` of their own
-    standing  how the lanes of a comparison stand
+    standing  how the lanes of a comparison stand, and `choice` which of them the step asks to see
     unmet     the expectations that failed since the previous frame
     notes     the private notes of the steps since the previous frame
     failures  at the end of a lesson, the explanation of each run that has failed
@@ -62,6 +75,7 @@ class Frame(NamedTuple):
     featured: Sequence[int] = (0,)
     figures: Sequence[FigureName] = ()
     standing: Standing | None = None
+    choice: LaneChoice = LaneChoice()
     unmet: Sequence[str] = ()
     notes: Sequence[Line] = ()
     failures: Sequence[tuple[Snapshot, Explanation]] = ()

@@ -2,8 +2,8 @@
 
 A protocol's author words these freely, with `label_as` and `__pane__`, so they exist only as text.
 A label is the name of its event and then *parts*, as in "Vote term 7 · granted". What is read here
-only decides what a slide has room for, and never what it claims about a run. `elide_counts` and
-`spell_none` also reword a value for an audience.
+only decides what a slide has room for, and never what it claims about a run. `elide_counts` also
+rewords a value for an audience.
 
 There are four tests for saying little, two of a variable's value and two of a label's part:
 
@@ -75,7 +75,3 @@ def repeats(row: VariableRow, texts: Iterable[str]) -> bool:
 def elide_counts(listing: str) -> str:
     """Turn the shortened list "+6 A B" into "… A B", since an audience would read a sum."""
     return _OMITTED_COUNT.sub("…", listing)
-
-
-def spell_none(value: str) -> str:
-    return "(none)" if value == NO_VALUE else value

@@ -15,9 +15,9 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 from typing import NamedTuple
 
+from playground.teaching.compare.overview.chips import Chip
+from playground.teaching.compare.overview.rows import SideBox
 from playground.teaching.slides.geometry import trace_box, trace_circle, trace_line
-from playground.teaching.slides.lane_chips import Chip
-from playground.teaching.slides.lane_rows import SideBox
 from playground.teaching.slides.prose import LINE_SPACING, abridge, measure, shorten
 from playground.teaching.slides.slide import MIN_SIZE, Element, Figure, Shape, Text
 from playground.text.styled_text import Line, line

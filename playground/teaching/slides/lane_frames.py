@@ -8,16 +8,19 @@ the script argues that a node cannot tell their runs apart.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 
 from playground.catalog.comparison import ComparisonStep
 from playground.catalog.parts import Until
 from playground.catalog.scenario import ScenarioStep
 from playground.session.playback.expectations import Expectation
 from playground.teaching.compare.lanes import SideBySide
-from playground.teaching.compare.summaries import ComparisonRow, LaneSummary, summarize
+from playground.teaching.compare.overview.recorder import take_standing
+from playground.teaching.compare.overview.standing import Standing
+from playground.teaching.compare.summaries import ComparisonRow
 from playground.teaching.slides.frames import (
     Frame,
+    LaneChoice,
     choose_steps,
     collect_notes,
     describe_commands,
@@ -27,8 +30,6 @@ from playground.teaching.slides.frames import (
     join_paragraphs,
     list_figures,
 )
-from playground.teaching.slides.lane_marks import COST_NOUNS
-from playground.teaching.slides.lane_standing import LaneRun, LaneStanding, Standing
 from playground.teaching.slides.narration_blocks import read_narration
 from playground.teaching.slides.page import Paragraph
 from playground.teaching.slides.snapshots import Recorder, Snapshot
@@ -78,19 +79,17 @@ class _ComparisonRecorder:
         self._hues = recorders[0].hues  # which all share
         self._shown = shown
         self._standing: Standing | None = None
-        self._fields: Sequence[str] | None = None
+        self._twins: Sequence[int] = ()
 
     def choose_fields(self, fields: Sequence[str] | None) -> None:
         """Show these fields from now on. None keeps the earlier choice."""
-        if fields is not None:
-            self._fields = fields
         for recorder in self._recorders.values():
             recorder.choose_fields(fields)
 
     def take_start(self) -> Frame:
         runs = [recorder.take(ScenarioStep(), {}) for recorder in self._recorders.values()]
-        summaries = {name: summarize(session) for name, session in self._lanes.sessions.items()}
-        return Frame("", 0, [], None, runs, (), standing=_take_standing(runs, summaries, None))
+        standing = take_standing(self._lanes, self._hues, None, 0)
+        return Frame("", 0, [], None, runs, (), standing=standing)
 
     def take(self, row: ComparisonRow, unmet: Sequence[str]) -> Frame:
         """Return the frame of the step that has just been played."""
@@ -103,15 +102,9 @@ class _ComparisonRecorder:
         ]
         step = lanes.comparison.complete_figure(step)
         featured = _choose_lanes(step, runs)
-        twins = _find_twins(step, featured, len(runs), self._standing)
-        self._standing = _take_standing(runs, row.views, self._standing)._replace(
-            names_nodes=_names_nodes(step, runs),
-            twins=twins,
-            fields=self._fields,
-            costs=_list_costs(step),
-            is_chosen=step.shows_overview,
-            has_own_lanes=step.lanes is not None,
-        )
+        self._twins = _find_twins(step, featured, len(runs), self._twins)
+        self._standing = take_standing(lanes, self._hues, self._standing, row.number, is_last)
+        is_end = is_last and lanes.over
         narration = read_narration(step.say, self._hues)
         return Frame(
             lanes.place,
@@ -119,12 +112,13 @@ class _ComparisonRecorder:
             [*(narration or describe_commands(step)), *_describe_refusals(lanes, row)],
             step.ask,
             runs,
-            featured=twins or featured,
+            featured=self._twins or featured,
             figures=list_figures(step),
             standing=self._standing,
+            choice=LaneChoice(step.shows_overview, step.lanes is not None, self._twins),
             unmet=unmet,
             notes=collect_notes(lanes.comparison.step, self._shown, row.number),
-            failures=_explain_lanes(lanes, self._standing) if is_last and lanes.over else (),
+            failures=_explain_lanes(lanes, runs, self._standing) if is_end else (),
             said=join_paragraphs(narration),
         )
 
@@ -139,59 +133,19 @@ def _describe_refusals(lanes: SideBySide, row: ComparisonRow) -> Iterator[Paragr
             yield Paragraph(line((f'The lane "{lane.heading}" refused: {why}', "warn")))
 
 
-def _explain_lanes(lanes: SideBySide, standing: Standing) -> list[tuple[Snapshot, Explanation]]:
+def _explain_lanes(
+    lanes: SideBySide, runs: Sequence[Snapshot], standing: Standing
+) -> list[tuple[Snapshot, Explanation]]:
     """Return the explanation of each lane that has failed, with its snapshot."""
     preferred = CAP_CONSISTENCY if standing.is_about_cap else ""
     failures: list[tuple[Snapshot, Explanation]] = []
-    for each, lane in zip(standing.lanes, lanes.lanes, strict=True):
-        failures += explain_expected(each.run, lanes.list_expectations(lane), preferred)
+    for run, lane in zip(runs, lanes.lanes, strict=True):
+        failures += explain_expected(run, lanes.list_expectations(lane), preferred)
     return failures
 
 
-def _take_standing(
-    runs: Sequence[Snapshot], summaries: Mapping[str, LaneSummary], previous: Standing | None
-) -> Standing:
-    """Return the standing of all lanes after a step.
-
-    A step without requests or outputs keeps showing those of the last that had any. One in which no
-    lane moves, and which checks no field, keeps the fields of the step before.
-    """
-    lanes = []
-    for number, run in enumerate(runs):
-        earlier = previous.lanes[number] if previous else None
-        lanes.append(_update_lane(earlier, run, summaries[run.name]))
-    if any(lane.has_clients_news for lane in lanes):
-        lanes = [lane._replace(since=lane.start.step) for lane in lanes]
-    checked = [*dict.fromkeys(name for run in runs for name in run.fields)]
-    is_still = all(run.state is run.before for run in runs)
-    if previous and is_still and not checked:  # it only comments on the step before
-        checked = [*previous.checked]
-    return Standing(lanes, previous, checked=checked)
-
-
-def _update_lane(earlier: LaneStanding | None, run: Snapshot, summary: LaneSummary) -> LaneStanding:
-    if earlier and earlier.run.track is run.track:
-        return earlier._replace(run=run, summary=summary)
-    # The script has begun, or gone back and taken another path.
-    return LaneStanding(run, LaneRun(run.session, run.track), summary, run.track.start.step)
-
-
-def _list_costs(step: ComparisonStep) -> list[str]:
-    """Return the measures of cost that a step checks. One without narration counts messages."""
-    checked = {key for table in step.expect.values() for key in table}
-    measures = [measure for measure in COST_NOUNS if measure in checked]
-    return measures if measures or step.say.strip() or step.ask else ["total"]
-
-
-def _names_nodes(step: ComparisonStep, runs: Sequence[Snapshot]) -> bool:
-    """Check whether a step's words, or without any its commands, name a node."""
-    text = f"{step.say} {step.ask.question} {step.ask.why}" if step.ask else step.say
-    words = set(re.findall(r"\w+", text or " ".join(step.do)))
-    return any(not words.isdisjoint(run.state.world.rules.pids) for run in runs)
-
-
 def _find_twins(
-    step: ComparisonStep, featured: Sequence[int], count: int, previous: Standing | None
+    step: ComparisonStep, featured: Sequence[int], count: int, previous: Sequence[int]
 ) -> Sequence[int]:
     """Return the two lanes of a step if they are twins, or else ().
 
@@ -201,7 +155,7 @@ def _find_twins(
     is_about_both = count == 2 and step.lanes is None
     pair = [0, 1] if is_about_both else featured
     words = " ".join(f"{step.say} {step.ask.why if step.ask else ''}".split())
-    goes_on = previous is not None and {*pair} == {*previous.twins}
+    goes_on = {*pair} == {*previous}
     return pair if len(pair) == 2 and (goes_on or _SAMENESS.search(words)) else ()
 
 

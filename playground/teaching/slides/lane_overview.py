@@ -15,9 +15,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
+from playground.teaching.compare.overview.rows import LaneRow
 from playground.teaching.slides.geometry import trace_zigzag
 from playground.teaching.slides.lane_boxes import PADDING, Area, PlacedBox, draw_boxes
-from playground.teaching.slides.lane_rows import LaneRow
 from playground.teaching.slides.prose import Row, abridge, measure, shorten
 from playground.teaching.slides.slide import (
     MARGIN,

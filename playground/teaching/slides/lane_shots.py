@@ -5,8 +5,8 @@ that is yet to be drawn. The *featured* lanes, which the step chooses or names, 
 side by side if they fit. *Twins* are two lanes that a node cannot tell apart, and are shown as
 whole runs. While `asking`, a question is open, and no figure may give its answer away.
 
-A step may choose figures by name (`frame.figures`), choose the overview (`is_chosen`), and choose
-lanes with its key `lanes` (`has_own_lanes`). A standing `is_split` if a lane is partitioned now,
+A step may choose figures by name (`frame.figures`), and the overview or its own lanes
+(`frame.choice`). A standing `is_split` if a lane is partitioned now,
 and `has_partition` if one is at any time.
 """
 
@@ -17,11 +17,11 @@ from functools import partial
 from math import ceil
 
 from playground.catalog.scenario import FigureName
+from playground.teaching.compare.overview.rows import describe_lane
+from playground.teaching.compare.overview.standing import Standing
 from playground.teaching.slides import lane_pair
-from playground.teaching.slides.frames import Frame
+from playground.teaching.slides.frames import Frame, LaneChoice
 from playground.teaching.slides.lane_overview import MAX_LANES, draw_overview
-from playground.teaching.slides.lane_rows import describe_lane
-from playground.teaching.slides.lane_standing import Standing
 from playground.teaching.slides.shots import Shot, has_diagram, shoot
 from playground.teaching.slides.snapshots import Snapshot
 from playground.text.styled_text import Line
@@ -30,11 +30,12 @@ from playground.text.styled_text import Line
 def shoot_lanes(frame: Frame, runs: Sequence[Snapshot], asking: bool) -> list[Shot]:
     """Return the figures of the featured lanes, and then the overview if it adds anything."""
     assert frame.standing
-    standing = frame.standing.show(runs)
+    standing = frame.standing.pause() if asking else frame.standing
+    shown = frame._replace(runs=[*runs], standing=standing)
     featured = _choose_featured(frame, standing)
-    shots = [*_shoot_featured(standing, featured, frame.figures, asking)]
-    is_due = not frame.figures and _needs_overview(standing, featured)
-    if not shots or standing.is_chosen or is_due:
+    shots = [*_shoot_featured(shown, featured, asking)]
+    is_due = not frame.figures and _needs_overview(frame.choice, standing, featured)
+    if not shots or frame.choice.is_chosen or is_due:
         shots += _shoot_overview(standing, asking)
     return shots
 
@@ -52,33 +53,31 @@ def shoot_last_lanes(frame: Frame) -> list[Shot]:
     if standing.is_about_cap:
         split = next((each for each in standing.walk_back() if each.is_split), standing)
         return _shoot_settled(split, "" if split is standing else "during the partition")
-    if standing.twins or len(featured) == len(standing.lanes) == 2:
+    if frame.choice.twins or len(featured) == len(standing.lanes) == 2:
         names = [name for name in frame.figures if name != "none"]
-        if pair := _shoot_pair(standing, featured, names, asking=False):
+        if pair := _shoot_pair(frame, featured, names, asking=False):
             return [pair]
     return _shoot_settled(standing, caption="")
 
 
 def _shoot_settled(standing: Standing, caption: str) -> list[Shot]:
     """Return an overview in which nothing is marked as just changed."""
-    settled = [lane.run._replace(before=lane.run.state, paused=None) for lane in standing.lanes]
-    return [*_shoot_overview(standing.show(settled), asking=False, caption=caption)]
+    return [*_shoot_overview(standing.settle(), asking=False, caption=caption)]
 
 
-def _shoot_featured(
-    standing: Standing, featured: Sequence[int], names: Sequence[FigureName], asking: bool
-) -> Iterator[Shot]:
+def _shoot_featured(frame: Frame, featured: Sequence[int], asking: bool) -> Iterator[Shot]:
     """Yield a figure for each two lanes, or for each one where two do not fit."""
+    names = frame.figures
     for first in range(0, len(featured), 2):
         lanes = featured[first : first + 2]
-        if pair := _shoot_pair(standing, lanes, names, asking):
+        if pair := _shoot_pair(frame, lanes, names, asking):
             yield pair
         else:
-            yield from (shot for n in lanes for shot in shoot(standing.lanes[n].run, names, asking))
+            yield from (shot for n in lanes for shot in shoot(frame.runs[n], names, asking))
 
 
 def _shoot_pair(
-    standing: Standing, lanes: Sequence[int], names: Sequence[FigureName], asking: bool
+    frame: Frame, lanes: Sequence[int], names: Sequence[FigureName], asking: bool
 ) -> Shot | None:
     """Return one figure with two lanes side by side, or None if they need a slide each.
 
@@ -89,28 +88,29 @@ def _shoot_pair(
         "diagram"    the present step, if each lane fits half a slide
         any others   None
     """
-    runs = [standing.lanes[n].run for n in lanes]
+    runs = [frame.runs[n] for n in lanes]
     are_diagrams = [*names] in ([], ["diagram"], ["run"]) and all(map(has_diagram, runs))
     if len(runs) != 2 or not are_diagrams:
         return None
-    if "run" in names or (standing.twins and "diagram" not in names):
-        return _shoot_runs(standing, lanes, asking)
+    if "run" in names or (frame.choice.twins and "diagram" not in names):
+        return _shoot_runs(frame, lanes, asking)
     if not all(map(lane_pair.fits_half, runs)):
         return None
-    headings = _write_headings(standing, lanes, asking)
+    headings = _write_headings(frame, lanes, asking)
     return Shot(partial(lane_pair.draw_steps, runs, headings, asking))
 
 
-def _shoot_runs(standing: Standing, pair: Sequence[int], asking: bool) -> Shot:
+def _shoot_runs(frame: Frame, pair: Sequence[int], asking: bool) -> Shot:
     """Show two whole runs. A question may be about the node that cannot tell them apart."""
-    runs = [standing.lanes[n].run for n in pair]
-    marked = lane_pair.find_blind_nodes(*runs) if standing.twins and not asking else []
-    headings = _write_headings(standing, pair, asking)
+    runs = [frame.runs[n] for n in pair]
+    marked = lane_pair.find_blind_nodes(*runs) if frame.choice.twins and not asking else []
+    headings = _write_headings(frame, pair, asking)
     return Shot(partial(lane_pair.draw_runs, runs, headings, marked))
 
 
-def _write_headings(standing: Standing, pair: Sequence[int], asking: bool) -> list[Line]:
-    rows = (describe_lane(standing, n, asking) for n in pair)
+def _write_headings(frame: Frame, pair: Sequence[int], asking: bool) -> list[Line]:
+    assert frame.standing
+    rows = (describe_lane(frame.standing, n, asking) for n in pair)
     return [lane_pair.write_heading(row.number, row.name, row.marks[:1]) for row in rows]
 
 
@@ -121,20 +121,20 @@ def _choose_featured(frame: Frame, standing: Standing) -> Sequence[int]:
     """
     if frame.figures:
         return frame.featured
-    is_asked_for = standing.has_own_lanes or standing.twins
-    if standing.is_chosen or (standing.has_partition and not is_asked_for):
+    is_asked_for = frame.choice.has_own_lanes or frame.choice.twins
+    if frame.choice.is_chosen or (standing.has_partition and not is_asked_for):
         return ()
     return frame.featured
 
 
-def _needs_overview(standing: Standing, featured: Sequence[int]) -> bool:
+def _needs_overview(choice: LaneChoice, standing: Standing, featured: Sequence[int]) -> bool:
     """Return whether the overview has to follow the diagrams of the `featured` lanes.
 
     It does for a partition, and for a new failure in another lane. It also does if the step's key
     `lanes` leaves some out, since that key only adds slides.
     """
     others = [n for n in range(len(standing.lanes)) if n not in featured]
-    if others and standing.has_own_lanes and not standing.twins:
+    if others and choice.has_own_lanes and not choice.twins:
         return True
     fails = any(len(standing.lanes[n].failures) > len(standing.recall_failures(n)) for n in others)
     return fails or standing.is_split

@@ -1,7 +1,7 @@
 """Follows a session while its script plays, and keeps what the figures of each step need.
 
 The session moves on, and a script may even go back with `undo`. So each narrated step is kept as a
-`Snapshot`, which points into a `Track`: the run along one branch of the history. A track only
+`Snapshot`, which points into a `DrawnTrack`: the run along one branch of the history. A track only
 grows. When the script goes back, a new track begins, and earlier snapshots keep the old one.
 
 One step of the script may take many steps of the run. A `Beat` stands for the former: it has the
@@ -18,21 +18,20 @@ from functools import cached_property
 from typing import Any, NamedTuple
 
 from playground.catalog.comparison import ComparisonStep
-from playground.catalog.scenario import Question, ScenarioStep
+from playground.catalog.scenario import ScenarioStep
 from playground.core import Envelope
 from playground.protocol import Pid
-from playground.session.events import StepRecord, step_record
-from playground.session.playback.expectations import flatten
-from playground.session.playback.fields import split_field_name
+from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verdicts import quick_verdicts
+from playground.teaching.compare.overview.track import Track, find_shared_step, list_checked
 from playground.teaching.slides.diagram.events import Step
 from playground.teaching.slides.diagram.pages import Diagram, order_lanes
-from playground.teaching.slides.diagram.record import Move, record_run
-from playground.teaching.slides.diagram.summary import Beat, list_words
-from playground.text.verdict import STUCK
-from playground.views.event_text import event_text
+from playground.teaching.slides.diagram.record import record_run
+from playground.teaching.slides.diagram.summary import Beat
+from playground.text.english import list_words
+from playground.text.verdict import STUCK, mentions_stuck
 from playground.views.hues import Hues
 from playground.views.node_view import node_view
 from playground.views.progress import judge_rows
@@ -43,24 +42,14 @@ ScriptStep = ScenarioStep | ComparisonStep
 MAX_SHARED_STEPS = 100
 """How much of the past a diagram keeps when its script goes back and takes another path."""
 
-STUCK_WORDS = (*STUCK, "block", "deadlock")
-"""Narration with one of these is probably about a goal that is stuck."""
-
 
 @dataclass
-class Track:
-    """One path through a run. It is laid out when it is first drawn, and must be complete then.
+class DrawnTrack(Track):
+    """A track with its diagram. It is laid out when it is first drawn, and must be complete then.
 
-    hues      the colours of the proposed values
-    expected  the names of the fields that the script checks
-    moves     the action and the result of each step after `start`
-    late      the messages to emphasise as late, each with the step that sends it
+    late  the messages to emphasise as late, each with the step that sends it
     """
 
-    start: State
-    hues: Hues
-    expected: Collection[str]
-    moves: list[Move] = field(default_factory=list)
     beats: list[Beat] = field(default_factory=list)
     late: Collection[tuple[int | None, Envelope]] = ()
 
@@ -79,25 +68,11 @@ class Track:
     def diagram(self) -> Diagram:
         return Diagram(self.steps, self.beats, self.hues, self.expected)
 
-    def extend(self, session: Session, last: int) -> None:
-        """Add the steps of the session's current branch up to `last`."""
-        first = self.start.step + len(self.moves) + 1
-        history = session.history
-        walk = history.walk(first, last) if first <= last else ()
-        self.moves += [(history.action(n), result) for n, result in walk]
-
     def list_steps(self, after: int, last: int) -> list[Step]:
         """Return the steps whose numbers are greater than `after`, up to `last`."""
         # `steps[0]` stands for the start, while `moves[0]` is the step after it.
         first_index = max(after - self.start.step, 0) + 1
         return self.steps[first_index : last - self.start.step + 1]
-
-    def get_state(self, step: int) -> State:
-        index = step - self.start.step - 1
-        return self.moves[index][1].state if index >= 0 else self.start
-
-    def make_record(self, step: int) -> StepRecord:
-        return step_record(self.get_state(step - 1), *self.moves[step - self.start.step - 1])
 
 
 class Snapshot(NamedTuple):
@@ -116,7 +91,7 @@ class Snapshot(NamedTuple):
 
     name: str
     session: Session
-    track: Track
+    track: DrawnTrack
     beat: int
     before: State
     state: State
@@ -178,8 +153,7 @@ class Recorder:
         self._name = name
         self._title = title
         self._verdicts: list[PropertyRow] = []
-        expected = {name for table in tables for name in self._list_checked(table)}
-        self._track = Track(session.history.at(0), hues, expected)
+        self._track = DrawnTrack(session.history.at(0), hues, list_checked(session, tables))
         self._before = self._track.start
         self._branch = session.history.branch
         self._fields: Sequence[str] | None = None
@@ -215,7 +189,8 @@ class Recorder:
         first = self._rewind() + 1
         track = self._track
         track.extend(session, session.state.step)
-        words = list_words(f"{step.say} {step.ask.question if step.ask else ''}")
+        narration = f"{step.say} {step.ask.question if step.ask else ''}"
+        words = list_words(narration)
         beat = Beat(session.state.step, words, self._fields)
         run = Snapshot(
             name=self._name,
@@ -224,16 +199,16 @@ class Recorder:
             beat=len(track.beats),
             before=self._before,
             state=session.state,
-            fields=self._fields or self._list_checked(expected),
+            fields=self._fields or list_checked(session, [expected]),
             title=self._title,
         )
-        if step.ask and (answered := self._find_answer(step.ask, first)):
+        if step.ask and (answered := track.find_answer(step.ask, first)):
             # The step becomes two beats: up to the answer, and from it on.
             paused = run._replace(state=track.get_state(answered - 1))
             run = run._replace(beat=run.beat + 1, before=paused.state, paused=paused)
             track.beats.append(beat._replace(last=answered - 1))
         track.beats.append(beat)
-        may_be_stuck = last or any(word.lower() in STUCK_WORDS for word in words)
+        may_be_stuck = last or mentions_stuck(narration)
         run = self._add_verdicts(run, expected, may_be_stuck)
         self._before = session.state
         self._branch = session.history.branch
@@ -248,11 +223,6 @@ class Recorder:
         known = [row for row in self._verdicts if (row.name, row.word) in shown]
         return run._replace(verdicts=self._verdicts, known=known, outside=self.session.outside())
 
-    def _list_checked(self, table: Mapping[str, Any]) -> list[str]:
-        """Return the fields that a table of expectations checks."""
-        fields = (split_field_name(self.session, key) for key, _ in flatten(self.session, table))
-        return [*dict.fromkeys(name for _, name in filter(None, fields))]
-
     def _rewind(self) -> int:
         """Return the last step that the previous snapshot shares with the session's present branch.
 
@@ -260,11 +230,7 @@ class Recorder:
         past.
         """
         history = self.session.history
-        shared = min(self._before.step, history.step)
-        # A step's owner is the branch that first took it, so two branches share a step with one
-        # owner.
-        while shared and history.branch.owner(shared) is not self._branch.owner(shared):
-            shared -= 1
+        shared = find_shared_step(self.session, self._branch, self._before.step)
         if shared < self._before.step:
             old = self._track
             first = max(shared - MAX_SHARED_STEPS, 0)
@@ -275,24 +241,6 @@ class Recorder:
             beats = [*kept, interrupted._replace(last=shared)]
             self._track = replace(old, start=history.at(first), moves=[], beats=beats)
         return shared
-
-    def _find_answer(self, question: Question, first: int) -> int | None:
-        """Return the first step from `first` on with an output that gives a question's answer away.
-
-        Such an output *spells* the answer: "Decided A" has every word of "A". If the question names
-        nodes, only their outputs count. Otherwise the last step with any output has to spell the
-        answer too, or the question is taken to ask for something else.
-        """
-        answer = list_words(question.answer.lower())
-        if not answer:
-            return None
-        named = list_words(question.question) & self.session.world.nodes.keys()
-        steps = range(first, self.session.state.step + 1)
-        records = [record for record in map(self._track.make_record, steps) if record.told]
-        spelling = [record.n for record in records if _spells(record, answer, named)]
-        if spelling and (named or spelling[-1] == records[-1].n):
-            return spelling[0]
-        return None
 
     def _list_verdicts(
         self, expected: Mapping[str, Any], may_be_stuck: bool
@@ -313,9 +261,3 @@ class Recorder:
             is_certain = seeks_stuck or not row.goal  # otherwise an open goal may be stuck
             if row.has_failed or is_just_reached or (is_expected and is_certain):
                 yield row
-
-
-def _spells(record: StepRecord, answer: frozenset[str], nodes: Collection[Pid]) -> bool:
-    """Check whether an output has all words of an answer. With `nodes`, it must be theirs."""
-    outputs = (output for pid, output in record.told if pid in nodes or not nodes)
-    return any(answer <= list_words(event_text(output).lower()) for output in outputs)

@@ -10,7 +10,6 @@ from collections.abc import Iterable
 from functools import partial
 
 from playground.teaching.slides.compose import NARRATION_WIDTH
-from playground.teaching.slides.diagram.summary import list_words
 from playground.teaching.slides.figure_page import make_figure_page
 from playground.teaching.slides.names import quote_values
 from playground.teaching.slides.page import Page, Paragraph
@@ -20,6 +19,7 @@ from playground.teaching.slides.shots import Shot, has_diagram
 from playground.teaching.slides.slide import MIN_SIZE
 from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.stage import draw_stage
+from playground.text.english import list_words
 from playground.text.styled_text import Line, plain_text
 from playground.why import Explanation
 from playground.why.summary import Point, list_causes, state_failure

@@ -8,10 +8,10 @@ import pytest
 
 from playground.catalog import comparisons
 from playground.teaching.compare.lanes import SideBySide
+from playground.teaching.compare.overview.rows import describe_lane
 from playground.teaching.slides.compose import compose
 from playground.teaching.slides.deck import Deck
 from playground.teaching.slides.lane_frames import record_comparison
-from playground.teaching.slides.lane_rows import describe_lane
 from playground.teaching.slides.prose import measure
 from playground.teaching.slides.slide import MIN_SIZE, WIDTH, Shape, Text
 from playground.teaching.slides.svg import render
@@ -461,8 +461,8 @@ def test_a_script_that_goes_back_shows_the_path_that_it_is_on(tmp_path):
     frames = record(write_script(tmp_path, dict.fromkeys("XY", ABD), steps))
     cut, back, again = (read_rows(frame)[0][1:] for frame in frames)
     assert cut == (("A", "write C → waits"), ("A A",))
-    assert back == (("S1,S2,S3  A",),)
-    assert again == (("S1,S2,S3  B", "w1: write B → ok"),)
+    assert back == (("A A A",),)
+    assert again == (("B B B", "write B → ok"),)
 
 
 def test_costs_are_shown_where_the_step_checks_them():

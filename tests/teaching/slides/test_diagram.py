@@ -18,12 +18,13 @@ from playground.session.transitions import CrashInStep
 from playground.teaching.slides.deck import open_script
 from playground.teaching.slides.diagram.lifelines import Window
 from playground.teaching.slides.diagram.positions import Positions
-from playground.teaching.slides.diagram.summary import Focus, list_words
+from playground.teaching.slides.diagram.summary import Focus
 from playground.teaching.slides.frames import record_scenario
 from playground.teaching.slides.run_figure import draw_cited, draw_run
 from playground.teaching.slides.shots import MAX_LIFELINES
 from playground.teaching.slides.slide import WIDTH, Shape
 from playground.teaching.slides.snapshots import Recorder
+from playground.text.english import list_words
 from playground.text.errors import BadInput
 from playground.views.hues import Hues
 from tests.helpers import with_workload

@@ -9,8 +9,8 @@ import pytest
 
 from playground.catalog import scenarios
 from playground.teaching.slides.diagram.placement import Box
-from playground.teaching.slides.diagram.summary import list_words
 from playground.teaching.slides.run_figure import draw_cited, draw_run
+from playground.text.english import list_words
 from tests.teaching.slides.checks import (
     list_points,
     list_shapes,

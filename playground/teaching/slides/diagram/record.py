@@ -48,6 +48,7 @@ from playground.session.transitions import (
     Transition,
 )
 from playground.session.verbs import StepVerb, inflect
+from playground.teaching.compare.overview.track import Move
 from playground.teaching.slides.diagram.events import Event, Message, Step, find_mode
 from playground.teaching.slides.diagram.step_looks import Fate, find_look
 from playground.text.node_names import name_text
@@ -55,8 +56,6 @@ from playground.values import text
 from playground.views.event_text import event_text
 from playground.views.node_view import NodeView, node_view
 from playground.views.partitions import node_list
-
-Move = tuple[SessionAction, Transition]
 
 MID_STEP_CRASH = "crash in mid-event"
 

@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from playground.teaching.slides.diagram.events import Event, Step
-from playground.teaching.slides.diagram.summary import Focus, list_words
+from playground.teaching.slides.diagram.summary import Focus
+from playground.text.english import list_words
 from playground.text.styled_text import Line, line
 
 

@@ -84,12 +84,6 @@ class Focus(NamedTuple):
         return beat._replace(words=self.words or beat.words)
 
 
-def list_words(text: str) -> frozenset[str]:
-    """Return the words of a text, each also without a plural "s"."""
-    words = re.findall(r"\w+", text)
-    return frozenset([*words, *(word.removesuffix("s") for word in words)])
-
-
 def _stem(word: str) -> str:
     """Return what "vote", "Votes", "voted" and "voting" share: "vot".
 

@@ -27,7 +27,6 @@ from playground.teaching.slides.label_text import (
     elide_counts,
     find_part_name,
     has_no_value,
-    spell_none,
     split_label,
 )
 from playground.teaching.slides.prose import abridge, measure, shorten
@@ -36,7 +35,7 @@ from playground.text.styled_text import Line, line
 from playground.values import text
 from playground.views.grouping import group_by
 from playground.views.hues import Hues
-from playground.views.node_rows import VariableRow, fit_value
+from playground.views.node_rows import VariableRow, fit_value, spell_none
 from playground.views.node_view import NodeView, node_view
 
 SIZE = MIN_SIZE

@@ -1,10 +1,9 @@
-"""The state of a comparison after a step, as its slides need it.
+"""The state of a comparison after a step, from which its overview is drawn.
 
 A comparison runs one script on several protocols, each in its *lane*. A `Standing` has a
-`LaneStanding` for each lane at one step. All standings of a lane share a `LaneRun`, which knows the
-whole run, so that early slides already have the form that later ones need. A *phase* is a part of a
-run in which the sides of the network stay the same. A lane is a *store* if its clients read and
-write, and a goal is *stuck* if it is blocked or in a livelock.
+`LaneStanding` for each lane at one step, whose `LaneRun` knows the lane's run up to the end of that
+step. A *phase* is a part of a run in which the sides of the network stay the same. A lane is a
+*store* if its clients read and write, and a goal is *stuck* if it is blocked or in a livelock.
 """
 
 from __future__ import annotations
@@ -12,43 +11,59 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
-from itertools import takewhile
 from typing import NamedTuple
 
-from playground.core import World
+from playground.core import Fire, World
 from playground.protocol.consistency.history import History
 from playground.protocol.services import Executed
+from playground.session.branch import Branch
 from playground.session.session import Session
 from playground.session.state import State
-from playground.session.verbs import StepVerb
+from playground.teaching.compare.overview.store import Store
+from playground.teaching.compare.overview.track import Track
 from playground.teaching.compare.partition_status import build_history, read_register_events
 from playground.teaching.compare.summaries import LaneSummary
-from playground.teaching.slides.lane_store import Store
-from playground.teaching.slides.snapshots import Snapshot, Track
 from playground.text.verdict import STUCK
 from playground.views.partitions import partition_of
 from playground.views.property_rows import PropertyRow
 
 
+class Snapshot(NamedTuple):
+    """A lane's run after a step.
+
+    start   the state before the step, and `state` that after it
+    before  the state against which changes are marked
+    paused  the state before the output that answers the step's question, if there is one
+    """
+
+    title: str
+    track: Track
+    start: State
+    before: State
+    state: State
+    paused: State | None = None
+
+
 @dataclass
 class LaneRun:
-    """Facts about a lane's whole run. They are cached, so ask only after the script has ended."""
+    """Facts about a lane's run so far. Its track lies on this `branch` of the session's history.
+
+    `names_keys` says that the script uses several keys of a store, if only later.
+    """
 
     session: Session
     track: Track
+    branch: Branch
+    names_keys: bool
 
     @cached_property
     def worlds(self) -> list[World]:
         return [self.track.start.world, *(result.state.world for _, result in self.track.moves)]
 
     @cached_property
-    def has_partition(self) -> bool:
-        return any(partition_of(world).split for world in self.worlds)
-
-    @cached_property
     def store(self) -> Store | None:
         history = self.read_history(self.worlds[-1])
-        return Store(self.worlds, history) if history else None
+        return Store(self.worlds, history, self.names_keys) if history else None
 
     def read_history(self, world: World) -> History:
         """Return the reads and writes so far. A protocol that is no store has none."""
@@ -62,27 +77,22 @@ class LaneRun:
             step -= 1
         return step
 
-    def find_phase_end(self, step: int) -> int:
-        """Return the last step of the phase that `step` is in."""
-        first, *later = self.worlds[step - self.track.start.step :]
-        sides = partition_of(first).sides
-        same = takewhile(lambda world: partition_of(world).sides == sides, later)
-        return step + len([*same])
-
 
 class LaneStanding(NamedTuple):
     """A lane after a step.
 
-    run      its snapshot at that step
-    whole    its whole run
-    summary  its verdicts and last outputs
-    since    the start of the last step in which any lane had a request or an output
+    run          its snapshot at that step
+    whole        its run up to the end of the step
+    summary      its verdicts and last outputs
+    since        the start of the last step in which any lane had a request or an output
+    shows_goals  the step is about goals that are stuck
     """
 
     run: Snapshot
     whole: LaneRun
     summary: LaneSummary
     since: int
+    shows_goals: bool = False
 
     @property
     def is_split(self) -> bool:
@@ -91,14 +101,9 @@ class LaneStanding(NamedTuple):
     @property
     def has_clients_news(self) -> bool:
         """Whether the step has had a request or an output, other than a replica's `Executed`."""
-        before, after = self.start, self.run.state
+        before, after = self.run.start, self.run.state
         new = (each.output for each in after.told.values() if each.step > before.step)
         return after.asks != before.asks or not all(isinstance(each, Executed) for each in new)
-
-    @property
-    def start(self) -> State:
-        """The state before the step, also if a question has split the step into two slides."""
-        return (self.run.paused or self.run).before
 
     @property
     def is_stuck(self) -> bool:
@@ -106,28 +111,27 @@ class LaneStanding(NamedTuple):
 
     @property
     def retries_in_vain(self) -> bool:
-        """Whether a client has timed out, and gets no reply for the rest of this partition.
+        """Whether a client has timed out in a partition, and a long trial run misses a goal.
 
         This stands in for `is_stuck` where no goal is known to be stuck: Raft's terms can grow
         forever, so its run never repeats a state.
         """
-        if not self.is_split:
+        if not (self.is_split and any(row.is_missed for row in self.summary.goal_rows)):
             return False
-        track = self.run.track
-        now = self.run.state.step
-        end = track.get_state(self.whole.find_phase_end(now))
-        records = (step.record for step in track.list_steps(track.start.step, now))
-        last_timeouts = {
-            each.pid: each.n for each in records if each and each.action is StepVerb.FIRE
-        }
-        unanswered = (each for each in end.requests if each.pending and not each.crashed)
-        return any(last_timeouts.get(request.pid, 0) > request.step for request in unanswered)
+        state = self.run.state
+        for request in state.requests:
+            if request.pending and not request.crashed:
+                actions = (each for each, _ in self.run.track.list_moves(request.step, state.step))
+                if any(isinstance(each, Fire) and each.pid == request.pid for each in actions):
+                    return True
+        return False
 
     @property
     def failures(self) -> list[PropertyRow]:
         """The violated properties, and the goals that are stuck where the script is about that."""
         violated = [row for row in self.summary.rows if row.is_alarm]
-        return violated + [row for row in self.run.verdicts if row.word in STUCK]
+        stuck = [row for row in self.summary.rows if row.word in STUCK]
+        return violated + stuck if self.shows_goals else violated
 
 
 class Standing(NamedTuple):
@@ -137,10 +141,8 @@ class Standing(NamedTuple):
     fields         the fields that the script has chosen, if any
     checked        the fields that the step checks in any lane
     costs          the measures of cost that the step checks
-    is_chosen      the step's `figure` names the overview
-    has_own_lanes  the step chooses its `lanes`, rather than only naming them in its narration
-    names_nodes    its narration names a node
-    twins          the two lanes that it is about, if the script has called them indistinguishable
+    names_nodes    its narration names a node, or it is a typed command
+    has_partition  a lane has had a partition, or the script has one
     """
 
     lanes: Sequence[LaneStanding]
@@ -148,10 +150,8 @@ class Standing(NamedTuple):
     fields: Sequence[str] | None = None
     checked: Sequence[str] = ()
     costs: Sequence[str] = ()
-    is_chosen: bool = False
-    has_own_lanes: bool = False
     names_nodes: bool = False
-    twins: Sequence[int] = ()
+    has_partition: bool = False
 
     @property
     def shown_fields(self) -> Sequence[str]:
@@ -163,11 +163,6 @@ class Standing(NamedTuple):
         return any(lane.is_split for lane in self.lanes)
 
     @property
-    def has_partition(self) -> bool:
-        """Whether a lane has a partition at any time, also later."""
-        return any(lane.whole.has_partition for lane in self.lanes)
-
-    @property
     def is_about_cap(self) -> bool:
         """Whether it compares stores in a partition, as lessons on the CAP theorem do."""
         return self.has_partition and all(lane.whole.store for lane in self.lanes)
@@ -177,8 +172,16 @@ class Standing(NamedTuple):
         """Whether nodes go unnamed. In a partition, a node's side says more than its name."""
         return self.has_partition and not self.names_nodes
 
-    def show(self, runs: Sequence[Snapshot]) -> Standing:
-        """Return the standing with other snapshots of the step, such as those for a question."""
+    def pause(self) -> Standing:
+        """Return the standing for the step's question: each lane before it gives the answer."""
+        return self._show([_pause(lane.run) for lane in self.lanes])
+
+    def settle(self) -> Standing:
+        """Return the standing with nothing marked as just changed."""
+        runs = (lane.run for lane in self.lanes)
+        return self._show([run._replace(start=run.state, before=run.state) for run in runs])
+
+    def _show(self, runs: Sequence[Snapshot]) -> Standing:
         lanes = [lane._replace(run=run) for lane, run in zip(self.lanes, runs, strict=True)]
         return self._replace(lanes=lanes)
 
@@ -194,3 +197,7 @@ class Standing(NamedTuple):
         earlier = self.previous.lanes[index].failures if self.previous else ()
         lasting = {(row.name, row.word) for row in self.lanes[index].failures}
         return [row for row in earlier if (row.name, row.word) in lasting]
+
+
+def _pause(run: Snapshot) -> Snapshot:
+    return run._replace(before=run.start, state=run.paused) if run.paused else run

@@ -8,8 +8,8 @@ each side of a lane's partition, and an `Answer` is one line in such a box:
     Decided A            and then the latest outputs that are no replies
 
 While `asking`, a question is open, and the lines do not judge what has just happened. `lane.run` is
-the lane at this step, and `lane.whole` knows its whole run. A *phase* is a part of the run in which
-the sides stay the same.
+the lane at this step, and `lane.whole` knows its run so far. A *phase* is a part of the run in
+which the sides stay the same.
 
 A reply's `@answers` (its `reply_rule`) decides where it is shown. One that only the asked node
 gives, such as the result of a read, follows its request after an arrow. One that is *announced*
@@ -24,7 +24,7 @@ from itertools import takewhile
 from math import inf
 from typing import NamedTuple
 
-from playground.protocol import Output, Pid
+from playground.protocol import Event, Output, Pid
 from playground.protocol.consistency.history import History, Operation
 from playground.protocol.labels import SEPARATOR
 from playground.protocol.replies import (
@@ -35,20 +35,19 @@ from playground.protocol.replies import (
 )
 from playground.protocol.services import Executed
 from playground.session.requests import ClientRequest, can_be_answered
-from playground.teaching.compare.partition_status import find_stale_reads
-from playground.teaching.slides.label_text import split_label
-from playground.teaching.slides.lane_operations import (
+from playground.teaching.compare.overview.operations import (
     describe_call,
     describe_result,
     describe_stale_read,
 )
-from playground.teaching.slides.lane_standing import LaneStanding
-from playground.teaching.slides.snapshots import Snapshot
+from playground.teaching.compare.overview.standing import LaneStanding, Snapshot
+from playground.teaching.compare.partition_status import find_stale_reads
 from playground.text.styled_text import Cell, Line, line
 from playground.values import naturally
 from playground.views.event_text import event_text
 from playground.views.grouping import group_by
 from playground.views.hues import Hues
+from playground.views.message_labels import split_label
 from playground.views.partitions import partition_of
 from playground.views.requests import is_refused
 
@@ -252,7 +251,7 @@ def _list_outputs(lane: LaneStanding, phase_start: int, recent_after: int) -> It
             yield Answer(group, line((text, "strong")), is_request=False)
 
 
-def _collect_outputs(run: Snapshot, first: int) -> dict[Pid, list[Output]]:
+def _collect_outputs(run: Snapshot, first: int) -> dict[Pid, list[Event]]:
     """Return each node's outputs after step `first` that no request's line shows.
 
     A replica's `Executed` is left out too, since it is not addressed to a client.
@@ -262,23 +261,15 @@ def _collect_outputs(run: Snapshot, first: int) -> dict[Pid, list[Output]]:
         for request in run.state.requests
         if request.reply is not None and not _is_announced(request.reply)
     }
-    outputs: dict[Pid, list[Output]] = {}
-    for pid, output in _walk_outputs(run, first):
-        if (pid, output) not in replies and not isinstance(output, Executed):
+    outputs: dict[Pid, list[Event]] = {}
+    for pid, output in run.track.list_outputs(first, run.state.step):
+        is_for_client = isinstance(output, Output) and not isinstance(output, Executed)
+        if is_for_client and (pid, output) not in replies:
             outputs.setdefault(pid, []).append(output)
     return outputs
 
 
-def _walk_outputs(run: Snapshot, first: int) -> Iterator[tuple[Pid, Output]]:
-    """Yield each output after step `first` with its node, in order."""
-    for step in run.track.list_steps(first, run.state.step):
-        for pid, output in step.record.told if step.record else ():
-            is_kept = output in step.events[pid].emitted  # a crash may take it back
-            if is_kept and isinstance(output, Output):
-                yield pid, output
-
-
-def _join_outputs(outputs: Sequence[Output], hues: Hues) -> str:
+def _join_outputs(outputs: Sequence[Event], hues: Hues) -> str:
     """Return the last output or, where the order matters, the values of the last few of its kind.
 
     The order matters for the values that the script has introduced: "Delivered two, one".
@@ -292,9 +283,9 @@ def _join_outputs(outputs: Sequence[Output], hues: Hues) -> str:
     return f"{kind.__name__} {', '.join(shown)}"
 
 
-def _find_value(output: Output, hues: Hues) -> str:
+def _find_value(output: Event, hues: Hues) -> str:
     """Return the parts of an output's label that have a value in them, or "".
 
     The values that the script has introduced are those with a colour in `hues`.
     """
-    return SEPARATOR.join(filter(hues.find, split_label(output)))
+    return SEPARATOR.join(filter(hues.find, split_label(output)[1]))

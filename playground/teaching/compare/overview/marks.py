@@ -12,9 +12,9 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from playground.session.state import cost
+from playground.teaching.compare.overview.answers import Answer, list_stale_reads
+from playground.teaching.compare.overview.standing import LaneStanding, Standing
 from playground.teaching.compare.partition_status import BETWEEN_SIDES
-from playground.teaching.slides.lane_answers import Answer, list_stale_reads
-from playground.teaching.slides.lane_standing import LaneStanding, Standing
 from playground.text.english import format_count
 from playground.text.styled_text import Line, line
 from playground.views.grouping import group_by
@@ -31,7 +31,7 @@ def list_marks(
     lane = standing.lanes[index]
     failures = standing.recall_failures(index) if asking else lane.failures
     yield from _name_violations(standing, lane, failures, asking)
-    # `whole` describes the lane's whole run, which has a `store` if it has reads or writes.
+    # `whole` describes the lane's run, which has a `store` if it has reads or writes.
     has_clients = lane.whole.store or any(answer.is_request for answer in answers)
     if standing.has_partition and has_clients:  # what they see says more than the goals
         yield from _judge_availability(standing.previous if asking else standing, index, answers)
@@ -53,7 +53,7 @@ def _name_violations(
         yield line(("✗ inconsistent", "bad"))
     else:
         yield from (line((f"✗ {row.caption}", "bad")) for row in violated)
-    if violated and lane.run.outside:
+    if violated and lane.run.state.outside and not asking:
         yield line(("! outside the model", "warn"))
 
 

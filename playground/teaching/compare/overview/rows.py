@@ -14,11 +14,12 @@ from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 
 from playground.protocol import Pid
+from playground.session.verbs import StepVerb
+from playground.teaching.compare.overview.answers import Answer, list_answers
+from playground.teaching.compare.overview.chips import Chip, choose_rows, list_chips, name_idle
+from playground.teaching.compare.overview.marks import is_answered_between, list_marks
+from playground.teaching.compare.overview.standing import LaneStanding, Standing
 from playground.teaching.compare.partition_status import BETWEEN_SIDES
-from playground.teaching.slides.lane_answers import Answer, list_answers
-from playground.teaching.slides.lane_chips import Chip, choose_rows, list_chips, name_idle
-from playground.teaching.slides.lane_marks import is_answered_between, list_marks
-from playground.teaching.slides.lane_standing import LaneStanding, Standing
 from playground.text.english import format_count
 from playground.text.styled_text import Line, line
 from playground.views.partitions import node_list, partition_of
@@ -140,9 +141,10 @@ def _word_answer(answer: Answer, is_anonymous: bool) -> Line:
 def _describe_traffic(lane: LaneStanding) -> Iterator[Line]:
     """Yield the messages between nodes that have arrived in a step."""
     run = lane.run
-    steps = run.track.list_steps(run.before.step, run.state.step)
-    arrived = (m for step in steps for m in step.ended if m.fate == "delivered")
-    counts = Counter(m.kind for m in arrived if m.envelope.src != m.envelope.dst)
+    first = max(run.before.step, run.track.start.step) + 1
+    records = map(run.track.make_record, range(first, run.state.step + 1))
+    arrived = (record for record in records if record.action is StepVerb.DELIVER)
+    counts = Counter(record.kind for record in arrived if record.src != record.dst)
     kinds = [f"{count} {kind}" for kind, count in counts.items()]
     if len(kinds) > MAX_MESSAGE_KINDS:
         kinds = [format_count(counts.total(), "message")]

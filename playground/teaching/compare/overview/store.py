@@ -68,14 +68,14 @@ class _Evidence:
 class Store:
     """The copies of a store in a run. `worlds` are its states, and `history` its operations.
 
-    A store `has_keys` if the run uses more than one.
+    A store `has_keys` if the run uses more than one, or the caller knows that it `names_keys`.
     """
 
-    def __init__(self, worlds: Iterable[World], history: History) -> None:
+    def __init__(self, worlds: Iterable[World], history: History, names_keys: bool) -> None:
         writes = [op for op in history if op.f == "write"]
         self._written = frozenset((op.key, op.value) for op in writes)
         self._keys = {key for key, _ in self._written}
-        self.has_keys = len({op.key for op in history}) > 1
+        self.has_keys = names_keys or len({op.key for op in history}) > 1
         self._unanswered = {(op.process, (op.key, op.value)) for op in writes if op.outcome != "ok"}
         required = _find_required(history, self._written)
         self._copies = _choose_copies(self._gather_evidence(worlds), required)

@@ -5,7 +5,7 @@ Nodes with equal chips share one, which lists their names. But where a store's v
 names do not matter, each server gets a small circle of its own, so that majorities can be counted.
 
 A *lane* is one protocol of the comparison. `standing` has all lanes after a step, and `lane` one of
-them: `lane.run` is its snapshot at that step, and `lane.whole` has facts about its whole run. A
+them: `lane.run` is its snapshot at that step, and `lane.whole` has facts about its run so far. A
 lane has a `store` if its clients read and write. The nodes are *anonymous* in a comparison with a
 partition, if the narration names none.
 """
@@ -20,14 +20,13 @@ from playground.protocol import Pid
 from playground.protocol.consistency.history import format_value
 from playground.protocol.labels import SEPARATOR
 from playground.protocol.roles import variables
-from playground.teaching.slides.label_text import spell_none
-from playground.teaching.slides.lane_answers import Answer
-from playground.teaching.slides.lane_standing import LaneStanding, Standing
-from playground.teaching.slides.lane_store import Contents
+from playground.teaching.compare.overview.answers import Answer
+from playground.teaching.compare.overview.standing import LaneStanding, Standing
+from playground.teaching.compare.overview.store import Contents
 from playground.text.styled_text import Line, line, make_visible
 from playground.values import naturally
 from playground.views.grouping import group_by
-from playground.views.node_rows import VariableRow
+from playground.views.node_rows import VariableRow, spell_none
 from playground.views.node_view import NodeView, node_view
 from playground.views.partitions import list_servers, node_list
 
@@ -55,7 +54,7 @@ def list_chips(standing: Standing, lane: LaneStanding, pids: Sequence[Pid]) -> l
     if standing.fields or not lane.whole.store:
         chips = {pid: _describe_fields(lane, pid, standing.shown_fields) for pid in pids}
     else:
-        chips = {pid: _describe_server(lane, _view(lane, pid)) for pid in servers}
+        chips = {pid: _describe_server(standing, lane, _view(lane, pid)) for pid in servers}
         if standing.is_anonymous and _has_short_values(lane):
             return [*chips.values()]
     # Where there are sides, it matters which servers are on them.
@@ -97,12 +96,12 @@ def _has_short_values(lane: LaneStanding) -> bool:
     )
 
 
-def _describe_server(lane: LaneStanding, view: NodeView) -> Chip:
+def _describe_server(standing: Standing, lane: LaneStanding, view: NodeView) -> Chip:
     """Return the chip of a store's server, with the value that it holds."""
     store = lane.whole.store
     assert store and view.node and view.before
     flag = _flag_fault(view) or _flag_true_variable(lane, view)
-    if lane.whole.has_partition:  # it matters on which side the leader is
+    if standing.has_partition:  # it matters on which side the leader is
         flag = flag or _flag_leader(view)
     contents = store.read(view.node)
     if not view.up or contents is None:
@@ -120,10 +119,16 @@ def _word_contents(contents: Contents, has_keys: bool) -> str:
 
 
 def choose_rows(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> list[VariableRow]:
-    """Return a node's fields with these names, as rows of its card."""
+    """Return a node's rows with these names. A name that no card has is that of a variable."""
     if not names:
         return []
-    return lane.run.track.diagram.wording.fields.choose_rows(_view(lane, pid), names)
+    view = _view(lane, pid)
+    rows = {row.name: row for row in view.rows}
+    if not rows.keys() >= {*names}:
+        cards = (_view(lane, other) for other in lane.run.state.world.rules.pids)
+        on_cards = {row.name for card in cards for row in card.rows}
+        rows |= {row.name: row for row in view.fields if row.name not in on_cards}
+    return [rows[name] for name in names if name in rows]
 
 
 def _describe_fields(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> Chip:
