@@ -28,6 +28,7 @@ TAGS: tuple[str, ...] = (
     "arrow",  # a message in the diagram
     "key",  # a keyboard key
     "choice",  # the number of an open question's choice, which can be clicked
+    "label",  # the name of a field, or the heading of a column
     "dim",  # secondary information
     "name",  # a node's name
     "kind",  # a message kind

@@ -13,11 +13,12 @@ A *column* is one of the table's. Widths are in characters, and `room` is the wi
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from itertools import accumulate, zip_longest
+from itertools import accumulate, chain, repeat, zip_longest
 from typing import Any, NamedTuple
 
 from playground.protocol.pictures import DOWN, LEADS, Table
 from playground.text.styled_text import line, pad, width
+from playground.values import replace
 from playground.views.marks import CROSS, NEW_MARKER, FigureRow, tag_of, text_of
 
 GAP_WIDTH = 1
@@ -47,6 +48,19 @@ _Column = Sequence[_TableCell]
 
 _Widths = dict[int, int]
 """The width of each visible column by its index, from left to right."""
+
+
+def measure_columns(tables: Iterable[Table]) -> list[int]:
+    """Return the greatest width of each column in any of these tables, from left to right."""
+    rows = (row for table in tables for row in (table.head, *table.rows))
+    columns = zip_longest(*rows, fillvalue="")
+    return [max(width(text_of(cell)) for cell in column) for column in columns]
+
+
+def widen_columns(table: Table, widths: Sequence[int]) -> Table:
+    """Pad the headings, so that the first columns have at least these widths."""
+    pairs = zip(table.head, chain(widths, repeat(0)), strict=False)
+    return replace(table, head=[pad(name, max(least, width(name))) for name, least in pairs])
 
 
 def split_table(table: Table, room: int) -> list[Table]:
@@ -81,7 +95,7 @@ def table_lines(now: Table, then: Table, room: int) -> Iterator[FigureRow]:
         cells = [(f"{pad(row[x].text, size)} ", row[x].tag) for x, size in widths.items()]
         if omitted and y == 0:
             last_heading, _ = cells[-1]
-            cells[-1] = f"{last_heading.rstrip()}  … {omitted} more", "dim"
+            cells[-1] = f"{last_heading.rstrip()}  … {omitted} more", "label"
         shown = [row[x] for x in widths]
         yield FigureRow(
             line(*cells),
@@ -96,7 +110,7 @@ def table_lines(now: Table, then: Table, room: int) -> Iterator[FigureRow]:
 
 def _list_cells(now: Table, then: Table) -> list[list[_TableCell]]:
     earlier = {_name_row(row): dict(zip(then.head, row, strict=False)) for row in then.rows}
-    head = [_TableCell(f" {name}" if x else name, "dim") for x, name in enumerate(now.head)]
+    head = [_TableCell(f" {name}" if x else name, "label") for x, name in enumerate(now.head)]
     return [head, *(_draw_row(now.head, row, earlier.get(_name_row(row), {})) for row in now.rows)]
 
 
@@ -109,7 +123,8 @@ def _draw_row(head: Sequence[str], row: Sequence[Any], old: dict[str, Any]) -> l
     cells = []
     for x, (name, cell) in enumerate(zip(head, row, strict=True)):
         text = text_of(cell)
-        is_new = name not in old or old[name] != cell
+        heading = name.rstrip()  # without the padding of `widen_columns`
+        is_new = heading not in old or old[heading] != cell
         tag = tag_of(cell, is_new)
         if x == 0:
             cells.append(_TableCell(text, tag))

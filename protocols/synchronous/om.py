@@ -73,6 +73,12 @@ class Commander(byzantine.Commander):
             self.send(Order((self.pid,), self.order), to=self.lieutenants)
             self.output(Decided(self.order))
 
+    def __pane__(self) -> Pane:
+        rows = {name: getattr(self, name) for name in self.variables()}
+        if self.decision is None and self.order == RETREAT:  # the default is no order until sent
+            rows["order"] = None
+        return Pane(**rows)
+
 
 class Lieutenant(byzantine.Lieutenant):
     generals: tuple[Pid, ...]  # the commander first

@@ -1,44 +1,62 @@
-"""Large letters never push the protocol off a lecture's screen."""
-
-from operator import le
+"""A lecture holds still: its narration, its table and its cards' rows keep their places."""
 
 import pytest
 
 from playground.catalog import comparisons, scenarios
+from playground.text.styled_text import plain_text
 from playground.tui.app import Playground, open_comparison
+from playground.tui.session.first_lessons import read_semester
+from playground.tui.widgets.narration import Narration
+from playground.views.stage.card_row import arrange_cards
 from tests.tui.driver import on_screen, playing, starting
 from tests.tui.inspection import check_board
 
 SIZES = [(100, 30), (120, 40)]
 
-
-def measure(screen):
-    """Return the missing rows of the wires, the picture and the narration."""
-    panes, plan, (columns, rows) = screen.stage_panes, screen.plan, screen.app.size
-    narration = screen.query_one("#narration")
-    height = narration.styles.height.value
-    used = 1 + sum(r.height for r in plan.values() if not r.x) + height
-    assert used + screen.query_one("#verdicts").count() <= rows and not screen.narrator.withheld
-    layout = panes.stage.choose_layout(columns)
-    picture = plan["picture"].height if "picture" in plan else 0
-    return (
-        max(layout.needs.wired - plan["stage"].height, 0),
-        max(panes.picture.measure_size(columns)[1] - picture, 0),
-        narration.count() - height,
-    )
+PLAYED = {place.part.play for place in read_semester().places}
+LESSONS = sorted(PLAYED & {*scenarios.names()} - {*scenarios.challenges()})
 
 
-async def sweep(name, size):
+def turn_pages(screen):
+    """Show each page of a lecture but its rules, with all verdicts. No frame is drawn."""
+    script, narrator = screen.opened.playback, screen.narrator
+    while True:
+        screen.verdicts.finish()
+        if not narrator.sheet:
+            yield
+        if narrator.tell_more():
+            continue
+        if script.over:
+            return
+        since = script.session.state.step
+        narrator.record(script.next())
+        screen.sync(since)
+
+
+def check_cards(stage, columns, rows):
+    """Check that each card begins with fields, in the order in which its role lists them."""
+    drawing = stage.draw_cards(columns, rows)
+    lines = [plain_text(cells) for cells in drawing.lines()]
+    for view in stage.views if arrange_cards(len(stage.views), columns, 1) else ():
+        card = next(spot for spot in drawing.spots if spot.target == view.pid)
+        body = [lines[y][card.columns.start : card.columns.stop].strip() for y in card.rows[1:]]
+        starts = [row.title[:3] for row in view.rows]
+        fields = [text[:3] for text in body if text[:3] in starts and starts.count(text[:3]) == 1]
+        assert fields == sorted(fields, key=starts.index)
+        assert not fields or body[0].startswith(tuple(starts))
+
+
+async def check_stillness(name, size):
     async with playing(name, size) as d:
         await d.press("L")
         screen = d.app.screen
-        for _ in d.play.opened.playback.play():
-            screen.sync(0)
-            # Each step toggles once, so the steps begin in large and in plain letters in turn.
-            missing = {screen._large: measure(screen)}
-            screen.action_large()
-            missing[screen._large] = measure(screen)
-            assert all(map(le, missing[True], missing[False])) and missing[True][-1] == 0
+        narration = screen.query_one(Narration)
+        plans = set()
+        for _ in turn_pages(screen):
+            assert narration.count() <= narration.styles.height.value
+            plans.add(tuple(screen.plan.items()))  # the narration begins below the last pane
+            check_cards(screen.stage_panes.stage, size[0], screen.plan["stage"].height)
+        assert len(plans) == 1 and "diagram" not in screen.plan
 
 
 @pytest.mark.parametrize("size", [(80, 24), (120, 40), (160, 50)])
@@ -54,17 +72,53 @@ async def test_cards_stay_in_place_through_steps_questions_and_selecting(size):
         assert len(places) == 1
 
 
-@pytest.mark.parametrize("size", SIZES)
+@pytest.mark.parametrize("size", [(80, 24), (120, 40)])
+@pytest.mark.parametrize("name", ["px_duel", "om1_n4_commander"])
 @on_screen
-async def test_a_long_question_leaves_pbft_its_stage_and_picture(size):
-    await sweep("pbft_normal", size)
+async def test_a_lecture_holds_still_on_other_screens(name, size):
+    await check_stillness(name, size)
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("name", scenarios.names())
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", LESSONS)
 @on_screen
-async def test_large_letters_take_only_spare_rows_in_every_scenario(name):
-    await sweep(name, SIZES[0])  # the smallest screen that has large letters
+async def test_a_lesson_of_the_semester_holds_still(name):
+    await check_stillness(name, (100, 30))
+
+
+@on_screen
+async def test_a_table_has_its_final_columns_from_the_start():
+    async with playing("om1_n4_commander", (100, 30)) as d:
+        await d.press("L")
+        assert "RETREAT" not in d.pane("stage").splitlines()[2]  # the commander's first row
+        first = d.find("decides")
+        await d.press(*["space"] * 13)
+        assert "All three attack" in d.text() and d.find("decides") == first
+
+
+@on_screen
+async def test_the_fields_that_a_lesson_names_keep_their_rows_and_a_phase_is_in_the_header():
+    async with playing(size=(100, 30), until=5) as d:
+        await d.press("L", "space")
+        header, first, second = d.pane("stage").splitlines()[1:4]
+        assert header.split()[:2] == ["p1", "(accept)"]
+        assert (first.split()[0], second.split()[0]) == ("ballot", "value")
+
+
+@on_screen
+async def test_an_abridged_table_names_the_key_that_shows_it_in_a_lecture():
+    async with playing(size=(100, 30), until=10) as d:
+        await d.press("L")
+        assert "M shows all" in d.text()
+
+
+@on_screen
+async def test_a_lecture_that_opens_midway_has_the_recap_until_it_has_gone_back():
+    async with playing(size=(100, 30), until=None) as d:
+        await d.press("L")
+        assert "4 of 11" in d.text() and "So far: p1 won promises" in d.text()
+        await d.press("pageup", "space", "space")
+        assert "4 of 11" in d.text() and "So far" not in d.text()
 
 
 @pytest.mark.slow

@@ -108,8 +108,12 @@ class Lecture(LectureView):
 
     def show_heading(self, title: str, place: str, noted: str) -> int:
         """Show the heading, and return the rows that remain above the key bar."""
-        footer_rows = 1 if self._shows_keys else 0
-        return super().show_heading(title, place, noted) - footer_rows
+        key_rows = 1 if self._shows_keys else 0
+        return super().show_heading(title, place, noted) - key_rows
+
+    @property
+    def footer_rows(self) -> int:
+        return 1 if self._shows_keys else super().footer_rows
 
     @property
     def running(self) -> str:

@@ -1,9 +1,8 @@
 """What the audience of a lecture sees: the stage, the protocol's picture, and the narration.
 
-The narration is laid out first, and the panes get the rows above it. It uses large letters only in
-rows that the panes do not need. The stage chooses its cards from the size of the screen and not
-from those rows, so that the cards stay in place while the narration varies. The fractions in this
-file trade the size of the letters against room for the stage.
+A lecture holds still. The *foot* of the screen, which is the narration and the verdicts, has the
+height that the script's longest step needs, and `StillPanes` divides the rows above it once. Only a
+page of rules, the notes, or a text that nothing has foreseen takes more rows from the panes.
 
 The narrator's state decides what is shown:
 
@@ -16,13 +15,15 @@ The narrator's state decides what is shown:
 from __future__ import annotations
 
 from textual.app import ComposeResult
-from textual.geometry import Region
+from textual.geometry import Region, Size
 
 from playground.text.styled_text import Line, line, line_width, make_visible
-from playground.tui.screens.presenter import Presenter
+from playground.tui.keys.actions import LECTURE_ACTIONS, key_of
+from playground.tui.screens.presenter import COMMAND_ROWS, HEADING_ROWS, Presenter
 from playground.tui.session.idle_verdicts import IdleVerdicts
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
+from playground.tui.session.rehearsal import rehearse
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.large_pictures import LargePicture
 from playground.tui.widgets.lines import FRAME_COLUMNS, Lines
@@ -33,9 +34,17 @@ from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.stage import CAPTION_ROWS
 from playground.tui.widgets.stage_panes import StagePanes
 from playground.tui.widgets.stage_plan import Plan
+from playground.tui.widgets.still_panes import StillPanes
 from playground.tui.widgets.tiles import Tiles
 from playground.views.selection import Selection
 from playground.views.stage.captions import draw_headline
+
+VERDICT_ROWS = 2
+ALARM_ROWS = 3
+"""The rows that are kept for the verdicts, with one for a stuck goal, and for a violation."""
+
+STATUS_ROWS = 2
+"""The rows that describe the last event, where there is no narration."""
 
 
 class LectureView(Presenter):
@@ -59,11 +68,18 @@ class LectureView(Presenter):
         self.verdicts = IdleVerdicts(self, opened, self.show_verdicts)
         self.stage_panes = StagePanes(opened.session, opened.hues, selection)
         self._picture = LargePicture(self.stage_panes.picture)
+        self.stage_panes.picture.key = key_of("picture", LECTURE_ACTIONS)
+        steps = opened.playback.scenario.step if opened.playback else ()
+        named = frozenset(name for step in steps for name in step.fields or ())
+        stage = self.stage_panes.stage
+        stage.show_selection(stage.look._replace(pinned=named))
         self.alone = ""
         """The pane that fills the screen above the narration: "cluster", "picture" or "diagram"."""
         self.selecting = False
         """Whether the lecturer has asked to select a message."""
         self.plan: Plan = {}
+        self._rehearsed = rehearse(opened.playback) if opened.playback and self.has_script else []
+        self._places: tuple[Size, int, StillPanes] | None = None  # see `_divide_screen`
 
     def compose(self) -> ComposeResult:
         yield Heading()
@@ -126,51 +142,66 @@ class LectureView(Presenter):
             place = self.narrator.heading
         # The rows that remain for the panes and the narration.
         rest = self.show_heading(self.opened.title, place, noted)
-        rest -= self.query_one(PropertyBar).count()
         if self.has_class("-small"):  # the screen shows only that the terminal is too small
             return
         stage = self.stage_panes.stage
-        columns, rows = self.app.size
         stage.show_selection(stage.look._replace(selecting=self.shows_selection))
-        # The stage chooses its cards for this many rows, less those of the caption that describes
-        # the selection. Without a caption the limit is lower by as much, so the cards stay put.
-        stage_limit = rows * 3 // 4
-        if not self.shows_selection:
-            stage_limit -= CAPTION_ROWS
-        pane_rows = self.stage_panes.count_needed_rows(columns, stage_limit, rows)
-        height = self._narrate(rest, pane_rows)
+        foot, still = self._divide_screen()
+        verdict_rows = self.query_one(PropertyBar).count()
+        rest -= verdict_rows
+        usual = foot - verdict_rows - self.footer_rows
+        height = self._narrate(foot - max(verdict_rows, VERDICT_ROWS), usual, rest)
         set_height(self.query_one(Narration), height)
-        self._place_panes(Region(0, 0, columns, rest - height), stage_limit)
+        self._place_panes(Region(0, 0, self.app.size.width, rest - height), still)
         self.stage_panes.redraw()
         if (proof := self.narrator.proof) is not None:
             self.stage_panes.mark_proof(proof)
 
-    def _narrate(self, rest: int, pane_rows: int) -> int:
-        """Show the narration and return its height. It shares `rest` rows with the panes, which
-        need `pane_rows`.
+    @property
+    def footer_rows(self) -> int:
+        """The rows of the keys or the command line, which the narration gives up if it can."""
+        return COMMAND_ROWS if self.typing else 0
 
-        Of 40 rows, with panes that need 28, large letters may take the 12 that are spare, and never
-        more than 16 (18 below a lone picture or diagram). The text is cut at 26 rows, or at 20 if
-        the stage shows a selection.
+    def _divide_screen(self) -> tuple[int, StillPanes]:
+        """Return the height of the foot and the places of the panes, which only a resize alters."""
+        size = self.app.size
+        if self._places is None or self._places[0] != size:
+            foot = self._count_foot_rows()
+            room = Size(size.width, size.height - HEADING_ROWS - foot)
+            still = StillPanes(self.stage_panes, self._rehearsed, room, size.height)
+            self._places = size, foot, still
+        return self._places[1:]
+
+    def _count_foot_rows(self) -> int:
+        """Return the most rows that a step's narration takes together with its verdicts."""
+        script = self.opened.playback
+        if script is None or not self.has_script:
+            return STATUS_ROWS + VERDICT_ROWS + CAPTION_ROWS + 1  # and a row of keys
+        alarms = {done for done, state in enumerate(self._rehearsed) if state.list_alarms()}
+        narrations = enumerate(self.count_narration_rows(script.scenario, script.conclusion))
+        needed = (rows + (ALARM_ROWS if n in alarms else VERDICT_ROWS) for n, rows in narrations)
+        return min(max(needed), self.app.size.height // 2)
+
+    def _narrate(self, most: int, usual: int, rest: int) -> int:
+        """Show the narration, within `most` rows if possible, and return its height.
+
+        That is the `usual` one, unless the text needs more of the `rest` that it shares with the
+        panes. A page of rules may take it all.
         """
         narration = self.query_one(Narration)
         size = self.app.size
         if self.unnarrated:
             narration.show_status([self._describe_last_step(), self.narrator.withheld], size.width)
             return narration.count()
-        if self.alone in ("picture", "diagram"):  # these adapt to any height
-            large_rows = rest * 9 // 20
-        else:
-            large_rows = min(rest * 2 // 5, rest - pane_rows)
-        height = narration.set_content(self.current_text(), size, large_rows, self._large)
-        # A long text in normal letters may take more, and a page of rules everything.
+        needed = narration.set_content(self.current_text(), size, min(most, usual), self._large)
+        height = max(needed, usual)
         if self.narrator.sheet:
             return min(height, rest)
         return min(height, rest // 2 if self.shows_selection else rest * 2 // 3)
 
-    def _place_panes(self, area: Region, stage_limit: int) -> None:
-        panes = self.stage_panes
+    def _place_panes(self, area: Region, still: StillPanes) -> None:
         if self.alone == "cluster":
+            self.stage_panes.measure_stage(area.width, still.room.height, self.app.size.height)
             plan = {"stage": area}
         elif self.alone == "picture":
             plan = {"large-picture": area}
@@ -178,9 +209,7 @@ class LectureView(Presenter):
         elif self.alone == "diagram":
             plan = {"diagram": area}
         else:
-            plan = panes.make_plan(
-                area, stage_limit, self.app.size.height, requests=self.unnarrated
-            )
+            plan = still.make_plan(area, requests=self.unnarrated)
         self.plan = plan
         self.query_one(Tiles).place(plan)
 
@@ -190,11 +219,12 @@ class LectureView(Presenter):
         if playback is None or self.narrator.walked is not None:
             return NarrationText([each for each in self.narrator.lines() if each])
         if playback.total and not playback.done and not self.narrator.sheet:
-            return self.title_page(playback.scenario.title)
-        lines = self.narrator.current_text()
-        if not lines and not self.narrator.question:
-            lines = [self._describe_last_step()]
-        return self.add_question(lines)
+            text = self.title_page(playback.scenario.title)
+        elif (lines := self.narrator.current_text()) or self.narrator.question:
+            text = self.add_question(lines)
+        else:
+            text = NarrationText([self._describe_last_step()])
+        return self.add_recap(text, playback.scenario, playback.done)
 
     def _describe_last_step(self) -> Line:
         state = self.opened.session.state

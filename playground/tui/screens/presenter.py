@@ -7,6 +7,8 @@ another terminal that mirrors this one.
 from __future__ import annotations
 
 from abc import abstractmethod
+from collections import Counter
+from math import inf
 from pathlib import PurePath
 from typing import TYPE_CHECKING, ClassVar
 
@@ -14,8 +16,9 @@ from textual import events
 from textual.binding import BindingType
 from textual.timer import Timer
 
+from playground.catalog.comparison import Comparison
 from playground.catalog.course import CoursePlace
-from playground.catalog.scenario import Question
+from playground.catalog.scenario import Question, Scenario
 from playground.teaching.lecture.place import DisplaySettings
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible, style_prose, wrap
@@ -29,11 +32,12 @@ from playground.tui.keys.actions import (
 )
 from playground.tui.lazy import lazy_import
 from playground.tui.screens.borrowing_screen import BorrowingScreen
+from playground.tui.session.narration_text import conclusion_lines, recap
 from playground.tui.session.rule_pages import RulesNarrator
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import Hint, fit_terminal
 from playground.tui.widgets.lines import FRAME_COLUMNS
-from playground.tui.widgets.narration import Heading, Narration
+from playground.tui.widgets.narration import Heading, Narration, count_rows
 from playground.tui.widgets.narration_layout import NarrationText, vote_bar
 from playground.tui.widgets.prose import Prose
 from playground.views.feedback import give_feedback
@@ -80,6 +84,7 @@ class Presenter(BorrowingScreen):
         self._large = True
         self._pace = PACES.index(1.0)
         self._auto: Timer | None = None
+        self._earliest = inf  # the first position of the script that this screen has shown
 
     @property
     @abstractmethod
@@ -150,37 +155,33 @@ class Presenter(BorrowingScreen):
         """Return the page before a script's first step."""
         return NarrationText([line(make_visible(title))])
 
+    def add_recap(
+        self, text: NarrationText, script: Scenario | Comparison, done: int
+    ) -> NarrationText:
+        """Add the script's recap at its start, unless this audience has seen an earlier step."""
+        self._earliest = min(self._earliest, done)
+        is_replaced = self.narrator.sheet or self.narrator.concluded
+        if is_replaced or self._earliest < done:
+            return text
+        return text._replace(recap=recap(script, done))
+
     def add_question(self, lines: list[Line]) -> NarrationText:
-        """Combine the narration with the current question and its votes.
+        """Combine the narration with the current question, its votes and its explanation."""
+        narrator = self.narrator
+        return _write_page(lines, narrator.question, narrator.answered, narrator.votes)
 
-        A revealed answer's explanation takes the place of the narration, which has been read.
+    def count_narration_rows(self, script: Scenario | Comparison, conclusion: str) -> list[int]:
+        """Return the rows that the narration needs at each position of a script, from 0 on.
+
+        A lecture that always gives it the most of these never has to move it.
         """
-        question = self.narrator.question
-        if question is None:
-            return NarrationText(lines)
-        if self.narrator.answered and question.why:
-            lines = give_feedback(question)
-        words = ((text, tag or "strong") for text, tag in style_prose(question.question))
-        choices = self._draw_choices(question, with_bars=True)
-        barless = self._draw_choices(question, with_bars=False)
-        return NarrationText(lines, line(*words), choices, barless_choices=barless)
-
-    def _draw_choices(self, question: Question, with_bars: bool) -> list[Line]:
-        """Return a line for each choice, with its votes. A revealed answer is marked."""
-        lines: list[Line] = []
-        votes = self.narrator.votes
-        most = max(votes.values(), default=0)
-        for number, choice in enumerate(question.choices, start=1):
-            if self.narrator.answered and choice == question.answer:
-                cells = line("  ", ("✓", "good"), "  ", (make_visible(choice), "good"))
-            else:
-                cells = line("  ", (str(number), "key"), "  ", make_visible(choice))
-            if votes[number] and with_bars:
-                cells += line((f"  {vote_bar(votes[number], most)}", "now"))
-            if votes[number]:
-                cells += line((f" {votes[number]}", "now"))
-            lines.append(cells)
-        return lines
+        pages = [[self.title_page(script.title)]]
+        for done, step in enumerate(script.step, 1):
+            lines = parse_paragraphs(step.say)
+            both = (_write_page(lines, step.ask, answered, Counter()) for answered in (False, True))
+            pages.append([page._replace(recap=recap(script, done)) for page in both])
+        pages[-1].append(NarrationText(conclusion_lines(conclusion)))
+        return [max(count_rows(page, self.app.size) for page in each) for each in pages]
 
     # ---- presenter actions
 
@@ -363,3 +364,37 @@ class Presenter(BorrowingScreen):
         if self._auto is not None:
             self._auto.stop()
             self._auto = None
+
+
+def _write_page(
+    lines: list[Line], question: Question | None, answered: bool, votes: Counter[int]
+) -> NarrationText:
+    if question is None:
+        return NarrationText(lines)
+    words = ((text, tag or "strong") for text, tag in style_prose(question.question))
+    return NarrationText(
+        lines,
+        line(*words),
+        _draw_choices(question, answered, votes, with_bars=True),
+        barless_choices=_draw_choices(question, answered, votes, with_bars=False),
+        explanation=give_feedback(question) if answered and question.why else (),
+    )
+
+
+def _draw_choices(
+    question: Question, answered: bool, votes: Counter[int], with_bars: bool
+) -> list[Line]:
+    """Return a line for each choice, with its votes. A revealed answer is marked."""
+    lines: list[Line] = []
+    most = max(votes.values(), default=0)
+    for number, choice in enumerate(question.choices, start=1):
+        if answered and choice == question.answer:
+            cells = line("  ", ("✓", "good"), "  ", (make_visible(choice), "good"))
+        else:
+            cells = line("  ", (str(number), "key"), "  ", make_visible(choice))
+        if votes[number] and with_bars:
+            cells += line((f"  {vote_bar(votes[number], most)}", "now"))
+        if votes[number]:
+            cells += line((f" {votes[number]}", "now"))
+        lines.append(cells)
+    return lines

@@ -141,7 +141,7 @@ def _cell_colour(cell: Cell, hues: Hues, tinted: bool) -> str:
     colour = values.pop() if len(values) == 1 else tag or "strong"
     if tinted and text:
         return f"{BACKGROUND_PREFIX}{colour}"
-    return "strong" if colour == "dim" else colour  # headings are dim at their normal size
+    return "strong" if colour in ("label", "dim") else colour  # as headings are when small
 
 
 def _draw_tile(text: Sequence[Line], tag: str, columns: int, height: int) -> list[Cell]:

@@ -17,8 +17,23 @@ MIN_LARGE_COLUMNS = 100
 MIN_LARGE_ROWS = 30
 """The smallest screen that gets large letters; a smaller one already implies a large font."""
 
+PANE_ROWS = 32
+"""The rows that the rest of a lecture's screen keeps before large letters get more."""
 
-def count_top_rows(screen_rows: int) -> int:
+
+def count_rows(content: NarrationText, size: tuple[int, int]) -> int:
+    """Return the height to keep for a text on a screen of this size.
+
+    That is what it needs in normal letters, and on a larger screen at least a share of the rows:
+    a quarter, or more from 44 rows on, where the panes can spare them for large letters.
+    """
+    columns, rows = size
+    top = _count_top_rows(rows)
+    share = max(rows // 4, min(rows - PANE_ROWS, rows * 2 // 5)) if top else 0
+    return max(top + len(arrange(content, columns, 0, enlarge=False).lines), share)
+
+
+def _count_top_rows(screen_rows: int) -> int:
     """Return the blank rows above the narration, which a low screen cannot spare."""
     return 1 if screen_rows >= MIN_LARGE_ROWS else 0
 
@@ -42,11 +57,12 @@ class Narration(Lines, can_focus=False):
         """
         if hues := self.hues:  # colour values before they become blocks
             painted = [hues.paint(each, prose=True) for each in content.paragraphs]
-            content = content._replace(paragraphs=painted)
+            explanation = [hues.paint(each, prose=True) for each in content.explanation]
+            content = content._replace(paragraphs=painted, explanation=explanation)
         self._content = content
         columns, rows = size
         letters = enlarge and columns >= MIN_LARGE_COLUMNS and rows >= MIN_LARGE_ROWS
-        self._top = count_top_rows(rows)
+        self._top = _count_top_rows(rows)
         layout = arrange(content, columns, most - self._top, letters)
         self._choices = layout.choices
         self.show([*[line()] * self._top, *layout.lines])
@@ -73,8 +89,9 @@ class Narration(Lines, can_focus=False):
     @property
     def text(self) -> str:
         """The narration as plain text."""
-        content = [*self._content.paragraphs, self._content.asked, *self._content.choices]
-        for block in self._content.page:
+        told = self._content
+        content = [*told.recap, *told.paragraphs, told.asked, *told.choices, *told.explanation]
+        for block in told.page:
             content += chain(*block.rows) if isinstance(block, Table) else [block.marked_cells]
         return "\n".join(plain_text(each) for each in content if each)
 

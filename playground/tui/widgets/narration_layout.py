@@ -5,12 +5,15 @@ proposes layouts in order of preference, from all in large letters to all in nor
 that fits is taken, with blank lines between its blocks if there is room for them. Every layout
 begins in the first row and at the same margin. Only the last may be taller than the limit.
 
+An explanation is added to the layout that its open question had, if it fits there. Otherwise it
+takes the rows of the step's paragraphs, which have been read by then.
+
 To *set* is to typeset, and *small* letters are the terminal's normal ones.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import accumulate, chain, pairwise
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -55,7 +58,8 @@ class NarrationText(NamedTuple):
     """A step's paragraphs, its question (`asked`) and the question's choices.
 
     On a course's `page`, the only paragraph is its title. `barless_choices` are the choices without
-    the bars of their votes, which are left out where that lets them share a line.
+    the bars of their votes, which are left out where that lets them share a line. The `recap` of
+    earlier steps comes first and the `explanation` of an answer last, both in normal letters.
     """
 
     paragraphs: Sequence[Line]
@@ -63,6 +67,8 @@ class NarrationText(NamedTuple):
     choices: Sequence[Line] = ()
     page: Sequence[Paragraph | Table] = ()
     barless_choices: Sequence[Line] = ()
+    recap: Sequence[Line] = ()
+    explanation: Sequence[Line] = ()
 
 
 class Block(NamedTuple):
@@ -84,18 +90,24 @@ def arrange(content: NarrationText, columns: int, most: int, enlarge: bool) -> B
     layouts = setter.propose_small(content)
     if enlarge and most >= LARGE_FONT.rows:
         layouts = chain(setter.propose_large(content), layouts)
-    tight = BLANK_BLOCK
-    for layout in layouts:
-        blocks = [block for block in layout if block is not None]
-        if len(blocks) < len(layout):  # the font cannot draw a part of it
-            continue
-        spaced = _stack_with_gaps(blocks)
-        if len(spaced.lines) <= most:
-            return spaced
-        tight = _stack(blocks)
-        if len(tight.lines) <= most:
-            break
-    return tight
+    recap = [*map(setter.set_small, content.recap)]
+    *roomy, lowest = _list_drawable([*recap, *layout] for layout in layouts)
+    candidates = [*(blocks for blocks in roomy if _measure(blocks) <= most), lowest]
+    if explanation := [*map(setter.set_small, content.explanation)]:
+        told = len(recap) + len(content.paragraphs)
+        candidates = [[*each[skip:], *explanation] for each in candidates for skip in (0, told)]
+    blocks = next((each for each in candidates if _measure(each) <= most), candidates[-1])
+    spaced = _stack_with_gaps(blocks)
+    return spaced if len(spaced.lines) <= most else _stack(blocks)
+
+
+def _list_drawable(layouts: Iterable[Sequence[Block | None]]) -> list[list[Block]]:
+    """Leave out the layouts of which the font cannot draw a part."""
+    return [[*filter(None, layout)] for layout in layouts if None not in layout]
+
+
+def _measure(blocks: Sequence[Block]) -> int:
+    return sum(len(block.lines) for block in blocks)
 
 
 class _Typesetter(NamedTuple):

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import ClassVar
 
+from playground.protocol.pictures import Drawing, Table
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.styled_text import Line, justify, line, line_width
@@ -17,6 +19,7 @@ from playground.views.pictures import (
     stack_pictures,
     stack_rows,
 )
+from playground.views.tables import measure_columns, split_table, widen_columns
 
 
 class PicturePane(Lines):
@@ -39,6 +42,28 @@ class PicturePane(Lines):
         self._is_whole_cut = False  # whether a text or a column did not fit into those lines
         self._whole_columns = 0  # the width for which they were drawn; 0 if there are none
         self._fitted: object = None  # the drawings, the size and the focus of the lines on screen
+        self._widths: list[list[int]] = [[] for _ in session.protocol.pictures]  # see `reserve`
+        self.key = key_of("picture")
+        """The key that shows all of an abridged picture."""
+
+    def reserve(self, states: Sequence[State], columns: int) -> int:
+        """Give each column of a table the width that it needs in any of these states.
+
+        Return the greatest height of a pane of `columns` in these states.
+        """
+        room = columns - FRAME_COLUMNS
+        pictures = self._session.protocol.pictures
+        series = [[draw_state(picture, state) for state in states] for picture in pictures]
+        self._widths = [measure_columns(t for t in each if isinstance(t, Table)) for each in series]
+        self._whole_columns = 0
+        self._fitted = None
+        moments = ([(now, now) for now in moment] for moment in zip(*series, strict=True))
+        return max((len(stack_rows(moment, room)) + 1 for moment in moments), default=0)
+
+    def _widen(self, columns: int) -> Drawings:
+        """Return the drawings, with the reserved widths in each table that then fits."""
+        pairs = zip(self.drawings, self._widths, strict=False)
+        return [(_widen_table(now, widths, columns), then) for (now, then), widths in pairs]
 
     def draw(self, before: State, state: State) -> None:
         """Take the pictures of `state`, marking changes since `before`. Then call `fit_to_size`."""
@@ -64,7 +89,7 @@ class PicturePane(Lines):
     def _stack(self, columns: int) -> list[Line]:
         """Return the unabridged pictures, drawing them only if those in the cache do not suit."""
         if self._whole_columns != columns and not self._fits(columns):
-            rows = stack_rows(self.drawings, columns)
+            rows = stack_rows(self._widen(columns), columns)
             self._whole = [row.cells for row in rows]
             self._is_whole_cut = any(row.is_cut for row in rows)
             self._whole_columns = columns
@@ -94,12 +119,19 @@ class PicturePane(Lines):
             lines = whole
             is_too_tall = len(whole) > self.rows
             if is_too_tall:
-                lines, _ = fit_pictures(pictures, self.columns, self.rows)
+                lines, _ = fit_pictures(self._widen(self.columns), self.columns, self.rows)
             cut = is_too_tall or len(parts) > len(pictures) or self._is_whole_cut
-            hint = f"{key_of('picture')} shows all" if cut else ""
+            hint = f"{self.key} shows all" if cut else ""
         self.show(lines)
         self.set_title(self._title, hint)
 
     def watch_has_focus(self, has_focus: bool) -> None:
         super().watch_has_focus(has_focus)
         self.fit_to_size()
+
+
+def _widen_table(drawing: Drawing, widths: Sequence[int], columns: int) -> Drawing:
+    if not (widths and isinstance(drawing, Table) and drawing.rows):
+        return drawing
+    wide = widen_columns(drawing, widths)
+    return wide if len(split_table(wide, columns)) == 1 else drawing

@@ -25,7 +25,7 @@ from playground.tui.widgets.ascii_filter import AsciiFilter
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.spacetime import SpaceTime
 from playground.views.hues import Hues
-from playground.views.node_view import NodeViews
+from playground.views.node_view import NodeView, NodeViews
 from playground.views.selection import Selection
 from playground.views.stage.captions import NOTHING_IN_FLIGHT, describe_selection, describe_wave
 from playground.views.stage.card_row import arrange_cards
@@ -132,15 +132,20 @@ class Stage(Lines):
         if self._layout is None or self._layout_columns != columns:
             look = self.look._replace(plain=self._plain_look)
             scene = Scene(self.selection, self.views, self._hues, look, self.past)
-            # Only the cards' width is needed here, to count the rows that their contents take.
-            cards = arrange_cards(len(self.views), columns, 1)
-            needed = (count_rows(view, cards.columns if cards else columns) for view in self.views)
-            so_far = self._card_rows if self._layout_columns == columns else 0
-            self._card_rows = max(so_far, *needed)
+            self.reserve(self.views, columns)
             limit = max(self._limit - self.caption_rows, 2)
             self._layout = StageLayout(scene, columns, limit, self._card_rows)
-            self._layout_columns = columns
         return self._layout
+
+    def reserve(self, views: Sequence[NodeView], columns: int) -> None:
+        """Keep the cards at least as tall as these views need, as long as the width stays."""
+        # Only the cards' width is needed here, to count the rows that their contents take.
+        cards = arrange_cards(len(views), columns, 1)
+        needed = (count_rows(view, cards.columns if cards else columns) for view in views)
+        so_far = self._card_rows if self._layout_columns == columns else 0
+        self._card_rows = max(so_far, *needed)
+        self._layout_columns = columns
+        self._layout = None
 
     def draw_cards(self, columns: int, rows: int) -> StageDrawing:
         """Return the cards that a pane of this size would show. It also holds the caption."""

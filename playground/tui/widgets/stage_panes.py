@@ -20,6 +20,7 @@ selected message, which the lanes of a comparison do not.
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 
 from textual.app import ComposeResult
 from textual.geometry import Region
@@ -53,7 +54,7 @@ from playground.views.stage.past import Past
 from playground.views.stage.results import can_cards_tell_all, shows_requests
 from playground.views.step_log import StepLog
 
-HISTORY_SCREEN_ROWS = 32
+HISTORY_SCREEN_ROWS = 30
 """The height of the screen from which the stage has a history."""
 
 MAX_GIVEN_PICTURE_ROWS = 12
@@ -163,29 +164,36 @@ class StagePanes:
         nodes = len(self.selection.state.world.rules.pids)
         least = count_history_rows(nodes, columns) + stage.caption_rows
         history = screen_rows >= HISTORY_SCREEN_ROWS and limit - band >= least
-        if history != stage.look.history:
-            stage.show_selection(stage.look._replace(history=history))
+        self.set_history(history)
         return stage.measure_rows(columns, limit - band if history else limit)
 
-    def count_needed_rows(self, columns: int, limit: int, screen_rows: int) -> int:
-        """Return the rows that the stage and the whole picture need."""
-        band = self._count_band_rows(columns, limit, screen_rows)
-        needs = self.measure_stage(columns, limit, screen_rows, band)
-        _, picture_rows = self.picture.measure_size(columns)
-        return needs.wired + picture_rows
+    @property
+    def is_picture_first(self) -> bool:
+        """A question about a given state is about its picture, so none of that may be missing."""
+        return bool(self._session.given) and self._has_picture
+
+    def set_history(self, history: bool) -> None:
+        if history != self.stage.look.history:
+            self.stage.show_selection(self.stage.look._replace(history=history))
 
     def make_plan(self, area: Region, limit: int, screen_rows: int, requests: bool) -> Plan:
         """Divide an area among the panes. It has `limit` rows unless a violation or a question
         takes some. With `requests`, these get a pane too, unless it would only repeat the cards.
         """
+        divide = partial(self._divide_area, area, limit, screen_rows)
+        return self.add_requests(divide) if requests else divide(0)
+
+    def add_requests(self, divide: Callable[[int], Plan]) -> Plan:
+        """Return the plan that `divide` makes for the number of requests, or for none if their
+        pane would only repeat the cards.
+        """
         state = self.selection.state
-        listed = len(state.requests) if requests else 0
-        if listed and can_cards_tell_all(state):
-            plan = self._divide_area(area, limit, screen_rows, listed=0)
-            rows = plan.get("stage", Region()).height
-            if shows_requests(self.stage.draw_cards(area.width, rows), state):
+        if state.requests and can_cards_tell_all(state):
+            plan = divide(0)
+            stage = plan.get("stage")
+            if stage and shows_requests(self.stage.draw_cards(*stage.size), state):
                 return plan
-        return self._divide_area(area, limit, screen_rows, listed)
+        return divide(len(state.requests))
 
     def _divide_area(self, area: Region, limit: int, screen_rows: int, listed: int) -> Plan:
         """Return a plan with room for `listed` requests.
@@ -200,8 +208,7 @@ class StagePanes:
         _, picture_rows = picture
         self.requests.titled = self.stage.look.history
         # The diagram is `annotated` if its notes hold vector clocks, or sum up steps.
-        if self._session.given and self._has_picture and not self.diagram.annotated:
-            # A question about a given state is about its picture, so none of that may be missing.
+        if self.is_picture_first and not self.diagram.annotated:
             self.requests.titled = False
             return plan_picture_first(
                 area, needs, listed, min(picture_rows, MAX_GIVEN_PICTURE_ROWS)

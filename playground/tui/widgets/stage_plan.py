@@ -58,6 +58,19 @@ def count_band_rows(screen_rows: int, has_picture: bool) -> int:
     return screen_rows // 5 if has_picture else screen_rows // 8
 
 
+def choose_still_band(room: int, picture_rows: int, stage_rows: int, is_tall: bool) -> int:
+    """Return the rows that a lecture keeps for a picture of at most `picture_rows`.
+
+    It shares `room` with a stage that needs `stage_rows`, and takes about a third at most. It gets
+    none if too little of it would be left, and a low screen asks for more, since the stage has
+    better uses for its few rows.
+    """
+    share = max(room // 3, MIN_PICTURE_ROWS)
+    rows = min(picture_rows, share, room - stage_rows)
+    least = MIN_BAND_ROWS if is_tall else MIN_PICTURE_ROWS
+    return rows if rows >= min(picture_rows, least) else 0
+
+
 def fix_stage_rows(rows: int, limit: int, band: int, has_picture: bool) -> int:
     """Return the height of a stage with a history, which should stay still during a run.
 

@@ -16,9 +16,10 @@ point and a result, which outrank the third field, so only two fields fit there:
     ✂ crash after 1    ▾1 more      each card's own entries, and the mark for the third field
     (result)     ▾1
 
-A status that is too long for the header goes above the fields if the plan has rows for it there,
-and otherwise among the card's own entries. Equal nodes are labelled alike: a bug's name or a plain
-status that one card has no room for is left out on all, or the others would seem to differ.
+The rows keep their order: the fields, then the card's own entries. The status is in the header,
+where a role's name gives way to it. What is still too long, such as a term, follows the fields.
+Equal nodes are labelled alike: a bug's name or a plain status that one card has no room for is left
+out on all, or the others would seem to differ.
 """
 
 from __future__ import annotations
@@ -51,6 +52,9 @@ from playground.views.timers import TimerView
 
 USUAL_COLUMNS = 30
 """The width for which cards without a declared pane are measured."""
+
+PHASE_COLUMNS = 8
+"""The room that a header keeps for a phase such as "prepare", before it names the role too."""
 
 
 class Entry(NamedTuple):
@@ -104,10 +108,26 @@ def _split_status(view: NodeView, name: str, columns: int, with_bug: bool) -> tu
     sign, parts, _, _ = _find_standing(view)
     if parts == [name]:  # as in "bank bank"
         parts = []
-    whole = [*parts, view.bug] if view.bug and view.up else parts
     room = columns - width(name) - 1 - len(sign)
+    parts = _drop_role(view, parts, room)
+    whole = [*parts, view.bug] if view.bug and view.up else parts
     text, used = _fit_status(whole if with_bug else parts, room, is_role=not (view.status or sign))
     return text, _make_overflow(view, whole[used:])
+
+
+def _drop_role(view: NodeView, parts: list[str], room: int) -> list[str]:
+    """Shorten "proposer · accept" to "(accept)" in a narrow header, since the role never changes.
+
+    The width alone decides this for a short phase, so that all phases of a role look alike.
+    """
+    if len(parts) < 2 or parts[0] != view.role or not parts[1]:
+        return parts
+    role, phase, *others = parts
+    has_room_for_both = width(role) + 1 + max(width(phase), PHASE_COLUMNS) <= room
+    if has_room_for_both or width(phase) > room:
+        return parts
+    bracketed = f"({phase})"
+    return [bracketed if width(bracketed) <= room else phase, *others]
 
 
 @lru_cache(maxsize=8)  # every header of a scene asks
@@ -176,22 +196,13 @@ def count_rows(view: NodeView, columns: int = USUAL_COLUMNS) -> int:
     """
     header_and_result = 2
     timers = max(len(view.timers), 1) if view.has_timers else 0
-    status_overflows = _measure_header(view) > columns
+    _, rest = _split_status(view, view.pid, columns - 2, with_bug=True)  # within the margins
+    status_overflows = any(rest)
     optional = [status_overflows, view.clock, view.queued, view.crash_after is not None]
     rows = header_and_result + len(view.rows) + timers + sum(1 for each in optional if each)
     if hasattr(view.node, "__pane__"):
         return rows + sum(len(row.table) for row in view.rows)
     return rows + sum(len(unfold_field(row, USUAL_COLUMNS, MAX_ITEMS)) for row in view.rows)
-
-
-def _measure_header(view: NodeView) -> int:
-    """Return the width of a card that shows the whole status in its header."""
-    sign = "★" if view.leads else ""
-    if view.corrupt:
-        sign = "☠ TRAITOR"
-    status = (view.status or view.role).replace(SEPARATOR, " ")
-    header = " ".join(filter(None, [view.pid, sign, status, view.bug]))
-    return width(f" {header} ")
 
 
 class _Draft(NamedTuple):
@@ -209,12 +220,10 @@ class _Draft(NamedTuple):
 class _Plan(NamedTuple):
     """The rows that peers have in common.
 
-    status_rows  the number of rows for the status, above the fields
-    fields       for the index of each field that is shown, the number of rows that it unfolds into
-    omitted      the rows of a status that no peer shows, because one has no room for them
+    fields   for the index of each field that is shown, the number of rows that it unfolds into
+    omitted  the rows of a status that no peer shows, because one has no room for them
     """
 
-    status_rows: int
     fields: dict[int, int]
     omitted: frozenset[Entry]
 
@@ -229,10 +238,8 @@ def draw_body(scene: Scene, view: NodeView, rest: Overflow, columns: int, rows: 
     drafts, plan = _plan_peers(scene, list_field_names(view), columns, rows)
     whole_status = [*draw_status(view, rest, columns)]
     status = [entry for entry in whole_status if entry not in plan.omitted]
-    entries = status[: plan.status_rows]
-    entries += [Entry((), OTHER)] * (plan.status_rows - len(entries))  # keeps the fields aligned
-    entries += _draw_planned_fields(scene, view, plan, columns)
-    own = [*status[plan.status_rows :], *drafts[view.pid].extras]
+    entries = [*_draw_planned_fields(scene, view, plan, columns)]
+    own = [*status, *drafts[view.pid].extras]
     kept = _pick_best([entry.rank for entry in own], rows - len(entries))
     entries += [own[index] for index in kept]
     hidden = [row for index, row in enumerate(view.rows) if index not in plan.fields]
@@ -248,16 +255,15 @@ def _plan_peers(
     """Return the draft of each node that has these fields, and the plan that they share."""
     peers = [view for view in scene.views if list_field_names(view) == names]
     drafts = [_draft_card(scene, peer, columns) for peer in peers]
-    ranks = rank_fields(peers)
+    ranks = rank_fields(peers, scene.look.pinned)
     field_count = min(_count_fitting_fields(draft, ranks, rows) for draft in drafts)
     most_other_entries = max(len(draft.status) + len(draft.extras) for draft in drafts)
     spare = rows - len(ranks) - most_other_entries  # positive only if no card hides an entry
     own_rows = rows - field_count
     omitted = frozenset(entry for draft in drafts for entry in _list_lost_labels(draft, own_rows))
-    status_rows = _count_status_rows([_omit_labels(draft, omitted) for draft in drafts], own_rows)
     heights = share_spare_rows(list_fields(peers), _measure_field_room(scene, columns), spare)
     fields = {index: heights[index] for index in _pick_best(ranks, field_count)}
-    return {draft.view.pid: draft for draft in drafts}, _Plan(status_rows, fields, omitted)
+    return {draft.view.pid: draft for draft in drafts}, _Plan(fields, omitted)
 
 
 def _list_lost_labels(draft: _Draft, rows: int) -> list[Entry]:
@@ -265,10 +271,6 @@ def _list_lost_labels(draft: _Draft, rows: int) -> list[Entry]:
     kept = _pick_best([entry.rank for entry in (*draft.status, *draft.extras)], rows)
     lost = (entry for index, entry in enumerate(draft.status) if index not in kept)
     return [entry for entry in lost if entry.rank == OTHER]
-
-
-def _omit_labels(draft: _Draft, omitted: frozenset[Entry]) -> _Draft:
-    return draft._replace(status=[entry for entry in draft.status if entry not in omitted])
 
 
 def _measure_field_room(scene: Scene, columns: int) -> int:
@@ -291,27 +293,6 @@ def _pick_best(ranks: Sequence[int], count: int) -> list[int]:
     """Return the indices of the `count` best ranks, in their usual order."""
     best_first = sorted(range(len(ranks)), key=ranks.__getitem__)
     return sorted(best_first[:count])
-
-
-def _count_status_rows(drafts: Sequence[_Draft], rows: int) -> int:
-    """Return how many rows of status go above the fields, given the `rows` that those leave.
-
-    A peer with a shorter status has blank rows there. So if p1 has a row of status, and p2 has none
-    but two extras, the status goes above the fields if they leave three rows. If they leave two,
-    the blank row would cost p2 an extra, and p1's status goes below the fields instead.
-    """
-    count = max(len(draft.status) for draft in drafts)
-    while count and not all(_can_reserve_status_rows(draft, count, rows) for draft in drafts):
-        count -= 1
-    return count
-
-
-def _can_reserve_status_rows(draft: _Draft, count: int, rows: int) -> bool:
-    """Return whether a card shows the same entries if `count` of its `rows` are for its status."""
-    if len(draft.status) < count:  # the blank rows must push out none of its extras
-        return count + len(draft.extras) <= rows
-    kept = _pick_best([entry.rank for entry in (*draft.status, *draft.extras)], rows)
-    return kept[:count] == list(range(count))  # those rows of its status are shown anyway
 
 
 def _draw_planned_fields(
@@ -387,7 +368,9 @@ def _draw_name_and_value(
     # The name is padded to the common width, but only as far as the value still fits.
     aligned_width = min(name_columns + 1, room - line_width(value) - 1)
     name = pad(name, max(aligned_width, width(name)))
-    cells = line(*disk, (f"{name}▸", "now") if changed else (f"{name} ", "dim"), *value)
+    cells = line(
+        *disk, (f"{name}▸", "now") if changed else (f"{name} ", "label" if up else "dim"), *value
+    )
     if changed and detailed and row.was:
         with_old_value = line(*cells, (f" ← {row.was}", "old"))
         if line_width(with_old_value) <= columns:

@@ -123,6 +123,13 @@ def count_history_rows(nodes: int, columns: int) -> int:
     return min(TOP_ROW + nodes + wall, MIN_CROWD_ROWS) + NAMES_ROW + MIN_PAST_ROWS
 
 
+def count_present_rows(nodes: int, columns: int) -> int:
+    """Return the least height at which a stage without a history has its usual rows."""
+    if arrange_cards(nodes, columns, 1):
+        return TOP_ROW + MIN_CARD_ROWS + WIRE_ROWS
+    return count_history_rows(nodes, columns) - NAMES_ROW - MIN_PAST_ROWS
+
+
 def _limit_card_rows(look: Look, limit: int) -> int:
     """Return the most rows that a card may have on a stage of at most `limit` rows."""
     if look.detailed:  # the stage has only the cards

@@ -144,7 +144,8 @@ def _measure_extras(entries: Sequence[Entry | None]) -> Column:
 def _draw_field(row: VariableRow, up: bool, columns: int) -> Line:
     changed = row.was is not None and up
     name = f"{row.title}{'▸' if changed else ' '}"
-    return line((name, "now" if changed else "dim"), *draw_value(row, up, columns - width(name)))
+    tag = "label" if up else "dim"
+    return line((name, "now" if changed else tag), *draw_value(row, up, columns - width(name)))
 
 
 @lru_cache(maxsize=64)

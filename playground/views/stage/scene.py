@@ -52,6 +52,7 @@ class Look(NamedTuple):
     numbered   the sides of a partition are named by number, as in a comparison's table
     asking     a question is open, which the sentence about the selection might answer
     history    the past is drawn, and the now line
+    pinned     the fields that a lesson is about, which keep their rows while others change
     """
 
     plain: bool = False
@@ -60,6 +61,7 @@ class Look(NamedTuple):
     numbered: bool = False
     asking: bool = False
     history: bool = False
+    pinned: frozenset[str] = frozenset()
 
 
 class Traffic(NamedTuple):

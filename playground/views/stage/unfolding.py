@@ -79,7 +79,7 @@ def unfold_field(row: VariableRow, columns: int, rows: int) -> tuple[Line, ...]:
     if row.table:  # a heading, and a line for each record
         head, *body = _align(row.table, room)
         kept = _keep_rows(body, [1] * len(body), listing.total, rows - 1, keep_end=True)
-        return _indent([line((head, "dim")), *kept], columns) if kept else ()
+        return _indent([line((head, "label")), *kept], columns) if kept else ()
     groups = _wrap_entries(listing.items, listing.separator, room)
     texts = [make_visible(listing.separator.join(group)) for group in groups]
     whole = [part for text in texts for part in wrap(line(text), room, len(INDENT))]
