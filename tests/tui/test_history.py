@@ -45,7 +45,7 @@ async def test_traffic_and_verdicts_move_neither_the_preview_nor_the_band():
             assert (plan["stage"], plan["picture"].offset) == places
 
 
-@pytest.mark.parametrize(("rows", "has_history"), [(31, False), (32, True)])
+@pytest.mark.parametrize(("rows", "has_history"), [(29, False), (30, True)])
 @on_screen
 async def test_the_history_needs_32_rows(rows, has_history):
     async with playing(size=(100, rows), until=2) as d:

@@ -89,8 +89,8 @@ def test_the_name_of_a_bug_gives_way_to_the_term_and_to_the_fields():
     both = {"rest": "term 2", "rest_bug": "bug Forgetful", **buggy}
     assert body(columns=30, **both) == ["term 2", "(bug Forgetful)"]
     assert body(columns=15, lines=1, **both) == ["term 2 ▾1"]
-    assert body(log, rest_bug="bug Forgetful", **buggy) == ["(bug Forgetful)", "log  A"]
-    assert body(log, rest_bug="bug Forgetful", columns=12, **buggy) == ["(bug …)", "log  A"]
+    assert body(log, rest_bug="bug Forgetful", **buggy) == ["log  A", "(bug Forgetful)"]
+    assert body(log, rest_bug="bug Forgetful", columns=12, **buggy) == ["log  A", "(bug …)"]
     assert body(log, rest_bug="bug Forgetful", lines=1, status_changed=True, **buggy) == [
         "log  A ▾1"
     ]

@@ -333,7 +333,8 @@ def draw_status(view: NodeView, rest: Overflow, columns: int) -> Iterator[Entry]
     if status := rest.status:
         # A term or a view tells leaders apart, and a traitor's header has no room for its role.
         is_important = view.corrupt or status[-1].isdigit()
-        if not is_important and width(f"({status})") <= columns:
+        is_plain = not is_important or status == view.role  # else it would read as a field
+        if is_plain and width(f"({status})") <= columns:
             status = f"({status})"
         text = _shorten(status, columns)
         if view.status_changed:

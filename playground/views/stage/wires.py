@@ -165,12 +165,12 @@ class Wires:
         """Draw a wire for each send. The rows beyond one for each wire are spent in this order:
 
         1. on a second line for the wires that need it (see `_heights`), from the top
-        2. if `roomy` and any content is shortened, on a second line for every wire, if all fit
+        2. if any content is shortened, on a second line for every wire, if all fit
         3. if `roomy`, on a gap between each two wires, if all fit
         """
         wires = self._wires
         heights = self._heights
-        if roomy and 2 * len(wires) <= len(rows):
+        if 2 * len(wires) <= len(rows):
             is_shortened = self._maker.is_shortened
             if any(is_shortened(flight, wire.columns) for wire in wires for flight in wire.send):
                 heights = [2] * len(wires)

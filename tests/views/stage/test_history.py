@@ -178,7 +178,7 @@ def test_a_delivered_chip_slides_to_its_row_which_appears_as_it_arrives():
 def test_every_row_shows_exactly_its_steps_and_the_regions_stay_put(name):
     stages = set()
     for frame in list_frames(name, scripted=False, most=2):
-        if frame.size[1] < 32:
+        if frame.size[1] < 30:
             assert not frame.drawing.past
             continue
         drawing, log = frame.drawing, frame.panes.diagram.step_log

@@ -124,7 +124,7 @@ def test_a_change_at_one_replica_hides_no_row_that_its_peers_show():
     run = played("pbft", "ask c1 Call f=write value=A", "run fifo 14")
     scene = last_scene(run)
     cards = [draw_card(scene, view, 15, 5) for view in scene.views[1:]]
-    starts = [["view", "slot", "prep", "comm", "◷ Ti"]] * 4
+    starts = [["slot", "prep", "comm", "view", "◷ Ti"]] * 4
     assert [[text[:4] for text in card] for card in cards] == starts
     assert [*map(count_marked, cards)] == [2] * 4
 
