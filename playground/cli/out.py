@@ -39,6 +39,7 @@ STYLES = {
     "bold": "1", "dim": "2", "good": "32", "bad": "31", "warn": "33", "refusal": "31",
     "name": "1", "kind": "36", "now": "38;5;172", "code": "36", "heading": "1;4",
     "hue1": "1;35", "hue2": "1;36", "hue3": "1;95", "hue4": "1;92", "hue5": "1;94", "hue6": "1;93",
+    "teal": "1;38;5;30", "olive": "1;38;5;64", "ochre": "1;38;5;136", "rust": "38;5;130",
 }  # fmt: skip
 """The colours of the screen's tags, chosen to be legible on both dark and light terminals."""
 

@@ -1,8 +1,8 @@
 """Prints a scenario's playback as text.
 
-Each step of the script gets a heading, its narration, and a line for each event that it causes. The
-verdicts and the expectations follow. A lesson may end before its script does; the remaining steps
-are its *tail*.
+Each step of the script gets a heading, its narration, and the events that it causes: drawn if the
+script is narrated and the output is a terminal, and otherwise as a trace. The verdicts and the
+expectations follow. A lesson may end before its script does; the remaining steps are its *tail*.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from playground.catalog import scenarios
 from playground.catalog.course import CoursePlace
 from playground.catalog.parts import Until
+from playground.cli.history_text import DRAWING_STYLES, HistoryPrinter
 from playground.cli.narrate import (
     count_expectations,
     describe_tail,
@@ -20,7 +21,7 @@ from playground.cli.narrate import (
     print_question,
     print_rules,
 )
-from playground.cli.out import EXIT_FAILED, EXIT_OK, describe_cost, terminal_width
+from playground.cli.out import EXIT_FAILED, EXIT_OK, describe_cost, is_terminal, terminal_width
 from playground.cli.styled_out import PIPE_COLUMNS, StyledPrinter
 from playground.cli.trace_text import TracePrinter
 from playground.session.playback.expectations import Expectation
@@ -62,8 +63,13 @@ class PlaybackPrinter:
         self._playback = playback
         self._rules = LessonRules(playback.scenario, playback.session, playback.file.path, place)
         self._verbose = verbose
-        self._out = StyledPrinter(Hues(do for step in playback.scenario.step for do in step.do))
+        steps = playback.scenario.step
+        is_narrated = any(step.say.strip() for step in steps)
+        self._may_draw = is_narrated and not verbose and is_terminal()
+        hues = Hues(do for step in steps for do in step.do)
+        self._out = StyledPrinter(hues, DRAWING_STYLES if self._may_draw else None)
         self._trace = TracePrinter(playback.session, self._out, verbose, speed)
+        self._history = HistoryPrinter(playback.session, self._out, speed)
         self._last = playback.session.state.step  # the event that was printed last
         self._is_heading_shared = False  # whether the last step's heading also covers further ones
         self.compared: list[Expectation] = []
@@ -123,7 +129,10 @@ class PlaybackPrinter:
             text = f"Back to event {origin}." if origin else "Back to the start."
             self._out.print_sentence(text, "warn", indent=2)
         self._last = played.taken.stop - 1
-        self._trace.print_steps(played.taken)
+        if self._may_draw and not self._only_narrates_event(played) and self._history.fits():
+            self._history.print_steps(played.taken)
+        else:
+            self._trace.print_steps(played.taken)
         for expectation in played.expectations:
             if self._verbose or not expectation.ok:
                 print_expectation(self._out, expectation, self._verbose)
@@ -156,9 +165,14 @@ class PlaybackPrinter:
         out = self._out
         print()
         out.print_prose("", "At the end:" if playback.over else "So far:")
+        if self._may_draw:  # on a terminal, the last lines stay in view, so they hold the verdict
+            self._print_pictures()
+            if playback.session.protocol.pictures:
+                print()
         for sentence, style in self._summarize():
             out.print_sentence(sentence, style, indent=2)
-        self._print_pictures()
+        if not self._may_draw:
+            self._print_pictures()
         if command := _spell_why_command(playback):
             out.print_sentence(f"To see why: {command}", "dim")
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 
 from playground import config
@@ -24,11 +24,12 @@ NEEDED_SIGNS = "→←·…✗✓₁"
 
 class StyledPrinter:
     """Prints paragraphs and lists of facts. Only a terminal gets line breaks within one of them,
-    so that piped text can be searched.
+    so that piped text can be searched. `styles` has the tags that are printed in another style.
     """
 
-    def __init__(self, hues: Hues | None = None) -> None:
+    def __init__(self, hues: Hues | None = None, styles: Mapping[str, str] | None = None) -> None:
         self.hues = hues or Hues()
+        self._styles = styles or {}
         self.in_ascii = _needs_ascii()
 
     def print_line(self, cells: Line, hang: int = 0) -> None:
@@ -41,7 +42,8 @@ class StyledPrinter:
 
     def print_row(self, cells: Line) -> None:
         """Print a line without wrapping it."""
-        print("".join(colour_text(text, tag) for text, tag in merge_cells(self._spell(cells))))
+        styled = ((text, self._styles.get(tag, tag)) for text, tag in self._spell(cells))
+        print("".join(colour_text(text, style) for text, style in merge_cells(styled)))
 
     def print_sentence(self, text: str, style: str = "", indent: int = 0) -> None:
         self.print_line(line(" " * indent, (text, style)), indent + 2)

@@ -30,6 +30,16 @@ def spell_in_ascii(text: str) -> str:
     return to_ascii(_SUBSCRIPT.sub(r"_\g<0>", text).translate(_SPELLINGS))
 
 
+def spell_on_lifelines(text: str) -> str:
+    """Spell a text so that no part of it looks like a lifeline or a timer."""
+    return spell_in_ascii(text.replace(" · ", ", ").replace("↺", "(to itself)"))
+
+
+def draw_in_ascii(text: str) -> str:
+    """Like `to_ascii`, but an arrival on a lifeline does not look like an output."""
+    return to_ascii(text.replace("●", "O"))
+
+
 def to_ascii(text: str) -> str:
     """Replace each sign with one character, so that nothing moves."""
     return text if text.isascii() else "".join(map(_replace_sign, text))

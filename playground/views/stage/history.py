@@ -46,7 +46,7 @@ def draw_row(row: Row, lifelines: Lifelines, labels: Labels) -> tuple[Line, ...]
 
 @lru_cache(maxsize=512)
 def _draw_cached(row: Row, lifelines: Lifelines, label: Label | None) -> tuple[Line, ...]:
-    return _RowPainter(row, lifelines, label).draw()
+    return RowPainter(row, lifelines, label).draw()
 
 
 def _describe_tampering(payload: Payload, tampering: Tampering) -> str:
@@ -59,7 +59,7 @@ def _describe_tampering(payload: Payload, tampering: Tampering) -> str:
     return f"was {replaced}" if replaced else "edited"
 
 
-class _RowPainter:
+class RowPainter:
     """Draws one row. `_strip` is its first line, and `_x` has the column of each lifeline."""
 
     def __init__(self, row: Row, lifelines: Lifelines, label: Label | None) -> None:

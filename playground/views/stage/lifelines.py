@@ -25,7 +25,10 @@ MIN_DIGITS = 3
 """The columns that step numbers get from the start, so that they seldom move."""
 
 RIGHT_MARGIN = 10
-"""The columns after the last lifeline, if the lifelines are spread over the whole width."""
+"""The least columns after the last lifeline, if the lifelines are spread over the whole width."""
+
+MAX_RIGHT_MARGIN = 24
+"""The most columns there. Up to this, the last node gets as much room for outputs as the others."""
 
 MIN_SHAFT_COLUMNS = 3
 """The room that an arrow needs between a name and the next lifeline."""
@@ -77,15 +80,18 @@ def spread_lifelines(scene: Scene, columns: int) -> Lifelines:
     margin = _measure_margin(scene)
     names = min(max(map(width, pids)), MAX_NAME_COLUMNS)
     first = margin + names // 2 + 1  # so that a name centred on it clears the margin
-    room = max(columns - first - RIGHT_MARGIN, 0)
     gaps = max(len(pids) - 1, 1)
+    needed = gaps * (names + MIN_SHAFT_COLUMNS)
+    available = max(columns - first, 0)
+    share = min(available // len(pids), MAX_RIGHT_MARGIN, available - needed)
+    room = max(available - max(share, RIGHT_MARGIN), 0)
     places = tuple((pid, first + n * room // gaps) for n, pid in enumerate(pids))
     walls = tuple(
         (left + right + 1) // 2
         for (a, left), (b, right) in pairwise(places)
         if scene.side[a] != scene.side[b]
     )
-    crowded = room // gaps < names + MIN_SHAFT_COLUMNS
+    crowded = room < needed
     return Lifelines(places, columns, margin, names, walls, _find_severed(scene), crowded)
 
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from playground.protocol.labels import SEPARATOR
-from playground.text.styled_text import clip, line, line_width, width
+from playground.text.styled_text import clip, line, width
 from playground.views.grouping import group_by
 from playground.views.stage.lifelines import Lifelines
 from playground.views.stage.past import Output
@@ -37,21 +37,26 @@ def write_beside(strip: Strip, lifelines: Lifelines, outputs: Sequence[Output]) 
     for equal in group_by(lambda output: (output.text, output.tag), outputs).values():
         text = equal[0].text
         tag = equal[0].tag
-        cells = line((f" ★ {text} ", tag))
         columns = [x_of[output.pid] for output in equal]
-        has_room = any(_find_side(strip, x, line_width(cells)) for x in columns)
+        has_room = any(find_side(strip, x, width(f" ★ {text} ")) for x in columns)
         if equal[0].is_wrong or lifelines.crowded or not has_room:
             unplaced += equal
             continue
         for x in columns:
-            if slot := _find_side(strip, x, line_width(cells)):
-                strip.fill(slot, cells if slot.direction == RIGHT else line((f" {text} ★ ", tag)))
-            else:
+            if not try_beside(strip, x, text, tag):
                 strip.write(x, line(("★", tag)))
     return unplaced
 
 
-def _find_side(strip: Strip, x: int, columns: int) -> Slot | None:
+def try_beside(strip: Strip, x: int, text: str, tag: str) -> bool:
+    """Write an output beside the symbol at column `x`, and return whether there was room."""
+    slot = find_side(strip, x, width(f" ★ {text} "))
+    if slot:
+        strip.fill(slot, line((f" ★ {text} " if slot.direction == RIGHT else f" {text} ★ ", tag)))
+    return slot is not None
+
+
+def find_side(strip: Strip, x: int, columns: int) -> Slot | None:
     """Return the room after or else before column `x`, if either has this many `columns`."""
     sides = strip.measure_slot(x + 1, RIGHT), strip.measure_slot(x - 1, LEFT)
     return next((slot for slot in sides if slot.columns >= columns), None)

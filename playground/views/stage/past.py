@@ -127,23 +127,29 @@ class Past:
             return self._list_until(state, self.proof + most // 2, most)
         return rows
 
+    def fold_steps(self, state: State, steps: range) -> list[Row]:
+        """Return the rows of exactly these steps, oldest first."""
+        groups = [*self._list_groups(state, steps)]
+        return [row for group in reversed(groups) for row in _fold(group)]
+
     def _list_until(self, state: State, last: int, most: int) -> list[Row]:
         """Return at most `most` rows that end with step `last`, oldest first."""
         rows: list[Row] = []
-        for group in self._list_groups(state, min(last, state.step)):
+        scanned = range(1, min(last, state.step) + 1)[-MAX_SCANNED_STEPS:]
+        for group in self._list_groups(state, scanned):
             rows[:0] = _fold(group)
             if len(rows) >= most:
                 break
         return rows[-most:] if most > 0 else []
 
-    def _list_groups(self, state: State, last: int) -> Iterator[list[Row]]:
+    def _list_groups(self, state: State, steps: range) -> Iterator[list[Row]]:
         """Yield the groups of consecutive steps that may fold, newest first.
 
         Each is oldest first, and is folded in that order, so that a new step moves no earlier one.
         """
         violation = find_violation(state)
         group: list[Row] = []
-        for step in range(last, max(last - MAX_SCANNED_STEPS, 0), -1):
+        for step in reversed(steps):
             stroke = self._find_stroke(step)
             if violation and stroke.outputs:
                 blamed = {out.pid for out in stroke.outputs if violation.blames(out.pid, step)}
