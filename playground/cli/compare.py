@@ -9,9 +9,8 @@ from playground.catalog import protocol_index
 from playground.catalog.parts import Until
 from playground.cli import names
 from playground.cli.interrupts import PartialResult
-from playground.cli.options import JSON, UntilOption, Verbose, argument, option
+from playground.cli.options import JSON, UntilOption, Verbose, argument, check_speed, option
 from playground.cli.out import EXIT_FAILED, EXIT_OK, print_json, print_warning
-from playground.cli.play import check_speed
 from playground.text.errors import BadInput
 from playground.text.shell import join
 

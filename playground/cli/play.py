@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 import sys
-from math import isnan
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
 
 from playground.catalog import comparisons, courses, protocol_index, scenarios
 from playground.catalog.parts import Until
 from playground.cli import names
+from playground.cli.compare import comparison_json, open_comparison, print_comparison
 from playground.cli.interrupts import PartialResult, report_interrupt
-from playground.cli.options import JSON, Seed, UntilOption, Verbose, argument, option
+from playground.cli.options import JSON, Seed, UntilOption, Verbose, argument, check_speed, option
 from playground.cli.out import (
     EXIT_BAD_INPUT,
     EXIT_FAILED,
@@ -63,11 +63,6 @@ def command(
     return _print_several(scenario, speed, until, seed, verbose)
 
 
-def check_speed(speed: float | None, unit: str) -> None:
-    if speed is not None and isnan(speed):  # nan passes the check of the range
-        raise BadInput(f"--speed should be a number of {unit} per second, not nan")
-
-
 def _check_seed(names: list[str], seed: int | None) -> None:
     if seed is None:
         return
@@ -79,7 +74,6 @@ def _print_script(
     name: str, speed: float | None, until: Until | None, seed: int | None, verbose: bool
 ) -> tuple[int, list[Expectation]]:
     """Print a scenario or a comparison. Return the exit status and the checked expectations."""
-    from playground.cli.compare import open_comparison, print_comparison
     from playground.cli.play_text import PlaybackPrinter
 
     if not comparisons.exists(name):
@@ -143,8 +137,6 @@ def _print_json(names: list[str], until: Until | None, seed: int | None) -> int:
 
 def script_json(name: str, until: Until | None = None, seed: int | None = None) -> dict[str, Any]:
     """Return the run of a scenario, or those of a comparison, as one JSON object."""
-    from playground.cli.compare import comparison_json, open_comparison
-
     if comparisons.exists(name):
         return comparison_json(name, open_comparison(name), until)
     return scenario_json(name, until, seed)

@@ -115,7 +115,7 @@ def test_faults_keep_their_particulars(play: Play, tmp_path: Path) -> None:
         "! event 7: outside the model: ",
         "! event 9: a1 crashes after 0 effects of that event",
         "! event 9: event 8 was cut short",
-        "cut {p1} | {a1,a2,a3,p2}",
+        "═ cut {a1,a2,a3,p2} | {p1} ═",
         "(held, link cut)",
     ):
         assert text in out
