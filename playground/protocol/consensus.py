@@ -123,18 +123,22 @@ def ballot_table(
     chosen = _find_chosen(cast, len(acceptors))
     agreed = len({value for _, value in chosen}) <= 1
     statuses = _tally_promises([ballot for ballot, _ in {*promises}], len(acceptors), leading)
-    statuses |= {ballot: CHOSEN if agreed else Cell("chosen ✗", "bad") for ballot, _ in chosen}
     values = _group_by_ballot({*commanded, *(proposal for _, proposal in cast)})
     cells = dict(answers)
     for ballot, status in statuses.items():
         cells[ballot, "status"] = status
-    chosen_ballots = {ballot for ballot, _ in chosen}
     for ballot, proposed in values.items():
-        cells[ballot, "value"] = _make_value_cell(proposed, agreed and ballot in chosen_ballots)
+        cells[ballot, "value"] = _make_value_cell(proposed, is_chosen=False)
     cells |= _make_vote_cells(cast, values)
     ballots = sorted({ballot for ballot, _ in cells})
+    columns = ["value", *acceptors, "status"]
+    unjudged = grid("ballot", ballots, columns, cells | _tally_votes(cast))
+    for ballot, _ in chosen:
+        cells[ballot, "status"] = CHOSEN if agreed else Cell("chosen ✗", "bad")
+        cells[ballot, "value"] = _make_value_cell(values[ballot], is_chosen=agreed)
     note = "" if agreed else _describe_majorities(chosen)
-    return grid("ballot", ballots, ["value", *acceptors, "status"], cells, note, extras=["status"])
+    table = grid("ballot", ballots, columns, cells)
+    return Table(table.head, table.rows, note, ["status"], unjudged.rows if agreed else ())
 
 
 CHOSEN = Cell("chosen", "good")
@@ -182,6 +186,13 @@ def _tally_promises(promised: list[Any], n: int, leading: Container[Any]) -> dic
     if won and won[-1] in leading:  # promises that are still in flight make no leader
         found[won[-1]] = Cell("leading", "strong")
     return found
+
+
+def _tally_votes(votes: Iterable[tuple[Pid, tuple[Any, Value]]]) -> dict[tuple[Any, str], Cell]:
+    """Return a status for each ballot with votes that counts them, whether or not they suffice."""
+    voters = {(pid, ballot) for pid, (ballot, _) in votes}
+    counts = Counter(ballot for _, ballot in voters)
+    return {(ballot, "status"): Cell(f"{k} accepted", "dim") for ballot, k in counts.items()}
 
 
 def _find_chosen(

@@ -35,13 +35,15 @@ class Cell(Record):
 
 class Table(Record):
     """A table with column headings. The first value of each row is its name. When space is short,
-    the columns in `extras` are dropped in that order.
+    the columns in `extras` are dropped in that order. If cells draw a conclusion, such as "chosen",
+    `unjudged` has the rows without it, which are shown while a lesson's question is open.
     """
 
     head: Sequence[str]
     rows: Sequence[Sequence[Any]]
     note: str | Cell = ""
     extras: Sequence[str] = ()
+    unjudged: Sequence[Sequence[Any]] = ()
 
 
 def grid(
@@ -61,8 +63,12 @@ def grid(
 def of_nodes(system: System, table: Table, leaders: Iterable[str] = ()) -> Table:
     """Mark the leaders and the crashed nodes in a table whose rows are nodes."""
     signs = dict.fromkeys(leaders, LEADS) | dict.fromkeys(crashed(system), DOWN)
-    rows = [[pid + signs.get(pid, ""), *rest] for pid, *rest in table.rows]
-    return Table(table.head, rows, table.note, table.extras)
+
+    def add_signs(rows: Sequence[Sequence[Any]]) -> list[list[Any]]:
+        return [[pid + signs.get(pid, ""), *rest] for pid, *rest in rows]
+
+    unjudged = add_signs(table.unjudged) or ()
+    return Table(table.head, add_signs(table.rows), table.note, table.extras, unjudged)
 
 
 def crashed(system: System) -> set[str]:

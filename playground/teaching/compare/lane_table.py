@@ -59,12 +59,14 @@ SERVICE_WORDS: dict[Service, Cell] = {
 """The cell for each pair (available, consistent). None means that there is no verdict on it."""
 
 
-def draw_lane_table(lanes: SideBySide, chosen: int, columns: int) -> list[Line]:
+def draw_lane_table(
+    lanes: SideBySide, chosen: int, columns: int, asking: bool = False
+) -> list[Line]:
     """Return a heading and a row for each lane, with lane `chosen` (from 0) marked.
 
     Registers get a column for each phase of a partition, and other protocols one for their outputs.
     """
-    summaries = _list_summaries(lanes)
+    summaries = [summary.conceal(asking) for summary in _list_summaries(lanes)]
     phases = _tabulate_services(lanes)
     names = _tabulate_names(lanes, chosen, "  available, consistent?" if phases else "")
     # The phases already tell what clients notice, so the worst news is enough beside them.

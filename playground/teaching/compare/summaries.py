@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Hashable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from playground.protocol import Event, Pid
 from playground.protocol.services import Executed
@@ -15,6 +15,7 @@ from playground.text.property_names import caption, quote_full_title, quote_titl
 from playground.text.verdict import Verdict
 from playground.values import Map, text
 from playground.views.event_text import event_text
+from playground.views.open_question import hide_goals
 from playground.views.progress import judge_rows
 from playground.views.property_rows import PropertyRow
 from playground.views.violation import lead_with_violation
@@ -54,6 +55,10 @@ class LaneSummary:
     @property
     def goal_rows(self) -> list[PropertyRow]:
         return [row for row in self.rows if row.goal and row.word != "violated"]
+
+    def conceal(self, asking: bool) -> LaneSummary:
+        """Return the summary for the screen, which has no goals while `asking` a question."""
+        return replace(self, rows=tuple(hide_goals(self.rows))) if asking else self
 
     @property
     def violation(self) -> Verdict | None:

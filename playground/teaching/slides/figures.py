@@ -20,6 +20,7 @@ from playground.teaching.slides.snapshots import Snapshot
 from playground.text.styled_text import Line, line, plain_text
 from playground.values import replace
 from playground.views.marks import add_symbol, mark_of, text_of
+from playground.views.open_question import hide_conclusions
 from playground.views.pictures import Drawings, drawings, split_wide_tables
 
 CAPTION_HEIGHT = 56
@@ -38,11 +39,14 @@ TABLE_COLUMNS = 90
 
 
 def list_pictures(run: Snapshot, unjudged: bool = False) -> Drawings:
-    """Return a run's pictures. If `unjudged`, they lose their notes, which may judge the run and so
+    """Return a run's pictures. If `unjudged`, they lose their conclusions and notes, which may
     give away the answer to a question.
     """
     pictures = drawings(run.session, run.before, run.state)
-    return [(replace(now, note="") if unjudged else now, then) for now, then in pictures]
+    if not unjudged:
+        return pictures
+    hidden = ((hide_conclusions(now), hide_conclusions(then)) for now, then in pictures)
+    return [(replace(now, note=""), then) for now, then in hidden]
 
 
 def choose_picture(run: Snapshot, unjudged: bool = False) -> tuple[Picture, Drawing, Drawing]:

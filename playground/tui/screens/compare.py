@@ -216,9 +216,9 @@ class Compare(QuizScreen, BorrowingScreen):
         set_height(self._prompt, prompt_rows)
         usual_rows = rest - PROMPT_ROWS if screen_rows >= ROOMY_ROWS else rest
         self.board.follow_step()
-        self.board.redraw(
-            columns, rest - prompt_rows - command_rows, usual_rows, self.narrator.wave
-        )
+        board_rows = rest - prompt_rows - command_rows
+        asking = self.narrator.guards_answer
+        self.board.redraw(columns, board_rows, usual_rows, self.narrator.wave, asking)
 
     def offer_keys(self) -> list[UserAction]:
         lanes = self.side_by_side
@@ -297,6 +297,8 @@ class Compare(QuizScreen, BorrowingScreen):
             # A command with a $word differs from lane to lane.
             if common := [each for step in steps for each in step.do if "$" not in each]:
                 lines.append(line((make_visible(" · ".join(common)), "dim")))
+        if self.narrator.guards_answer:  # the differences include the lanes' goals
+            return lines
         return [*lines, (), *describe_differences(lanes.rows[-1])]
 
     # ---- user actions

@@ -76,7 +76,9 @@ class ComparisonView(Presenter):
         table_rows = 0 if self.narrator.sheet else self.board.table_rows  # only rules may cover it
         height = min(self._narrate(rest - limit), max(rest - table_rows, 0))
         set_height(self.query_one(Narration), height)
-        self.board.redraw(columns, rest - height, limit, self.narrator.wave)
+        self.board.redraw(
+            columns, rest - height, limit, self.narrator.wave, self.narrator.guards_answer
+        )
 
     def _narrate(self, most: int) -> int:
         """Show the narration, in large letters if they fit in `most` rows; return its height."""

@@ -115,7 +115,7 @@ class LectureView(Presenter):
         """Show the current state or the narrator's wave, and mark changes after `since`."""
         self.since = since
         panes = self.stage_panes
-        panes.show_state(since, self.narrator.wave)
+        panes.show_state(since, self.narrator.wave, asking=self.narrator.guards_answer)
         panes.diagram.follow(panes.selection.state.step)  # without the steps that were undone
         self.verdicts.follow(panes.selection.state, self.moving)
         self.show_verdicts()
@@ -126,8 +126,7 @@ class LectureView(Presenter):
         return bool(self.running)
 
     def show_verdicts(self) -> None:
-        rows = self.verdicts.list_rows()
-        notes = self.verdicts.list_notes()
+        rows, notes = self.verdicts.list_shown(self.narrator.guards_answer)
         outside = self.opened.session.spell_outside(self.stage_panes.selection.state)
         self.query_one(PropertyBar).set_content(rows, outside, complete=True, notes=notes)
         self.redraw()  # a violation takes more rows

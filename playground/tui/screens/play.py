@@ -227,7 +227,7 @@ class Play(QuizScreen, CommandScreen):
         if self.lecture is not None:
             self.lecture.sync(self.since)
             return
-        self.stage_panes.show_state(self.since, wave)
+        self.stage_panes.show_state(self.since, wave, asking=self.narrator.guards_answer)
         if self.narrator.open:  # undone steps might answer the question
             self.stage_panes.diagram.follow(step)
         self.verdicts.follow(self.selection.state, self.gestures.auto.moving)
@@ -284,12 +284,11 @@ class Play(QuizScreen, CommandScreen):
             return
         session = self.opened.session
         details = self.panes.details
-        rows = self.verdicts.list_rows()
-        notes = self.verdicts.list_notes()
+        asking = self.narrator.guards_answer
+        rows, notes = self.verdicts.list_shown(asking)
         self._verdicts_shown = rows, notes
         outside = session.spell_outside(self.selection.state)
-        # The valence might give away the answer to an open question.
-        valence = "" if self.narrator.open or self.narrator.wave else self.gestures.valence.words
+        valence = "" if asking or self.narrator.wave else self.gestures.valence.words
         self.panes.verdicts.set_content(rows, outside, details, valence, self._draw_badges(), notes)
         status: list[Cell] = [
             (self.gestures.searching.status, "now"),
@@ -320,7 +319,7 @@ class Play(QuizScreen, CommandScreen):
 
     def show_verdicts(self) -> None:
         """Show the verdicts that were computed in idle time, if they differ from those shown."""
-        if (self.verdicts.list_rows(), self.verdicts.list_notes()) != self._verdicts_shown:
+        if self.verdicts.list_shown(self.narrator.guards_answer) != self._verdicts_shown:
             rows = self.panes.verdicts.count()
             self.show_status()
             self._draw_trace_and_keys()
@@ -331,12 +330,10 @@ class Play(QuizScreen, CommandScreen):
     def redraw(self) -> None:
         """Lay out and draw all panes for the state that the stage has."""
         panes = self.panes
-        stage = self.stage_panes.stage
         self.show_status()
         self.stage_panes.set_detailed(panes.details and panes.alone != "stage")
         if panes.alone == "stage" and self.selection.is_filtered:  # it draws every message
             self.view_actions.clear_filter()
-        stage.show_selection(stage.look._replace(asking=self.narrator.open))
         is_free_play = not self.narrator.has_script or bool(self.gestures.auto.running)
         # `opened.left` is the step at which the run diverged from the script, if it has.
         lists_requests = is_free_play or self.opened.left is not None

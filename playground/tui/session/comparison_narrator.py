@@ -89,8 +89,8 @@ class ComparisonNarrator(RulesNarrator):
     def _lesson(self) -> str:
         return self._lanes.comparison.lesson
 
-    def _question(self) -> tuple[Question | None, int]:
+    def _find_question(self) -> tuple[Question | None, int]:
         done = self._lanes.done
-        if not done or self.withheld or self.wave or self.sheet:
+        if not done or self.withheld:
             return None, 0
         return self._lanes.comparison.step[done - 1].ask, done

@@ -19,6 +19,7 @@ from playground.session.verdicts import Computation, quick_verdicts, run_to_end
 from playground.text.styled_text import Cell
 from playground.tui.session.open_session import OpenSession
 from playground.tui.timers import TimerSlot
+from playground.views.open_question import hide_goals
 from playground.views.progress import list_notes, list_rows
 from playground.views.property_rows import PropertyRow
 from playground.views.violation import lead_with_violation
@@ -49,8 +50,10 @@ class IdleVerdicts:
         self._situation: object = None  # the faults, requests and goals of `_state`
         self._is_postponed = False
 
-    def list_notes(self) -> list[Cell]:
-        return list_notes(self._state, self._outlook)
+    def list_shown(self, asking: bool) -> tuple[list[PropertyRow], list[Cell]]:
+        """Return the verdicts and the notes for the bar, which are fewer while `asking`."""
+        rows = self.list_rows()
+        return (hide_goals(rows), []) if asking else (rows, list_notes(self._state, self._outlook))
 
     def list_rows(self) -> list[PropertyRow]:
         """Return the quick verdicts, with each open goal that the outlook finds stuck marked so."""

@@ -266,13 +266,9 @@ class ScriptNarrator(RulesNarrator):
         """Whether this is the step at which the script opened, with earlier ones left unseen."""
         return self._skipped_to_start and self._start > 1 and self._done == self._start
 
-    def _question(self) -> tuple[Question | None, int]:
-        """Return the current step's question and position, or (None, 0) if the step is not shown.
-
-        A question is about the step's result, so it waits while a wave shows an earlier state.
-        """
+    def _find_question(self) -> tuple[Question | None, int]:
         playback = self._playback
-        if playback is None or not playback.done or self.withheld or self.wave or self.sheet:
+        if playback is None or not playback.done or self.withheld:
             return None, 0
         return playback.scenario.step[playback.done - 1].ask, playback.done
 

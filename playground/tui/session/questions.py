@@ -50,8 +50,12 @@ class Questions(ABC):
         return f"{place} · {self.wave}" if self.wave else place
 
     @abstractmethod
+    def _find_question(self) -> tuple[Question | None, int]:
+        """Return the current step's question and position, or (None, 0) if its text is withheld."""
+
     def _question(self) -> tuple[Question | None, int]:
-        """Return the current step's question, if any, and the position in the script."""
+        """A question is about the step's result, so it waits while a wave is shown."""
+        return (None, 0) if self.wave else self._find_question()
 
     @property
     def _question_key(self) -> int:
@@ -182,3 +186,9 @@ class Questions(ABC):
     def open(self) -> bool:
         """Whether there is a question whose answer has not been revealed."""
         return self.question is not None and not self.answered
+
+    @property
+    def guards_answer(self) -> bool:
+        """Whether a question is open, or waits for waves or rules (see `views.open_question`)."""
+        question, number = self._find_question()
+        return question is not None and number not in self._answered

@@ -10,6 +10,7 @@ from playground.catalog.catalog import ProtocolFile
 from playground.catalog.course import CoursePlace
 from playground.catalog.parts import Numbering
 from playground.catalog.protocol_index import name_module
+from playground.catalog.scenario import Question
 from playground.session.session import Session
 from playground.teaching.lecture.place import LecturePlace
 from playground.text.english import join_words
@@ -86,6 +87,10 @@ class RulesNarrator(Questions):
         if self._is_at_rules and 0 <= index < len(self._introduced_sheets) and not self.concluded:
             return self._introduced_sheets[index]
         return None
+
+    def _question(self) -> tuple[Question | None, int]:
+        """A page of rules replaces the question too."""
+        return (None, 0) if self.sheet else super()._question()
 
     @property
     def turns_page(self) -> bool:

@@ -264,10 +264,13 @@ class Board(Tiles):
                     return grid, shown
         return SINGLE_LANE, [self.chosen]
 
-    def redraw(self, columns: int, rows: int, limit: int, wave: Wave | None) -> None:
-        """Show the current state, or that after a `wave`, in `rows` of the usual `limit`."""
+    def redraw(self, columns: int, rows: int, limit: int, wave: Wave | None, asking: bool) -> None:
+        """Show the current state, or that after a `wave`, in `rows` of the usual `limit`.
+
+        While `asking` a question, hide what might answer it.
+        """
         if wave is None:  # the table judges the step's result
-            self._table.show(draw_lane_table(self._side_by_side, self.chosen, columns))
+            self._table.show(draw_lane_table(self._side_by_side, self.chosen, columns, asking))
         lane_limit = limit - self.table_rows
         grid, shown = self._arrange(columns, lane_limit)
         usual_rows = max(lane_limit // grid.down, MIN_LANE_ROWS)
@@ -279,22 +282,22 @@ class Board(Tiles):
         for index, cell in zip(shown, cells, strict=False):  # the last row may not be full
             if cell.height >= MIN_LANE_ROWS:
                 plan[f"lane-{index + 1}"] = cell
-                self._show_lane(index, wave, lane_columns)
+                self._show_lane(index, wave, lane_columns, asking)
                 lane = self.lanes[index]
                 lane.place_panes(lane_columns, cell.height, usual_rows, self.alone == "picture")
                 lane.panes.redraw()
         self.place(plan)
 
-    def _show_lane(self, index: int, wave: Wave | None, columns: int) -> None:
+    def _show_lane(self, index: int, wave: Wave | None, columns: int, asking: bool) -> None:
         """Give a lane its state and its heading."""
         comparison = self._side_by_side
         name = list(comparison.sessions)[index]
         lane = self.lanes[index]
-        lane.panes.show_state(self._turns.find_start(name), wave, index)
+        lane.panes.show_state(self._turns.find_start(name), wave, index, asking)
         lane.panes.diagram.follow(lane.panes.selection.state.step)  # without undone steps
         summary = comparison.rows[-1].views[name] if comparison.rows and not wave else None
         mark = "▶ " if index == self.chosen else ""
-        lane.show_name(name_lane(index, name, mark), summary, columns)
+        lane.show_name(name_lane(index, name, mark), summary and summary.conceal(asking), columns)
 
 
 def _space_out(facts: Iterable[Cell]) -> Line:

@@ -11,6 +11,7 @@ from playground.session.state import State
 from playground.text.styled_text import Line, justify, line, line_width
 from playground.tui.keys.actions import key_of
 from playground.tui.widgets.lines import FRAME_COLUMNS, Lines
+from playground.views.open_question import hide_conclusions
 from playground.views.pictures import (
     Drawings,
     draw_state,
@@ -37,6 +38,7 @@ class PicturePane(Lines):
         super().__init__(id="picture", title=" · ".join(about))
         self._session = session
         self._state: State | None = None
+        self._current: list[Drawing] = []  # the pictures of that state, with nothing hidden
         self.drawings: Drawings = ()  # each picture now, paired with its earlier form
         self._whole: list[Line] = []  # the cached lines of the unabridged pictures
         self._is_whole_cut = False  # whether a text or a column did not fit into those lines
@@ -65,16 +67,18 @@ class PicturePane(Lines):
         pairs = zip(self.drawings, self._widths, strict=False)
         return [(_widen_table(now, widths, columns), then) for (now, then), widths in pairs]
 
-    def draw(self, before: State, state: State) -> None:
+    def draw(self, before: State, state: State, asking: bool = False) -> None:
         """Take the pictures of `state`, marking changes since `before`. Then call `fit_to_size`."""
         pictures = self._session.protocol.pictures
         if before is self._state:  # as after every single step
-            earlier = [now for now, _ in self.drawings]
+            earlier = self._current
         else:
             earlier = [draw_state(picture, before) for picture in pictures]
-        current = (draw_state(picture, state) for picture in pictures)
+        self._current = [draw_state(picture, state) for picture in pictures]
         self._state = state
-        drawings = [*zip(current, earlier, strict=True)]
+        drawings = [*zip(self._current, earlier, strict=True)]
+        if asking:
+            drawings = [(hide_conclusions(now), hide_conclusions(then)) for now, then in drawings]
         if drawings != self.drawings:
             self.drawings = drawings
             self._whole = []

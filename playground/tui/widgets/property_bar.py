@@ -159,8 +159,8 @@ class PropertyBar(Bar):
 
     def _draw_properties(self, columns: int) -> Line:
         """Return the safety properties, the goals and the valence. The goals get room first."""
-        if not self._rows:
-            return line((" this protocol declares no properties", "dim"))
+        if not self._rows:  # the protocol has no properties, or only goals that a question hides
+            return line((" no properties to show", "dim"))
         room = columns - 1  # after the left margin
         safe = [row for row in self._rows if not (row.goal or row.waived)]
         reserved = len(f"✓ {len(safe)} properties hold  ") if safe else 0

@@ -104,13 +104,15 @@ class StagePanes:
     def compose(self) -> ComposeResult:
         yield from (self.stage, self.requests, self.picture, self.diagram)
 
-    def show_state(self, since: int, wave: Wave | None = None, lane: int = 0) -> None:
+    def show_state(
+        self, since: int, wave: Wave | None = None, lane: int = 0, asking: bool = False
+    ) -> None:
         """Take the current state with its changes after step `since`, or else those of a wave.
 
         Call `redraw` once the panes are placed.
 
         A wave has a range of steps for each session of a comparison, and `lane` is this one's
-        index.
+        index. While `asking` a question, the panes hide what might answer it.
         """
         history = self._session.history
         until = None
@@ -120,7 +122,8 @@ class StagePanes:
         state: State = self._session.state if until is None else history.at(until)
         before = history.at(min(since, state.step))
         self.stage.show_state(before, state)
-        self.picture.draw(before, state)
+        self.stage.show_selection(self.stage.look._replace(asking=asking))
+        self.picture.draw(before, state, asking)
         self.diagram.follow(until)
         shown = range(since + 1, state.step + 1) if wave else ()
         self.stage.wave = [self.diagram.step_log[n].event for n in shown]

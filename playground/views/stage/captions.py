@@ -47,6 +47,7 @@ from playground.views.effect import describe_effect, describe_trial, try_at_node
 from playground.views.event_text import event_text
 from playground.views.narration import describe_no_change, describe_node_action, phrase_action
 from playground.views.node_view import crash_step, node_view
+from playground.views.open_question import HIDDEN_EFFECT_LINE
 from playground.views.queue_rows import queue_row
 from playground.views.selection import Selection
 from playground.views.stage.outcomes import describe_outcome
@@ -55,8 +56,6 @@ from playground.views.timers import timer_view
 from playground.views.violation import Violation, find_headline_step, find_violation
 
 NOTHING_IN_FLIGHT = line(("Nothing is in flight.", "dim"))
-
-WITHHELD_LINE = line(("Its effect is shown once the question is answered.", "dim"))
 
 
 def draw_headline(log: StepLog, state: State, since: int, columns: int) -> Line:
@@ -148,7 +147,7 @@ def describe_selection(
         why = _explain_due_step(state, arrows) if action is selection.due else ()
         if line_width(name + why) < columns:
             name = justify(name, why, columns)
-        return [name, WITHHELD_LINE if asking else elide_line(effect, columns)]
+        return [name, HIDDEN_EFFECT_LINE if asking else elide_line(effect, columns)]
     if selection.node:
         about = _describe_node(session, state, selection.node)
         return [elide_line(about, columns), _describe_inbox(state, selection.node)]
@@ -158,7 +157,7 @@ def describe_selection(
     if selection.marks:
         effect = _describe_marks(len(selection.marks))
     elif asking:
-        effect = WITHHELD_LINE
+        effect = HIDDEN_EFFECT_LINE
     else:
         effect = describe_effect(session, state, flight.key, columns)
     return [_name_message(selection, flight, columns, arrows), effect]

@@ -1,0 +1,44 @@
+"""What is kept off the screen while a question is open, because it might answer that.
+
+The screen goes on showing what has happened: the nodes, their messages, the history, and any
+violation. From that the student reasons. It holds back what the playground has *concluded*:
+
+    goals     whether each is reached or stuck, and which side of a partition is served
+    pictures  a note that judges the run, and the cells that a table names as conclusions
+    previews  the effect of the selected event, and the valence
+
+Each is hidden at every question, since hiding it only where it matters would itself be a hint.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from playground.protocol.pictures import Drawing, Table, Timeline
+from playground.text.styled_text import line
+from playground.values import replace
+from playground.views.marks import mark_of
+from playground.views.property_rows import PropertyRow
+
+HIDDEN_EFFECT_LINE = line(("Its effect is shown once the question is answered.", "dim"))
+
+
+def hide_goals(rows: Iterable[PropertyRow]) -> list[PropertyRow]:
+    """Return the verdicts without those on goals, unless the goal has been violated."""
+    return [row for row in rows if not row.goal or row.word == "violated"]
+
+
+def hide_conclusions(drawing: Drawing) -> Drawing:
+    """Return a drawing with only what has happened."""
+    if isinstance(drawing, Table) and drawing.unjudged:
+        drawing = replace(drawing, rows=drawing.unjudged)
+    return replace(drawing, note="") if _has_judging_note(drawing) else drawing
+
+
+def _has_judging_note(drawing: Drawing) -> bool:
+    """Tell a judgement from a legend or further data, which a question may well need.
+
+    Those are dim or plain. But a plain note below a timeline puts its operations in order.
+    """
+    mark = mark_of(drawing.note)
+    return mark != "dim" and (bool(mark) or isinstance(drawing, Timeline))
