@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import fields
 from typing import Any
 
@@ -21,7 +21,7 @@ from playground.protocol.labels import (
 from playground.protocol.roles import stack, variables
 from playground.text.delta import format_delta
 from playground.text.elision import count_common, fit_change, fit_entry, fit_listing
-from playground.text.layer_names import add_layer, name_field
+from playground.text.layer_names import name_field, name_variable
 from playground.text.signatures import format_compact
 from playground.text.styled_text import format_short, make_visible, width
 from playground.values import Record, names_of, naturally, replace
@@ -45,6 +45,7 @@ class VariableRow(Record):
     entry    the index in `listing` of the entry that has just changed, and its previous text
     grew     whether that entry is new, and the only change
     table    for a collection of records, their field names and then a row for each record
+    label    the name in words, if the row is a layer's (see `label_layer_rows`)
     """
 
     name: str
@@ -56,14 +57,12 @@ class VariableRow(Record):
     entry: tuple[int, str] | None = None
     grew: bool = False
     table: tuple[tuple[str, ...], ...] = ()
+    label: str = ""
 
     @property
     def title(self) -> str:
-        """The name in words. That of a layer's row, "order.promised", is "promised (order)"."""
-        *layers, field = self.name.split(".")
-        if not all(part.isidentifier() for part in (*layers, field)):  # a pane's own wording
-            return name_field(self.name)
-        return add_layer(name_field(field), name_field("".join(layers[-1:])))
+        """The name in words."""
+        return self.label or name_field(self.name)
 
     @property
     def whole(self) -> str:
@@ -107,6 +106,14 @@ def headline_rows(pane: Pane, before: Pane) -> list[VariableRow]:
             row = _mark_change(row, previous=_headline_row(name, old))
         found.append(row)
     return found
+
+
+def label_layer_rows(rows: Iterable[VariableRow], node: Role) -> Iterator[VariableRow]:
+    """Name a layer's row as its variable is named: "order.promised" is "promised (order)"."""
+    for row in rows:
+        prefix, _, field = row.name.rpartition(".")
+        is_path = prefix.partition(".")[0].isidentifier() and field.isidentifier()  # unlike "v1.2"
+        yield replace(row, label=name_variable(node, row.name)) if is_path else row
 
 
 def _mark_change(row: VariableRow, previous: VariableRow) -> VariableRow:

@@ -23,6 +23,7 @@ from playground.views.node_rows import (
     constant_rows,
     field_rows,
     headline_rows,
+    label_layer_rows,
     status_of,
 )
 from playground.views.partitions import partition_of
@@ -122,7 +123,7 @@ def node_view(pid: Pid, before: State | None, now: State) -> NodeView:
         pid,
         role,
         up,
-        tuple(headline_rows(pane, old_pane)),
+        tuple(label_layer_rows(headline_rows(pane, old_pane), node)),
         timers=timer_views(pid, before, now),
         decision=decision,
         refused=refused,

@@ -155,7 +155,7 @@ async def test_on_the_smallest_screen_the_narration_takes_the_room_of_the_stage(
         rows = d.text().splitlines()
         assert "3  either" in d.text() and "✓ agreement" in rows[15].lower()
         await d.press("question_mark")
-        assert "→ enter forward" in d.text()
+        assert "pgdn → forward" in " ".join(d.text().split())
         await d.press("escape")
         await d.pilot.resize_terminal(50, 10)
         await d.pilot.pause()

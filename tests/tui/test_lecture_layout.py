@@ -1,10 +1,15 @@
 """A lecture holds still: its narration, its table and its cards' rows keep their places."""
 
+import re
+
 import pytest
 
-from playground.catalog import comparisons, scenarios
+from playground.catalog import comparisons, scenario, scenarios
 from playground.text.styled_text import plain_text
 from playground.tui.app import Playground, open_comparison
+from playground.tui.dialogs.help_pages import help_page
+from playground.tui.keys.actions import LECTURE_ACTIONS
+from playground.tui.screens.lecture import Lecture
 from playground.tui.session.first_lessons import read_semester
 from playground.tui.widgets.narration import Narration
 from playground.views.stage.card_row import arrange_cards
@@ -135,3 +140,19 @@ async def test_the_lanes_of_every_comparison_stay_visible(name, size):
             await d.pilot.pause()
             check_board(d, lanes)
             assert narration.count() <= narration.rows
+
+
+def test_the_help_lists_enter_once_and_says_both_of_its_meanings():
+    rows = (plain_text(item[0]) for item in help_page([*LECTURE_ACTIONS, *Lecture.BORROWED], []))
+    [row] = [text for text in rows if re.match(r"  (\S+ )*enter ", text)]
+    assert "deliver" in row and "With none selected: forward." in row
+
+
+def test_narration_names_only_keys_that_act_at_once_in_a_lecture():
+    """A key for a message would first only select one, and a lecture's own keys differ."""
+    own = {action.key for action in LECTURE_ACTIONS}
+    working = {each.key for each in Lecture.BORROWED if not each.on_message} - own
+    for name in scenarios.names():
+        script = scenario.load(scenarios.find(name)).scenario
+        for step in () if script.exercise else script.step:
+            assert {*re.findall(r"[Pp]ress\s+`(.+?)`", step.say)} <= working, name

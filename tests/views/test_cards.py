@@ -5,7 +5,7 @@ import re
 from playground.core import Fire
 from playground.protocol.display import as_log
 from playground.text.styled_text import plain_text, width
-from playground.views.node_rows import VariableRow
+from playground.views.node_rows import VariableRow, label_layer_rows
 from playground.views.node_view import NodeView
 from playground.views.stage.cards import Overflow, draw_body
 from playground.views.timers import TimerView
@@ -56,13 +56,17 @@ def test_a_long_value_takes_spare_rows_or_else_loses_whole_words():
 
 def test_a_name_is_whole_where_its_value_leaves_room_and_gives_way_to_it_otherwise():
     assert body(VariableRow("incarnation", "0", stable=True), columns=15) == ["incarnation  0"]
-    [row] = body(VariableRow("ofcons.read_ballot", "20", stable=True), columns=15)
+    [row] = body(VariableRow("read_ballot_so_far", "20", stable=True), columns=15)
     assert row == "read ballot… 20" and width(row) <= 15
 
 
 def test_a_layers_row_is_named_without_its_path():
     rows = (VariableRow(name, "1", stable=False) for name in ("order.last_seen", "v1.2"))
-    assert body(*rows, columns=30) == ["last seen (order)  1", "v1.2               1"]
+    node = played("consensus/paxos").world.nodes["p1"]
+    assert body(*label_layer_rows(rows, node), columns=30) == [
+        "last seen (order)  1",
+        "v1.2               1",
+    ]
 
 
 def test_values_are_aligned_unless_that_truncates_one():

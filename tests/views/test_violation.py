@@ -48,7 +48,7 @@ def finish_lesson(name):
 
 def draw_results(state):
     scene = make_scene(state)
-    return {view.pid: draw_result(scene, view, 60) for view in scene.views}
+    return {view.pid: draw_result(scene, view, 60).cells for view in scene.views}
 
 
 def list_alarms(session):

@@ -71,6 +71,9 @@ KEY_COLUMNS = 13
 KEY_MARGINS = 3
 """The spaces around the key column: two before it and one after it."""
 
+SHARED_KEY = "enter"
+"""In a lecture, it delivers the selected message, and goes forward while there is none."""
+
 LABEL_COLUMNS = 14
 EXAMPLE_COLUMNS = 24
 
@@ -135,15 +138,38 @@ class _Row(NamedTuple):
     id: ActionId | Literal[""]
 
 
-def _action_rows(actions: Iterable[UserAction]) -> Iterator[_Row]:
+class _SharedKey(NamedTuple):
+    """The two actions of `SHARED_KEY`. The help lists it once, with the one for a message."""
+
+    on_message: UserAction
+    otherwise: UserAction
+
+
+def _find_shared_key(actions: Iterable[UserAction]) -> _SharedKey | None:
+    owners = [action for action in actions if SHARED_KEY in action.pressed.split(",")]
+    deliver = next((action for action in owners if action.id == "deliver"), None)
+    other = next((action for action in owners if action is not deliver), None)
+    return _SharedKey(deliver, other) if deliver and other else None
+
+
+def _action_rows(actions: Iterable[UserAction], shared: _SharedKey | None) -> Iterator[_Row]:
     """Yield a row per action. Actions that differ only by a number, such as votes, share a row."""
     for _, alike in groupby(actions, key=lambda action: action.series or action.id):
         first, *others = alike
         if others:
             yield _Row(first.group, f"{first.key} … {others[-1].key}", first.series, first.help, "")
         else:
-            keys = _format_keys(first.pressed)
-            yield _Row(first.group, keys, first.label, first.help, first.id)
+            yield _describe_action(first, shared)
+
+
+def _describe_action(action: UserAction, shared: _SharedKey | None) -> _Row:
+    keys = action.pressed.split(",")
+    text = action.help
+    if shared and action is shared.otherwise:
+        keys.remove(SHARED_KEY)
+    elif shared and action is shared.on_message:
+        text = f"{text} With none selected: {shared.otherwise.label}."
+    return _Row(action.group, _format_keys(",".join(keys)), action.label, text, action.id)
 
 
 def help_page(
@@ -154,8 +180,9 @@ def help_page(
     """
     dozen = {action.name for action in select_dozen(offers)}
     actions = available_actions(actions)
-    first_rows = [*_action_rows(action for action in actions if action.name in dozen)]
-    other_rows = [*_action_rows(action for action in actions if action.name not in dozen)]
+    shared = _find_shared_key(actions)
+    first_rows = [*_action_rows((each for each in actions if each.name in dozen), shared)]
+    other_rows = [*_action_rows((each for each in actions if each.name not in dozen), shared)]
     rows = [*first_rows, *other_rows]
     key_columns = max(KEY_COLUMNS, *(len(row.keys) for row in rows))
     indent = key_columns + KEY_MARGINS

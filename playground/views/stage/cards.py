@@ -58,11 +58,15 @@ PHASE_COLUMNS = 8
 
 
 class Entry(NamedTuple):
-    """A row of a card. The lower its `rank`, the sooner it gets room. It may show a `timer`."""
+    """A row of a card. The lower its `rank`, the sooner it gets room.
+
+    It may show a `timer`. It `has_request` if it shows a pending request unabridged.
+    """
 
     cells: Line
     rank: int
     timer: Fire | None = None
+    has_request: bool = False
 
 
 class Overflow(NamedTuple):
@@ -321,7 +325,10 @@ def _add_mark(entries: list[Entry], mark: Line, columns: int, rows: int) -> list
     room = columns - line_width(mark) - 1
     roomy = (index for index, entry in enumerate(entries) if line_width(entry.cells) <= room)
     at = max(roomy, default=len(entries) - 1)
-    marked = entries[at]._replace(cells=justify(elide_line(entries[at].cells, room), mark, columns))
+    entry = entries[at]
+    is_cut = line_width(entry.cells) > room
+    cells = justify(elide_line(entry.cells, room), mark, columns)
+    marked = entry._replace(cells=cells, has_request=entry.has_request and not is_cut)
     return [*entries[:at], marked, *entries[at + 1 :]]
 
 
@@ -406,8 +413,9 @@ def list_extras(scene: Scene, view: NodeView, columns: int) -> Iterator[Entry]:
             yield Entry(cells, TIMER if index == 0 else OTHER, timer.fire)
     if view.queued:
         yield Entry(elide_line(line(("then ", "dim"), view.queued), columns), OTHER)
-    if result := draw_result(scene, view, columns):
-        yield Entry(scene.hues.paint(result), RESULT)
+    result = draw_result(scene, view, columns)
+    if result.cells:
+        yield Entry(scene.hues.paint(result.cells), RESULT, has_request=result.has_request)
 
 
 def _draw_timer(timer: TimerView, tag: str, columns: int) -> Line:

@@ -210,6 +210,8 @@ class InboxLayout:
             surface.put(1 + self._header_width, row, background, fill)
         self._drawing.spots.append(Spot(range(1, self._cards_end + borrowed), rows, view.pid))
         self._draw_entries(card, y, fill)
+        if any(entry.has_request for _, entry in card.shown):
+            self._drawing.requesting.add(view.pid)
         mark = card.draw_mark(view)
         surface.put(self._cards_end - 1 - line_width(mark), rows[-1], mark, fill)
 
@@ -231,9 +233,11 @@ class InboxLayout:
         if result is None or room < MIN_EXTRA_COLUMNS:
             return 0
         card.hidden_extras.remove(result)
-        cells = self._tables[view.pid].fit_extra(view, result, room).cells
+        entry = self._tables[view.pid].fit_extra(view, result, room)
+        if entry.has_request:
+            self._drawing.requesting.add(view.pid)
         # The card's background tells it from a chip.
-        padded = line(" " * indent, *cells, " ")
+        padded = line(" " * indent, *entry.cells, " ")
         self._surface.put(self._cards_end, y, padded, "card")
         return line_width(padded)
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from playground.protocol import Output, Pid
 from playground.protocol.labels import SEPARATOR
 from playground.session.requests import ClientRequest
@@ -16,11 +18,18 @@ from playground.views.stage.surface import StageDrawing
 from playground.views.violation import Violation, find_last_step, find_violation
 
 
-def draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
+class Result(NamedTuple):
+    """A card's last row. It `has_request` if it shows a pending request unabridged."""
+
+    cells: Line
+    has_request: bool = False
+
+
+def draw_result(scene: Scene, view: NodeView, columns: int) -> Result:
     """Draw a node's wrong result, the request that it works on, or its last decision or reply."""
     violation = find_violation(scene.state)
     if violation and (wrong := _find_wrong_result(scene, violation, view.pid)):
-        return line((_shorten("✗", event_text(wrong), columns), "alarm"))
+        return Result(line((_shorten("✗", event_text(wrong), columns), "alarm")))
     request = scene.requests.get(view.pid)
     if request is not None and request.pending and view.up:
         outcome = request_outcome(request, scene.state)  # as in the list of requests
@@ -29,8 +38,9 @@ def draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
             text = f"{outcome.sign} {asked} {'waits' if outcome.fate == 'pending' else 'is lost'}"
             if width(text) > columns:
                 text = _shorten(outcome.sign, asked, columns)
-            return line((text, outcome.tag))
-    return _draw_last_result(view, request, violation, columns)
+            is_whole = width(f"{outcome.sign} {asked}") <= columns
+            return Result(line((text, outcome.tag)), is_whole and outcome.fate == "pending")
+    return Result(_draw_last_result(view, request, violation, columns))
 
 
 def can_cards_tell_all(state: State) -> bool:
@@ -46,10 +56,7 @@ def can_cards_tell_all(state: State) -> bool:
 
 def shows_requests(drawing: StageDrawing, state: State) -> bool:
     """Check whether every request stands unabridged on its node's card, marked as pending."""
-    return all(
-        drawing.shows_on_card(request.pid, f"{PLAINLY_PENDING.sign} {event_text(request.input)}")
-        for request in state.requests
-    )
+    return all(request.pid in drawing.requesting for request in state.requests)
 
 
 def _draw_last_result(

@@ -77,10 +77,6 @@ class Surface:
                 self._chars[y][x] = char
                 self._tags[y][x] = tag
 
-    def read(self, columns: range, y: int) -> str:
-        """Return the text in some columns of a row."""
-        return "".join(self._chars[y][columns.start : columns.stop]) if 0 <= y < self.rows else ""
-
     def lines(self, chips: Iterable[Chip] = ()) -> list[Line]:
         """Return the rows with `chips` on top, leaving the surface unchanged."""
         copy = Surface(self.columns, 0, self.plain)
@@ -177,6 +173,7 @@ class StageDrawing:
                it includes messages that did not fit
     past       the lines of the history, oldest first
     lifelines  the column of each node in the history
+    requesting the nodes whose cards show their pending requests unabridged
     """
 
     def __init__(self, surface: Surface) -> None:
@@ -187,6 +184,7 @@ class StageDrawing:
         self.grid: list[list[tuple[int, Target]]] = []
         self.past: list[PastLine] = []
         self.lifelines: dict[Pid, int] = {}
+        self.requesting: set[Pid] = set()
 
     def add_chip(self, chip: Chip) -> None:
         self.chips.append(chip)
@@ -199,11 +197,6 @@ class StageDrawing:
     def find_target(self, x: int, y: int) -> Target | None:
         """Return the topmost target at a position."""
         return next((s.target for s in self.spots[::-1] if x in s.columns and y in s.rows), None)
-
-    def shows_on_card(self, pid: Pid, text: str) -> bool:
-        """Check whether a node's card is in view, and has all of a text in one of its rows."""
-        own = (spot for spot in self.spots if spot.target == pid)
-        return any(text in self.surface.read(spot.columns, y) for spot in own for y in spot.rows)
 
     def find_steps(self, y: int) -> range | None:
         """Return the steps in a row of the history."""

@@ -168,7 +168,13 @@ def test_a_declared_log_unfolds_into_spare_rows():
 def list_labelled(scene, columns, rows):
     """Return the nodes whose cards name a bug."""
     drawing = StageLayout(scene, columns, rows, max(map(count_rows, scene.views))).draw(rows)
-    return {view.pid for view in scene.views if drawing.shows_on_card(view.pid, "bug ")}
+    lines = [*map(plain_text, drawing.surface.lines())]
+    return {
+        spot.target
+        for spot in drawing.spots
+        if isinstance(spot.target, str)
+        and any("bug " in lines[y][spot.columns.start : spot.columns.stop] for y in spot.rows)
+    }
 
 
 @pytest.mark.sampled

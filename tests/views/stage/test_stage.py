@@ -232,7 +232,9 @@ def test_the_cards_alone_are_drawn_as_on_the_whole_stage(name):
     for frame in list_frames(name, scripted=False, most=1):
         whole = frame.drawing
         alone = frame.panes.stage.draw_cards(frame.size[0], frame.plan["stage"].height)
-        for columns, rows, _ in (spot for spot in whole.spots if isinstance(spot.target, str)):
-            assert all(
-                alone.surface.read(columns, y) == whole.surface.read(columns, y) for y in rows
-            )
+        assert alone.requesting == whole.requesting
+        cards = [spot for spot in whole.spots if isinstance(spot.target, str)]
+        texts = [[*map(plain_text, each.surface.lines())] for each in (alone, whole)]
+        for columns, rows, _ in cards:
+            own = slice(columns.start, columns.stop)
+            assert all(texts[0][y][own] == texts[1][y][own] for y in rows)
