@@ -30,7 +30,7 @@ def terminal(*arguments: str, before: Sequence[str] = (), **env: str) -> str:
 def test_a_terminal_gets_colours_and_lines_that_fit() -> None:
     seen = terminal("play", "px_happy")
     assert "\x1b[1;4mStep 1 of 8.\x1b[0m \x1b[1mThe " in seen
-    assert "─ Prepare \x1b[1;35m(1,p1)\x1b[0m" in seen
+    assert "p1 Prepare \x1b[1;35m(1,p1)\x1b[0m" in seen
     assert "\x1b[32mAll 35 expectations are met.\x1b[0m" in seen
     plain = re.sub(r"\x1b\[[\d;]*m", "", seen)
     assert max(map(len, plain.splitlines())) <= 80
