@@ -36,9 +36,6 @@ DRAWING_STYLES = {
 INDENT = 5
 """The column of the lines below a drawing, which is the first after the events' numbers."""
 
-MAX_HANG = 24
-"""The most that their further lines are indented, to begin below the end of their heading."""
-
 
 class HistoryPrinter:
     """Draws events at `speed` per second, or without pauses if that is None."""
@@ -47,6 +44,7 @@ class HistoryPrinter:
         self._session = session
         self._out = out
         self._speed = speed
+        self._columns = terminal_width() or MAX_COLUMNS
         self._past = Past(StepLog(session))
 
     def fits(self) -> bool:
@@ -93,7 +91,7 @@ class HistoryPrinter:
 
     def _spread(self, scene: Scene) -> Lifelines:
         # The last column can only hold the space after a text, which is not printed.
-        return spread_lifelines(scene, (terminal_width() or MAX_COLUMNS) + 1)
+        return spread_lifelines(scene, self._columns + 1)
 
     def _print_rows(self, batch: range, scene: Scene, lifelines: Lifelines) -> None:
         hues = self._out.hues
@@ -132,4 +130,4 @@ class HistoryPrinter:
             *aftermath.list_violations(logged),
         ):
             margin = line(" " * INDENT, *heading)
-            self._out.print_facts(margin, facts, min(line_width(margin), MAX_HANG))
+            self._out.print_facts(margin, facts, min(line_width(margin), self._columns // 4))
