@@ -11,7 +11,7 @@ No part of it knows a protocol. A figure is made in these stages, which `pages` 
 5. `layout` keeps as many of these as fit, trying `positions` for the events.
 6. `drawing` shows the result, with its `lifelines`, `arrows`, `cuts`, `rings` and `attempts`.
    `clearance` keeps arrows off the events that they pass, and `placement` gives each label one of
-   its `spots`.
+   its `spots`. The labels of `outputs` are tied to their events.
 7. The `ends` of the lifelines get names and `cards`, with the `card_rows` that fit.
 
 Before the first event, `cast` shows the nodes in place of a diagram.

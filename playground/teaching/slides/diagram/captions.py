@@ -21,8 +21,8 @@ FLAT_GAP = 85
 
 Subject = Event | Message | Step
 
-Place = Literal["above", "below", "arrows", "moment"]
-"""Above or below an event's dot, on the arrows of messages, or at a step's vertical line."""
+Place = Literal["above", "below", "output", "arrows", "moment"]
+"""Above or below an event's dot, tied to it as an output, on arrows, or at a vertical line."""
 
 
 class Rank(IntEnum):

@@ -44,8 +44,9 @@ from playground.teaching.slides.diagram.lifelines import (
     draw_lifelines,
     draw_partitions,
 )
+from playground.teaching.slides.diagram.outputs import label_output
 from playground.teaching.slides.diagram.placement import (
-    Anchor,
+    MARK_MARGIN,
     Box,
     Label,
     Point,
@@ -86,9 +87,6 @@ HEAD_RADIUS = 11
 SMALL_DOT_RADIUS = 4
 SMALL_DOT_SCALE = 0.6
 """Up to this scale, dots are small, so that close ones stay apart."""
-
-MARK_MARGIN = 3
-"""The room around an event's mark that labels avoid."""
 
 HIGHLIGHT_HEIGHT = 36
 """The band behind a highlighted lifeline."""
@@ -358,7 +356,7 @@ class Drawing:
 
     def _list_labels(self) -> list[Label]:
         """Return the labels in the order in which they get their choice of a spot."""
-        captions = sorted(self._layout.captions, key=_order_caption)
+        captions = sorted(self._layout.captions, key=self._order_caption)
         return [
             *self._label_breaks(),
             *self._label_cuts(),
@@ -373,7 +371,7 @@ class Drawing:
             x = self._layout.moments[subject]
             return Label(caption.rows, list_moment_spots(x, self._window.area))
         if isinstance(subject, Event):
-            return Label(caption.rows, self._list_spots_around(subject, caption), caption.least)
+            return self._label_event(subject, caption)
         arrows = [arrow for message, arrow in self._arrows.items() if message in caption.subjects]
         contents = {arrow.message.content for arrow in arrows}
         spots = list_spots_along(arrows, caption)
@@ -397,24 +395,25 @@ class Drawing:
                 spots = list_cut_spots(x, self._window.area, is_at_start=x == self._layout.start)
                 yield Label([wrap_cuts(cuts)], spots)
 
-    def _is_last(self, event: Event) -> bool:
-        """Check whether no dot follows an event on its lifeline."""
-        later = (step.events.get(event.pid) for step in self._shown if step.n > event.n)
-        return not any(each and self._has_dot(each) for each in later)
-
-    def _list_spots_around(self, event: Event, caption: Caption) -> list[Anchor]:
-        """Return the spots for an event's caption, and decide whether it leans to the right."""
-        # An output begins with "→", which should start at its own dot and at no earlier one.
-        is_last_output = bool(event.outputs) and self._is_last(event)
-        # A note on a crash in mid-step leaves the other side to the event that is interrupted.
-        is_rightward = caption.place == "below" and (is_last_output or event.interrupts is not None)
-        dot = self._window.locate(event), self._window.ys[event.pid]
+    def _label_event(self, event: Event, caption: Caption) -> Label:
+        window = self._window
         radius = self._measure_mark(event)
-        return list_spots_around(dot, radius, caption, self._window, is_rightward)
+        if caption.place == "output":
+            return label_output(event, caption, radius, self._events, window)
+        dot = window.locate(event), window.ys[event.pid]
+        # A note on a crash in mid-step leaves the other side to the event that is interrupted.
+        is_rightward = caption.place == "below" and event.interrupts is not None
+        spots = list_spots_around(dot, radius, caption, window, is_rightward)
+        return Label(caption.rows, spots, caption.least)
 
+    def _order_caption(self, caption: Caption) -> tuple[bool, int, float]:
+        """Sort needed captions before optional ones, and then those with few spots first.
 
-def _order_caption(caption: Caption) -> tuple[bool, int, Rank]:
-    """Sort needed captions before optional ones, and then those with few spots first."""
-    fewest_spots_first = "moment", "above", "below", "arrows"
-    is_optional = caption.rank > Rank.STORY  # a lower rank is needed more
-    return is_optional, fewest_spots_first.index(caption.place), caption.rank
+        Outputs go from right to left, because a label can pass a later one but not an earlier tie.
+        """
+        fewest_spots_first = "output", "moment", "above", "below", "arrows"
+        is_optional = caption.rank > Rank.STORY  # a lower rank is needed more
+        subject = caption.subjects[0]
+        is_output = caption.place == "output" and isinstance(subject, Event)
+        order = -self._window.locate(subject) if is_output else caption.rank
+        return is_optional, fewest_spots_first.index(caption.place), order

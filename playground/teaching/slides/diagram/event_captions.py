@@ -171,18 +171,18 @@ class EventCaptioner:
         rows = self._wording.describe_outputs(event, self._max_rows)
         if outputs.are_stamps and self._max_rows > 1:
             rows = self._wording.stack_stamp(event.emitted[0])
-            return Caption(Rank.ESSENTIAL, "below", [event], rows, least=len(rows))
+            return Caption(Rank.ESSENTIAL, "output", [event], rows, least=len(rows))
         if event in self._rings or event.n in self._focus.cited:
-            return Caption(Rank.ESSENTIAL, "below", [event], rows)
+            return Caption(Rank.ESSENTIAL, "output", [event], rows)
         if event.mode == "traitor":  # a Byzantine node's outputs mean nothing
-            return Caption(Rank.REPEAT, "below", [event], rows)
+            return Caption(Rank.REPEAT, "output", [event], rows)
         if event not in outputs.echoes or self._focus.view == "row":
             is_result = event is outputs.events[-1]
-            return Caption(Rank.ESSENTIAL if is_result else Rank.STORY, "below", [event], rows)
+            return Caption(Rank.ESSENTIAL if is_result else Rank.STORY, "output", [event], rows)
         if len(event.outputs) == 1:
             rows = self._wording.abbreviate_output(event.outputs[0])
         rank = Rank.REPEAT if outputs.has_many_echoes else Rank.STORY
-        return Caption(rank, "below", [event], rows)
+        return Caption(rank, "output", [event], rows)
 
     def _caption_changes(self, event: Event) -> Iterator[Caption]:
         """Caption a new leader or a mishap, such as an ignored message, or else changed fields.

@@ -73,6 +73,11 @@ class Event:
     def is_turning_point(self) -> bool:
         return self.verb is not None and find_look(self.verb).is_turning_point
 
+    @property
+    def ends_output_label(self) -> bool:
+        """Whether the label of an earlier output must end before it: at a timeout or a crash."""
+        return self.verb is StepVerb.FIRE or self.mode == "down"
+
     def add_output(self, output: ProtocolEvent) -> None:
         self.emitted.append(output)
         self.outputs.append(event_text(output))

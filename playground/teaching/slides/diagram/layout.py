@@ -75,6 +75,9 @@ MAX_FEW_CAPTIONS = 12
 FEW_CAPTIONS_SQUEEZE = 1.5
 """So few captions find room above each other, and so they may squeeze a figure further."""
 
+OUTPUT_ZOOM_SHARE = 0.9
+"""The room that a squeezed figure keeps for outputs squeezes it further, by about this factor."""
+
 PAST_WIDTH = 70
 CAPTIONED_PAST_WIDTH = 270
 """The least width of the past, without and with captions."""
@@ -187,8 +190,8 @@ class Fitter:
         room = self._room - past.least_width
         numbers = {step.n for step in shown}
 
-        def place(chosen: Sequence[Caption], scale: float) -> Positions:
-            return Positions(steps, self._lanes, self._gap, chosen, scale, numbers)
+        def place(chosen: Sequence[Caption], scale: float, zoom: float = 1) -> Positions:
+            return Positions(steps, self._lanes, self._gap, chosen, scale, numbers, zoom)
 
         # The numbers refer to the stages in the module's docstring.
         scale = min(self._estimate_scale(shown, room), 1)  # (1); no arrow is longer than usual yet
@@ -204,6 +207,8 @@ class Fitter:
         layout = self._lay_out_past(past, positions.width)  # (4)
         if past.steps and not layout.shows_past:  # start again, without reserving room for them
             return self.fit(steps, shown, past.drop_steps(), captions, is_complete)
+        if (zoom := positions.find_zoom(self._left + self._room - layout.start)) < 1:
+            positions = place(chosen, positions.scale, OUTPUT_ZOOM_SHARE * zoom)
         self._add_own_steps(layout, positions)  # (5)
         layout.tips |= dict.fromkeys(past.overtaken, layout.end)
         # A message that ends after the last step is still in flight.
@@ -216,7 +221,7 @@ class Fitter:
         # Arrows that are already wide get too flat sooner: at scale 2, the limit is 2.4, not 3.4.
         most_zoom = MAX_ZOOM / sqrt(max(positions.scale, 1))
         own_room = self._left + self._room - layout.start
-        zoom = min(own_room / positions.width, most_zoom)
+        zoom = min(positions.find_zoom(own_room), most_zoom)
         layout.add(positions, layout.start, zoom)
         layout.end = layout.start + positions.width * zoom
         layout.scale = positions.scale * zoom

@@ -14,7 +14,7 @@ from math import inf
 from typing import NamedTuple
 
 from playground.teaching.slides.diagram.wording import BASELINE, ROW_HEIGHT, SIZE, measure_label
-from playground.teaching.slides.geometry import trace_box
+from playground.teaching.slides.geometry import trace_box, trace_line
 from playground.teaching.slides.prose import measure
 from playground.teaching.slides.slide import Element, Shape, Text
 from playground.text.styled_text import Line, line
@@ -59,6 +59,13 @@ PADDING_X = 3
 PADDING_Y = 2
 """How far a text's backing extends to its sides, and a label's box above and below its rows."""
 
+MARK_MARGIN = 3
+"""The room around an event's mark that labels avoid."""
+
+TIE_INDENT = 7
+TIE_DEPTH = 18
+"""The length of a tie's hook, and its depth in the row, which is that of the shaft of "→"."""
+
 REACH = 1.2
 """No label extends further from its spot's point than this many times its width."""
 
@@ -75,6 +82,10 @@ class Box(NamedTuple):
     @staticmethod
     def around(x: float, y: float, r: float) -> Box:
         return Box(x - r, y - r, x + r, y + r)
+
+    @property
+    def centre(self) -> Point:
+        return (self.left + self.right) / 2, (self.top + self.bottom) / 2
 
     def widen(self, by: float) -> Box:
         return Box(self.left - by, self.top - by, self.right + by, self.bottom + by)
@@ -134,7 +145,8 @@ class Label(NamedTuple):
     """Rows of text, of which the first `least` are needed, and the spots where they may stand.
 
     Only the label of messages has a `border`, in their colour. It may lie on any arrow with one of
-    its `contents`, since it describes that too.
+    its `contents`, since it describes that too. Only that of an output has a `foot`: the mark of
+    its event, to which a line ties it.
     """
 
     rows: Sequence[Line]
@@ -142,6 +154,7 @@ class Label(NamedTuple):
     least: int = 1
     contents: Collection[object] = ()
     border: str = ""
+    foot: Box | None = None
 
     def abridge(self, count: int) -> Sequence[Line]:
         """Return the first rows, with an ellipsis if there are more."""
@@ -171,10 +184,22 @@ def place_labels(labels: Sequence[Label], scene: Surroundings) -> list[tuple[Lab
     placed = []
     taken = [*scene.marks]
     for label in labels:
+        if not label.spots:
+            continue
         if box := _find_box(label, _narrow(scene, label), taken):
             placed.append((label, box))
-            taken.append(box)
+            taken += [box, *_list_tie(label, box)]
     return placed
+
+
+def _list_tie(label: Label, box: Box) -> list[Box]:
+    """Return the line between an output's label and its mark, unless these two touch."""
+    if label.foot is None:
+        return []
+    top = min(box.bottom, label.foot.bottom) + MIN_GAP_Y
+    bottom = max(box.top, label.foot.top) - MIN_GAP_Y
+    x, _ = label.foot.centre
+    return [Box(x, top, x, bottom)] if top < bottom else []
 
 
 def _narrow(scene: Surroundings, label: Label) -> Surroundings:
@@ -220,7 +245,8 @@ def _find_box(label: Label, scene: Surroundings, taken: Sequence[Box]) -> Box | 
             x = spot.x + spot.across * half_width
             y = spot.y + spot.down * half_height
             box = Box(x - half_width, y - half_height, x + half_width, y + half_height)
-            if scene.area.contains(box) and not any(map(box.overlaps, taken)):
+            parts = [box, *_list_tie(label, box)]
+            if scene.area.contains(box) and not any(a.overlaps(b) for a in parts for b in taken):
                 cost += _weigh_covered(box, label, scene, lowest - cost)
                 if cost < lowest:
                     best = box
@@ -253,8 +279,32 @@ def draw_label(label: Label, box: Box) -> Iterator[Element]:
     for n, row in enumerate(label.abridge(row_count)):
         length = measure(row, SIZE)
         top = round(box.top) + PADDING_Y + ROW_HEIGHT * n
-        left = round((box.left + box.right - length) / 2)
+        left = round(_find_row_start(label, box, length))
         if not label.border:
             backing = trace_box(left - PADDING_X, top, length + 2 * PADDING_X, ROW_HEIGHT)
             yield Shape("label", backing, fill="paper")
-        yield Text(left, top + BASELINE, SIZE, row, centred=True)
+        yield Text(left, top + BASELINE, SIZE, row, centred=label.foot is None)
+    if label.foot:
+        yield _draw_tie(box, label.foot)
+
+
+def _find_row_start(label: Label, box: Box, length: float) -> float:
+    """Return where a row begins. It is centred, except that an output's is flush with its tie."""
+    middle, _ = box.centre
+    if label.foot is None:
+        return middle - length / 2
+    return box.left + TIE_INDENT if label.foot.left < middle else box.right - TIE_INDENT - length
+
+
+def _draw_tie(box: Box, foot: Box) -> Shape:
+    """Draw a line from the edge of an event's mark to the first row of its output's label."""
+    x, y = foot.centre
+    mark = foot.widen(-MARK_MARGIN)
+    is_rightward = foot.left < box.centre[0]
+    end = box.left + TIE_INDENT if is_rightward else box.right - TIE_INDENT
+    if box.top < y < box.bottom:  # the label lies on the lifeline
+        outline = trace_line((mark.right if is_rightward else mark.left, y), (end, y))
+    else:
+        row = box.top + PADDING_Y + TIE_DEPTH
+        outline = trace_line((x, mark.bottom if row > y else mark.top), (x, row), (end, row))
+    return Shape("tie", outline, "good")

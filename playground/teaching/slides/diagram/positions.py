@@ -115,7 +115,8 @@ class Positions:
     tips     where each message ends that is lost or still in flight
     extents  how much room is used after each step
 
-    `lanes` has the index of each node's lifeline, and `gap` is their distance.
+    `lanes` has the index of each node's lifeline, and `gap` is their distance. The labels of outputs
+    keep their room even if the positions are then multiplied by a `zoom` below 1.
     """
 
     def __init__(
@@ -126,6 +127,7 @@ class Positions:
         captions: Iterable[Caption] = (),
         scale: float = 1,
         shown: Collection[int] | None = None,
+        zoom: float = 1,
     ) -> None:
         self.events: dict[Event, float] = {}
         self.moments: dict[Step, float] = {}
@@ -135,6 +137,8 @@ class Positions:
         self._lanes = lanes
         self._gap = gap
         self.scale = scale
+        self._zoom = zoom
+        self._fatal = _find_fatal_events(steps)
         self._last = steps[-1].n
         self._captions: dict[tuple[Place, Subject], Caption] = {
             (caption.place, subject): caption
@@ -146,6 +150,7 @@ class Positions:
         self._floor = EVENT_GAP * scale  # no new event lies before it
         self._arrows_end = 0.0  # grows by `ARROW_PITCH` for each arrow; the next ends no sooner
         self._strip_ends: dict[Strip, float] = defaultdict(float)  # how far each strip is taken
+        self._output_ends: dict[Pid, float] = defaultdict(float)  # of each node's last label
         self._last_input = 0.0
         self._last_output = 0.0
         self._moment_captions_end = 0.0
@@ -157,6 +162,13 @@ class Positions:
     @property
     def width(self) -> float:
         return self.extents[-1] + EVENT_GAP
+
+    def find_zoom(self, room: float) -> float:
+        """Return the greatest zoom at which all fits, with each output's label after its dot."""
+        events = (event for event in self.events if event not in self._fatal)
+        widths = ((self.events[e], self._measure_caption("output", e)) for e in events)
+        zooms = ((room - width) / x for x, width in widths if 0 < width < room)
+        return min([room / self.width, *zooms])
 
     def _place_steps(self, steps: Sequence[Step], shown: Collection[int] | None) -> None:
         moments = {*list_moments(steps)}
@@ -229,9 +241,6 @@ class Positions:
         self._rightmost_event = x
         self._arrows_end = x
         self._floor = x + ORDER_GAP * self.scale
-        if self.scale > 1:  # there is room for outputs to the right of the line
-            widths = (self._measure_caption("below", event) for event in step.events.values())
-            self._extent = max(self._extent, x + max(widths, default=0))
         if half_caption:
             self._moment_captions_end = x + half_caption + EVENT_GAP
             self._extent = max(self._extent, x + half_caption)
@@ -251,21 +260,26 @@ class Positions:
         tight           on the line, left of the dot   on the line, right of the dot
         under 3 rows    below the previous lifeline    below its lifeline
         further apart   above its lifeline             below its lifeline
+
+        An output takes the strip of a caption "below", from its dot on.
         """
         lane = self._get_lane(event)
         above = self._measure_caption("above", event)
         below = self._measure_caption("below", event)
+        output = 0 if event in self._fatal else self._measure_caption("output", event)
         if self._gap < TIGHT_GAP:  # the cause stands before the dot, and the effect after it
             if above:
                 yield _Claim(("on", lane), left=above + EVENT_GAP, right=0)
-            if below:
-                yield _Claim(("on", lane), left=0, right=below + 2 * EVENT_GAP)
+            if below or output:
+                yield _Claim(("on", lane), left=0, right=max(below, output) + 2 * EVENT_GAP)
             return
         if above:
             is_shared = self._gap < 3 * ROW_HEIGHT  # with the captions below the previous lifeline
             yield _claim_centred(("below", lane - 1) if is_shared else ("above", lane), above)
         if below:
             yield _claim_centred(("below", lane), below)
+        if output:
+            yield _Claim(("below", lane), left=CAPTION_MARGIN, right=output + CAPTION_MARGIN)
 
     def _find_position(self, event: Event) -> float:
         """Return the leftmost position that satisfies all limits on an event."""
@@ -278,6 +292,7 @@ class Positions:
             return lifeline_end + event_gap
         gaps = 2 if event.cause else 1  # an input, a timer or a fault stands apart
         limits.append(lifeline_end + event_gap * gaps)
+        limits += self._list_output_limits(event, lifeline_end)
         limits += self._list_sibling_arrivals(event)
         limits += (self._strip_ends[claim.strip] + claim.left for claim in self._list_claims(event))
         limits += self._list_real_time_limits(event)
@@ -285,6 +300,13 @@ class Positions:
         if len(self._lanes) > MAX_STAGGERED_LANES or self._is_compressed:  # no room to dodge
             return x
         return max((self._dodge_siblings(message, x) for message in event.received), default=x)
+
+    def _list_output_limits(self, event: Event, lifeline_end: float) -> Iterator[float]:
+        """Yield the limits that leave the labels of outputs the room which `outputs` requires."""
+        if event.ends_output_label:
+            yield self._output_ends[event.pid]
+        if event in self._fatal and (width := self._measure_caption("output", event)):
+            yield lifeline_end + (width + EVENT_GAP) / self._zoom
 
     def _list_sibling_arrivals(self, event: Event) -> Iterator[float]:
         """Yield where siblings of an event's messages arrived earlier, to keep that order."""
@@ -403,9 +425,17 @@ class Positions:
             self._last_input = max(self._last_input, x)
         if event.outputs:
             self._last_output = max(self._last_output, x)
+        if event not in self._fatal and (width := self._measure_caption("output", event)):
+            self._output_ends[event.pid] = x + (width + EVENT_GAP) / self._zoom
 
     def _extend_strip(self, strip: Strip, end: float) -> None:
         self._strip_ends[strip] = max(self._strip_ends[strip], end)
+
+
+def _find_fatal_events(steps: Sequence[Step]) -> set[Event]:
+    """Return the events in the middle of which a node crashes. Their outputs stand to the left."""
+    crashes = (event for step in steps for event in step.events.values() if event.mode == "down")
+    return {crash.interrupts or crash for crash in crashes}
 
 
 def _claim_centred(strip: Strip, width: float) -> _Claim:

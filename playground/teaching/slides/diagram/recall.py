@@ -153,7 +153,7 @@ class _Recall:
         named = [e for e in events if wording.find_named_values(e.outputs, self._beat) - shown]
         if self._is_crowded or len(named) > MAX_RECALLED:
             return []
-        return [Caption(Rank.STORY, "below", [e], wording.describe_outputs(e, 1)) for e in named]
+        return [Caption(Rank.STORY, "output", [e], wording.describe_outputs(e, 1)) for e in named]
 
     def _is_named_by_kind(self, message: Message) -> bool:
         """Check for a narrated kind. If own messages have that kind, only equal ones are meant."""
