@@ -78,7 +78,7 @@ class Deck:
         self.pages += _make_body(title, lesson.frames, lesson.rules, script.numbering)
         self._add_causes(title, last, lesson.is_overview)
         if script.over and lesson.conclusion is not None:
-            self.pages += make_ending(title, last, lesson.conclusion)
+            self.pages += make_ending(title, lesson.frames, lesson.conclusion)
         for frame in lesson.frames:
             self.warnings += frame.warnings
             self.unmet += [f"{title}, step {frame.place}: {text}" for text in frame.unmet]

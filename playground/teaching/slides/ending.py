@@ -1,21 +1,28 @@
-"""The last pages of a lesson: the whole run with the conclusion."""
+"""The last pages of a lesson: the conclusion, under the whole run unless that is too long."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 
-from playground.teaching.slides.figure_page import divide_text, make_figure_page
+from playground.teaching.slides.figure_page import divide_text, make_figure_page, make_stand_in_page
 from playground.teaching.slides.frames import Frame
 from playground.teaching.slides.lane_shots import shoot_last_lanes
+from playground.teaching.slides.long_runs import find_telling_picture, is_long_run
 from playground.teaching.slides.narration_blocks import read_narration
 from playground.teaching.slides.page import Page, Paragraph
-from playground.teaching.slides.shots import Shot, shoot
+from playground.teaching.slides.shots import Shot, has_diagram, shoot
+from playground.teaching.slides.slide import Painter
+from playground.teaching.slides.snapshots import Snapshot
+from playground.teaching.slides.stage import draw_stage
 from playground.teaching.slides.text_page import make_text_pages
 from playground.text.english import list_words
+from playground.text.verdict import STUCK
 
 
-def make_ending(title: str, last: Frame, conclusion: str) -> list[Page]:
+def make_ending(title: str, frames: Sequence[Frame], conclusion: str) -> list[Page]:
     """Return the pages after a script's last step."""
+    last = frames[-1]
     run = last.runs[0]
     text = read_narration(conclusion, run.track.hues)
     if last.is_comparison:
@@ -25,6 +32,9 @@ def make_ending(title: str, last: Frame, conclusion: str) -> list[Page]:
         return make_text_pages(title, "conclusion", text) if text else []
     # Nothing is marked as new, and the conclusion's words decide what stands out.
     settled = run._replace(before=run.state, known=run.verdicts, words=list_words(conclusion))
+    if has_diagram(run) and is_long_run(run):
+        picture = None if _has_got_unstuck(frames) else find_telling_picture(settled, settled.words)
+        return _conclude_long_run(title, settled, picture, text)
     [whole] = shoot(settled, ["run"], asking=False)
     return _conclude(title, whole, text)
 
@@ -32,3 +42,22 @@ def make_ending(title: str, last: Frame, conclusion: str) -> list[Page]:
 def _conclude(title: str, shot: Shot, text: Sequence[Paragraph]) -> list[Page]:
     place = "conclusion" if text else "whole run"
     return [make_figure_page(title, place, shot, part) for part in divide_text(text)]
+
+
+def _has_got_unstuck(frames: Sequence[Frame]) -> bool:
+    """Check whether a goal was stuck, and all is well now. The end then lacks the point."""
+    was_stuck = any(row.word in STUCK for frame in frames for row in frame.runs[0].verdicts)
+    return was_stuck and not any(row.has_failed for row in frames[-1].runs[0].verdicts)
+
+
+def _conclude_long_run(
+    title: str, run: Snapshot, picture: Painter | None, text: Sequence[Paragraph]
+) -> list[Page]:
+    """Without a conclusion, there is no text to stand alone, and so the final state is shown."""
+    shot = Shot(picture or partial(draw_stage, run), run)
+    if not text:
+        return [make_stand_in_page(title, "final state", shot, text, is_shown=True)]
+    return [
+        make_stand_in_page(title, "conclusion", shot, part, is_shown=picture is not None)
+        for part in divide_text(text)
+    ]

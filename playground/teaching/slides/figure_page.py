@@ -17,6 +17,7 @@ from playground.teaching.slides.page import Page, Paragraph
 from playground.teaching.slides.prose import measure_height, split_paragraph
 from playground.teaching.slides.shots import Shot
 from playground.teaching.slides.slide import HEADING_HEIGHT, HEIGHT, MIN_SIZE
+from playground.teaching.slides.text_page import make_text_pages
 from playground.teaching.slides.verdicts import describe_alarms, has_failed, keep_news
 
 NARRATION_SIZES = (36, 34, 32, MIN_SIZE)
@@ -49,6 +50,17 @@ def make_figure_page(
     figure = shot.draw(HEADING_HEIGHT, bottom)
     page = Page("figure", name, place, text, size, figure, HEADING_HEIGHT, bottom, alarms)
     return page._replace(is_failure=bool(unmet) or (run is not None and has_failed(run)))
+
+
+def make_stand_in_page(
+    title: str, place: str, shot: Shot, text: Sequence[Paragraph], is_shown: bool
+) -> Page:
+    """Return a page that closes a long run: its text alone, unless the figure `is_shown`."""
+    page = make_figure_page(title, place, shot, text)._replace(replaces_run=True)
+    if is_shown:
+        return page
+    [alone] = make_text_pages(page.title, place, text)  # what fits under a figure fits one page
+    return alone._replace(replaces_run=True, spare=page)
 
 
 def _choose_size(text: Sequence[Paragraph]) -> int:

@@ -62,6 +62,13 @@ def draw_picture(run: Snapshot, top: int, bottom: int, unjudged: bool = False) -
     return _draw(run, *choose_picture(run, unjudged), top, bottom)
 
 
+def draw_unchanged(
+    run: Snapshot, picture: Picture, drawing: Drawing, top: int, bottom: int
+) -> Figure:
+    """Draw a picture in which nothing is marked as new."""
+    return _draw(run, picture, drawing, drawing, top, bottom)
+
+
 def draw_every_picture(run: Snapshot, top: int) -> tuple[list[Element], int]:
     """Draw all pictures below each other, with all their rows. Also return where they end."""
     elements: list[Element] = []

@@ -22,6 +22,7 @@ from playground.teaching.compare.overview.standing import Standing
 from playground.teaching.slides import lane_pair
 from playground.teaching.slides.frames import Frame, LaneChoice
 from playground.teaching.slides.lane_overview import MAX_LANES, draw_overview
+from playground.teaching.slides.long_runs import is_long_run
 from playground.teaching.slides.shots import Shot, has_diagram, shoot
 from playground.teaching.slides.snapshots import Snapshot
 from playground.text.styled_text import Line
@@ -44,8 +45,8 @@ def shoot_last_lanes(frame: Frame) -> list[Shot]:
     """Return the figures of a conclusion.
 
     Stores in a partition get the overview of their last partition, where they differ most. Twins
-    stay side by side if `_shoot_pair` allows it, and so do the lanes of a comparison of two if the
-    last step has featured both. Any other comparison gets its final overview.
+    stay side by side unless a run is too long. So do the lanes of a comparison of two if the last
+    step has featured both, and `_shoot_pair` allows it. Any other gets its final overview.
     """
     assert frame.standing
     standing = frame.standing
@@ -53,10 +54,12 @@ def shoot_last_lanes(frame: Frame) -> list[Shot]:
     if standing.is_about_cap:
         split = next((each for each in standing.walk_back() if each.is_split), standing)
         return _shoot_settled(split, "" if split is standing else "during the partition")
-    if frame.choice.twins or len(featured) == len(standing.lanes) == 2:
-        names = [name for name in frame.figures if name != "none"]
-        if pair := _shoot_pair(frame, featured, names, asking=False):
-            return [pair]
+    names = [name for name in frame.figures if name != "none"]
+    is_pair = frame.choice.twins or len(featured) == len(standing.lanes) == 2
+    are_whole = frame.choice.twins or "run" in names
+    is_too_long = are_whole and any(is_long_run(frame.runs[n]) for n in featured)
+    if is_pair and not is_too_long and (pair := _shoot_pair(frame, featured, names, asking=False)):
+        return [pair]
     return _shoot_settled(standing, caption="")
 
 
@@ -83,7 +86,8 @@ def _shoot_pair(
 
     Both lanes must have a diagram. The `names` of the figures that the step chooses then decide:
 
-        no name      the whole runs for twins, and otherwise as for "diagram"
+        no name      for twins, the whole runs, or the present step if a run is too long;
+                     for other lanes, as for "diagram"
         "run"        the whole runs
         "diagram"    the present step, if each lane fits half a slide
         any others   None
@@ -92,9 +96,10 @@ def _shoot_pair(
     are_diagrams = [*names] in ([], ["diagram"], ["run"]) and all(map(has_diagram, runs))
     if len(runs) != 2 or not are_diagrams:
         return None
-    if "run" in names or (frame.choice.twins and "diagram" not in names):
+    are_twins = bool(frame.choice.twins) and "diagram" not in names
+    if "run" in names or (are_twins and not any(map(is_long_run, runs))):
         return _shoot_runs(frame, lanes, asking)
-    if not all(map(lane_pair.fits_half, runs)):
+    if not (are_twins or all(map(lane_pair.fits_half, runs))):
         return None
     headings = _write_headings(frame, lanes, asking)
     return Shot(partial(lane_pair.draw_steps, runs, headings, asking))

@@ -36,6 +36,8 @@ class Page(NamedTuple):
     notes   the lecturer's private notes
     short_place  a step's position as a slide shows it, such as "3/8"
     is_failure   its alarms report a failure, and not only the loss of what is not promised
+    replaces_run it closes a lesson whose run is too long to draw
+    spare        if it does so with text alone, a page with the nodes' state, for its figure's file
     """
 
     kind: PageKind
@@ -50,6 +52,8 @@ class Page(NamedTuple):
     notes: Sequence[Line] = ()
     short_place: str = ""
     is_failure: bool = True
+    replaces_run: bool = False
+    spare: Page | None = None
 
     @property
     def corner(self) -> str:

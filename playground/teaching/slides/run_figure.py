@@ -43,26 +43,10 @@ def draw_run(
     return track.diagram.draw(page, top, bottom, focus, left, right)
 
 
-def draw_cited(
-    run: Snapshot,
-    top: int,
-    bottom: int,
-    *,
-    last: int,
-    cited: Collection[int],
-    decisive: int | None = None,
-    late: Collection[tuple[int | None, Envelope]] = (),
-    words: frozenset[str] = frozenset(),
-    is_cycle: bool = False,
-) -> Figure:
-    """Draw a run up to event `last`, for the explanation of a failure.
+def find_cited_page(run: Snapshot, last: int, cited: Collection[int], is_cycle: bool) -> Page:
+    """Return the steps that explain a failure: up to event `last`, with all `cited` ones.
 
-    cited     the events that the explanation refers to, which get labels
-    decisive  the event that gets a ring
-    late      the messages to mark as late, each with the event that sends it
-    is_cycle  the run is a livelock, so the figure begins where one of its repetitions does
-
-    Only a violation at the last event is marked, since it is the one to be explained.
+    If the run `is_cycle`, a livelock, they begin where one of its repetitions does.
     """
     track = run.track
     start = track.start.step
@@ -73,8 +57,30 @@ def draw_cited(
     first = lead_in if lead_in > MAX_LEAD_IN else 0
     if is_cycle:
         first = _find_whole_attempts(track.diagram, beat, first)
-    page = Page(range(first, last - start + 1), beat)
-    violations = {row.step for row in run.verdicts if row.word == "violated"} & {last}
+    return Page(range(first, last - start + 1), beat)
+
+
+def draw_cited(
+    run: Snapshot,
+    top: int,
+    bottom: int,
+    *,
+    page: Page,
+    cited: Collection[int],
+    decisive: int | None = None,
+    late: Collection[tuple[int | None, Envelope]] = (),
+    words: frozenset[str] = frozenset(),
+) -> Figure:
+    """Draw a page of a run, for the explanation of a failure.
+
+    cited     the events that the explanation refers to, which get labels
+    decisive  the event that gets a ring
+    late      the messages to mark as late, each with the event that sends it
+
+    Only a violation at the last event is marked, since it is the one to be explained.
+    """
+    track = run.track
+    violations = {row.step for row in run.verdicts if row.word == "violated"} & {page.beat.last}
     diagram = replace(track, late=late).diagram if late else track.diagram
     focus = Focus("overview", violations=violations, cited=cited, decisive=decisive, words=words)
     return diagram.narrow(page).draw(page, top, bottom, focus)

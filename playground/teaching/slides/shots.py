@@ -10,7 +10,7 @@ it.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import NamedTuple
 
@@ -18,20 +18,23 @@ from playground.catalog.scenario import FigureName
 from playground.protocol.pictures import Network, Timeline
 from playground.teaching.slides import figures
 from playground.teaching.slides.diagram.summary import Focus, list_messages
-from playground.teaching.slides.diagram.traffic import MAX_TRACEABLE_ARROWS
+from playground.teaching.slides.long_runs import find_telling_picture, is_long_run, is_too_long
 from playground.teaching.slides.run_figure import draw_run
-from playground.teaching.slides.slide import Figure
+from playground.teaching.slides.slide import Painter
 from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.stage import draw_stage
 
 MAX_LIFELINES = 12
 """The most nodes in a diagram. A larger run is shown on the stage."""
 
+MAX_TRACEABLE_ARROWS = 80
+"""A step with more arrows also gets a slide of the protocol's picture."""
+
 
 class Shot(NamedTuple):
     """A figure that still needs its top and bottom, and the run that it shows, if just one."""
 
-    draw: Callable[[int, int], Figure]
+    draw: Painter
     run: Snapshot | None = None
 
 
@@ -43,7 +46,10 @@ def shoot(run: Snapshot, names: Sequence[FigureName], asking: bool) -> Iterator[
     """Yield the figures with these names, or else those that suit the step."""
     words = run.track.beats[run.beat].words if asking else run.words
     chosen = [name for name in names if name != "none"]
-    for name in chosen or _choose_figures(run):
+    if not chosen and not asking and (picture := _find_livelock_picture(run, words)):
+        yield Shot(picture, run)
+        return
+    for name in chosen or _choose_figures(run, asking):
         if name == "picture" and run.session.protocol.pictures:
             yield Shot(partial(figures.draw_picture, run, unjudged=asking), run)
         elif name == "stage" or not has_diagram(run):
@@ -54,14 +60,38 @@ def shoot(run: Snapshot, names: Sequence[FigureName], asking: bool) -> Iterator[
             yield _shoot_diagram(run, asking, words)
 
 
-def _choose_figures(run: Snapshot) -> Sequence[FigureName]:
+def _choose_figures(run: Snapshot, asking: bool) -> Sequence[FigureName]:
     """Choose the figures of a step that names none: its diagram, unless that cannot explain it."""
     if not run.state.step:
         return ["picture"] if _sets_scene(run) else ["diagram"]
-    if _is_about_livelock(run):  # a repetition, which only the whole run shows
+    if not has_diagram(run):
+        return ["stage"]
+    is_livelock = _is_about_livelock(run)
+    if is_livelock and not is_long_run(run):  # a repetition, which only the whole run shows
         return ["run"]
-    is_too_dense = has_diagram(run) and _count_arrows(run) > MAX_TRACEABLE_ARROWS
-    return ["diagram", "picture"] if is_too_dense and _has_picture_changed(run) else ["diagram"]
+    is_result = _is_long_summary(run)
+    if not is_livelock and _count_arrows(run) > MAX_TRACEABLE_ARROWS and _has_picture_changed(run):
+        return ["stage" if is_result else "diagram", "picture"]
+    if not is_result:
+        return ["diagram"]
+    # A picture says more than the nodes' cards, and so it may answer a question.
+    return ["picture"] if not asking and _has_picture_changed(run) else ["stage"]
+
+
+def _find_livelock_picture(run: Snapshot, words: frozenset[str]) -> Painter | None:
+    """Return a picture of a livelock whose run is too long to draw."""
+    is_needed = has_diagram(run) and _is_about_livelock(run) and is_long_run(run)
+    return find_telling_picture(run, words) if is_needed else None
+
+
+def _is_long_summary(run: Snapshot) -> bool:
+    """Check whether a step's diagram would be that of a `summary` with too many arrows.
+
+    A step without events would show the diagram of the last one that had some.
+    """
+    diagram = run.track.diagram
+    page = next(each for each in reversed(diagram.pages[: run.beat + 1]) if not each.is_still)
+    return page.beat.is_summary and is_too_long(diagram.list_steps(page))
 
 
 def _sets_scene(run: Snapshot) -> bool:

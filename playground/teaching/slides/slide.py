@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
 from playground.teaching.slides.geometry import Outline
@@ -84,6 +84,10 @@ class Figure(NamedTuple):
     remarks: Sequence[str] = ()
     arrows: int = 0
     dropped: int = 0
+
+
+Painter = Callable[[int, int], Figure]
+"""Draws a figure between a top and a bottom."""
 
 
 class Slide(NamedTuple):

@@ -191,7 +191,7 @@ class Recorder:
         track.extend(session, session.state.step)
         narration = f"{step.say} {step.ask.question if step.ask else ''}"
         words = list_words(narration)
-        beat = Beat(session.state.step, words, self._fields)
+        beat = Beat(session.state.step, words, self._fields, step.summary)
         run = Snapshot(
             name=self._name,
             session=session,

@@ -10,11 +10,12 @@ from collections.abc import Iterable
 from functools import partial
 
 from playground.teaching.slides.compose import NARRATION_WIDTH
-from playground.teaching.slides.figure_page import make_figure_page
+from playground.teaching.slides.figure_page import make_figure_page, make_stand_in_page
+from playground.teaching.slides.long_runs import find_telling_picture, is_too_long
 from playground.teaching.slides.names import quote_values
 from playground.teaching.slides.page import Page, Paragraph
 from playground.teaching.slides.prose import shorten, wrap_paragraphs
-from playground.teaching.slides.run_figure import draw_cited
+from playground.teaching.slides.run_figure import draw_cited, find_cited_page
 from playground.teaching.slides.shots import Shot, has_diagram
 from playground.teaching.slides.slide import MIN_SIZE
 from playground.teaching.slides.snapshots import Snapshot
@@ -42,8 +43,8 @@ def make_why_pages(
     heading = "Inconsistent (not linearizable)" if is_inconsistent else ""
     failure = state_failure(explanation, heading)
     chosen = _choose_lines(run, explanation, _paint(run, failure))
-    shot = _shoot(run, explanation, [point for _, point in chosen])
-    page = make_figure_page(title, "why", shot, [Paragraph(cells) for cells, _ in chosen])
+    text = [Paragraph(cells) for cells, _ in chosen]
+    page = _make_page(title, run, explanation, [point for _, point in chosen], text)
     return [page._replace(notes=list_why_notes(explanation))]
 
 
@@ -90,25 +91,27 @@ def _count_rows(cells: Line) -> int:
     return len(wrap_paragraphs([cells], MIN_SIZE, NARRATION_WIDTH))
 
 
-def _shoot(run: Snapshot, explanation: Explanation, points: list[Point]) -> Shot:
-    """Return the figure: the run up to its failure, with labels on the cited steps."""
+def _make_page(
+    title: str, run: Snapshot, explanation: Explanation, points: list[Point], text: list[Paragraph]
+) -> Page:
+    """Put the text under the run up to its failure, with labels on the cited steps."""
     bare = run._replace(verdicts=(), outside=())  # the text states the failure, so no alarm does
+    stage = partial(draw_stage, run)
     if not has_diagram(run):
-        return Shot(partial(draw_stage, run), bare)
+        return make_figure_page(title, "why", Shot(stage, bare), text)
     cited = frozenset(step for point in points for step in point.steps)
-    late = explanation.late if any(point.is_late for point in points) else []
     last = min(max(explanation.step, *cited, 0), run.state.step)
+    words = list_words(" ".join(plain_text(cells) for point in points for cells in point.wordings))
+    page = find_cited_page(run, last, cited, is_cycle=bool(explanation.cycle))
+    if is_too_long(run.track.diagram.list_steps(page)):
+        failed = run.track.get_state(last)
+        picture = find_telling_picture(run._replace(before=failed, state=failed), words)
+        shot = Shot(picture or stage, bare)
+        return make_stand_in_page(title, "why", shot, text, is_shown=picture is not None)
+    late = explanation.late if any(point.is_late for point in points) else []
     # The first decisive step gets a ring, if the text refers to it.
     decisive = next((n for n in explanation.decisive[:1] if n in cited), None)
-    words = list_words(" ".join(plain_text(cells) for point in points for cells in point.wordings))
     draw = partial(
-        draw_cited,
-        run,
-        last=last,
-        cited=cited,
-        decisive=decisive,
-        late=late,
-        words=words,
-        is_cycle=bool(explanation.cycle),
+        draw_cited, run, page=page, cited=cited, decisive=decisive, late=late, words=words
     )
-    return Shot(draw, bare)
+    return make_figure_page(title, "why", Shot(draw, bare), text)

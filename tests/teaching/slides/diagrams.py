@@ -5,8 +5,12 @@ from __future__ import annotations
 from playground.catalog import catalog, scenarios
 from playground.catalog.scenario import ScenarioStep
 from playground.session.session import Session
+from playground.teaching.slides.deck import open_script
+from playground.teaching.slides.frames import record_scenario
+from playground.teaching.slides.run_figure import draw_run
 from playground.teaching.slides.slide import MARGIN, MIN_SIZE, WIDTH, Shape, Slide, Text
 from playground.teaching.slides.snapshots import Recorder
+from playground.text.english import list_words
 from playground.views.hues import Hues
 from tests.teaching.slides.checks import (
     check_slide,
@@ -28,6 +32,14 @@ def show(name, place):
     """Return the first diagram of a lesson whose position begins with `place`."""
     slides = list_diagrams(make_deck(scenarios.find(name)).slides)
     return next(slide for slide in slides if f"({place}" in slide.title)
+
+
+def show_whole_run(name):
+    """Return a lesson's whole run, as a step that asks for it would show it with the conclusion."""
+    playback = open_script(scenarios.find(name))
+    *_, last = record_scenario(playback, None)
+    figure = draw_run(last.runs[0], 88, 900, words=list_words(playback.conclusion))
+    return frame(figure, 88, 900)
 
 
 def tell(folder, *steps, say="Look.", **script):

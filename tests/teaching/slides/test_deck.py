@@ -98,7 +98,7 @@ def test_figure_8_has_its_question_its_violation_its_cause_and_its_conclusion() 
     assert "LEADER · term 4" in read_figure(find(slides, "(5d"))
     title, *_, conclusion = slides
     assert "decisive" in read_figure(find(slides, "(why"))
-    assert "still be overwritten" in read_prose(conclusion) and list_shapes(conclusion, "ring")
+    assert "still be overwritten" in read_prose(conclusion) and not conclusion.figure.elements
     assert "still be overwritten" not in read_prose(title)
 
 

@@ -20,7 +20,7 @@ from playground.teaching.slides.diagram.lifelines import Window
 from playground.teaching.slides.diagram.positions import Positions
 from playground.teaching.slides.diagram.summary import Focus
 from playground.teaching.slides.frames import record_scenario
-from playground.teaching.slides.run_figure import draw_cited, draw_run
+from playground.teaching.slides.run_figure import draw_cited, draw_run, find_cited_page
 from playground.teaching.slides.shots import MAX_LIFELINES
 from playground.teaching.slides.slide import WIDTH, Shape
 from playground.teaching.slides.snapshots import Recorder
@@ -36,7 +36,15 @@ from tests.teaching.slides.checks import (
     make_slides,
     read_figure,
 )
-from tests.teaching.slides.diagrams import PROPOSE, frame, list_diagrams, record, show, tell
+from tests.teaching.slides.diagrams import (
+    PROPOSE,
+    frame,
+    list_diagrams,
+    record,
+    show,
+    show_whole_run,
+    tell,
+)
 
 
 def disturb(session, random):
@@ -171,7 +179,7 @@ def test_twelve_lifelines_fit_with_their_labels(height):
 
 
 def test_a_whole_run_has_every_message_and_counts_its_attempts():
-    slide = show("px_duel", "conclusion")
+    slide = show_whole_run("px_duel")
     assert len(list_shapes(slide, "delivered")) == 60 and not list_shapes(slide, "card")
     ballots = re.findall(r"^\(.*\)$", read_figure(slide), re.MULTILINE)
     assert ballots == ["(1,p1)", "(1,p2)", "(2,p1)", "(3,p2)", "(4,p1)", "(5,p2)"]
@@ -214,7 +222,8 @@ def test_a_long_run_omits_its_middle_visibly_but_no_cited_event():
     asked = sum(shape.name == "event" for shape in slide.elements if isinstance(shape, Shape))
     assert asked + omitted == run.state.step
     middle = next(s.n for s in run.track.steps for e in s.events.values() if e.cause == "Write v20")
-    figure = draw_cited(run, 88, 900, last=run.state.step, cited={1, middle})
+    page = find_cited_page(run, run.state.step, {1, middle}, is_cycle=False)
+    figure = draw_cited(run, 88, 900, page=page, cited={1, middle})
     assert "Write v20" in read_figure(frame(figure, 88, 900))
 
 

@@ -9,7 +9,7 @@ import pytest
 
 from playground.catalog import scenarios
 from playground.teaching.slides.diagram.placement import Box
-from playground.teaching.slides.run_figure import draw_cited, draw_run
+from playground.teaching.slides.run_figure import draw_cited, draw_run, find_cited_page
 from playground.text.english import list_words
 from tests.teaching.slides.checks import (
     list_points,
@@ -18,7 +18,15 @@ from tests.teaching.slides.checks import (
     make_slides,
     read_figure,
 )
-from tests.teaching.slides.diagrams import PROPOSE, frame, list_diagrams, record, show, tell
+from tests.teaching.slides.diagrams import (
+    PROPOSE,
+    frame,
+    list_diagrams,
+    record,
+    show,
+    show_whole_run,
+    tell,
+)
 
 PUTS = ["ask w1 Write value=A", "finish", "ask r1 Read", "finish"]
 
@@ -89,7 +97,7 @@ def test_acknowledgements_recede_in_a_long_run_unless_its_words_name_them():
 
 
 def test_elections_that_fail_are_counted_as_attempts():
-    slide = show("rf_split_vote", "conclusion")
+    slide = show_whole_run("rf_split_vote")
     assert {"term 1", "term 2", "term 3"} < {*read_figure(slide).splitlines()}
     assert list_shapes(slide, "attempt")
 
@@ -121,7 +129,8 @@ def test_a_crash_in_mid_step_stands_beside_its_event(tmp_path, is_own_step):
 
 def test_an_explanation_of_many_nodes_omits_those_without_a_part():
     run = record("paxos", PROPOSE, "deliver Prepare p1>a1", proposers=3, acceptors=5)
-    slide = frame(draw_cited(run, 88, 900, last=2, cited={2}), 88, 900)
+    page = find_cited_page(run, 2, {2}, is_cycle=False)
+    slide = frame(draw_cited(run, 88, 900, page=page, cited={2}), 88, 900)
     assert {"p1", "p2", "p3", "a5"} & {*read_figure(slide).splitlines()} == {"p1", "a5"}
 
 
@@ -176,7 +185,7 @@ def test_no_message_of_a_small_step_is_routine():
 
 
 def test_a_long_run_shows_what_the_named_replies_report():
-    shown = read_figure(show("px_most_frequent", "conclusion"))
+    shown = read_figure(show_whole_run("px_most_frequent"))
     assert "accepted (1,p1) A" in shown and "accepted (1,p2) B" in shown
 
 

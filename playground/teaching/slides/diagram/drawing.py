@@ -414,6 +414,7 @@ class Drawing:
         fewest_spots_first = "output", "moment", "above", "below", "arrows"
         is_optional = caption.rank > Rank.STORY  # a lower rank is needed more
         subject = caption.subjects[0]
-        is_output = caption.place == "output" and isinstance(subject, Event)
-        order = -self._window.locate(subject) if is_output else caption.rank
+        order: float = caption.rank
+        if caption.place == "output" and isinstance(subject, Event):
+            order = -self._window.locate(subject)
         return is_optional, fewest_spots_first.index(caption.place), order

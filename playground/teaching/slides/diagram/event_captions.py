@@ -48,9 +48,6 @@ timestamps. These are there to be compared, so all are essential if a caption ma
 TWO_ROW_GAP = 125
 """If lifelines are further apart than so many pixels, a caption may have two rows."""
 
-MAX_NAMED_INPUTS = 9
-"""In an outline with more inputs, all but the first and the last get the lowest rank."""
-
 
 class _Outputs:
     """The events with outputs in a figure.
@@ -106,9 +103,6 @@ class EventCaptioner:
         self._events = [event for step in steps for event in step.events.values()]
         self._changes = {e: wording.fields.list_changes(e, beat.fields) for e in self._events}
         self._traffic = traffic
-        inputs = [event for event in self._events if event.verb is StepVerb.ASK]
-        has_many_inputs = traffic.is_outline and len(inputs) > MAX_NAMED_INPUTS
-        self._middle_inputs = {*inputs[1:-1]} if has_many_inputs else set()
         self._rings = find_rings(steps, focus)
         self._outputs = _Outputs([event for event in self._events if event.outputs])
 
@@ -149,8 +143,6 @@ class EventCaptioner:
             rank = Rank.ESSENTIAL
         elif event.verb is StepVerb.FIRE:
             rank = self._rank_timer(event, is_repeat)
-        elif event in self._middle_inputs:
-            rank = Rank.REPEAT
         else:
             rank = Rank.STORY
         if rows := [*alarm, *cause]:

@@ -115,8 +115,8 @@ class Positions:
     tips     where each message ends that is lost or still in flight
     extents  how much room is used after each step
 
-    `lanes` has the index of each node's lifeline, and `gap` is their distance. The labels of outputs
-    keep their room even if the positions are then multiplied by a `zoom` below 1.
+    `lanes` has the index of each node's lifeline, and `gap` is their distance. The labels of
+    outputs keep their room even if the positions are then multiplied by a `zoom` below 1.
     """
 
     def __init__(

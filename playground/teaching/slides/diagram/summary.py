@@ -25,13 +25,15 @@ MAX_COUNTED_KINDS = 3
 class Beat(NamedTuple):
     """What one piece of narration covers: the steps after the previous beat, up to `last`.
 
-    words   those of its narration
-    fields  the fields to show, or None to choose them
+    words       those of its narration
+    fields      the fields to show, or None to choose them
+    is_summary  only the result of its steps matters
     """
 
     last: int
     words: frozenset[str] = frozenset()
     fields: Sequence[str] | None = None
+    is_summary: bool = False
 
     @property
     def is_about_delay(self) -> bool:

@@ -36,9 +36,6 @@ MAX_DETAILED_BATCHES = 9
 MAX_DETAILED_ARROWS = 20
 """The overview of a larger run is an outline, whose labels have hardly any values."""
 
-MAX_TRACEABLE_ARROWS = 80
-"""In a longer outline, each kind of message is routine after its first batch."""
-
 MAX_SPARSE_ARROWS = 10
 """In an overview with so few arrows, each is part of the story, and none counts as idle."""
 
@@ -202,28 +199,11 @@ class Traffic:
         return self._is_acknowledgement(message)
 
     def _find_repeats(self) -> list[Message]:
-        """Return the messages that only repeat a pattern which the figure has already shown.
-
-        If attempts lead to no outcome, the first stands for all. In a very long run, the first
-        batch of each kind does.
-        """
+        """Return the messages of all attempts but the first, if they lead to no outcome."""
         has_outcome = self.focus.violations or any(event.outputs for event in self._events)
-        if self.attempts and not has_outcome:
-            second_attempt = self.attempts[1].n
-            return [message for message in self._messages if message.n >= second_attempt]
-        return self._list_later_batches() if len(self._messages) > MAX_TRACEABLE_ARROWS else []
-
-    def _list_later_batches(self) -> list[Message]:
-        """Return the messages after the first batch of their kind. Routine batches do not count."""
-        later: list[Message] = []
-        kinds: set[str] = set()
-        for batch in self.batches:
-            if self.routine.issuperset(batch):
-                continue
-            if batch[0].kind in kinds:
-                later += batch
-            kinds.add(batch[0].kind)
-        return later
+        if not self.attempts or has_outcome:
+            return []
+        return [message for message in self._messages if message.n >= self.attempts[1].n]
 
     def _is_acknowledgement(self, message: Message) -> bool:
         """Check whether a message is a reply that tells no value which its request lacks."""

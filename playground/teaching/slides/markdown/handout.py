@@ -58,9 +58,10 @@ class _Handout:
         self._parts: list[str] = []
         self._level = 1  # of the headings of lessons
         self._title = cover.title  # the last heading
+        self._lesson = cover.title  # the last of a lesson
         self._answers: list[list[Page]] = []  # the pages that answer each question
         self._printed: list[Page] = []  # the page of each figure
-        self._numbers: dict[str, int] = {}  # of the figures, by path
+        self._numbers: dict[str | bytes, int] = {}  # of the figures, by their files' content
         self._numbers_by_content: dict[Hashable, int] = {}
         self._last_number = 0  # of the figure that the reader has last been shown or sent to
         self._narration: list[Paragraph] = []  # of the last page with a figure
@@ -71,6 +72,8 @@ class _Handout:
             self._answers[-1].append(page)
         elif page.kind == "figure" or any(each.role != "narration" for each in page.paragraphs):
             self._add_step(page)
+        elif page.replaces_run:
+            self._add_closing_text(page)
         else:
             self._add_heading(page, is_within_lesson)
             self._add_blocks(page, page.text)
@@ -95,8 +98,16 @@ class _Handout:
         self._parts.append(render_heading(1 if page.kind == "week" else self._level, page.title))
         if page.kind == "week":
             self._level = 2
+        if page.kind == "lesson":
+            self._lesson = page.title
         self._narration = []
         self._alarms = ()
+
+    def _add_closing_text(self, page: Page) -> None:
+        """Add text that closes a lesson. Its title stands before it only if that names a lane."""
+        if page.title != self._lesson:
+            self._parts.append(f"**{render_plain(page.title)}**")
+        self._add_blocks(page, page.text)
 
     def _add_step(self, page: Page) -> None:
         """Add a page's narration if it is new, then its figure, and then any question."""
@@ -138,13 +149,14 @@ class _Handout:
         if not page.figure.elements:
             return
         path = self._pictures.locate_figure(page)
-        number = self._numbers.get(path) or self._find_redrawn(page, is_answer)
+        content = self._pictures.files[path]
+        number = self._numbers.get(content) or self._find_redrawn(page, is_answer)
         if not number:
             number = self._print_figure(page, path)
         elif number != self._last_number:
             self._parts.append(f"*See figure {number}.*")
             self._alarms = self._printed[number - 1].alarms
-        self._numbers[path] = number
+        self._numbers[content] = number
         self._last_number = number
 
     def _print_figure(self, page: Page, path: str) -> int:

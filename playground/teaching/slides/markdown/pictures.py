@@ -19,13 +19,14 @@ class Pictures:
     """The content of each file by its path. Equal figures share a file.
 
     A figure is named as in `fig/03-dueling-leaders-07.svg`: the third lesson's seventh. So an edit
-    of one lesson renames no figure of another.
+    of one lesson renames no figure of another. For the same reason, a page that replaces a long run
+    always has a file of its own, even if it shows only text: users' decks may refer to that.
     """
 
     def __init__(self, pages: Sequence[Page]) -> None:
         self.files: dict[str, str | bytes] = {}
         self._figure_paths: dict[int, str] = {}  # by the id of the page
-        paths: dict[str, str] = {}  # by content
+        paths: dict[tuple[str, str], str] = {}  # by content, and by the place of a replaced run
         lessons = 0
         figures = 0
         stem = "00-figure"
@@ -36,14 +37,16 @@ class Pictures:
                 stem = f"{lessons:02}-{_make_stem(page.title)}"
             images = [block for block in page.text if isinstance(block, Image)]
             self.files |= {locate_image(image): image.data for image in images}
-            if not page.figure.elements:
+            drawn = page.spare or page
+            if not drawn.figure.elements:
                 continue
-            svg = render_bare_figure(page)
-            if svg not in paths:
+            svg = render_bare_figure(drawn)
+            key = svg, page.place if page.replaces_run else ""
+            if key not in paths:
                 figures += 1
-                paths[svg] = f"fig/{stem}-{figures:02}.svg"
-                self.files[paths[svg]] = svg
-            self._figure_paths[id(page)] = paths[svg]
+                paths[key] = f"fig/{stem}-{figures:02}.svg"
+                self.files[paths[key]] = svg
+            self._figure_paths[id(page)] = paths[key]
 
     def locate_figure(self, page: Page) -> str:
         return self._figure_paths[id(page)]
