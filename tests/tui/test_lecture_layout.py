@@ -5,12 +5,14 @@ import re
 import pytest
 
 from playground.catalog import comparisons, scenario, scenarios
+from playground.session.playback.playback import Playback
 from playground.text.styled_text import plain_text
 from playground.tui.app import Playground, open_comparison
 from playground.tui.dialogs.help_pages import help_page
 from playground.tui.keys.actions import LECTURE_ACTIONS
 from playground.tui.screens.lecture import Lecture
 from playground.tui.session.first_lessons import read_semester
+from playground.tui.session.rehearsal import rehearse
 from playground.tui.widgets.narration import Narration
 from playground.views.stage.card_row import arrange_cards
 from tests.tui.driver import on_screen, playing, starting
@@ -156,3 +158,12 @@ def test_narration_names_only_keys_that_act_at_once_in_a_lecture():
         script = scenario.load(scenarios.find(name)).scenario
         for step in () if script.exercise else script.step:
             assert {*re.findall(r"[Pp]ress\s+`(.+?)`", step.say)} <= working, name
+
+
+@pytest.mark.parametrize(("last", "states"), [("finish", 3), ("run live 5000", 0), ("drop m99", 0)])
+def test_a_rehearsal_leaves_the_run_alone_and_gives_up_a_long_or_failing_script(home, last, states):
+    path = home / "mine.toml"
+    steps = "".join(f"[[step]]\ndo = ['{each}']\n" for each in ("ask p1 Propose value=A", last))
+    path.write_text(f"title = 'T'\nprotocol = 'consensus/paxos'\nlesson = 'L'\n{steps}")
+    script = Playback(scenario.load(path))
+    assert len(rehearse(script)) == states and script.session.state.step == 0

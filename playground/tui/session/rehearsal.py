@@ -12,25 +12,26 @@ from playground.session.state import State
 from playground.text.grammar import parse
 
 MAX_EVENTS = 600
-"""The length at which a rehearsal stops, so that a long script does not delay its lecture."""
+"""The length at which a rehearsal is given up, so that a long script does not delay a lecture."""
 
 
 def rehearse(script: Playback) -> list[State]:
     """Return the state at each position of the script, from 0 on, in a session of its own.
 
-    The list ends early at a step that is too long or fails. A real program is not started again.
+    Return none if the script is too long or fails, or if it would start a real program again.
     """
     run = script.session
-    first = run.history.at(0)
-    states = [first]
     if is_program(run.protocol.name):
-        return states
+        return []
     with suppress(Exception):  # whatever goes wrong is reported when the lecture gets there
-        session = Session(run.protocol, run.setup, first.world.rules.model, run.monitor.waived)
+        model = run.history.at(0).world.rules.model
+        session = Session(run.protocol, run.setup, model, run.monitor.waived)
+        states = [session.state]
         for step in script.scenario.step:
             for command in map(parse, step.do):
                 if session.state.step + estimate_steps(command) > MAX_EVENTS:
-                    return states
+                    return []
                 session.do(command)
             states.append(session.state)
-    return states
+        return states
+    return []

@@ -42,7 +42,7 @@ FIXED_SPACE = "\N{NO-BREAK SPACE}"
 WORD = re.compile(r"(?:\([^()]{1,12}\)|[^ ])+")
 """A unit of wrapping: text up to a space, except one in a short bracket such as "(2, p1)"."""
 
-MAX_SHORT_WORD = 4
+MAX_SHORT_WORD = 6
 """The length up to which a word does not stand alone on a paragraph's last line."""
 
 QUARTER_BLOCKS = " ▘▝▀▖▌▞▛▗▚▐▜▄▙▟█"

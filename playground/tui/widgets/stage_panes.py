@@ -224,7 +224,7 @@ class StagePanes:
             lifelines = len(state.world.rules.pids) if screen_rows < HISTORY_SCREEN_ROWS else 0
             return plan_without_history(area, needs, listed, picture, lifelines)
         if self.stage.look.selecting:
-            stage_rows = fix_stage_rows(area.height, limit, band, self._has_picture)
+            stage_rows = fix_stage_rows(area.height, limit, band, picture_rows)
         else:  # there is no preview to keep in place, so the picture takes what it needs
             stage_rows = area.height - (picture_rows if band else 0)
         return plan_band(area, max(stage_rows, needs.least), listed, picture)

@@ -71,20 +71,21 @@ def choose_still_band(room: int, picture_rows: int, stage_rows: int, is_tall: bo
     return rows if rows >= min(picture_rows, least) else 0
 
 
-def fix_stage_rows(rows: int, limit: int, band: int, has_picture: bool) -> int:
+def fix_stage_rows(rows: int, limit: int, band: int, picture_rows: int) -> int:
     """Return the height of a stage with a history, which should stay still during a run.
 
     The stage and the band usually share `limit` rows. While a verdict or a question is shown, they
     have only `rows`. The band gives up rows first, but one with a picture gives up no more than a
-    verdict takes, because a question may be about that picture. With a picture, a `limit` of 30 and
-    a `band` of 8:
+    verdict takes, because a question may be about that picture, and a short one stays whole. With a
+    picture, a `limit` of 30 and a `band` of 8:
 
         rows   stage   band
         30     22      8      as usual
         28     22      6      below a verdict
         25     19      6      below a question
     """
-    least_band = band - VERDICT_ROWS if has_picture else 0
+    short_picture = min(picture_rows, MIN_PICTURE_ROWS, band)
+    least_band = max(band - VERDICT_ROWS, short_picture) if picture_rows else 0
     usual_stage = limit - band
     stage = min(usual_stage, rows - least_band)
     return max(stage, rows - band)  # rows beyond the limit go to the stage, not to the band
@@ -97,6 +98,8 @@ def plan_band(area: Region, stage_rows: int, requests: int, picture: tuple[int, 
     plan["stage"], rest = area.split_horizontal(min(stage_rows, area.height))
     if not picture_rows or rest.height < min(picture_rows, MIN_BAND_ROWS):
         plan["requests"] = rest if requests else Region()
+        if picture_rows and not requests:  # the stage can use what is too little for the picture
+            plan["stage"] = area
     elif not requests:
         plan["picture"] = rest
     elif area.width >= 2 * REQUEST_COLUMNS:

@@ -94,5 +94,4 @@ class StillPanes:
             rows = min(rows, area.height - MIN_REQUEST_ROWS)
         self._panes.requests.titled = True
         picture = self._panes.picture.measure_size(area.width) if self._band else (0, 0)
-        plan = plan_band(area, rows, requests, picture)
-        return plan if len(plan) > 1 else {"stage": area}
+        return plan_band(area, rows, requests, picture)

@@ -79,7 +79,7 @@ class PeerTable:
         extras = [column for group in groups for column in zip_longest(*group)]
         self._extras = {peer.pid: [each[n] for each in extras] for n, peer in enumerate(peers)}
         """Each peer's entry in each column after the fields, or None."""
-        fields = map(_measure_field, list_fields(peers), rank_fields(peers))
+        fields = map(_measure_field, list_fields(peers), rank_fields(peers, scene.look.pinned))
         self._columns = (*fields, *map(_measure_extras, extras))
 
     @property
