@@ -1,8 +1,9 @@
 """Prints a comparison as text: after each step of the script, the state of every lane.
 
 A *lane* is the run of one of the compared protocols. Its *facts* are short phrases, such as a
-verdict or a client's last answer. A lesson may end before its script does; the remaining steps, its
-*tail*, are played unprinted so that their expectations are checked.
+verdict or a client's last answer. On a terminal, a comparison with a partition is drawn instead. A
+lesson may end before its script does; the remaining steps, its *tail*, are played unprinted so that
+their expectations are checked.
 """
 
 from __future__ import annotations
@@ -19,16 +20,18 @@ from playground.cli.narrate import (
     print_question,
     print_rules,
 )
-from playground.cli.out import EXIT_FAILED, EXIT_OK, print_table
+from playground.cli.out import EXIT_FAILED, EXIT_OK, print_table, terminal_width
 from playground.cli.styled_out import StyledPrinter
 from playground.cli.trace_text import pause
 from playground.session.playback.expectations import Expectation
 from playground.teaching.compare.differences import goal_facts, violation_facts
 from playground.teaching.compare.lanes import SideBySide
+from playground.teaching.compare.overview.drawing import Look, draw_overview
+from playground.teaching.compare.overview.recorder import Overview
 from playground.teaching.compare.partition_status import PartitionStatus, phases
 from playground.teaching.compare.summaries import ComparisonRow, LaneSummary
 from playground.text.english import add_full_stop, join_words
-from playground.text.styled_text import Line, line, make_visible, width
+from playground.text.styled_text import Line, line, make_visible, plain_text, width
 from playground.views.event_trace import VIOLATION_MARK
 from playground.views.grouping import group_by_fact
 from playground.views.hues import Hues
@@ -61,6 +64,8 @@ class ComparisonPrinter:
         self._speed = speed
         self._verbose = verbose
         self._out = StyledPrinter(Hues(side_by_side.list_commands()))
+        self._overview = Overview(side_by_side, self._out.hues)
+        self._drawn: list[str] = []  # the overview that was printed last
 
     def play(self, until: Until | None = None) -> int:
         """Play to the lesson's end, or to step `until`, and return the exit status."""
@@ -119,8 +124,11 @@ class ComparisonPrinter:
             out.print_prose(row.say, heading, "bold")
         else:
             out.print_line(line((heading, "heading"), (f" {'; '.join(step.do)}.", "bold")))
+        columns = terminal_width() if self._lanes.has_partition() else None
         if self._verbose:
             self._print_sentences(row)
+        elif columns:
+            self._print_overview(columns, asking=step.ask is not None)
         else:
             self._print_lanes(row)
         for name, expectation in row.expectations:
@@ -128,6 +136,17 @@ class ComparisonPrinter:
                 print_expectation(out, expectation, self._verbose, name)
         if step.ask:
             print_question(out, step.ask)
+        if step.ask and columns and not self._verbose:
+            self._print_overview(columns, asking=False)
+
+    def _print_overview(self, columns: int, asking: bool) -> None:
+        """Draw the lanes' sides, unless they read as they did the last time."""
+        lines = draw_overview(self._overview.describe_lanes(asking), Look(columns)).lines
+        texts = [*map(plain_text, lines)]
+        if texts != self._drawn:
+            self._drawn = texts
+            for cells in lines:
+                self._out.print_drawing(cells)
 
     def _print_sentences(self, row: ComparisonRow) -> None:
         views = row.views if row.differs else {"All protocols": next(iter(row.views.values()))}

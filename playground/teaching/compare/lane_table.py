@@ -1,13 +1,11 @@
 """The verdicts of a comparison in words, with a row for each lane.
 
-The table is built as a list of columns, and has to fit a terminal of any width. Its room is shared
-out in this order:
+It heads a comparison without a partition. The table is built as a list of columns, and has to fit a
+terminal of any width. Its room is shared out in this order:
 
-1. The phases of a partition. Early ones are left out if they do not fit even beside shortened names
-   and verdicts.
-2. The names, which leave room for brief verdicts, but are not shortened below NAME_COLUMNS.
-3. The verdicts, each with its cause and its properties as far as they fit.
-4. A column of outputs, if there are no phases.
+1. The names, which leave room for brief verdicts, but are not shortened below NAME_COLUMNS.
+2. The verdicts, each with its cause and its properties as far as they fit.
+3. A column of outputs.
 
 A row that is still too long is cut at its end.
 """
@@ -21,7 +19,6 @@ from playground.session.session import Session
 from playground.teaching.compare.differences import join_facts, output_facts
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.summaries import LaneSummary, summarize
-from playground.teaching.compare.verdict_table import Service, tabulate_phases
 from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, line, line_width, make_visible
 from playground.text.verdict import Verdict
@@ -37,53 +34,29 @@ FORMS: tuple[Form, ...] = get_args(Form)
 GAP = 2
 
 NAME_COLUMNS = 30
-VERDICT_COLUMNS = 22
-"""The widths to which names and verdicts are shortened before early phases are left out."""
-
-MIN_VERDICT_COLUMNS = 14
-"""The width to which verdicts are shortened to keep two phases: both sides of a partition."""
+"""The width to which names are shortened before verdicts are."""
 
 MIN_OUTPUT_COLUMNS = 16
-
-SERVICE_WORDS: dict[Service, Cell] = {
-    (True, True): ("✓ both", "good"),
-    (True, None): ("✓ available", "good"),
-    (None, True): ("✓ consistent", "good"),
-    (False, True): ("✗ unavailable", "bad"),
-    (False, None): ("✗ unavailable", "bad"),
-    (True, False): ("✗ inconsistent", "bad"),
-    (None, False): ("✗ inconsistent", "bad"),
-    (False, False): ("✗ neither", "bad"),
-    (None, None): ("–", "dim"),
-}
-"""The cell for each pair (available, consistent). None means that there is no verdict on it."""
 
 
 def draw_lane_table(
     lanes: SideBySide, chosen: int, columns: int, asking: bool = False
 ) -> list[Line]:
-    """Return a heading and a row for each lane, with lane `chosen` (from 0) marked.
-
-    Registers get a column for each phase of a partition, and other protocols one for their outputs.
-    """
+    """Return a heading and a row for each lane, with lane `chosen` (from 0) marked."""
     summaries = [summary.conceal(asking) for summary in _list_summaries(lanes)]
-    phases = _tabulate_services(lanes)
-    names = _tabulate_names(lanes, chosen, "  available, consistent?" if phases else "")
-    # The phases already tell what clients notice, so the worst news is enough beside them.
-    max_verdicts = 1 if phases else None
-    forms = [_tabulate_verdicts(lanes, summaries, max_verdicts, form) for form in FORMS]
+    names = _tabulate_names(lanes, chosen)
+    forms = [_tabulate_verdicts(lanes, summaries, form) for form in FORMS]
     brief = forms[-1]
 
     room = columns + GAP  # no gap follows the last column
-    phases = _keep_last_phases(phases, brief, room - min(_measure(names), NAME_COLUMNS))
-    name_room = max(room - _measure_all([*phases, brief]), NAME_COLUMNS)
+    name_room = max(room - _measure(brief), NAME_COLUMNS)
     names = [elide_line(name, name_room - GAP) for name in names]
-    room -= _measure_all([names, *phases])
+    room -= _measure(names)
     verdicts = _choose_fitting(forms, room)
     room -= _measure(verdicts)
 
-    table = [names, *phases, verdicts]
-    if not phases and room >= MIN_OUTPUT_COLUMNS:
+    table = [names, verdicts]
+    if room >= MIN_OUTPUT_COLUMNS:
         outputs = [join_facts(output_facts(summary), "; ") for summary in summaries]
         if any(outputs):
             table.append([line(("last outputs", "dim")), *outputs])
@@ -96,40 +69,20 @@ def _list_summaries(lanes: SideBySide) -> list[LaneSummary]:
     return [summarize(session) for session in lanes.sessions.values()]
 
 
-def _tabulate_names(lanes: SideBySide, chosen: int, heading: str) -> Column:
-    names = [line((heading, "dim"))]
+def _tabulate_names(lanes: SideBySide, chosen: int) -> Column:
+    names = [line()]
     for index, name in enumerate(lanes.sessions):
         names.append(name_lane(index, name, "▶ " if index == chosen else "  "))
     return names
 
 
-def _tabulate_services(lanes: SideBySide) -> list[Column]:
-    """Return a column for each phase of a partition, or none unless all lanes are registers."""
-    return [
-        [line((phase, "dim")), *(line(SERVICE_WORDS[each]) for each in services)]
-        for phase, services in tabulate_phases(lanes)
-    ]
-
-
-def _tabulate_verdicts(
-    lanes: SideBySide, summaries: Sequence[LaneSummary], max_verdicts: int | None, form: Form
-) -> Column:
-    """Return a column with the worst verdicts of each lane, or all if `max_verdicts` is None."""
+def _tabulate_verdicts(lanes: SideBySide, summaries: Sequence[LaneSummary], form: Form) -> Column:
+    """Return a column with the verdicts of each lane."""
     column = [line(("properties", "dim"))]
     for summary, session in zip(summaries, lanes.sessions.values(), strict=True):
         verdicts = [*_list_verdicts(summary, session, form)]
-        column.append(join_facts(verdicts[:max_verdicts], "  "))
+        column.append(join_facts(verdicts, "  "))
     return column
-
-
-def _keep_last_phases(phases: list[Column], verdicts: Column, room: int) -> list[Column]:
-    """Leave out early phases until the others fit beside the verdicts. The last always stays."""
-    while len(phases) > 1:
-        shortened = VERDICT_COLUMNS if len(phases) > 2 else MIN_VERDICT_COLUMNS
-        if _measure_all(phases) + min(_measure(verdicts), shortened) <= room:
-            break
-        phases = phases[1:]
-    return phases
 
 
 def _choose_fitting(forms: Sequence[Column], room: int) -> Column:

@@ -6,9 +6,11 @@ from collections.abc import Collection, Hashable
 from dataclasses import dataclass, replace
 
 from playground.protocol import Event, Pid
+from playground.protocol.replies import expects_reply
 from playground.protocol.services import Executed
 from playground.session.playback.expectations import Expectation
 from playground.session.session import Session
+from playground.session.state import State
 from playground.session.verdicts import Status
 from playground.teaching.compare.partition_status import PartitionStatus, partition_status
 from playground.text.property_names import caption, quote_full_title, quote_title
@@ -26,7 +28,8 @@ class LaneSummary:
     """A summary of one lane.
 
     goals    the status of each goal; `rows` has the verdicts of all properties for people
-    outputs  the last output of each node, in the notation; `output_labels` has them for people
+    outputs  the last output of each node, in the notation; `output_labels` has them for people,
+             without the replies that a newer request has outdated
     broken   the violated properties; those in `waived` are not shown as failures
     refused  why commands of the last step were refused
     labels   the label of each property, by name
@@ -114,10 +117,11 @@ def summarize(
     words = session.verdicts()
     goals = [p.name for p in session.properties if p.kind == "eventually"]
     outputs = _find_last_outputs(session)
+    current = {pid: each for pid, each in outputs.items() if not _is_outdated(pid, session.state)}
     return LaneSummary(
         goals=tuple((name, words[name]) for name in goals if words[name] != "violated"),
         outputs=tuple((pid, text(each).removesuffix("()")) for pid, each in outputs.items()),
-        output_labels=tuple((pid, event_text(each)) for pid, each in outputs.items()),
+        output_labels=tuple((pid, event_text(each)) for pid, each in current.items()),
         broken=tuple(name for name, word in words.items() if word == "violated"),
         waived=tuple(each.property for each in session.state.broken if each.waived),
         refused=refused,
@@ -132,3 +136,13 @@ def _find_last_outputs(session: Session) -> dict[Pid, Event]:
     told = session.state.told
     outputs = {pid: told[pid].output for pid in session.world.rules.pids if pid in told}
     return {pid: output for pid, output in outputs.items() if not isinstance(output, Executed)}
+
+
+def _is_outdated(pid: Pid, state: State) -> bool:
+    """Check whether a node's last output answered one request, and a later one has no reply."""
+    last = state.told[pid]
+    own = [request for request in state.requests if request.pid == pid]
+    if not any(request.reply == last.output for request in own):
+        return False
+    later = (request for request in own if request.step >= last.step and request.decided is None)
+    return any(request.reply is None and expects_reply(request.input) for request in later)

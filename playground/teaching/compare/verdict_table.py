@@ -29,7 +29,7 @@ class VerdictTable(NamedTuple):
 
 def verdict_table(side_by_side: SideBySide) -> VerdictTable:
     """Tabulate a register's availability and consistency by phase, or else goals and violations."""
-    if by_phase := tabulate_phases(side_by_side):
+    if by_phase := _tabulate_phases(side_by_side):
         rows = [(name, [*map(_availability_cell, services)]) for name, services in by_phase]
         return VerdictTable("avail. consistent", rows)
     verdicts = [_key_verdicts(session) for session in side_by_side.sessions.values()]
@@ -37,7 +37,7 @@ def verdict_table(side_by_side: SideBySide) -> VerdictTable:
     return VerdictTable("", rows)
 
 
-def tabulate_phases(side_by_side: SideBySide) -> list[tuple[str, list[Service]]]:
+def _tabulate_phases(side_by_side: SideBySide) -> list[tuple[str, list[Service]]]:
     """Return each phase of a partition with each lane's service; [] unless all are registers."""
     by_lane = (
         phases(row.views[lane].partition_status for row in side_by_side.rows)

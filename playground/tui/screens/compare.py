@@ -73,7 +73,7 @@ from playground.tui.session.scores import find_following
 from playground.tui.session.waves import WavePlayer
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import KeyBar, Title, fit_terminal
-from playground.tui.widgets.board import CARD_LANE_ROWS, Board
+from playground.tui.widgets.board import Board
 from playground.tui.widgets.lines import FRAME_COLUMNS
 from playground.tui.widgets.prose import NarrationPane, Prose
 
@@ -214,7 +214,8 @@ class Compare(QuizScreen, BorrowingScreen):
         prompt_rows = max(min(self._count_rows(prompt), room_below_table), 0)
         set_height(self._story, story_rows)
         set_height(self._prompt, prompt_rows)
-        usual_rows = rest - PROMPT_ROWS if screen_rows >= ROOMY_ROWS else rest
+        leaves_room = screen_rows >= ROOMY_ROWS or self.board.has_sides
+        usual_rows = rest - PROMPT_ROWS if leaves_room else rest
         self.board.follow_step()
         board_rows = rest - prompt_rows - command_rows
         asking = self.narrator.guards_answer
@@ -246,8 +247,8 @@ class Compare(QuizScreen, BorrowingScreen):
         return self._story.count_lines(paragraphs, self.app.size.width - FRAME_COLUMNS)
 
     def _has_room(self, rows: int, prompt: Sequence[Line]) -> bool:
-        """Check whether a prompt leaves the table and a lane's cards enough of these rows."""
-        return self._count_rows(prompt) + self.board.table_rows + CARD_LANE_ROWS <= rows
+        """Check whether a prompt leaves the board enough of these rows."""
+        return self._count_rows(prompt) + self.board.least_rows <= rows
 
     def _reserve_story_rows(self) -> int:
         """Return the rows of the longest narration, so that the lanes stay in place, but at most a
@@ -362,7 +363,8 @@ class Compare(QuizScreen, BorrowingScreen):
             self.narrator.reset_question(lanes.done)
             runs = [(lanes.sessions[name], first) for name, first in turns[0].before.items()]
             steps = lanes.comparison.step[lanes.done - len(turns) : lanes.done]
-            self.waves.begin(runs, by_hand, any(step.summary for step in steps))
+            is_at_once = self.board.has_sides or any(step.summary for step in steps)
+            self.waves.begin(runs, by_hand, is_at_once)
         else:
             self.sync()
         if self.narrator.left is None and self.side_by_side.done == self.side_by_side.total:
@@ -495,7 +497,7 @@ class Compare(QuizScreen, BorrowingScreen):
     def action_open(self) -> None:
         name = self._chosen
         lanes = self.side_by_side
-        title = f"{lanes.comparison.title}: {name}"
+        title = f"{name} · a copy; {key_of('menu')} returns to the comparison"
         self.post_message(self.Opened(title, lanes.copy(name), lanes.lines(name)))
 
     def action_lecture(self) -> None:

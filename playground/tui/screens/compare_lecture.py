@@ -1,4 +1,4 @@
-"""Lecture mode for a comparison: the verdicts and the stages of its lanes, above the narration."""
+"""Lecture mode for a comparison: the board with its lanes, above the narration."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from textual.app import ComposeResult
+from textual.geometry import Size
 
 from playground.catalog.course import CoursePlace
 from playground.teaching.compare.lanes import SideBySide
@@ -21,8 +22,7 @@ from playground.tui.widgets.prose import Prose
 if TYPE_CHECKING:
     from playground.tui.screens.compare import Compare
 
-NARRATION_ROWS = 5
-"""The rows that are kept for narration in normal letters."""
+MIN_NARRATION_ROWS = 5
 
 
 class ComparisonView(Presenter):
@@ -43,6 +43,7 @@ class ComparisonView(Presenter):
         self.narrator = narrator
         self.hues = narrator.hues
         self.board = Board(side_by_side, self.hues)
+        self._usual_rows: dict[Size, int] = {}
 
     def compose(self) -> ComposeResult:
         yield Heading()
@@ -62,23 +63,31 @@ class ComparisonView(Presenter):
     def redraw(self) -> None:
         """Divide the rows below the heading between the board and the narration.
 
-        The board arranges its lanes for `limit` rows, which do not depend on the current text, so
-        that its cards stay in place. It then fills whatever rows the narration leaves.
+        The narration has the rows that the script's longest step needs, so it begins in the same
+        row at every step. Only a page of rules, or a text that nothing has foreseen, takes more.
         """
         lanes = self.side_by_side
         noted = self.narrator.turns.joining.collect_notes(lanes.done)
         rest = self.show_heading(lanes.comparison.title, self.narrator.add_wave(lanes.place), noted)
         columns, rows = self.app.size
-        limit = rows - HEADING_ROWS - NARRATION_ROWS
-        # Large letters get only rows that the lanes do not need, and at most 2/5 of the screen.
-        spare_rows = self.board.count_spare_rows(columns, limit)
-        limit -= min(spare_rows, rows * 2 // 5 - NARRATION_ROWS)
+        usual = self._count_usual_rows()
+        limit = rows - HEADING_ROWS - usual
         table_rows = 0 if self.narrator.sheet else self.board.table_rows  # only rules may cover it
-        height = min(self._narrate(rest - limit), max(rest - table_rows, 0))
+        wanted = max(self._narrate(rest - limit), rest - limit)
+        height = min(wanted, max(rest - table_rows, 0))
         set_height(self.query_one(Narration), height)
-        self.board.redraw(
-            columns, rest - height, limit, self.narrator.wave, self.narrator.guards_answer
-        )
+        asking = self.narrator.guards_answer
+        self.board.redraw(columns, rest - height, limit, self.narrator.wave, asking)
+
+    def _count_usual_rows(self) -> int:
+        """Return the rows for the narration, which only a resize alters."""
+        size = self.app.size
+        if size not in self._usual_rows:
+            script = self.side_by_side.comparison
+            longest = max(self.count_narration_rows(script, script.lesson))
+            spare = size.height - HEADING_ROWS - self.board.least_rows
+            self._usual_rows[size] = max(min(longest, size.height // 2, spare), MIN_NARRATION_ROWS)
+        return self._usual_rows[size]
 
     def _narrate(self, most: int) -> int:
         """Show the narration, in large letters if they fit in `most` rows; return its height."""
@@ -90,6 +99,7 @@ class ComparisonView(Presenter):
         text = self.add_question(self.narrator.current_text())
         if not self.side_by_side.done and not self.narrator.sheet:
             text = self.title_page(script.title)
+        text = self.add_recap(text, script, self.side_by_side.done)
         return narration.set_content(text, self.app.size, most, self._large and not self.typing)
 
 

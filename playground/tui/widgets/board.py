@@ -1,4 +1,7 @@
-"""All lanes of a comparison: a table of their verdicts above their stages.
+"""All lanes of a comparison: their sides if it has a partition, or else their verdicts and stages.
+
+The *sides* are the overview that slides show too. The selected lane's stage takes the rows that
+they leave. Without a partition, a table of verdicts stands above the stages of all lanes.
 
 The stages form a *grid*, filled row by row. A lane that is wide enough draws its nodes as cards,
 and a narrower one as a line each. The grid is chosen for the *limit*, the rows that the board
@@ -22,10 +25,13 @@ from playground.session.session import Session
 from playground.teaching.compare.joined_turns import JoinedTurns
 from playground.teaching.compare.lane_table import draw_lane_table, name_lane
 from playground.teaching.compare.lanes import SideBySide
+from playground.teaching.compare.overview import drawing
+from playground.teaching.compare.overview.recorder import Overview
 from playground.teaching.compare.summaries import LaneSummary
 from playground.teaching.lecture.place import Wave
 from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, line, line_width, make_visible
+from playground.tui.widgets.large import draw_large
 from playground.tui.widgets.large_pictures import LargePicture
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.stage_panes import StagePanes
@@ -36,8 +42,7 @@ from playground.views.stage.scene import Look
 from playground.views.violation import find_violation
 
 CARD_LANE_ROWS = 7
-ROOMY_LANE_ROWS = 16
-"""The rows of a lane with cards: the fewest, and enough for wires and a picture."""
+"""The fewest rows of a lane with cards."""
 
 LINE_LANE_MARGIN = 3
 LINE_LANE_COLUMNS = 56
@@ -54,6 +59,15 @@ TABLE_GAP = 1
 
 MIN_LANE_ROWS = 2
 """A lane's name and one row of its stage. A lower lane is hidden."""
+
+
+MIN_PITCH = 3
+PLAIN_PITCH = 4
+LARGE_PITCH = 5
+"""The rows of a lane's sides with its name: for two answers, for three, and for large letters."""
+
+MIN_SPARE_ROWS = 9
+"""The fewest rows below the sides in which the selected lane's stage is worth showing."""
 
 
 class LaneGrid(NamedTuple):
@@ -77,7 +91,7 @@ def choose_grid(nodes: Sequence[int], columns: int, rows: int) -> LaneGrid:
         lane_columns = _lane_columns(columns, across)
         without_cards = _list_too_narrow(nodes, lane_columns)
         is_wide_enough = lane_columns >= LINE_LANE_COLUMNS or not without_cards
-        if is_wide_enough and _count_lane_rows(without_cards, CARD_LANE_ROWS) * grid.down <= rows:
+        if is_wide_enough and _count_lane_rows(without_cards) * grid.down <= rows:
             with_cards = len(nodes) - len(without_cards)
             ranks[grid] = with_cards, -grid.down
     return max(ranks, key=lambda grid: ranks[grid], default=SINGLE_LANE)
@@ -88,12 +102,12 @@ def _list_too_narrow(nodes: Iterable[int], columns: int) -> list[int]:
     return [count for count in nodes if not _has_cards(count, columns)]
 
 
-def _count_lane_rows(without_cards: Sequence[int], card_rows: int) -> int:
-    """Return a height for all lanes: `card_rows`, or more if a lane without cards needs more.
+def _count_lane_rows(without_cards: Sequence[int]) -> int:
+    """Return a height for all lanes: that for cards, or more if a lane without cards needs more.
 
     `without_cards` has the number of nodes in each such lane, which takes a line for each node.
     """
-    return max(card_rows, max(without_cards, default=0) + LINE_LANE_MARGIN)
+    return max(CARD_LANE_ROWS, max(without_cards, default=0) + LINE_LANE_MARGIN)
 
 
 def _lane_columns(columns: int, across: int) -> int:
@@ -168,6 +182,7 @@ class LanePane(Tiles):
         self._rule.show([line(("│", "wire"))] * rows)
         self.place(plan)
         self._picture.fit_to_size()
+        self.panes.redraw()
 
 
 class Board(Tiles):
@@ -188,6 +203,8 @@ class Board(Tiles):
         self.alone = ""
         """What fills the board: "cluster" for the selected lane, or "picture" for all pictures."""
         self._table = Lines(id="table")
+        self._overview = Overview(side_by_side, hues)
+        self._owners: Sequence[int | None] = ()  # the lane in each row of the table or the sides
 
     def compose(self) -> ComposeResult:
         yield from (self._table, *self.lanes)
@@ -200,8 +217,20 @@ class Board(Tiles):
             pane.can_focus = False  # so that the screen receives all keys
 
     @property
+    def has_sides(self) -> bool:
+        return self._side_by_side.has_partition()
+
+    @property
     def table_rows(self) -> int:
+        """The rows of the table, or of the names of the sides. No prompt covers them."""
         return len(self.lanes) + 1
+
+    @property
+    def least_rows(self) -> int:
+        """The rows in which the board is still of use."""
+        if self.has_sides:
+            return 1 + MIN_PITCH * len(self.lanes)
+        return self.table_rows + CARD_LANE_ROWS
 
     def choose(self, by: int) -> None:
         """Select a later or an earlier lane."""
@@ -235,20 +264,11 @@ class Board(Tiles):
 
     def find_lane(self, point: Offset) -> int | None:
         """Return the index of the lane whose row or stage is at a position on the screen."""
-        row = point.y - self._table.region.y - 1  # below the table's heading
-        if self._table.region.contains_point(point) and row >= 0:
-            return row
+        row = point.y - self._table.region.y
+        if self._table.region.contains_point(point) and row < len(self._owners):
+            return self._owners[row]
         inside = (n for n, lane in enumerate(self.lanes) if lane.region.contains_point(point))
         return next(inside, None)
-
-    def count_spare_rows(self, columns: int, limit: int) -> int:
-        """Return how many of `limit` rows the lanes can do without, in the same arrangement."""
-        rows = limit - self.table_rows
-        grid, _ = self._arrange(columns, rows)
-        nodes = (lane.node_count for lane in self.lanes)
-        without_cards = _list_too_narrow(nodes, _lane_columns(columns, grid.across))
-        needed = _count_lane_rows(without_cards, ROOMY_LANE_ROWS) * grid.down + TABLE_GAP
-        return max(rows - needed, 0)
 
     def _arrange(self, columns: int, rows: int) -> tuple[LaneGrid, list[int]]:
         """Return the grid, and the lanes that fill it."""
@@ -269,23 +289,50 @@ class Board(Tiles):
 
         While `asking` a question, hide what might answer it.
         """
-        if wave is None:  # the table judges the step's result
-            self._table.show(draw_lane_table(self._side_by_side, self.chosen, columns, asking))
-        lane_limit = limit - self.table_rows
+        if not self.has_sides:
+            if wave is None:  # the table judges the step's result
+                self._table.show(draw_lane_table(self._side_by_side, self.chosen, columns, asking))
+            self._owners = [None, *range(len(self.lanes))]
+            self._place_stages(columns, rows, limit, wave, asking, self.table_rows)
+        elif wave or self.alone:  # only a stage shows messages
+            self._owners = ()
+            self._place_stages(columns, rows, limit, wave, asking, table_rows=0)
+        else:
+            self._place_sides(columns, rows, limit, asking)
+
+    def _place_sides(self, columns: int, rows: int, limit: int, asking: bool) -> None:
+        """Draw the sides of all lanes, and below them the selected lane's stage if it fits."""
+        pitch = _choose_pitch(len(self.lanes), limit)
+        look = drawing.Look(columns, self.chosen, pitch, rows, draw_large)
+        lines, self._owners = drawing.draw_overview(self._overview.describe_lanes(asking), look)
+        self._table.show(lines)
+        top = len(lines)
+        plan = {"table": Region(0, 0, columns, top)}
+        has_answer = asking and self._overview.standing.lanes[self.chosen].run.paused is not None
+        if limit - top >= MIN_SPARE_ROWS and rows - top >= MIN_LANE_ROWS and not has_answer:
+            cell = Region(0, top, columns, rows - top)
+            plan[f"lane-{self.chosen + 1}"] = cell
+            self._show_lane(self.chosen, None, columns, asking)
+            self.lanes[self.chosen].place_panes(columns, cell.height, limit - top, pictured=False)
+        self.place(plan)
+
+    def _place_stages(
+        self, columns: int, rows: int, limit: int, wave: Wave | None, asking: bool, table_rows: int
+    ) -> None:
+        lane_limit = limit - table_rows
         grid, shown = self._arrange(columns, lane_limit)
         usual_rows = max(lane_limit // grid.down, MIN_LANE_ROWS)
         has_gap = lane_limit > usual_rows * grid.down
-        top = self.table_rows + TABLE_GAP if has_gap else self.table_rows
+        top = table_rows + TABLE_GAP if has_gap and table_rows else table_rows
         cells = _list_cells(grid, Region(0, top, columns, rows - top), usual_rows)
         lane_columns = _lane_columns(columns, grid.across)
-        plan = {"table": Region(0, 0, columns, self.table_rows)}
+        plan = {"table": Region(0, 0, columns, table_rows)} if table_rows else {}
         for index, cell in zip(shown, cells, strict=False):  # the last row may not be full
             if cell.height >= MIN_LANE_ROWS:
                 plan[f"lane-{index + 1}"] = cell
                 self._show_lane(index, wave, lane_columns, asking)
-                lane = self.lanes[index]
-                lane.place_panes(lane_columns, cell.height, usual_rows, self.alone == "picture")
-                lane.panes.redraw()
+                pictured = self.alone == "picture"
+                self.lanes[index].place_panes(lane_columns, cell.height, usual_rows, pictured)
         self.place(plan)
 
     def _show_lane(self, index: int, wave: Wave | None, columns: int, asking: bool) -> None:
@@ -298,6 +345,13 @@ class Board(Tiles):
         summary = comparison.rows[-1].views[name] if comparison.rows and not wave else None
         mark = "▶ " if index == self.chosen else ""
         lane.show_name(name_lane(index, name, mark), summary and summary.conceal(asking), columns)
+
+
+def _choose_pitch(lanes: int, limit: int) -> int:
+    """Return the rows of each lane's sides. A stage below them is worth more than large letters."""
+    most = (limit - 1) // lanes
+    most_above_stage = (limit - 1 - MIN_SPARE_ROWS) // lanes
+    return min(most_above_stage if most_above_stage >= PLAIN_PITCH else most, LARGE_PITCH)
 
 
 def _space_out(facts: Iterable[Cell]) -> Line:

@@ -24,7 +24,7 @@ from itertools import takewhile
 from math import inf
 from typing import NamedTuple
 
-from playground.protocol import Event, Output, Pid
+from playground.protocol import Event, Input, Output, Pid
 from playground.protocol.consistency.history import History, Operation
 from playground.protocol.labels import SEPARATOR
 from playground.protocol.replies import (
@@ -87,6 +87,7 @@ def list_answers(lane: LaneStanding, asking: bool) -> list[Answer]:
     return [
         *_merge_equal_nodes([_describe_request(each, lane, asking) for each in requests]),
         *outputs,
+        *_list_undecided(lane, asking),
     ]
 
 
@@ -202,10 +203,15 @@ def _waits(request: ClientRequest, run: Snapshot) -> bool:
     happens is the verdict of a goal.
     """
     world = run.state.world
-    if declared_reply(request.input) == "final" or is_answered_remotely(request.input):
+    if is_for_all(request.input):
         return False
     is_alive = not request.crashed and request.pid not in world.down
     return request.pending and is_alive and can_be_answered(request, world)
+
+
+def is_for_all(asked: Input) -> bool:
+    """Return whether other nodes answer a request too, as they do a proposal or a broadcast."""
+    return declared_reply(asked) == "final" or is_answered_remotely(asked)
 
 
 def _is_announced(reply: Output) -> bool:
@@ -249,6 +255,22 @@ def _list_outputs(lane: LaneStanding, phase_start: int, recent_after: int) -> It
         by_text = group_by(lambda pid: _join_outputs(outputs[pid], run.track.hues), pids)
         for text, group in by_text.items():
             yield Answer(group, line((text, "strong")), is_request=False)
+
+
+def _list_undecided(lane: LaneStanding, asking: bool) -> Iterator[Answer]:
+    """Yield the running nodes that lack a final decision, which others of their role have made.
+
+    They wait if there is a partition, and a goal is not reached.
+    """
+    if not (lane.is_split and lane.unreached_goals and lane.may_tell(asking)):
+        return
+    state = lane.run.state
+    world = state.world
+    rules = {pid: reply_rule(each.output) for pid, each in state.decisions.items()}
+    roles = {type(world.nodes[pid]) for pid, rule in rules.items() if rule and rule.final}
+    running = (pid for pid in world.rules.pids if pid not in {*world.down, *world.corrupt})
+    if pids := [pid for pid in running if type(world.nodes[pid]) in roles and pid not in rules]:
+        yield Answer(pids, line("decision → ", ("waits", "warn")), is_request=False, waits=True)
 
 
 def _collect_outputs(run: Snapshot, first: int) -> dict[Pid, list[Event]]:

@@ -12,7 +12,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from playground.session.state import cost
-from playground.teaching.compare.overview.answers import Answer, list_stale_reads
+from playground.teaching.compare.overview.answers import Answer, is_for_all, list_stale_reads
 from playground.teaching.compare.overview.standing import LaneStanding, Standing
 from playground.teaching.compare.partition_status import BETWEEN_SIDES
 from playground.text.english import format_count
@@ -23,6 +23,8 @@ from playground.views.property_rows import PropertyRow
 
 COST_NOUNS = {"total": "message", "delays": "delay"}
 
+INCONSISTENT = "✗ inconsistent"
+
 
 def list_marks(
     standing: Standing, index: int, answers: Sequence[Answer], asking: bool
@@ -31,17 +33,29 @@ def list_marks(
     lane = standing.lanes[index]
     failures = standing.recall_failures(index) if asking else lane.failures
     yield from _name_violations(standing, lane, failures, asking)
-    # `whole` describes the lane's run, which has a `store` if it has reads or writes.
-    has_clients = lane.whole.store or any(answer.is_request for answer in answers)
-    if standing.has_partition and has_clients:  # what they see says more than the goals
+    if standing.has_partition and _is_judged_by_clients(lane, answers):
         yield from _judge_availability(standing.previous if asking else standing, index, answers)
     elif failures:
         yield from _name_stuck_goal(failures)
-    elif not asking:
-        yield from _name_contrast(standing, lane)
+    else:
+        if lane.is_split and lane.may_tell(asking):
+            yield from map(_state_verdict, lane.unreached_goals[:1])
+        if not asking:
+            yield from _name_contrast(standing, lane)
     yield from _describe_network(lane, answers)
     if not asking:
         yield from _describe_cost(lane, standing.costs)
+
+
+def _is_judged_by_clients(lane: LaneStanding, answers: Sequence[Answer]) -> bool:
+    """Check whether the replies to a lane's clients say more than its goals.
+
+    They do not for a proposal or a broadcast, which is answered at other nodes too.
+    """
+    if lane.whole.store:
+        return True
+    is_shared = any(is_for_all(request.input) for request in lane.run.state.requests)
+    return not is_shared and any(answer.is_request for answer in answers)
 
 
 def _name_violations(
@@ -50,7 +64,7 @@ def _name_violations(
     """Yield the violated properties. In a lesson on CAP, a stale read is just "inconsistent"."""
     violated = [row for row in failures if row.word == "violated"]
     if standing.is_about_cap and list_stale_reads(lane, asking):
-        yield line(("✗ inconsistent", "bad"))
+        yield line((INCONSISTENT, "bad"))
     else:
         yield from (line((f"✗ {row.caption}", "bad")) for row in violated)
     if violated and lane.run.state.outside and not asking:
@@ -61,7 +75,11 @@ def _name_stuck_goal(failures: Sequence[PropertyRow]) -> Iterator[Line]:
     """Yield the first goal that is stuck, unless a violation outweighs it."""
     first = failures[0]
     if first.word != "violated":
-        yield line((f"{first.sign} {first.verdict.format_claim()}", "bad"))
+        yield _state_verdict(first)
+
+
+def _state_verdict(row: PropertyRow) -> Line:
+    return line((f"{row.sign} {row.verdict.format_claim()}", "bad" if row.has_failed else "warn"))
 
 
 def _judge_availability(

@@ -20,6 +20,7 @@ from playground.teaching.compare.overview.standing import LaneRun, LaneStanding,
 from playground.teaching.compare.overview.track import Track, find_shared_step, list_checked
 from playground.teaching.compare.summaries import ComparisonRow, LaneSummary, summarize
 from playground.text.commands import AskCommand
+from playground.text.styled_text import line, make_visible
 from playground.text.verdict import STUCK, mentions_stuck
 from playground.views.hues import Hues
 
@@ -52,9 +53,18 @@ class Overview:
         return self._taken[-1][2]
 
     def describe_lanes(self, asking: bool) -> list[LaneRow]:
-        """Return a row for each lane. While `asking`, none gives the step's answer away."""
+        """Return a row for each lane, under its short name and with what it has just refused.
+
+        While `asking`, none gives the step's answer away.
+        """
         standing = self.standing.pause() if asking else self.standing
-        return [describe_lane(standing, n, asking) for n in range(len(standing.lanes))]
+        rows = []
+        for index, name in enumerate(self._lanes.sessions):
+            row = describe_lane(standing, index, asking)
+            reasons = standing.lanes[index].summary.refused
+            refusals = [line((f"refused: {make_visible(why)}", "refusal")) for why in reasons]
+            rows.append(row._replace(name=name, marks=[*refusals, *row.marks]))
+        return rows
 
     def _is_current(self, count: int, row: ComparisonRow | None) -> bool:
         """Check whether a standing is the present one, or one that the present builds on."""

@@ -120,7 +120,7 @@ def _select_answers(
     """Yield the answers at these nodes. A node whose fields are shown needs no outputs too."""
     described = {pid for pid in pids if choose_rows(lane, pid, standing.shown_fields)}
     for answer in answers:
-        shown = {*pids} if answer.is_request else {*pids} - described
+        shown = {*pids} if answer.is_request or answer.waits else {*pids} - described
         if here := [pid for pid in answer.pids if pid in shown]:
             yield answer._replace(pids=here)
 

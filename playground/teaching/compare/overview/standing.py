@@ -110,6 +110,16 @@ class LaneStanding(NamedTuple):
         return any(word in STUCK for _, word in self.summary.goals)
 
     @property
+    def unreached_goals(self) -> list[PropertyRow]:
+        """The goals that the protocol promises and the run has not reached, stuck ones first."""
+        rows = (row for row in self.summary.goal_rows if row.word != "reached" and not row.optional)
+        return sorted(rows, key=lambda row: not row.has_failed)
+
+    def may_tell(self, asking: bool) -> bool:
+        """Check whether the lane's progress may be judged. A question hides what is new."""
+        return not asking or self.run.track.last == self.run.start.step
+
+    @property
     def retries_in_vain(self) -> bool:
         """Whether a client has timed out in a partition, and a long trial run misses a goal.
 

@@ -1,0 +1,281 @@
+"""Draws the overview of a comparison as rows of text, for the screen and the terminal.
+
+      side 1                                  side 2
+    ─ 1 ABD (CP)  ✗ unavailable ────────────╫─────────────────────────────
+      (A) (A)  write B → waits              ║ (C) (C) (C)  write C → ok
+               read → waits                 ║
+
+A lane is a *rule* with its name and marks, above a box for each side. A *wall* stands between two
+sides, and no text covers it. Its column depends only on the width and the lanes' names, so it stays
+in place from step to step.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from itertools import groupby, pairwise, zip_longest
+from typing import NamedTuple
+
+from playground.teaching.compare.lane_table import name_lane
+from playground.teaching.compare.overview.chips import Chip
+from playground.teaching.compare.overview.marks import INCONSISTENT
+from playground.teaching.compare.overview.rows import LaneRow, SideBox
+from playground.text.elision import elide_line
+from playground.text.styled_text import Line, line, line_width, width, wrap
+
+Enlarge = Callable[[Line, int], list[Line] | None]
+"""Draws a text in large letters within some columns, or returns None if it cannot."""
+
+MARGIN = 2
+"""The columns before a box's text. The first has the wall, if there is one."""
+
+GAP = 2
+
+MAX_LEFT_SHARE = 0.58
+"""How far long names may push the wall to the right. A side's usual answers still fit beyond it."""
+
+LETTER_COLUMNS = 5
+"""The width of a server's value in large letters, with the space after it."""
+
+MIN_LANE_ROWS = 2
+
+
+class Drawing(NamedTuple):
+    """The rows of an overview, and for each the index of its lane; None for the sides' labels."""
+
+    lines: list[Line]
+    owners: list[int | None]
+
+
+class Look(NamedTuple):
+    """How an overview is drawn.
+
+    chosen   the index of the selected lane
+    pitch    the rows of a lane that needs no more
+    most     the rows that the whole overview may take
+    enlarge  draws values of one letter in large letters, where the pitch has room for them
+    """
+
+    columns: int
+    chosen: int | None = None
+    pitch: int = MIN_LANE_ROWS
+    most: int | None = None
+    enlarge: Enlarge | None = None
+
+
+def draw_overview(rows: Sequence[LaneRow], look: Look) -> Drawing:
+    wall = _place_wall(rows, look.columns)
+    edges = [_list_edges(row, wall, look.columns) for row in rows]
+    indents = _align_answers(rows, edges, look)
+    needs = [len(_draw_lane(*lane, indents, look, None)) for lane in zip(rows, edges, strict=True)]
+    widest = max(range(len(rows)), key=lambda index: len(rows[index].boxes))
+    drawing = Drawing([_draw_labels(rows[widest], edges[widest])], [None])
+    for index, height in enumerate(_share_rows(needs, look)):
+        lines = _draw_lane(rows[index], edges[index], indents, look, height)
+        drawing.lines.extend(lines)
+        drawing.owners.extend([index] * len(lines))
+    return drawing
+
+
+# ---- the division of the room
+
+
+def _place_wall(rows: Sequence[LaneRow], columns: int) -> int:
+    """Return the column between two sides: the middle, unless a name and its verdict need more."""
+    longest = max(line_width(_draw_name(row, row.number - 1)) for row in rows)
+    needed = longest + GAP + width(INCONSISTENT) + 1
+    return max(columns // 2, min(needed, int(columns * MAX_LEFT_SHARE)))
+
+
+def _list_edges(row: LaneRow, wall: int, columns: int) -> list[int]:
+    """Return the column in which each box of a lane begins, and then the width."""
+    count = len(row.boxes)
+    if count == 2:
+        return [0, wall, columns]
+    return [columns * n // count for n in range(count + 1)]
+
+
+def _share_rows(needs: Sequence[int], look: Look) -> list[int]:
+    """Return each lane's height. If room is short, blank rows go first, and then the tallest's."""
+    heights = [max(need, look.pitch) for need in needs]
+    lanes = range(len(heights) - 1, -1, -1)  # the last gives way first, which moves the fewest
+    while look.most is not None and 1 + sum(heights) > look.most and max(heights) > 1:
+        with_blanks = [n for n in lanes if heights[n] > needs[n]]
+        heights[max(with_blanks or lanes, key=heights.__getitem__)] -= 1
+    return heights
+
+
+def _align_answers(
+    rows: Sequence[LaneRow], edges: Sequence[Sequence[int]], look: Look
+) -> dict[int, int]:
+    """Return how far answers are indented in the boxes that begin in each column.
+
+    That is the width of the widest nodes with answers beside them, so that all lanes agree.
+    """
+    indents: dict[int, int] = {}
+    for row, own in zip(rows, edges, strict=True):
+        for box, (left, right) in zip(row.boxes, pairwise(own), strict=True):
+            indent = max(map(line_width, _draw_nodes(box, right - left, look))) + GAP
+            if box.chips and _fits_beside(box, indent, right - left):
+                indents[left] = max(indents.get(left, 0), indent)
+    return indents
+
+
+def _fits_beside(box: SideBox, indent: int, columns: int) -> bool:
+    return MARGIN + indent + max(map(line_width, box.lines), default=0) <= columns
+
+
+# ---- a lane
+
+
+def _draw_labels(row: LaneRow, edges: Sequence[int]) -> Line:
+    labels = [line((box.label or "no partition", "dim")) for box in row.boxes]
+    return _join_boxes(labels, edges, walls=[False] * len(labels))
+
+
+def _draw_lane(
+    row: LaneRow, edges: Sequence[int], indents: dict[int, int], look: Look, height: int | None
+) -> list[Line]:
+    """Return a lane in `height` rows, or in as many as it needs."""
+    walls = [number > 0 and not box.is_between for number, box in enumerate(row.boxes)]
+    rule, *more_marks = _draw_heading(row, edges, walls, look)
+    boxes = [
+        _draw_box(box, right - left, indents.get(left, 0), look)
+        for box, (left, right) in zip(row.boxes, pairwise(edges), strict=True)
+    ]
+    if height is not None:
+        more_marks = more_marks[: max(height - 1 - max(map(len, boxes)), 0)]
+        rows = height - 1 - len(more_marks)
+        boxes = [_fit_box(box, rows) for box in boxes]
+    sides = (_join_boxes(parts, edges, walls) for parts in zip_longest(*boxes, fillvalue=()))
+    return [rule, *more_marks, *sides]
+
+
+def _draw_name(row: LaneRow, chosen: int | None) -> Line:
+    index = row.number - 1
+    return name_lane(index, row.name, "▶ " if index == chosen else "  ")
+
+
+def _draw_heading(
+    row: LaneRow, edges: Sequence[int], walls: Sequence[bool], look: Look
+) -> list[Line]:
+    """Return the rule, and a further row for the marks that it has no room for.
+
+    The marks follow the name. One that would touch a wall goes beyond it.
+    """
+    rooms = [right - left - MARGIN - 1 for left, right in pairwise(edges)]
+    rooms[0] += MARGIN  # the name begins at the very left
+    parts: list[Line] = [elide_line(_draw_name(row, look.chosen), rooms[0])]
+    for mark in row.marks:
+        room = rooms[(len(parts) - 1) % len(rooms)]
+        if line_width(parts[-1]) + GAP + line_width(mark) <= room:
+            parts[-1] = line(*parts[-1], " " * GAP, *mark)
+        else:
+            _begin_part(parts, mark, edges)
+    parts += [()] * (-len(parts) % len(rooms))
+    rows = [parts[first : first + len(rooms)] for first in range(0, len(parts), len(rooms))]
+    return [_draw_rule(rows[0], edges, walls), *(_join_boxes(r, edges, walls) for r in rows[1:])]
+
+
+def _begin_part(parts: list[Line], mark: Line, edges: Sequence[int]) -> None:
+    """Put a mark above the next box. A long one goes on above the boxes after that."""
+    narrowest = min(right - left for left, right in pairwise(edges)) - MARGIN - 1
+    left, right = [*pairwise(edges)][len(parts) % (len(edges) - 1)]
+    fits = line_width(mark) < right - left - MARGIN
+    parts += [mark] if fits else wrap(mark, max(narrowest, 1))
+
+
+def _draw_rule(parts: Sequence[Line], edges: Sequence[int], walls: Sequence[bool]) -> Line:
+    cells: Line = ()
+    for part, end, has_wall in zip(parts, edges[1:], walls, strict=True):
+        if cells:
+            cells += line(("╫", "bad") if has_wall else ("─", "wire"), " " if part else "")
+        cells += line(*part, " " if part else "")
+        cells += line(("─" * (end - line_width(cells)), "wire"))
+    return cells
+
+
+def _join_boxes(parts: Sequence[Line], edges: Sequence[int], walls: Sequence[bool]) -> Line:
+    cells: Line = ()
+    for part, (left, right), has_wall in zip(parts, pairwise(edges), walls, strict=True):
+        text = elide_line(part, right - left - MARGIN)
+        cells = line(*_pad(cells, left), ("║", "bad") if has_wall else " ", " ", *text)
+    return cells
+
+
+# ---- a box
+
+
+def _draw_box(box: SideBox, columns: int, indent: int, look: Look) -> list[Line]:
+    """Return the nodes with the answers beside them or, if they do not fit there, below."""
+    nodes = _draw_nodes(box, columns, look)
+    label = [line((box.label, "dim"))] if box.is_between else []
+    own_indent = max(map(line_width, nodes)) + GAP if box.chips else 0
+    for each in (max(indent, own_indent), own_indent):
+        if _fits_beside(box, each, columns):
+            pairs = zip_longest(nodes, box.lines, fillvalue=())
+            return [*label, *(_pad(left, each) + right for left, right in pairs)]
+    answers = (part for each in box.lines for part in wrap(each, max(columns - MARGIN, 1), GAP))
+    return [*label, *filter(None, nodes), *answers]
+
+
+def _fit_box(lines: Sequence[Line], rows: int) -> list[Line]:
+    """Fill exactly `rows` rows. The first line has the nodes, and the last ones are the newest."""
+    if len(lines) <= rows:
+        return [*lines, *[line()] * (rows - len(lines))]
+    if rows <= 1:
+        return [line(*each, (" …", "dim")) for each in lines[:rows]]
+    return [line(*lines[0], (" …", "dim")), *lines[1 - rows :]]
+
+
+def _draw_nodes(box: SideBox, columns: int, look: Look) -> list[Line]:
+    """Return the chips of a box, in large letters if that leaves the answers room beside them."""
+    large = _enlarge(box.chips, look)
+    if large and _fits_beside(box, max(map(line_width, large)) + GAP, columns):
+        return large
+    lines: list[Line] = [()]
+    for cells in _draw_chips(box.chips):
+        if lines[-1] and line_width(lines[-1] + cells) >= columns - MARGIN:
+            lines.append(())
+        lines[-1] = line(*lines[-1], " " if lines[-1] else "", *cells)
+    return [part for each in lines for part in wrap(each, max(columns - MARGIN, 1), GAP)] or [()]
+
+
+def _draw_chips(chips: Sequence[Chip]) -> list[Line]:
+    """Return "(A leader)" for each chip. Several neighbours with one flag share it after them."""
+    drawn = []
+    for flag, group in groupby(chips, lambda chip: chip.flag):
+        alike = [*group]
+        if flag and len(alike) > 1:
+            drawn += [_outline(chip._replace(flag=())) for chip in alike]
+            drawn.append(line(("each: ", "dim"), *flag))
+        else:
+            drawn += map(_outline, alike)
+    return drawn
+
+
+def _outline(chip: Chip) -> Line:
+    tag = "now" if chip.is_changed else "dim"
+    space = " " if chip.cells and chip.flag else ""
+    inside = line(*chip.cells, space, *chip.flag) or line(("?", "dim"))
+    return line(("(", tag), *inside, (")", tag))
+
+
+def _enlarge(chips: Sequence[Chip], look: Look) -> list[Line]:
+    """Return values of one letter in large letters above their flags, or else []."""
+    if not (look.enlarge and chips) or any(line_width(chip.cells) > 1 for chip in chips):
+        return []
+    letters = [look.enlarge(chip.cells or line(("-", "dim")), LETTER_COLUMNS) for chip in chips]
+    drawn = [each for each in letters if each]
+    if len(drawn) < len(chips) or len(drawn[0]) + 2 > look.pitch:  # with the rule and the flags
+        return []
+    flags: list[Line] = []
+    for flag, group in groupby(chips, lambda chip: chip.flag):
+        columns = LETTER_COLUMNS * len([*group])
+        flags.append(_pad(line(*flag, " " if flag else ""), columns))
+    rows = ([_pad(part, LETTER_COLUMNS) for part in parts] for parts in zip(*drawn, strict=True))
+    return [sum(parts, ()) for parts in (*rows, flags)]
+
+
+def _pad(cells: Line, columns: int) -> Line:
+    return line(*cells, " " * (columns - line_width(cells)))
