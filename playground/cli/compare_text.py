@@ -30,6 +30,7 @@ from playground.teaching.compare.overview.drawing import Look, draw_overview
 from playground.teaching.compare.overview.recorder import Overview
 from playground.teaching.compare.partition_status import PartitionStatus, phases
 from playground.teaching.compare.summaries import ComparisonRow, LaneSummary
+from playground.text.ascii import to_ascii
 from playground.text.english import add_full_stop, join_words
 from playground.text.styled_text import Line, line, make_visible, plain_text, width
 from playground.views.event_trace import VIOLATION_MARK
@@ -146,7 +147,9 @@ class ComparisonPrinter:
         if texts != self._drawn:
             self._drawn = texts
             for cells in lines:
-                self._out.print_drawing(cells)
+                # One character for each sign keeps the wall straight.
+                spelled = tuple((to_ascii(text), tag) for text, tag in cells)
+                self._out.print_row(spelled if self._out.in_ascii else cells)
 
     def _print_sentences(self, row: ComparisonRow) -> None:
         views = row.views if row.differs else {"All protocols": next(iter(row.views.values()))}

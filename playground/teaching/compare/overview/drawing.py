@@ -1,7 +1,7 @@
 """Draws the overview of a comparison as rows of text, for the screen and the terminal.
 
       side 1                                  side 2
-    ─ 1 ABD (CP)  ✗ unavailable ────────────╫─────────────────────────────
+      1 ABD (CP)  ✗ unavailable ────────────╫─────────────────────────────
       (A) (A)  write B → waits              ║ (C) (C) (C)  write C → ok
                read → waits                 ║
 
@@ -21,7 +21,7 @@ from playground.teaching.compare.overview.chips import Chip
 from playground.teaching.compare.overview.marks import INCONSISTENT
 from playground.teaching.compare.overview.rows import LaneRow, SideBox
 from playground.text.elision import elide_line
-from playground.text.styled_text import Line, line, line_width, width, wrap
+from playground.text.styled_text import Line, clip_line, line, line_width, plain_text, width, wrap
 
 Enlarge = Callable[[Line, int], list[Line] | None]
 """Draws a text in large letters within some columns, or returns None if it cannot."""
@@ -83,7 +83,7 @@ def draw_overview(rows: Sequence[LaneRow], look: Look) -> Drawing:
 def _place_wall(rows: Sequence[LaneRow], columns: int) -> int:
     """Return the column between two sides: the middle, unless a name and its verdict need more."""
     longest = max(line_width(_draw_name(row, row.number - 1)) for row in rows)
-    needed = longest + GAP + width(INCONSISTENT) + 1
+    needed = longest + GAP + width(INCONSISTENT) + GAP
     return max(columns // 2, min(needed, int(columns * MAX_LEFT_SHARE)))
 
 
@@ -115,10 +115,14 @@ def _align_answers(
     indents: dict[int, int] = {}
     for row, own in zip(rows, edges, strict=True):
         for box, (left, right) in zip(row.boxes, pairwise(own), strict=True):
-            indent = max(map(line_width, _draw_nodes(box, right - left, look))) + GAP
+            indent = _measure_indent(_draw_nodes(box, right - left, look))
             if box.chips and _fits_beside(box, indent, right - left):
                 indents[left] = max(indents.get(left, 0), indent)
     return indents
+
+
+def _measure_indent(nodes: Sequence[Line]) -> int:
+    return max(width(plain_text(each).rstrip()) for each in nodes) + GAP
 
 
 def _fits_beside(box: SideBox, indent: int, columns: int) -> bool:
@@ -161,28 +165,26 @@ def _draw_heading(
 ) -> list[Line]:
     """Return the rule, and a further row for the marks that it has no room for.
 
-    The marks follow the name. One that would touch a wall goes beyond it.
+    Each mark takes the first place in which it touches no wall.
     """
     rooms = [right - left - MARGIN - 1 for left, right in pairwise(edges)]
-    rooms[0] += MARGIN  # the name begins at the very left
-    parts: list[Line] = [elide_line(_draw_name(row, look.chosen), rooms[0])]
+    parts: list[Line] = [elide_line(_draw_name(row, look.chosen), rooms[0] + MARGIN)]
     for mark in row.marks:
-        room = rooms[(len(parts) - 1) % len(rooms)]
-        if line_width(parts[-1]) + GAP + line_width(mark) <= room:
-            parts[-1] = line(*parts[-1], " " * GAP, *mark)
-        else:
-            _begin_part(parts, mark, edges)
+        _place_mark(mark, parts, rooms)
     parts += [()] * (-len(parts) % len(rooms))
     rows = [parts[first : first + len(rooms)] for first in range(0, len(parts), len(rooms))]
     return [_draw_rule(rows[0], edges, walls), *(_join_boxes(r, edges, walls) for r in rows[1:])]
 
 
-def _begin_part(parts: list[Line], mark: Line, edges: Sequence[int]) -> None:
-    """Put a mark above the next box. A long one goes on above the boxes after that."""
-    narrowest = min(right - left for left, right in pairwise(edges)) - MARGIN - 1
-    left, right = [*pairwise(edges)][len(parts) % (len(edges) - 1)]
-    fits = line_width(mark) < right - left - MARGIN
-    parts += [mark] if fits else wrap(mark, max(narrowest, 1))
+def _place_mark(mark: Line, parts: list[Line], rooms: Sequence[int]) -> None:
+    """Add a mark to `parts`, which stand above the boxes with these `rooms`, row by row."""
+    for index, part in enumerate(parts):
+        margin = 0 if index else MARGIN  # the name has its own
+        if line_width(part) + GAP + line_width(mark) <= rooms[index % len(rooms)] + margin:
+            parts[index] = line(*part, " " * GAP, *mark)
+            return
+    fits = line_width(mark) <= rooms[len(parts) % len(rooms)]
+    parts += [mark] if fits else wrap(mark, max(min(rooms), 1))
 
 
 def _draw_rule(parts: Sequence[Line], edges: Sequence[int], walls: Sequence[bool]) -> Line:
@@ -210,11 +212,11 @@ def _draw_box(box: SideBox, columns: int, indent: int, look: Look) -> list[Line]
     """Return the nodes with the answers beside them or, if they do not fit there, below."""
     nodes = _draw_nodes(box, columns, look)
     label = [line((box.label, "dim"))] if box.is_between else []
-    own_indent = max(map(line_width, nodes)) + GAP if box.chips else 0
+    own_indent = _measure_indent(nodes) if box.chips else 0
     for each in (max(indent, own_indent), own_indent):
         if _fits_beside(box, each, columns):
             pairs = zip_longest(nodes, box.lines, fillvalue=())
-            return [*label, *(_pad(left, each) + right for left, right in pairs)]
+            return [*label, *(_pad(clip_line(left, each), each) + right for left, right in pairs)]
     answers = (part for each in box.lines for part in wrap(each, max(columns - MARGIN, 1), GAP))
     return [*label, *filter(None, nodes), *answers]
 
@@ -231,7 +233,7 @@ def _fit_box(lines: Sequence[Line], rows: int) -> list[Line]:
 def _draw_nodes(box: SideBox, columns: int, look: Look) -> list[Line]:
     """Return the chips of a box, in large letters if that leaves the answers room beside them."""
     large = _enlarge(box.chips, look)
-    if large and _fits_beside(box, max(map(line_width, large)) + GAP, columns):
+    if large and _fits_beside(box, _measure_indent(large), columns):
         return large
     lines: list[Line] = [()]
     for cells in _draw_chips(box.chips):
@@ -262,19 +264,22 @@ def _outline(chip: Chip) -> Line:
 
 
 def _enlarge(chips: Sequence[Chip], look: Look) -> list[Line]:
-    """Return values of one letter in large letters above their flags, or else []."""
+    """Return values of one letter in large letters, each flag after its own, or else []."""
     if not (look.enlarge and chips) or any(line_width(chip.cells) > 1 for chip in chips):
         return []
-    letters = [look.enlarge(chip.cells or line(("-", "dim")), LETTER_COLUMNS) for chip in chips]
-    drawn = [each for each in letters if each]
-    if len(drawn) < len(chips) or len(drawn[0]) + 2 > look.pitch:  # with the rule and the flags
-        return []
-    flags: list[Line] = []
+    blocks: list[list[Line]] = []
     for flag, group in groupby(chips, lambda chip: chip.flag):
-        columns = LETTER_COLUMNS * len([*group])
-        flags.append(_pad(line(*flag, " " if flag else ""), columns))
-    rows = ([_pad(part, LETTER_COLUMNS) for part in parts] for parts in zip(*drawn, strict=True))
-    return [sum(parts, ()) for parts in (*rows, flags)]
+        values = [chip.cells or line(("?", "dim")) for chip in group]
+        for value in values:
+            letter = look.enlarge(value, LETTER_COLUMNS)
+            if not letter or len(letter) >= look.pitch:  # the rule takes a row too
+                return []
+            blocks.append([_pad(part, LETTER_COLUMNS) for part in letter])
+        if flag:
+            label = line(("each: " if len(values) > 1 else "◂", "dim"), *flag, " " * GAP)
+            blank = _pad((), line_width(label))
+            blocks.append([blank, label, *[blank] * (len(blocks[0]) - 2)])
+    return [sum(parts, ()) for parts in zip(*blocks, strict=True)]
 
 
 def _pad(cells: Line, columns: int) -> Line:
