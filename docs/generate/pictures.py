@@ -97,7 +97,7 @@ PICTURES = (
         "compare/cap_tour",
         SIZE,
         ("space",) * 12,
-        ("four stores in one partition", "✗ unavailable", "✗ inconsistent", "… Write B waits",
+        ("four stores in one partition", "✗ unavailable", "✗ inconsistent", "write B → waits",
          "step 5b of 8"),
     ),
 )  # fmt: skip

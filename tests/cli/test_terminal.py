@@ -68,3 +68,9 @@ def test_a_page_is_laid_out() -> None:
     seen = terminal("explain", "paxos")
     assert "## " not in seen and "```" not in seen
     assert "Prepare" in seen and "1a" in seen
+
+
+def test_a_comparison_with_a_partition_is_drawn_in_ascii_with_a_straight_wall() -> None:
+    seen = terminal("compare", "commit_in_partition", NO_COLOR="1", PYTHONIOENCODING="ascii")
+    assert "p2,p3: decision > waits" in seen
+    assert {row.index("#") for row in seen.splitlines() if "#" in row} == {40}

@@ -1,6 +1,7 @@
 """Reads, checks and clicks what the screen shows."""
 
 import re
+from itertools import pairwise
 
 from textual.widget import Widget
 
@@ -20,6 +21,9 @@ def verdicts(d: Driver) -> list[str]:
 
 def check_board(d: Driver, lanes: SideBySide) -> None:
     """Check that every lane has a verdict, and that a stage shows all nodes and any partition."""
+    if lanes.has_partition():
+        _check_sides(d, lanes)
+        return
     rows, shown = verdicts(d)[1:], 0
     for number, (row, session) in enumerate(zip(rows, lanes.sessions.values(), strict=True), 1):
         assert row.lstrip("▶ ").startswith(f"{number} ") and {*row} & {*"✓✗⊘↻!"}, d.text()
@@ -35,6 +39,17 @@ def check_board(d: Driver, lanes: SideBySide) -> None:
     assert shown in (1, len(featured) or 1, len(rows)), d.text()
     for main in featured[:1]:
         assert d.pane(f"lane-{list(lanes.sessions).index(main) + 1}"), d.text()
+
+
+def _check_sides(d: Driver, lanes: SideBySide) -> None:
+    """Check that every lane has its name, and a straight wall exactly if it is partitioned."""
+    rows = d.pane("table").splitlines()
+    starts = [n for n, row in enumerate(rows) if re.match(r"(▶ |  )\d .*─", row)]
+    blocks = [rows[start:end] for start, end in pairwise([*starts, len(rows)])]
+    for block, (name, session) in zip(blocks, lanes.sessions.items(), strict=True):
+        assert name in block[0], d.text()
+        walls = {tuple(found.start() for found in re.finditer("[║╫]", row)) for row in block}
+        assert len(walls) == 1 and bool(*walls) == partition_of(session.world).split, d.text()
 
 
 async def click_word(d: Driver, word: str, inside: Widget) -> None:

@@ -49,31 +49,46 @@ async def test_each_side_of_a_partition_shows_availability_and_consistency(
     async with starting(beside(), size) as d:
         assert "space starts the script" in d.text()
         await go_on(d, 10)
-        words = [re.sub(r"✗ [A-Z].* violated$", "✗ violated", row) for row in verdicts(d)]
-        blocked = "⊘ blocked"
-        if size[0] > 80:
-            blocked = "⊘ Blocked until the network heals: Termination not reached"
-        assert words == [
-            "available, consistent? before side 1 side 2 properties",
-            f"▶ 1 ABD (CP) ✓ both ✗ unavailable ✓ both {blocked}",
-            "2 Causal store (AP) ✓ both ✗ inconsistent ✓ both ✗ violated",
-            "3 Read one, write all (CA) ✓ both ✗ inconsistent ✓ both ✗ violated",
-            f"4 Paxos (CP) ✓ both ✗ unavailable ✓ both {blocked}",
-        ]
-        assert "blocked until the network heals" in d.text().lower()
-        one, two = d.pane("lane-1").split("partition  ↑ side 1  ↓ side 2")
-        assert "w1, r1 wait" in one and "… Write B waits" in one and "… Read waits" in one
-        assert "✓ Written C" in two and "wait" not in two
+        sides = " ".join(verdicts(d))
+        assert sides.count("✗ unavailable") == sides.count("read → waits") == 2
+        assert sides.count("✗ inconsistent") == sides.count("read → B ✗ stale: C is newer") == 2
+        assert sides.count("write C → ok") == 4 and "…" not in sides
         await d.press("3")
-        assert "✗ c2 read B" in d.pane("lane-3")
+        assert "▶ 3 Read one" in d.pane("table")
+        assert bool(d.pane("lane-3")) == (size[1] > 24)  # the stage takes spare rows
         await d.press("M")
         assert "ABD (CP): w1, r1 wait" in d.text() and not d.pane("table")
         await d.press("M")
         await go_on(d, 4)
-        assert verdicts(d)[0].endswith("side 1 side 2 after properties")
-        assert verdicts(d)[1].endswith("✗ unavailable ✓ both ✓ both ✓ safe")
-        assert verdicts(d)[1].startswith("▶ 1 ABD (CP) ")  # the narration names it first
-        assert re.search("✗ inconsistent ✓ both ✗ inconsistent ✗ .*violated$", verdicts(d)[2])
+        assert verdicts(d)[0] == "no partition" and "✗ unavailable" not in d.pane("table")
+
+
+@pytest.mark.parametrize(("size", "keys"), [((80, 24), ()), ((80, 24), "L"), ((100, 30), "L")])
+@on_screen
+async def test_the_sides_and_the_narration_stay_in_place(size: tuple[int, int], keys: str) -> None:
+    async with starting(beside(), size) as d:
+        await d.press(*keys)
+        screen = d.app.screen
+        text = screen.query_one("#narration" if keys else "#story")
+        places = set()
+        while not screen.narrator.concluded:
+            await d.press("space")
+            await d.until(lambda: d.app.screen is screen)
+            rows = d.text().splitlines()
+            rules = tuple(n for n, row in enumerate(rows) if re.match(r"(▶ |  )\d .*─", row))
+            places.add((rules, text.region.y))
+            assert "…" not in d.pane("table") and text.count() <= text.size.height, d.text()
+        [(rules, _)] = places
+        assert len(rules) == 4
+
+
+@on_screen
+async def test_a_typed_partition_opens_the_sides_and_undo_closes_them() -> None:
+    async with starting(beside("pbft_vs_paxos"), (80, 24)) as d:
+        await d.command("cut {c1}")
+        assert verdicts(d)[0] == "side 1 side 2"
+        await d.press("u")
+        assert "properties" in verdicts(d)[0]
 
 
 @on_screen
@@ -161,10 +176,8 @@ async def test_opening_a_lane_leaves_the_comparison_unchanged() -> None:
     async with starting(beside("coordinator_dies")) as d:
         await d.press("space", "space", "3", "enter")
         await d.pilot.pause()
-        assert (
-            d.where == "Play"
-            and "Coordinator failure: 2PC blocks, Paxos continues: Paxos" in d.text()
-        )
+        assert d.where == "Play" and "A copy of lane Paxos" in d.text()
+        assert "m all lanes" in d.text()
         screen = d.app.screen_stack[-2]
         assert isinstance(screen, Compare)
         lane = screen.side_by_side.sessions["Paxos"].state
@@ -227,14 +240,14 @@ async def test_a_lane_is_opened_after_a_long_run_and_is_resumed_as_that_run() ->
 
 @on_screen
 async def test_a_narrow_screen_shows_one_lane_at_a_time() -> None:
-    async with starting(beside(), (80, 24)) as d:
-        assert "w1 writer" in d.text() and not d.pane("lane-2")
+    async with starting(beside("coordinator_dies"), (80, 24)) as d:
+        assert d.pane("lane-1") and not d.pane("lane-2")
         await d.press("right")
-        assert "p1 replica" in d.text() and not d.pane("lane-1")
+        assert d.pane("lane-2") and not d.pane("lane-1")
         await d.press("down", "down", "up")
-        assert "▶ 3 Read one" in d.pane("lane-3")
-        await d.pilot.click("#table", offset=(8, 4))
-        assert "▶ 4 Paxos" in d.pane("lane-4")
+        assert "▶ 3 Paxos" in d.pane("lane-3")
+        await d.pilot.click("#table", offset=(8, 1))
+        assert "▶ 1 2PC" in d.pane("lane-1")
         await d.pilot.resize_terminal(50, 12)
         await d.pilot.pause()
         assert "too small" in d.text()
@@ -289,9 +302,9 @@ async def test_single_lane_commands_are_refused_with_advice() -> None:
 @on_screen
 async def test_a_click_selects_a_lane_and_a_double_click_opens_it() -> None:
     async with starting(beside()) as d:
-        await d.pilot.click("#lane-4 #stage", offset=(3, 1))
-        assert verdicts(d)[4].startswith("▶ 4") and d.app.focused is None
-        await d.pilot.double_click("#lane-2 #stage", offset=(3, 1))
+        await d.click("4 Paxos")
+        assert "▶ 4 Paxos" in d.pane("lane-4") and d.app.focused is None
+        await d.click("(p5)", times=2)
         await d.until(lambda: d.where == "Play")
         assert "Causal store" in d.text()
 

@@ -31,7 +31,7 @@ async def test_a_comparison_is_presented_and_the_audience_votes(
             await d.until(lambda place=place: f"{place} of 8" in d.text())
         await d.press("1", "1")
         assert "Where can ABD finish a write?" in d.text() and "▇▇ 2" in d.text()
-        assert "side 1" not in d.pane("table")  # no request since the partition
+        assert "side 1" in d.pane("table") and "waits" not in d.pane("table")
         await d.press("space")
         assert "✓  on side 2" in d.text() and "2 of 8" in d.text()
         await d.press("pageup")
@@ -73,7 +73,7 @@ async def test_notes_and_audience_follow_a_lecture_on_another_terminal() -> None
         await d.press("L", *["space"] * 4)
         await d.press("space", "down", "tab")
         seen = d.text().partition("\n")[2]  # only the lecturer's heading offers to leave
-        assert "▶ 3 Read one" in d.pane("lane-3")
+        assert "▶ 3 Read one" in d.pane("table")
     async with starting(Playground(first=Audience), (80, 24)) as d:
         await d.until(lambda: d.where == "WatchedComparison")
         assert "✓  on side 2" in seen

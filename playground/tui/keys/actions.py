@@ -392,7 +392,7 @@ COMPARE_ACTIONS: tuple[UserAction, ...] = (
                "Present to an audience; ? lists the keys there."),
     UserAction("view.copy", "copy", "Y", "copy", "Copy the narration to the clipboard."),
     UserAction("session.open_lane", "open", "enter", "open lane",
-               "Continue this lane as a session of its own.", 75),
+               "Continue a copy of this lane as a session of its own.", 75),
     UserAction("view.palette", "app.command_palette", "ctrl+p", "palette",
                "Find any action, or a theme."),
     UserAction("view.help", "help", "question_mark,f1", "help", "List all keys.", 99),

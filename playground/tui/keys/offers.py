@@ -30,6 +30,9 @@ Upcoming = Literal["", "hint", "conclusion"]
 SIDE_PATH_PRIORITY = RULES_ACTION.footer - 1
 """For a key that continues, but is not the main way to."""
 
+WAY_BACK_PRIORITY = 98
+"""For the key that returns to a covered screen. Only the help is more important."""
+
 TAUGHT_PRIORITY = 120
 """For a tutorial's most relevant key. Each further key has one less."""
 
@@ -56,6 +59,7 @@ class Situation(NamedTuple):
     has_rules whether there are rules to show
     ran       whether the last command has taken several events
     covered   whether the details or a maximised pane have replaced the usual view
+    is_lane   whether the session is a copy of a comparison's lane, to which `menu` returns
     """
 
     session: Session
@@ -77,6 +81,7 @@ class Situation(NamedTuple):
     has_rules: bool = False
     ran: bool = False
     covered: bool = False
+    is_lane: bool = False
 
     @property
     def has_message(self) -> bool:
@@ -129,6 +134,8 @@ def offer_actions(situation: Situation) -> list[UserAction]:
     labels = _label_script_keys(situation.upcoming)
     labels["corrupt"] = "traitor"
     labels["run"] = "pause" if situation.running else "run"
+    if situation.is_lane:
+        labels["menu"] = "all lanes"
     offers: list[UserAction] = []
     for action in _list_candidates(situation):
         label, id = labels.get(action.id, action.label), action.id
@@ -169,6 +176,8 @@ def _prioritize(situation: Situation) -> dict[ActionId, int]:
     if situation.taught is not None:
         untaught = {action.id: 0 for action in PLAY_ACTIONS if action.id != "whole_queue"}
         return untaught | {id: TAUGHT_PRIORITY - rank for rank, id in enumerate(situation.taught)}
+    if situation.is_lane:
+        return {"menu": WAY_BACK_PRIORITY}
     if situation.follows_script:
         return {"run": SIDE_PATH_PRIORITY}
     return {"next": SIDE_PATH_PRIORITY} if situation.diverged else {}

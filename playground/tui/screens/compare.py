@@ -497,7 +497,7 @@ class Compare(QuizScreen, BorrowingScreen):
     def action_open(self) -> None:
         name = self._chosen
         lanes = self.side_by_side
-        title = f"{name} · a copy; {key_of('menu')} returns to the comparison"
+        title = f"A copy of lane {name}"
         self.post_message(self.Opened(title, lanes.copy(name), lanes.lines(name)))
 
     def action_lecture(self) -> None:

@@ -429,6 +429,7 @@ class Play(QuizScreen, CommandScreen):
             has_rules=narrator.has_rules,
             diverged=opened.has_left_script and bool(narrator.withheld),
             ran=opened.played and opened.session.state.step - opened.began > 1,
+            is_lane=opened.is_lane,
             covered=self.panes.details or bool(self.panes.alone),
         )
         return offer_actions(situation)

@@ -84,6 +84,8 @@ class OpenSession:
         self._title = title
         self._unscripted: list[Branch] = []  # the branches on which no script is offered
         self._is_example = False
+        self.is_lane = False
+        """Whether it is a copy of a comparison's lane, and covers that comparison."""
         self._preloaded = 0  # commands that were executed for the user on opening
         self._unreplayed: Sequence[PastMove] = ()  # all moves, if a reload could not replay them
         self._tips_after_reload: list[int] = []  # the last step of each branch at that time
@@ -145,6 +147,7 @@ class OpenSession:
         opened = OpenSession(session, playback, log, self._title)
         opened.place = self.place
         opened._is_example = self._is_example
+        opened.is_lane = self.is_lane
         opened.review = self.review
         if replay.problems:
             opened._unreplayed = moves
@@ -231,6 +234,7 @@ class OpenSession:
         journal = Journal(Path()) if is_example else Journal.begin(session, None, past=past)
         opened = cls(session, None, journal, title)
         opened._is_example = is_example
+        opened.is_lane = True
         return opened
 
     @property

@@ -1,0 +1,185 @@
+"""The overview of a comparison, as the screen and the terminal follow it from turn to turn."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from playground.catalog import comparisons
+from playground.session.history import History
+from playground.teaching.compare.differences import describe_differences
+from playground.teaching.compare.lanes import SideBySide
+from playground.teaching.compare.overview.drawing import Look, draw_overview
+from playground.teaching.compare.overview.recorder import Overview
+from playground.teaching.compare.overview.rows import describe_lane
+from playground.teaching.slides.lane_frames import record_comparison
+from playground.text.ascii import to_ascii
+from playground.text.styled_text import plain_text, width
+from playground.views.event_text import event_text
+from playground.views.hues import Hues
+
+WITH_PARTITION = [
+    "bank_and_likes",
+    "cap_add_quorum",
+    "cap_paxos",
+    "cap_tour",
+    "carts",
+    "commit_in_partition",
+    "mongo_commitment",
+]
+
+QUESTION = """\
+title = "T"
+[[lane]]
+name = "X"
+protocol = "available/causal_store"
+[[lane]]
+name = "Y"
+protocol = "available/causal_store"
+[[step]]
+say = "Cut."
+do = ["ask p1 Put key=x value=A", "finish", "cut {p1} | {p2,p3}", "ask p1 Put key=x value=B"]
+[[step]]
+say = "Side 2 reads."
+do = ["ask p2 Get key=x"]
+ask = { question = "What does it read?", choices = ["A", "B"], answer = "A" }
+"""
+
+
+def follow(path):
+    lanes = SideBySide(path)
+    hues = Hues(lanes.list_commands(), (p for s in lanes.sessions.values() for p in s.world.nodes))
+    for session in lanes.sessions.values():
+        hues.complete(session.protocol)
+    return lanes, Overview(lanes, hues)
+
+
+def read(overview, asking=False, columns=80):
+    drawing = draw_overview(overview.describe_lanes(asking), Look(columns))
+    return [plain_text(each) for each in drawing.lines]
+
+
+def list_rows(standing, asking):
+    shown = standing.pause() if asking else standing
+    return [describe_lane(shown, n, asking) for n in range(len(shown.lanes))]
+
+
+def list_outdated(session):
+    """Return each client that waits for a reply, with the label of its reply to the request before."""
+    outdated = {}
+    for pid in session.world.nodes:
+        own = [request for request in session.state.requests if request.pid == pid]
+        if len(own) > 1 and own[-1].pending and own[-2].reply is not None:
+            outdated[pid] = event_text(own[-2].reply)
+    return outdated
+
+
+def check_no_old_answer(lanes, overview):
+    row = lanes.rows[-1]
+    differences = " ".join(map(plain_text, describe_differences(row)))
+    for (name, session), drawn in zip(
+        lanes.sessions.items(), overview.describe_lanes(False), strict=True
+    ):
+        answers = [plain_text(each) for box in drawn.boxes for each in box.lines]
+        for pid, label in list_outdated(session).items():
+            assert (pid, label) not in row.views[name].output_labels
+            assert f"{pid} {label}" not in f"{row.views[name]} {differences}"
+            assert f"{pid}: {label}" not in answers
+            assert any(answer.endswith(("→ waits", "→ …")) for answer in answers)
+
+
+def check_walls(overview):
+    """Check that each lane's wall is straight and whole, also in ASCII, and that all fits."""
+    for columns in (60, 80, 100):
+        drawing = draw_overview(overview.describe_lanes(False), Look(columns))
+        walls = {}
+        for cells, owner in zip(*drawing, strict=True):
+            text = plain_text(cells)
+            assert width(text) <= columns and to_ascii(text).isascii()
+            assert width(to_ascii(text)) == width(text)
+            places = [found.start() for found in re.finditer("[║╫]", text)]
+            assert walls.setdefault(owner, places) == places
+
+
+def test_a_partition_is_found_in_the_parsed_script():
+    found = [
+        name for name in comparisons.names() if SideBySide(comparisons.find(name)).has_partition()
+    ]
+    assert sorted(name.rpartition("/")[2] for name in found) == WITH_PARTITION
+
+
+@pytest.mark.parametrize("name", WITH_PARTITION)
+def test_every_step_has_the_rows_of_its_slide_also_after_undo_and_no_old_answer(name):
+    path = comparisons.find(name)
+    slides = {frame.done: frame.standing for frame in record_comparison(SideBySide(path), None)}
+    lanes, overview = follow(path)
+    while not lanes.over:
+        before = read(overview)
+        lanes.next()
+        after = overview.describe_lanes(False)
+        lanes.back()
+        assert read(overview) == before
+        lanes.next()
+        assert overview.describe_lanes(False) == after
+        for asking in (False, True) if lanes.done in slides else ():
+            assert list_rows(overview.standing, asking) == list_rows(slides[lanes.done], asking)
+        check_no_old_answer(lanes, overview)
+        check_walls(overview)
+
+
+def test_an_overview_that_opens_midway_equals_one_that_has_followed():
+    lanes, overview = follow(comparisons.find("cap_paxos"))
+    for _ in lanes.play(4):
+        read(overview)
+    late_lanes, late = follow(comparisons.find("cap_paxos"))
+    [*late_lanes.play(4)]
+    assert late.describe_lanes(False) == overview.describe_lanes(False)
+
+
+def test_a_turn_replays_only_its_own_steps(monkeypatch):
+    lanes, overview = follow(comparisons.find("carts"))
+    lanes.next()
+    read(overview)
+    firsts = [session.state.step + 1 for session in lanes.sessions.values()]
+    lanes.next()
+    walked = []
+    walk = History.walk
+    monkeypatch.setattr(History, "walk", lambda h, a, b: walked.append(a) or walk(h, a, b))
+    read(overview)
+    read(overview)
+    assert walked == firsts
+
+
+def test_typed_commands_are_followed_and_name_the_nodes(tmp_path):
+    (tmp_path / "t.toml").write_text(QUESTION)
+    lanes, overview = follow(tmp_path / "t.toml")
+    lanes.next()
+    scripted = read(overview)
+    lanes.say("crash p3")
+    assert "(p3 down)" in read(overview)[2]
+    lanes.say("heal")
+    assert read(overview)[0].strip() == "no partition"
+    lanes.say("cut {p1,p3} | {p2}")
+    assert re.search(r"p1 .*p3 down.*║.*p2", read(overview)[2])
+    for _ in range(3):
+        lanes.back()
+    assert read(overview) == scripted
+
+
+def test_an_open_question_hides_the_reply_that_answers_it(tmp_path):
+    (tmp_path / "t.toml").write_text(QUESTION)
+    lanes, overview = follow(tmp_path / "t.toml")
+    [*lanes.play()]
+    asked = " ".join(read(overview, asking=True))
+    assert "read →" not in asked and "✗" not in asked
+    assert "read → A ✗ stale" in " ".join(read(overview))
+
+
+def test_two_phase_commit_says_that_it_waits():
+    lanes, overview = follow(comparisons.find("commit_in_partition"))
+    [*lanes.play()]
+    two_phases, _, paxos = overview.describe_lanes(False)
+    assert "… Open: Termination not reached yet" in map(plain_text, two_phases.marks)
+    assert [*map(plain_text, two_phases.boxes[1].lines)] == ["p2,p3: decision → waits"]
+    assert [*map(plain_text, paxos.boxes[1].lines)] == ["l2: Decided commit"]
