@@ -13,6 +13,7 @@ from tempfile import TemporaryDirectory
 from time import process_time
 
 from playground.catalog import comparisons
+from playground.folders import DATA_VARIABLE
 from playground.teaching.compare.lanes import SideBySide
 from playground.tui.app import Playground
 from playground.tui.screens.compare import Compare
@@ -39,7 +40,7 @@ async def time_steps() -> list[tuple[str, float]]:
 
 def main() -> None:
     with TemporaryDirectory() as home:
-        os.environ["HOME"] = home  # so that the user's progress is left alone
+        os.environ[DATA_VARIABLE] = home  # so that the user's progress is left alone
         rounds = [asyncio.run(time_steps()) for _ in range(ROUNDS)]
     steps = [(same[0][0], median(time for _, time in same)) for same in zip(*rounds, strict=True)]
     for place, seconds in steps:

@@ -66,7 +66,7 @@ def list_rows(standing, asking):
 
 
 def list_outdated(session):
-    """Return each client that waits for a reply, with the label of its reply to the request before."""
+    """Return each client that waits for a reply, with the label of its earlier reply."""
     outdated = {}
     for pid in session.world.nodes:
         own = [request for request in session.state.requests if request.pid == pid]

@@ -262,7 +262,7 @@ def _list_undecided(lane: LaneStanding, asking: bool) -> Iterator[Answer]:
 
     They wait if there is a partition, and a goal is not reached.
     """
-    if not (lane.is_split and lane.unreached_goals and lane.may_tell(asking)):
+    if not (lane.is_split and lane.unreached_goals) or asking:
         return
     state = lane.run.state
     world = state.world

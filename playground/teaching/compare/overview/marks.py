@@ -37,11 +37,10 @@ def list_marks(
         yield from _judge_availability(standing.previous if asking else standing, index, answers)
     elif failures:
         yield from _name_stuck_goal(failures)
-    else:
-        if lane.is_split and lane.may_tell(asking):
+    elif not asking:
+        if lane.is_split:
             yield from map(_state_verdict, lane.unreached_goals[:1])
-        if not asking:
-            yield from _name_contrast(standing, lane)
+        yield from _name_contrast(standing, lane)
     yield from _describe_network(lane, answers)
     if not asking:
         yield from _describe_cost(lane, standing.costs)

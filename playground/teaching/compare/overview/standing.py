@@ -115,10 +115,6 @@ class LaneStanding(NamedTuple):
         rows = (row for row in self.summary.goal_rows if row.word != "reached" and not row.optional)
         return sorted(rows, key=lambda row: not row.has_failed)
 
-    def may_tell(self, asking: bool) -> bool:
-        """Check whether the lane's progress may be judged. A question hides what is new."""
-        return not asking or self.run.track.last == self.run.start.step
-
     @property
     def retries_in_vain(self) -> bool:
         """Whether a client has timed out in a partition, and a long trial run misses a goal.
