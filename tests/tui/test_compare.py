@@ -84,8 +84,8 @@ async def test_the_sides_and_the_narration_stay_in_place(size: tuple[int, int], 
 
 @on_screen
 async def test_a_typed_partition_opens_the_sides_and_undo_closes_them() -> None:
-    async with starting(beside("pbft_vs_paxos"), (80, 24)) as d:
-        await d.command("cut {c1}")
+    async with starting(beside("consistency_ladder"), (80, 24)) as d:
+        await d.command("cut {p1} | {p2,p3}")
         assert verdicts(d)[0] == "side 1 side 2"
         await d.press("u")
         assert "properties" in verdicts(d)[0]

@@ -10,7 +10,7 @@ from playground.catalog import courses, scenarios
 from playground.catalog.comparisons import find
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.lecture.place import LecturePlace, publish
-from playground.tui.app import Playground
+from playground.tui.app import Playground, open_comparison
 from playground.tui.dialogs import long_run_screen
 from playground.tui.screens.audience import Audience
 from playground.tui.screens.notes import Notes
@@ -69,8 +69,9 @@ async def test_a_comparison_that_ends_in_a_lecture_is_done(tmp_path: Path) -> No
 
 @on_screen
 async def test_notes_and_audience_follow_a_lecture_on_another_terminal() -> None:
-    async with starting(Playground(lanes=SideBySide(find("cap_tour"))), (80, 24)) as d:
-        await d.press("L", *["space"] * 4)
+    async with starting(Playground(lanes=open_comparison("cap_tour")), (80, 24)) as d:
+        await d.press("L")
+        assert "So far: Four stores hold A" in d.text()
         await d.press("space", "down", "tab")
         seen = d.text().partition("\n")[2]  # only the lecturer's heading offers to leave
         assert "▶ 3 Read one" in d.pane("table")

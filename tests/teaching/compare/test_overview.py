@@ -109,6 +109,7 @@ def test_a_partition_is_found_in_the_parsed_script():
     assert sorted(name.rpartition("/")[2] for name in found) == WITH_PARTITION
 
 
+@pytest.mark.sampled
 @pytest.mark.parametrize("name", WITH_PARTITION)
 def test_every_step_has_the_rows_of_its_slide_also_after_undo_and_no_old_answer(name):
     path = comparisons.find(name)
