@@ -33,8 +33,8 @@ from playground.teaching.slides.diagram.wording import ROW_HEIGHT
 DISTANCES = ((0, 0), (FURTHER_OUT, FURTHER_OUT_COST), (ROW_HEIGHT + 6, 12))
 """How much further from its mark a label may stand, and the cost. The last clears another label."""
 
-DISPLACING_COST = 30
-"""For standing above an event whose cause belongs there. It is worse than crossing one arrow."""
+DISPLACING_COST = 24
+"""For standing above an event whose cause belongs there. That beats cutting two arrows, not one."""
 
 LEFTWARD_COST = 150
 """A label reads best from its event on, so it covers arrows rather than turn to the left."""
