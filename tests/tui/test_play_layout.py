@@ -30,7 +30,7 @@ async def test_on_80x24_the_narration_comes_first_and_the_verdict_is_always_visi
         for sight in ("p2's Prepares arrive first", "a3 acceptor", "1 of 6 in flight"):
             assert sight in d.text()
         for key, sight in (
-            ("1", "p1 proposer"),
+            ("1", "p1 (accept)"),
             ("2", "what m7 would do"),
             ("3", "space-time"),
             ("4", "p2's Prepares arrive first"),
@@ -200,7 +200,7 @@ async def test_a_question_is_read_with_all_its_choices_beside_the_preview() -> N
 async def test_on_a_short_screen_the_diagram_is_beside_the_picture_if_its_lanes_fit() -> None:
     async with playing(until=None) as d:
         picture, diagram = (d.play.query_one(f"#{name}") for name in ("picture", "diagram"))
-        for size in (120, 30), (200, 31):
+        for size in (120, 28), (200, 29):
             await d.pilot.resize_terminal(*size)
             await d.pilot.pause()
             assert picture.region.y == diagram.region.y and " now ─" not in d.text()

@@ -72,7 +72,7 @@ def test_a_student_meddles_searches_reloads_and_shares_the_run(site: Site, new_t
     tab.open(site.address, "Week one")
     tab.page.keyboard.type("px_duel\n")
     tab.sees("Dueling leaders · 1 of 11")
-    tab.sees("p2 proposer")
+    tab.sees("a2 acceptor")
     tab.press("x")
     tab.has_done("drop m")
     tab.press("f")
