@@ -80,7 +80,7 @@ async def test_cards_stay_in_place_through_steps_questions_and_selecting(size):
 
 
 @pytest.mark.parametrize("size", [(80, 24), (120, 40)])
-@pytest.mark.parametrize("name", ["px_duel", "om1_n4_commander"])
+@pytest.mark.parametrize("name", ["px_duel", "om1_n4_commander", "dy_sloppy_stale"])
 @on_screen
 async def test_a_lecture_holds_still_on_other_screens(name, size):
     await check_stillness(name, size)

@@ -41,7 +41,9 @@ from playground.views.stage.captions import draw_headline
 
 VERDICT_ROWS = 2
 ALARM_ROWS = 3
-"""The rows that are kept for the verdicts, with one for a stuck goal, and for a violation."""
+"""The rows that are kept for the verdicts, with one for a stuck goal, and for a violation or the
+notes on a partition.
+"""
 
 STATUS_ROWS = 2
 """The rows that describe the last event, where there is no narration."""
@@ -176,7 +178,8 @@ class LectureView(Presenter):
         script = self.opened.playback
         if script is None or not self.has_script:
             return STATUS_ROWS + VERDICT_ROWS + CAPTION_ROWS + 1  # and a row of keys
-        alarms = {done for done, state in enumerate(self._rehearsed) if state.list_alarms()}
+        states = enumerate(self._rehearsed)
+        alarms = {done for done, state in states if state.list_alarms() or state.world.cuts}
         narrations = enumerate(self.count_narration_rows(script.scenario, script.conclusion))
         needed = (rows + (ALARM_ROWS if n in alarms else VERDICT_ROWS) for n, rows in narrations)
         return min(max(needed), self.app.size.height // 2)

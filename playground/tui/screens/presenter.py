@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from abc import abstractmethod
 from collections import Counter
+from collections.abc import Sequence
 from math import inf
 from pathlib import PurePath
 from typing import TYPE_CHECKING, ClassVar
@@ -16,9 +17,9 @@ from textual import events
 from textual.binding import BindingType
 from textual.timer import Timer
 
-from playground.catalog.comparison import Comparison
+from playground.catalog.comparison import Comparison, ComparisonStep
 from playground.catalog.course import CoursePlace
-from playground.catalog.scenario import Question, Scenario
+from playground.catalog.scenario import Question, Scenario, ScenarioStep
 from playground.teaching.lecture.place import DisplaySettings
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible, style_prose, wrap
@@ -176,7 +177,8 @@ class Presenter(BorrowingScreen):
         A lecture that always gives it the most of these never has to move it.
         """
         pages = [[self.title_page(script.title)]]
-        for done, step in enumerate(script.step, 1):
+        steps: Sequence[ScenarioStep | ComparisonStep] = script.step
+        for done, step in enumerate(steps, 1):
             lines = parse_paragraphs(step.say)
             both = (_write_page(lines, step.ask, answered, Counter()) for answered in (False, True))
             pages.append([page._replace(recap=recap(script, done)) for page in both])
