@@ -41,7 +41,6 @@ from playground.teaching.compare.overview.operations import (
     describe_stale_read,
 )
 from playground.teaching.compare.overview.standing import LaneStanding, Snapshot
-from playground.teaching.compare.partition_status import find_stale_reads
 from playground.text.styled_text import Cell, Line, line
 from playground.values import naturally
 from playground.views.event_text import event_text
@@ -99,14 +98,14 @@ def list_stale_reads(lane: LaneStanding, asking: bool) -> set[Operation]:
     the question may be about them.
     """
     state = lane.run.before if asking else lane.run.state
-    return find_stale_reads(lane.whole.read_history(state.world))
+    return lane.whole.find_stale_reads(state)
 
 
 def _list_operations(lane: LaneStanding, since: int, asking: bool) -> Iterator[Answer]:
     """Yield the operations that have changed after step `since`, and last those that still wait."""
-    history = sorted(lane.whole.read_history(lane.run.state.world), key=lambda op: op.invoked)
+    history = sorted(lane.whole.read_history(lane.run.state), key=lambda op: op.invoked)
     # An operation that has been answered since then differs from its earlier, pending form.
-    earlier = set(lane.whole.read_history(lane.run.track.get_state(since).world))
+    earlier = set(lane.whole.read_history(lane.run.track.get_state(since)))
     waiting = _find_waiting(lane.run, history)
     stale = _select_single_valued(list_stale_reads(lane, asking), history)
     held_up = _list_waiting_at_heal(lane)
@@ -152,8 +151,8 @@ def _list_waiting_at_heal(lane: LaneStanding) -> set[int]:
     heal = lane.whole.find_phase_start(lane.run.state.step)
     if lane.is_split or heal == track.start.step:  # this phase did not begin with a heal
         return set()
-    world = track.get_state(heal - 1).world
-    history = lane.whole.read_history(world) if partition_of(world).split else ()
+    before = track.get_state(heal - 1)
+    history = lane.whole.read_history(before) if partition_of(before.world).split else ()
     return {op.invoked for op in history if op.responded is None}
 
 

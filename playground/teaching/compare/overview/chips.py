@@ -49,7 +49,8 @@ class Chip(NamedTuple):
 
 def list_chips(standing: Standing, lane: LaneStanding, pids: Sequence[Pid]) -> list[Chip]:
     """Return the chips of the nodes on one side."""
-    servers = [pid for pid in pids if pid in list_servers(lane.run.state.world)]
+    every_server = list_servers(lane.run.state.world)
+    servers = [pid for pid in pids if pid in every_server]
     # A store's servers show their values, unless the script has chosen fields to show instead.
     if standing.fields or not lane.whole.store:
         chips = {pid: _describe_fields(lane, pid, standing.shown_fields) for pid in pids}
@@ -79,7 +80,7 @@ def name_idle(lane: LaneStanding, pids: Sequence[Pid], answers: Sequence[Answer]
 
 
 def _view(lane: LaneStanding, pid: Pid) -> NodeView:
-    return node_view(pid, lane.run.before, lane.run.state)
+    return lane.whole.view(pid, lane.run.before, lane.run.state)
 
 
 def _has_short_values(lane: LaneStanding) -> bool:

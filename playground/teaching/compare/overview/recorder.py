@@ -37,6 +37,7 @@ class Overview:
         self._joining = JoinedTurns(lanes).joining
         self._taken: list[tuple[int, ComparisonRow | None, Standing]] = []
         """Each standing, after the number of turns that it covers and the row of the last."""
+        self._described: tuple[Standing, bool, list[LaneRow]] | None = None
 
     @property
     def standing(self) -> Standing:
@@ -57,7 +58,12 @@ class Overview:
 
         While `asking`, none gives the step's answer away.
         """
-        standing = self.standing.pause() if asking else self.standing
+        now = self.standing
+        if self._described is None or self._described[0] is not now or self._described[1] != asking:
+            self._described = now, asking, self._describe(now.pause() if asking else now, asking)
+        return self._described[2]
+
+    def _describe(self, standing: Standing, asking: bool) -> list[LaneRow]:
         rows = []
         for index, name in enumerate(self._lanes.sessions):
             row = describe_lane(standing, index, asking)
@@ -152,7 +158,10 @@ def _follow_lane(
         run = run._replace(before=paused, paused=paused)
     goes_on = earlier is not None and shared == start.step
     since = earlier.since if earlier and goes_on else track.start.step
-    whole = LaneRun(session, track, session.history.branch, _names_keys(lanes, lane))
+    if earlier and goes_on and last == shared:  # nothing has happened, so its facts still hold
+        whole = earlier.whole
+    else:
+        whole = LaneRun(session, track, session.history.branch, _names_keys(lanes, lane))
     return LaneStanding(run, whole, _summarize(lanes, lane, count), since)
 
 

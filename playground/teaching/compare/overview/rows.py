@@ -118,10 +118,11 @@ def _select_answers(
     standing: Standing, lane: LaneStanding, pids: Sequence[Pid], answers: Sequence[Answer]
 ) -> Iterator[Answer]:
     """Yield the answers at these nodes. A node whose fields are shown needs no outputs too."""
-    described = {pid for pid in pids if choose_rows(lane, pid, standing.shown_fields)}
     for answer in answers:
-        shown = {*pids} if answer.is_request or answer.waits else {*pids} - described
-        if here := [pid for pid in answer.pids if pid in shown]:
+        here = [pid for pid in answer.pids if pid in pids]
+        if not (answer.is_request or answer.waits):
+            here = [pid for pid in here if not choose_rows(lane, pid, standing.shown_fields)]
+        if here:
             yield answer._replace(pids=here)
 
 

@@ -9,21 +9,27 @@ step. A *phase* is a part of a run in which the sides of the network stay the sa
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property
 from typing import NamedTuple
 
 from playground.core import Fire, World
-from playground.protocol.consistency.history import History
+from playground.protocol import Pid
+from playground.protocol.consistency.history import History, Operation
 from playground.protocol.services import Executed
 from playground.session.branch import Branch
 from playground.session.session import Session
 from playground.session.state import State
 from playground.teaching.compare.overview.store import Store
 from playground.teaching.compare.overview.track import Track
-from playground.teaching.compare.partition_status import build_history, read_register_events
+from playground.teaching.compare.partition_status import (
+    build_history,
+    find_stale_reads,
+    read_register_events,
+)
 from playground.teaching.compare.summaries import LaneSummary
 from playground.text.verdict import STUCK
+from playground.views.node_view import NodeView, node_view
 from playground.views.partitions import partition_of
 from playground.views.property_rows import PropertyRow
 
@@ -48,13 +54,17 @@ class Snapshot(NamedTuple):
 class LaneRun:
     """Facts about a lane's run so far. Its track lies on this `branch` of the session's history.
 
-    `names_keys` says that the script uses several keys of a store, if only later.
+    `names_keys` says that the script uses several keys of a store, if only later. The caches know a
+    state by its identity, which lasts as long as the track or the standing that holds it.
     """
 
     session: Session
     track: Track
     branch: Branch
     names_keys: bool
+    _histories: dict[int, History] = field(default_factory=dict)
+    _stale: dict[int, set[Operation]] = field(default_factory=dict)
+    _views: dict[tuple[Pid, int, int], NodeView] = field(default_factory=dict)
 
     @cached_property
     def worlds(self) -> list[World]:
@@ -62,12 +72,27 @@ class LaneRun:
 
     @cached_property
     def store(self) -> Store | None:
-        history = self.read_history(self.worlds[-1])
+        history = self.read_history(self.track.get_state(self.track.last))
         return Store(self.worlds, history, self.names_keys) if history else None
 
-    def read_history(self, world: World) -> History:
-        """Return the reads and writes so far. A protocol that is no store has none."""
-        return build_history(self.session, read_register_events(self.session, world) or ())
+    def read_history(self, state: State) -> History:
+        """Return the reads and writes up to a state. A protocol that is no store has none."""
+        key = id(state)
+        if key not in self._histories:
+            events = read_register_events(self.session, state.world) or ()
+            self._histories[key] = build_history(self.session, events)
+        return self._histories[key]
+
+    def find_stale_reads(self, state: State) -> set[Operation]:
+        if id(state) not in self._stale:
+            self._stale[id(state)] = find_stale_reads(self.read_history(state))
+        return self._stale[id(state)]
+
+    def view(self, pid: Pid, before: State, state: State) -> NodeView:
+        key = pid, id(before), id(state)
+        if key not in self._views:
+            self._views[key] = node_view(pid, before, state)
+        return self._views[key]
 
     def find_phase_start(self, step: int) -> int:
         """Return the step that began the phase that `step` is in."""

@@ -27,7 +27,7 @@ For example, if A and then B are written to a register, and a read returns B:
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping
+from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -71,7 +71,7 @@ class Store:
     A store `has_keys` if the run uses more than one, or the caller knows that it `names_keys`.
     """
 
-    def __init__(self, worlds: Iterable[World], history: History, names_keys: bool) -> None:
+    def __init__(self, worlds: Sequence[World], history: History, names_keys: bool) -> None:
         writes = [op for op in history if op.f == "write"]
         self._written = frozenset((op.key, op.value) for op in writes)
         self._keys = {key for key, _ in self._written}
@@ -96,13 +96,14 @@ class Store:
             return frozenset({(None, variable)})
         return self._read_written_contents(variable)
 
-    def _gather_evidence(self, worlds: Iterable[World]) -> dict[_Variable, _Evidence]:
+    def _gather_evidence(self, worlds: Sequence[World]) -> dict[_Variable, _Evidence]:
         """Observe each server's variables in every state. Losing a value in a crash is allowed."""
         found: dict[_Variable, _Evidence] = defaultdict(_Evidence)
         nodes: dict[Pid, Role] = {}  # as last observed; most steps leave a node as it is
         filled: dict[Pid, set[str]] = defaultdict(set)
+        servers = list_servers(worlds[0]) | list_servers(worlds[-1])
         for world in worlds:
-            for pid in list_servers(world):
+            for pid in servers:
                 if pid in world.down:
                     filled[pid].clear()
                 elif world.nodes[pid] is not nodes.get(pid):
