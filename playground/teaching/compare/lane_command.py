@@ -23,6 +23,7 @@ from playground.session.long_run import (
     run_in_slices,
 )
 from playground.session.session import Session
+from playground.teaching.compare.summaries import is_divided_register
 from playground.text.commands import Command, RunCommand
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
@@ -102,7 +103,8 @@ class _TurnRunner:
             for name, session in self._sessions.items():
                 session.listeners.remove(self._turn.lines[name].append)
         for session in self._sessions.values():
-            for _ in session.foresee():  # caches the verdicts
+            judging = session.judging() if is_divided_register(session) else session.foresee()
+            for _ in judging:  # caches the verdicts
                 with suppress(Cancelled):
                     yield self._done
         return self._turn

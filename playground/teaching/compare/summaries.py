@@ -2,24 +2,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Hashable
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Collection, Hashable, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cached_property, partial
 
 from playground.protocol import Event, Pid
 from playground.protocol.replies import expects_reply
 from playground.protocol.services import Executed
+from playground.session.outlook import foresee_from
 from playground.session.playback.expectations import Expectation
 from playground.session.session import Session
 from playground.session.state import State
-from playground.session.verdicts import Status
-from playground.teaching.compare.partition_status import PartitionStatus, partition_status
+from playground.session.verdicts import Status, quick_verdicts, run_to_end
+from playground.teaching.compare.partition_status import (
+    PartitionStatus,
+    partition_status,
+    read_register_events,
+)
 from playground.text.property_names import caption, quote_full_title, quote_title
 from playground.text.verdict import Verdict
 from playground.values import Map, text
 from playground.views.event_text import event_text
 from playground.views.open_question import hide_goals
-from playground.views.progress import judge_rows
-from playground.views.property_rows import PropertyRow
+from playground.views.partitions import partition_of
+from playground.views.progress import list_rows
+from playground.views.property_rows import PropertyRow, property_rows
 from playground.views.violation import lead_with_violation
 
 
@@ -27,12 +34,13 @@ from playground.views.violation import lead_with_violation
 class LaneSummary:
     """A summary of one lane.
 
-    goals    the status of each goal; `rows` has the verdicts of all properties for people
+    goals    the status of each goal
     outputs  the last output of each node, in the notation; `output_labels` has them for people,
              without the replies that a newer request has outdated
     broken   the violated properties; those in `waived` are not shown as failures
     refused  why commands of the last step were refused
     labels   the label of each property, by name
+    judge    returns the `rows`; `violations` are those of the `alarms`
 
     For a register, `partition_status` has the availability and consistency that its clients see.
     """
@@ -45,7 +53,13 @@ class LaneSummary:
     labels: Map[str, str] = Map()
     output_labels: tuple[tuple[str, str], ...] = ()
     waived: tuple[str, ...] = ()
-    rows: tuple[PropertyRow, ...] = ()
+    violations: tuple[PropertyRow, ...] = ()
+    judge: Callable[[], Sequence[PropertyRow]] = field(default=tuple, compare=False)
+
+    @cached_property
+    def rows(self) -> Sequence[PropertyRow]:
+        """The verdicts of all properties for people, with the causes of stuck goals."""
+        return self.judge()
 
     @property
     def alarms(self) -> list[str]:
@@ -61,12 +75,12 @@ class LaneSummary:
 
     def conceal(self, asking: bool) -> LaneSummary:
         """Return the summary for the screen, which has no goals while `asking` a question."""
-        return replace(self, rows=tuple(hide_goals(self.rows))) if asking else self
+        return replace(self, judge=lambda: [*hide_goals(self.rows)]) if asking else self
 
     @property
     def violation(self) -> Verdict | None:
         """The verdict on the `alarms`, first the one that the lane's cards are about."""
-        names = tuple(quote_title(row.caption) for row in self.rows if row.is_alarm)
+        names = tuple(quote_title(row.caption) for row in self.violations)
         return Verdict("violated", names) if names else None
 
     def __str__(self) -> str:
@@ -114,21 +128,43 @@ def summarize(
     session: Session, refused: tuple[str, ...] = (), last: LaneSummary | None = None
 ) -> LaneSummary:
     """Summarize the current state of a session. `last` is the summary before, if any."""
+    state = session.state
     words = session.verdicts()
     goals = [p.name for p in session.properties if p.kind == "eventually"]
     outputs = _find_last_outputs(session)
-    current = {pid: each for pid, each in outputs.items() if not _is_outdated(pid, session.state)}
-    return LaneSummary(
+    current = {pid: each for pid, each in outputs.items() if not _is_outdated(pid, state)}
+    quick = property_rows(session, quick_verdicts(state, session.properties))
+    summary = LaneSummary(
         goals=tuple((name, words[name]) for name in goals if words[name] != "violated"),
         outputs=tuple((pid, text(each).removesuffix("()")) for pid, each in outputs.items()),
         output_labels=tuple((pid, event_text(each)) for pid, each in current.items()),
         broken=tuple(name for name, word in words.items() if word == "violated"),
-        waived=tuple(each.property for each in session.state.broken if each.waived),
+        waived=tuple(each.property for each in state.broken if each.waived),
         refused=refused,
         partition_status=partition_status(session, last.partition_status if last else None),
         labels=Map((p.name, p.label) for p in session.properties),
-        rows=tuple(lead_with_violation(judge_rows(session), session.state)),
+        violations=tuple(row for row in lead_with_violation(quick, state) if row.is_alarm),
+        judge=partial(_judge, session, state),
     )
+    if is_divided_register(session):
+        return summary
+    rows = summary.rows
+    return replace(summary, judge=lambda: rows)
+
+
+def is_divided_register(session: Session) -> bool:
+    """Check for a register in a partition, whose sides say more than the causes of its stuck goals.
+
+    Those take several trial runs, so they are found only for a reader who asks.
+    """
+    world = session.world
+    return partition_of(world).split and read_register_events(session, world) is not None
+
+
+def _judge(session: Session, state: State) -> list[PropertyRow]:
+    """Return the verdicts on a state of a session, which may since have moved."""
+    work = session.foresee() if session.state is state else foresee_from(state, session.properties)
+    return lead_with_violation(list_rows(session, state, run_to_end(work)), state)
 
 
 def _find_last_outputs(session: Session) -> dict[Pid, Event]:

@@ -139,7 +139,7 @@ class LanePane(Tiles):
     def show_name(self, name: Line, summary: LaneSummary | None, columns: int) -> None:
         """Draw a rule with the name, and with what the stage may be too small to show."""
         cells = line(("── ", "wire"), *name, *_space_out(self._list_facts(summary)))
-        if summary:
+        if summary and not summary.partition_status.waiting:  # else its facts say who is stuck
             cells += _fit_stuck_goal(summary, columns - 1 - line_width(cells))
         cells = elide_line(cells, columns - 1)
         rule = "─" * (columns - line_width(cells) - 1)

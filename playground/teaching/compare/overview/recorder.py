@@ -151,7 +151,7 @@ def _follow_lane(
         track = replace(track, start=session.history.at(max(last - MAX_NEW_STEPS, 0)), moves=[])
     else:
         track = replace(track, moves=track.list_moves(0, shared))
-    track.extend(session, last)
+    track.extend(session, last, with_goals=False)
     run = Snapshot(lane.heading, track, start, start, track.get_state(last))
     if step.ask and (answered := track.find_answer(step.ask, max(shared, track.start.step) + 1)):
         paused = track.get_state(answered - 1)

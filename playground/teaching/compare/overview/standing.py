@@ -159,10 +159,13 @@ class LaneStanding(NamedTuple):
 
     @property
     def failures(self) -> list[PropertyRow]:
-        """The violated properties, and the goals that are stuck where the script is about that."""
-        violated = [row for row in self.summary.rows if row.is_alarm]
-        stuck = [row for row in self.summary.rows if row.word in STUCK]
-        return violated + stuck if self.shows_goals else violated
+        """The violated properties, and the goals that are stuck where the script is about that.
+
+        In a partition, a store's clients show those.
+        """
+        if not self.shows_goals or (self.is_split and self.whole.store):
+            return [*self.summary.violations]
+        return [*self.summary.violations, *(row for row in self.summary.rows if row.word in STUCK)]
 
 
 class Standing(NamedTuple):

@@ -41,11 +41,15 @@ class Track:
     def last(self) -> int:
         return self.start.step + len(self.moves)
 
-    def extend(self, session: Session, last: int) -> None:
-        """Add the steps of the session's current branch up to `last`."""
+    def extend(self, session: Session, last: int, with_goals: bool = True) -> None:
+        """Add the steps of the session's current branch up to `last`.
+
+        That is faster if their states need not know which goals are reached.
+        """
         first = self.last + 1
         history = session.history
-        walk = history.walk(first, last) if first <= last else ()
+        replay = history.walk if with_goals else history.skim
+        walk = replay(first, last) if first <= last else ()
         self.moves += [(history.action(n), result) for n, result in walk]
 
     def get_state(self, step: int) -> State:
