@@ -37,6 +37,7 @@ MAX_LEFT_SHARE = 0.58
 LETTER_COLUMNS = 5
 """The width of a server's value in large letters, with the space after it."""
 
+MIN_NAME_COLUMNS = 12
 MIN_LANE_ROWS = 2
 
 
@@ -148,7 +149,9 @@ def _draw_lane(
         for box, (left, right) in zip(row.boxes, pairwise(edges), strict=True)
     ]
     if height is not None:
-        more_marks = more_marks[: max(height - 1 - max(map(len, boxes)), 0)]
+        spare = height - 1 - max(map(len, boxes))
+        least = 1 if height > MIN_LANE_ROWS else 0  # a verdict matters more than an old answer
+        more_marks = more_marks[: max(spare, least)]
         rows = height - 1 - len(more_marks)
         boxes = [_fit_box(box, rows) for box in boxes]
     sides = (_join_boxes(parts, edges, walls) for parts in zip_longest(*boxes, fillvalue=()))
@@ -163,28 +166,33 @@ def _draw_name(row: LaneRow, chosen: int | None) -> Line:
 def _draw_heading(
     row: LaneRow, edges: Sequence[int], walls: Sequence[bool], look: Look
 ) -> list[Line]:
-    """Return the rule, and a further row for the marks that it has no room for.
+    """Return the rule, and further rows for the marks that it has no room for.
 
-    Each mark takes the first place in which it touches no wall.
+    Each mark takes the first place on the rule in which it touches no wall. A long name gives way
+    to a short verdict, which beyond the wall would seem to be that of another side.
     """
     rooms = [right - left - MARGIN - 1 for left, right in pairwise(edges)]
-    parts: list[Line] = [elide_line(_draw_name(row, look.chosen), rooms[0] + MARGIN)]
+    rooms[0] += MARGIN  # the name has its own
+    is_short = bool(row.marks) and line_width(row.marks[0]) <= width(INCONSISTENT)
+    kept = GAP + line_width(row.marks[0]) if is_short else 0
+    name = elide_line(_draw_name(row, look.chosen), max(rooms[0] - kept, MIN_NAME_COLUMNS))
+    parts: list[Line] = [name, *[line()] * (len(rooms) - 1)]
+    rest: Line = ()
     for mark in row.marks:
-        _place_mark(mark, parts, rooms)
-    parts += [()] * (-len(parts) % len(rooms))
-    rows = [parts[first : first + len(rooms)] for first in range(0, len(parts), len(rooms))]
-    return [_draw_rule(rows[0], edges, walls), *(_join_boxes(r, edges, walls) for r in rows[1:])]
+        longer = [_append(part, mark) for part in parts]
+        fitting = [n for n, part in enumerate(longer) if line_width(part) <= rooms[n]]
+        if fitting:
+            parts[fitting[0]] = longer[fitting[0]]
+        else:
+            rest = _append(rest, mark)
+    blanks = [line()] * (len(rooms) - 1)
+    below = wrap(rest, max(rooms[0] - MARGIN, 1)) if rest else []
+    more = (_join_boxes([each, *blanks], edges, walls) for each in below)
+    return [_draw_rule(parts, edges, walls), *more]
 
 
-def _place_mark(mark: Line, parts: list[Line], rooms: Sequence[int]) -> None:
-    """Add a mark to `parts`, which stand above the boxes with these `rooms`, row by row."""
-    for index, part in enumerate(parts):
-        margin = 0 if index else MARGIN  # the name has its own
-        if line_width(part) + GAP + line_width(mark) <= rooms[index % len(rooms)] + margin:
-            parts[index] = line(*part, " " * GAP, *mark)
-            return
-    fits = line_width(mark) <= rooms[len(parts) % len(rooms)]
-    parts += [mark] if fits else wrap(mark, max(min(rooms), 1))
+def _append(cells: Line, mark: Line) -> Line:
+    return line(*cells, " " * GAP if cells else "", *mark)
 
 
 def _draw_rule(parts: Sequence[Line], edges: Sequence[int], walls: Sequence[bool]) -> Line:
