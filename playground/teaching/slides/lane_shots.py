@@ -45,8 +45,8 @@ def shoot_last_lanes(frame: Frame) -> list[Shot]:
     """Return the figures of a conclusion.
 
     Stores in a partition get the overview of their last partition, where they differ most. Twins
-    stay side by side unless a run is too long. So do the lanes of a comparison of two if the last
-    step has featured both, and `_shoot_pair` allows it. Any other gets its final overview.
+    stay side by side unless they are too long together. So do the lanes of a comparison of two if
+    the last step has featured both, and `_shoot_pair` allows it. Any other gets its overview.
     """
     assert frame.standing
     standing = frame.standing
@@ -57,7 +57,7 @@ def shoot_last_lanes(frame: Frame) -> list[Shot]:
     names = [name for name in frame.figures if name != "none"]
     is_pair = frame.choice.twins or len(featured) == len(standing.lanes) == 2
     are_whole = frame.choice.twins or "run" in names
-    is_too_long = are_whole and any(is_long_run(frame.runs[n]) for n in featured)
+    is_too_long = are_whole and is_long_run(*(frame.runs[n] for n in featured))
     if is_pair and not is_too_long and (pair := _shoot_pair(frame, featured, names, asking=False)):
         return [pair]
     return _shoot_settled(standing, caption="")
@@ -86,7 +86,7 @@ def _shoot_pair(
 
     Both lanes must have a diagram. The `names` of the figures that the step chooses then decide:
 
-        no name      for twins, the whole runs, or the present step if a run is too long;
+        no name      for twins, the whole runs, or the present step if one is too long;
                      for other lanes, as for "diagram"
         "run"        the whole runs
         "diagram"    the present step, if each lane fits half a slide

@@ -37,9 +37,10 @@ def is_too_long(steps: Sequence[Step]) -> bool:
     return len(list_messages(steps)) > MAX_ARROWS
 
 
-def is_long_run(run: Snapshot) -> bool:
-    """Check whether a run is too long to draw from its start."""
-    return is_too_long(run.track.list_steps(0, run.state.step))
+def is_long_run(*runs: Snapshot) -> bool:
+    """Check whether a run is too long to draw from its start, or several are on one slide."""
+    counts = (len(list_messages(run.track.list_steps(0, run.state.step))) for run in runs)
+    return sum(counts) > MAX_ARROWS
 
 
 def find_telling_picture(run: Snapshot, words: frozenset[str]) -> Painter | None:
