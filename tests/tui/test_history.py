@@ -71,7 +71,7 @@ async def test_the_diagram_in_the_details_marks_a_delivered_forgery():
 
 @on_screen
 async def test_the_lanes_of_a_comparison_have_a_history_if_they_have_room():
-    app = Playground(lanes=SideBySide(comparisons.find("commit_in_partition")))
+    app = Playground(lanes=SideBySide(comparisons.find("coordinator_dies")))
     async with starting(app, (160, 50)) as d:
         await d.press("space")
         assert all(" now ─" in d.pane(f"lane-{n}") for n in (1, 2)) and "space-time" not in d.text()

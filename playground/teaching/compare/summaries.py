@@ -132,7 +132,7 @@ def summarize(
     words = session.verdicts()
     goals = [p.name for p in session.properties if p.kind == "eventually"]
     outputs = _find_last_outputs(session)
-    current = {pid: each for pid, each in outputs.items() if not _is_outdated(pid, state)}
+    current = {pid: each for pid, each in outputs.items() if not is_outdated(pid, state)}
     quick = property_rows(session, quick_verdicts(state, session.properties))
     summary = LaneSummary(
         goals=tuple((name, words[name]) for name in goals if words[name] != "violated"),
@@ -174,11 +174,12 @@ def _find_last_outputs(session: Session) -> dict[Pid, Event]:
     return {pid: output for pid, output in outputs.items() if not isinstance(output, Executed)}
 
 
-def _is_outdated(pid: Pid, state: State) -> bool:
+def is_outdated(pid: Pid, state: State) -> bool:
     """Check whether a node's last output answered one request, and a later one has no reply."""
     last = state.told[pid]
     own = [request for request in state.requests if request.pid == pid]
-    if not any(request.reply == last.output for request in own):
+    if not any(last.output in (request.reply, request.sequel) for request in own):
         return False
     later = (request for request in own if request.step >= last.step and request.decided is None)
-    return any(request.reply is None and expects_reply(request.input) for request in later)
+    unanswered = (request for request in later if request.reply is None and request.sequel is None)
+    return any(expects_reply(request.input) for request in unanswered)

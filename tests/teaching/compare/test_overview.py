@@ -46,6 +46,46 @@ do = ["ask p2 Get key=x"]
 ask = { question = "What does it read?", choices = ["A", "B"], answer = "A" }
 """
 
+UNDECLARED = """
+from playground.protocol import *
+
+class Get(Input):
+    to: Pid
+
+class Got(Output):
+    who: Pid
+
+class Ping(Message):
+    pass
+
+class Pong(Message):
+    pass
+
+class Node(Role):
+    @upon(Get)
+    def get(self, to):
+        self.send(Ping(), to=to)
+
+    @upon(Ping)
+    def ping(self, src):
+        self.send(Pong(), to=src)
+
+    @upon(Pong)
+    def pong(self, src):
+        self.output(Got(src))
+
+def setup():
+    return [Node(pid) for pid in "abc"]
+
+def model(nodes):
+    return Model()
+
+def workload(nodes):
+    return []
+
+properties = []
+"""
+
 
 def follow(path):
     lanes = SideBySide(path)
@@ -184,3 +224,15 @@ def test_two_phase_commit_says_that_it_waits():
     assert "… Open: Termination not reached yet" in map(plain_text, two_phases.marks)
     assert [*map(plain_text, two_phases.boxes[1].lines)] == ["p2,p3: decision → waits"]
     assert [*map(plain_text, paxos.boxes[1].lines)] == ["l2: Decided commit"]
+
+
+def test_an_undeclared_reply_is_not_repeated_beside_a_newer_request(tmp_path):
+    (tmp_path / "ping.py").write_text(UNDECLARED)
+    lanes = "".join(f'[[lane]]\nname = "{name}"\nprotocol = "./ping.py"\n' for name in "XY")
+    steps = '[[step]]\ndo = ["cut {a,b} | {c}", "ask a Get to=b", "deliver *", "deliver *"]\n'
+    steps += '[[step]]\ndo = ["ask a Get to=c", "ask c Get to=c", "deliver *", "deliver *"]\n'
+    (tmp_path / "t.toml").write_text(f'title = "T"\n{lanes}{steps}')
+    lanes, overview = follow(tmp_path / "t.toml")
+    assert "a Got b" in str(lanes.next().views["X"]) and "a: Got b" in " ".join(read(overview))
+    assert "Got b" not in str(lanes.next().views["X"])
+    assert "Got b" not in " ".join(read(overview)) and "c: Got c" in " ".join(read(overview))

@@ -41,6 +41,7 @@ from playground.teaching.compare.overview.operations import (
     describe_stale_read,
 )
 from playground.teaching.compare.overview.standing import LaneStanding, Snapshot
+from playground.teaching.compare.summaries import is_outdated
 from playground.text.styled_text import Cell, Line, line
 from playground.values import naturally
 from playground.views.event_text import event_text
@@ -248,8 +249,9 @@ def _list_outputs(lane: LaneStanding, phase_start: int, recent_after: int) -> It
     outputs = _collect_outputs(run, phase_start)
     # A node that is down is left out, unless its output may be part of a violation.
     ignored = () if lane.summary.alarms else world.down
-    pids = [pid for pid in world.rules.pids if pid in outputs and pid not in ignored]
     last_outputs = run.state.told
+    outdated = {pid for pid in last_outputs if is_outdated(pid, run.state)}
+    pids = [pid for pid in world.rules.pids if pid in outputs and pid not in {*ignored, *outdated}]
     if any(last_outputs[pid].step > recent_after for pid in pids if pid in last_outputs):
         by_text = group_by(lambda pid: _join_outputs(outputs[pid], run.track.hues), pids)
         for text, group in by_text.items():
