@@ -216,6 +216,7 @@ def _print_phases(rows: list[ComparisonRow]) -> None:
             cells = [f"{ANSWERS[s.available]}, {ANSWERS[s.consistent]}" for _, s in past]
             agreed = ANSWERS[rows[-1].views[name].partition_status.agreed]
             tables.setdefault(labels, []).append([name, *cells, agreed])
+    agree = "reads agree?" if terminal_width() else "last reads agree?"  # to fit 80 columns
     for labels, lanes in tables.items():
         print()
-        print_table(["Available, consistent?", *labels, "last reads agree?"], lanes)
+        print_table(["Available, consistent?", *labels, agree], lanes)

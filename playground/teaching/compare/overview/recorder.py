@@ -8,7 +8,7 @@ forget standings. Each one adds the new steps to a copy of the earlier tracks.
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from playground.catalog.comparison import ComparisonStep, Lane
@@ -106,9 +106,8 @@ def take_standing(
     for index, lane in enumerate(lanes.lanes):
         earlier = previous.lanes[index] if previous else None
         now = _follow_lane(lanes, lane, hues, earlier, count, step)
-        expects_stuck = any(word in step.expect.get(lane.name, {}).values() for word in STUCK)
-        was_stuck = earlier is not None and earlier.shows_goals and earlier.is_stuck
-        taken.append(now._replace(shows_goals=is_about_goals or expects_stuck or was_stuck))
+        shows_goals = is_about_goals or _follows_stuck_goal(earlier, step.expect.get(lane.name, {}))
+        taken.append(now._replace(shows_goals=shows_goals))
     if any(lane.has_clients_news for lane in taken):
         taken = [lane._replace(since=lane.run.start.step) for lane in taken]
     checked = _list_checked(lanes, step)
@@ -173,6 +172,12 @@ def _names_keys(lanes: SideBySide, lane: Lane) -> bool:
 
 def _summarize(lanes: SideBySide, lane: Lane, count: int) -> LaneSummary:
     return lanes.rows[count - 1].views[lane.name] if count else summarize(lanes.sessions[lane.name])
+
+
+def _follows_stuck_goal(earlier: LaneStanding | None, expected: Mapping[str, object]) -> bool:
+    """Check whether a step expects a stuck goal of a lane, or the step before has shown one."""
+    was_stuck = earlier is not None and earlier.shows_goals and earlier.is_stuck
+    return was_stuck or any(word in expected.values() for word in STUCK)
 
 
 def _mentions_stuck(step: ComparisonStep) -> bool:
