@@ -57,7 +57,7 @@ async def test_hints_name_the_remapped_keys() -> None:
     async with starting(Playground(opened=OpenSession.open(DUEL, 0), config=config)) as d:
         for words in (
             "N starts the script.",
-            "N continues it",
+            "script: press N",
             "J crash",
         ):
             assert words in d.text()

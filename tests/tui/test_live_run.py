@@ -19,7 +19,7 @@ async def test_running_a_challenge_that_has_not_begun_points_to_its_script():
     async with playing("one_forged_yes") as d:
         await d.press("r")
         await d.until(d.notices)
-        assert "“space” continues it" in d.notices()
+        assert "script: press “space”" in d.notices()
         await d.press("space")
         assert d.step == 2
 

@@ -304,7 +304,7 @@ class OpenSession:
     def why_idle(self) -> str:
         """Describe what the nodes are waiting for, and which key lets the run continue."""
         if self.waits_for_script:
-            return f"the nodes are waiting for the script: `{key_of('next')}` continues it"
+            return f"the nodes are waiting for the script: press `{key_of('next')}`"
         state = self.session.state
         properties = self.session.properties
         return why_idle(state, properties, _find_remedy_key)
