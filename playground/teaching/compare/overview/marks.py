@@ -39,7 +39,7 @@ def list_marks(
         yield from _name_stuck_goal(failures)
     elif not asking:
         if lane.is_split:
-            yield from map(_state_verdict, lane.unreached_goals[:1])
+            yield from (_state_verdict(row, row.tag) for row in lane.unreached_goals[:1])
         yield from _name_contrast(standing, lane)
     yield from _describe_network(lane, answers)
     if not asking:
@@ -74,11 +74,11 @@ def _name_stuck_goal(failures: Sequence[PropertyRow]) -> Iterator[Line]:
     """Yield the first goal that is stuck, unless a violation outweighs it."""
     first = failures[0]
     if first.word != "violated":
-        yield _state_verdict(first)
+        yield _state_verdict(first, "bad")
 
 
-def _state_verdict(row: PropertyRow) -> Line:
-    return line((f"{row.sign} {row.verdict.format_claim()}", "bad" if row.has_failed else "warn"))
+def _state_verdict(row: PropertyRow, tag: str) -> Line:
+    return line((f"{row.sign} {row.verdict.format_claim()}", tag))
 
 
 def _judge_availability(

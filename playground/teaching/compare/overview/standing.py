@@ -14,7 +14,7 @@ from functools import cached_property
 from typing import NamedTuple
 
 from playground.core import Fire, World
-from playground.protocol import Pid
+from playground.protocol import Input, Pid
 from playground.protocol.consistency.history import History, Operation
 from playground.protocol.services import Executed
 from playground.session.branch import Branch
@@ -136,7 +136,14 @@ class LaneStanding(NamedTuple):
 
     @property
     def unreached_goals(self) -> list[PropertyRow]:
-        """The goals that the protocol promises and the run has not reached, stuck ones first."""
+        """The goals that the protocol promises and the run has not reached, stuck ones first.
+
+        A lane that has yet to get its first request waits for none.
+        """
+        state = self.run.state
+        handled = (event for node in state.world.nodes.values() for event in node.handlers)
+        if not state.requests and any(issubclass(event, Input) for event in handled):
+            return []
         rows = (row for row in self.summary.goal_rows if row.word != "reached" and not row.optional)
         return sorted(rows, key=lambda row: not row.has_failed)
 
