@@ -130,4 +130,4 @@ class HistoryPrinter:
             *aftermath.list_violations(logged),
         ):
             margin = line(" " * INDENT, *heading)
-            self._out.print_facts(margin, facts, min(line_width(margin), self._columns // 4))
+            self._out.print_facts(margin, facts, min(line_width(margin), self._columns // 3))

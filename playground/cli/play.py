@@ -160,18 +160,6 @@ def scenario_json(name: str, until: Until | None = None, seed: int | None = None
     return report(name, playback, compared) | session.mask.report() | report_given(session.given)
 
 
-def print_playback(
-    playback: Playback,
-    speed: float | None = None,
-    until: Until | None = None,
-    verbose: bool = False,
-) -> int:
-    """Print a scenario's playback as text and return the exit status. Raises BadInput."""
-    from playground.cli.play_text import PlaybackPrinter
-
-    return PlaybackPrinter(playback, speed, verbose).play(until)
-
-
 def open_playback(name: str, seed: int | None = None) -> Playback:
     """Load and validate a scenario. Raises BadInput, with the location or the closest name."""
     from playground.catalog.scenario import load

@@ -11,7 +11,7 @@ import pytest
 from playground.catalog import scenarios
 from playground.catalog.scenario import dump, parse
 from playground.catalog.scenario import load as load_scenario
-from playground.cli.play import print_playback
+from playground.cli.play_text import PlaybackPrinter
 from playground.session.playback.playback import Playback
 from playground.session.playback.save import as_scenario
 from tests import lessons
@@ -36,7 +36,7 @@ def test_a_scenario_meets_its_expectations_follows_the_rules_and_prints_plain_te
     one = lessons.MeasuredPlayback(load_scenario(scenarios.find(name)))
     assert one.scenario.lesson
 
-    status = print_playback(one, verbose=True)
+    status = PlaybackPrinter(one, None, verbose=True).play(None)
     told = capsys.readouterr().out
     assert status == 0, told[-500:]
     assert re.search(r"\nAll \d+ expectations are met\.\n$", told), (
