@@ -294,11 +294,15 @@ class Board(Tiles):
                 self._table.show(draw_lane_table(self._side_by_side, self.chosen, columns, asking))
             self._owners = [None, *range(len(self.lanes))]
             self._place_stages(columns, rows, limit, wave, asking, self.table_rows)
-        elif wave or self.alone:  # only a stage shows messages
+        elif wave or self.alone or not self._has_nodes(asking):  # only a stage shows messages
             self._owners = ()
             self._place_stages(columns, rows, limit, wave, asking, table_rows=0)
         else:
             self._place_sides(columns, rows, limit, asking)
+
+    def _has_nodes(self, asking: bool) -> bool:
+        """Check whether the sides show any node. Before a cut, they may have nothing to say."""
+        return any(box.chips for row in self._overview.describe_lanes(asking) for box in row.boxes)
 
     def _place_sides(self, columns: int, rows: int, limit: int, asking: bool) -> None:
         """Draw the sides of all lanes, and below them the selected lane's stage if it fits."""

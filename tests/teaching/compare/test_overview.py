@@ -220,10 +220,44 @@ def test_an_open_question_hides_the_reply_that_answers_it(tmp_path):
 def test_two_phase_commit_says_that_it_waits():
     lanes, overview = follow(comparisons.find("commit_in_partition"))
     [*lanes.play()]
-    two_phases, _, paxos = overview.describe_lanes(False)
+    two_phases, three_phases, paxos = overview.describe_lanes(False)
     assert "… Open: Termination not reached yet" in map(plain_text, two_phases.marks)
     assert [*map(plain_text, two_phases.boxes[1].lines)] == ["p2,p3: decision → waits"]
+    assert not three_phases.boxes[1].lines  # p2's decision is on its way to p3
     assert [*map(plain_text, paxos.boxes[1].lines)] == ["l2: Decided commit"]
+
+
+def follow_registers(tmp_path, *commands):
+    lane = '[[lane]]\nname = "{}"\nprotocol = "registers/abd_mwmr"\nsetup = {{ writers = 2 }}\n'
+    steps = f"[[step]]\ndo = {list(commands)}\n"
+    (tmp_path / "t.toml").write_text(f'title = "T"\n{lane.format("X")}{lane.format("Y")}{steps}')
+    lanes, overview = follow(tmp_path / "t.toml")
+    lanes.next()
+    return overview
+
+
+def test_a_request_whose_reply_is_on_its_way_does_not_wait(tmp_path):
+    writes = "ask w1 Write value=A", "ask w2 Write value=B"
+    overview = follow_registers(tmp_path, "cut {S1,w1} | {S2,S3,w2}", *writes)
+    minority, majority, *_ = overview.describe_lanes(False)[0].boxes
+    assert [*map(plain_text, minority.lines)] == ["w1: write A → waits"]
+    assert [*map(plain_text, majority.lines)] == ["w2: write B → …"]
+
+
+def test_a_short_box_keeps_its_newest_answers(tmp_path):
+    writes = [each for value in "ABCD" for each in (f"ask w1 Write value={value}", "finish")]
+    rows = follow_registers(tmp_path, *writes).describe_lanes(False)
+    drawn = " ".join(map(plain_text, draw_overview(rows, Look(80, most=7)).lines))
+    assert re.findall(r"(… )?w1: write (\w)", drawn) == [("… ", "C"), ("", "D")] * 2
+
+
+@pytest.mark.parametrize("columns", [40, 80, 100])
+def test_a_lanes_verdicts_stay_with_its_name(columns):
+    lanes, overview = follow(comparisons.find("commit_in_partition"))
+    [*lanes.play()]
+    lines = draw_overview(overview.describe_lanes(False), Look(columns)).lines
+    beyond_walls = [part for each in lines for part in re.split("[╫║]", plain_text(each))[1:]]
+    assert beyond_walls and not re.search("[✓✗⊘]|Open|down", " ".join(beyond_walls))
 
 
 def test_an_undeclared_reply_is_not_repeated_beside_a_newer_request(tmp_path):

@@ -54,11 +54,14 @@ from playground.views.requests import is_refused
 MAX_OUTPUTS = 5
 """The most outputs of a node in one line, which is enough to show an order of delivery."""
 
+WAITS: Cell = "waits", "warn"
+UNDER_WAY: Cell = "…", "dim"
+
 
 class Answer(NamedTuple):
     """A request with its outcome, or the outputs of some nodes.
 
-    waits     the request has no reply yet
+    waits     its reply is held up (see `_is_held_up`)
     is_stale  it is a read whose result is out of date
     """
 
@@ -113,8 +116,9 @@ def _list_operations(lane: LaneStanding, since: int, asking: bool) -> Iterator[A
     has_keys = bool(lane.whole.store and lane.whole.store.has_keys)
     for op in sorted(history, key=_get_response_time):
         is_initial_value = op.process is None  # `build_history` adds it as a write of no client
+        waits = op in waiting and _is_held_up(waiting[op], lane, asking)
         if op in waiting:
-            outcome = [_describe_wait(lane, asking)]
+            outcome = [WAITS if waits else UNDER_WAY]
         elif op in earlier or is_initial_value:
             continue
         elif op in stale:
@@ -122,18 +126,19 @@ def _list_operations(lane: LaneStanding, since: int, asking: bool) -> Iterator[A
         else:
             outcome = describe_result(op, history, was_held_up=op.invoked in held_up)
         cells = line(describe_call(op, has_keys), " → ", *outcome)
-        yield Answer([str(op.process)], cells, waits=op in waiting, is_stale=op in stale)
+        yield Answer([str(op.process)], cells, waits=waits, is_stale=op in stale)
 
 
 def _get_response_time(op: Operation) -> float:
     return inf if op.responded is None else op.responded
 
 
-def _find_waiting(run: Snapshot, history: History) -> set[Operation]:
-    """Return the last operation of each client that waits for its reply."""
-    clients = {request.pid for request in run.state.requests if _waits(request, run)}
-    latest = {op.process: op for op in history}
-    return {op for op in latest.values() if op.responded is None and op.process in clients}
+def _find_waiting(run: Snapshot, history: History) -> dict[Operation, ClientRequest]:
+    """Return the last operation of each client that has no reply yet, with its request."""
+    requests = {each.pid: each for each in run.state.requests if _waits(each, run)}
+    latest = {str(op.process): op for op in history}
+    pending = (pid for pid, op in latest.items() if op.responded is None and pid in requests)
+    return {latest[pid]: requests[pid] for pid in pending}
 
 
 def _select_single_valued(stale: set[Operation], history: History) -> set[Operation]:
@@ -172,13 +177,17 @@ def _merge_equal_nodes(requests: Sequence[Answer]) -> Sequence[Answer]:
     return [each._replace(pids=pids) for pids in groups.values() for each in by_node[pids[0]]]
 
 
-def _describe_wait(lane: LaneStanding, asking: bool) -> Cell:
-    """Return "waits" if a reply is held up, and "…" if it may just be on its way.
+def _is_held_up(request: ClientRequest, lane: LaneStanding, asking: bool) -> bool:
+    """Check whether a lane is split or stuck, and no reply to a pending request is on its way.
 
-    That a lane without a partition is stuck could answer a question, and is hidden while `asking`.
+    While `asking`, that could be the answer, unless the step before has shown it in a partition.
     """
-    is_held_up = lane.is_split or (lane.is_stuck and not asking)
-    return ("waits", "warn") if is_held_up else ("…", "dim")
+    if asking and not (lane.is_split and request.step <= lane.run.start.step):
+        return False
+    if not (lane.is_split or lane.is_stuck):
+        return False
+    end = lane.whole.let_arrive(lane.run.state)
+    return any(each.step == request.step and each.pending for each in end.requests)
 
 
 def _is_current(request: ClientRequest, run: Snapshot, since: int) -> bool:
@@ -228,7 +237,8 @@ def _describe_request(request: ClientRequest, lane: LaneStanding, asking: bool) 
         outcome = (event_text(reply), "bad" if is_refused(reply) else "good")
         return Answer([request.pid], line(asked, " → ", outcome))
     if _waits(request, lane.run):
-        return Answer([request.pid], line(asked, " → ", _describe_wait(lane, asking)), waits=True)
+        waits = _is_held_up(request, lane, asking)
+        return Answer([request.pid], line(asked, " → ", WAITS if waits else UNDER_WAY), waits=waits)
     # `ignored` is the world in which the request changed nothing, or None if it had an effect.
     if request.ignored is not None and expects_reply(request.input):
         return Answer([request.pid], line(asked, " → ", ("ignored", "warn")))
@@ -261,7 +271,7 @@ def _list_outputs(lane: LaneStanding, phase_start: int, recent_after: int) -> It
 def _list_undecided(lane: LaneStanding, asking: bool) -> Iterator[Answer]:
     """Yield the running nodes that lack a final decision, which others of their role have made.
 
-    They wait if there is a partition, and a goal is not reached.
+    They wait if there is a partition, a goal is not reached, and no decision is on its way to them.
     """
     if not (lane.is_split and lane.unreached_goals) or asking:
         return
@@ -270,8 +280,9 @@ def _list_undecided(lane: LaneStanding, asking: bool) -> Iterator[Answer]:
     rules = {pid: reply_rule(each.output) for pid, each in state.decisions.items()}
     roles = {type(world.nodes[pid]) for pid, rule in rules.items() if rule and rule.final}
     running = (pid for pid in world.rules.pids if pid not in {*world.down, *world.corrupt})
-    if pids := [pid for pid in running if type(world.nodes[pid]) in roles and pid not in rules]:
-        yield Answer(pids, line("decision → ", ("waits", "warn")), is_request=False, waits=True)
+    deciders = (pid for pid in running if type(world.nodes[pid]) in roles)
+    if pids := [pid for pid in deciders if pid not in lane.whole.let_arrive(state).decisions]:
+        yield Answer(pids, line("decision → ", WAITS), is_request=False, waits=True)
 
 
 def _collect_outputs(run: Snapshot, first: int) -> dict[Pid, list[Event]]:

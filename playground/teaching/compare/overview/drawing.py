@@ -13,6 +13,7 @@ in place from step to step.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from functools import partial
 from itertools import groupby, pairwise, zip_longest
 from typing import NamedTuple
 
@@ -37,7 +38,6 @@ MAX_LEFT_SHARE = 0.58
 LETTER_COLUMNS = 5
 """The width of a server's value in large letters, with the space after it."""
 
-MIN_NAME_COLUMNS = 12
 MIN_LANE_ROWS = 2
 
 
@@ -144,16 +144,18 @@ def _draw_lane(
     """Return a lane in `height` rows, or in as many as it needs."""
     walls = [number > 0 and not box.is_between for number, box in enumerate(row.boxes)]
     rule, *more_marks = _draw_heading(row, edges, walls, look)
-    boxes = [
-        _draw_box(box, right - left, indents.get(left, 0), look)
-        for box, (left, right) in zip(row.boxes, pairwise(edges), strict=True)
+    places = zip(row.boxes, pairwise(edges), strict=True)
+    painters = [
+        (box, partial(_draw_box, columns=right - left, indent=indents.get(left, 0), look=look))
+        for box, (left, right) in places
     ]
+    boxes = [draw(box) for box, draw in painters]
     if height is not None:
         spare = height - 1 - max(map(len, boxes))
         least = 1 if height > MIN_LANE_ROWS else 0  # a verdict matters more than an old answer
         more_marks = more_marks[: max(spare, least)]
         rows = height - 1 - len(more_marks)
-        boxes = [_fit_box(box, rows) for box in boxes]
+        boxes = [_fit_box(box, draw, rows) for box, draw in painters]
     sides = (_join_boxes(parts, edges, walls) for parts in zip_longest(*boxes, fillvalue=()))
     return [rule, *more_marks, *sides]
 
@@ -168,39 +170,41 @@ def _draw_heading(
 ) -> list[Line]:
     """Return the rule, and further rows for the marks that it has no room for.
 
-    Each mark takes the first place on the rule in which it touches no wall. A long name gives way
-    to a short verdict, which beyond the wall would seem to be that of another side.
+    Marks are about the whole lane, so they stay with its name: beyond a wall, one would seem to be
+    about that side.
     """
-    rooms = [right - left - MARGIN - 1 for left, right in pairwise(edges)]
-    rooms[0] += MARGIN  # the name has its own
-    is_short = bool(row.marks) and line_width(row.marks[0]) <= width(INCONSISTENT)
-    kept = GAP + line_width(row.marks[0]) if is_short else 0
-    name = elide_line(_draw_name(row, look.chosen), max(rooms[0] - kept, MIN_NAME_COLUMNS))
-    parts: list[Line] = [name, *[line()] * (len(rooms) - 1)]
-    rest: Line = ()
+    room = edges[1] - 1
+    heading = elide_line(_draw_name(row, look.chosen), room)
+    below: list[Line] = []
     for mark in row.marks:
-        longer = [_append(part, mark) for part in parts]
-        fitting = [n for n, part in enumerate(longer) if line_width(part) <= rooms[n]]
-        if fitting:
-            parts[fitting[0]] = longer[fitting[0]]
+        if line_width(_append(heading, mark)) <= room:
+            heading = _append(heading, mark)
+        elif below and MARGIN + line_width(_append(below[-1], mark)) <= room:
+            below[-1] = _append(below[-1], mark)
         else:
-            rest = _append(rest, mark)
-    blanks = [line()] * (len(rooms) - 1)
-    below = wrap(rest, max(rooms[0] - MARGIN, 1)) if rest else []
+            below += _wrap_mark(mark, max(room - MARGIN, 1))
+    blanks = [line()] * (len(walls) - 1)
     more = (_join_boxes([each, *blanks], edges, walls) for each in below)
-    return [_draw_rule(parts, edges, walls), *more]
+    return [_draw_rule(heading, edges, walls), *more]
+
+
+def _wrap_mark(mark: Line, columns: int) -> list[Line]:
+    """Give a mark at most two rows, so that a long refusal does not displace the nodes."""
+    rows = wrap(mark, columns)
+    if len(rows) <= 2:
+        return rows
+    return [rows[0], elide_line(line(*rows[1], " ", *rows[2]), columns)]
 
 
 def _append(cells: Line, mark: Line) -> Line:
     return line(*cells, " " * GAP if cells else "", *mark)
 
 
-def _draw_rule(parts: Sequence[Line], edges: Sequence[int], walls: Sequence[bool]) -> Line:
-    cells: Line = ()
-    for part, end, has_wall in zip(parts, edges[1:], walls, strict=True):
-        if cells:
-            cells += line(("╫", "bad") if has_wall else ("─", "wire"), " " if part else "")
-        cells += line(*part, " " if part else "")
+def _draw_rule(heading: Line, edges: Sequence[int], walls: Sequence[bool]) -> Line:
+    cells = line(*heading, " ")
+    for end, has_wall in zip(edges[1:], walls, strict=True):
+        if has_wall:
+            cells += line(("╫", "bad"))
         cells += line(("─" * (end - line_width(cells)), "wire"))
     return cells
 
@@ -229,8 +233,14 @@ def _draw_box(box: SideBox, columns: int, indent: int, look: Look) -> list[Line]
     return [*label, *filter(None, nodes), *answers]
 
 
-def _fit_box(lines: Sequence[Line], rows: int) -> list[Line]:
-    """Fill exactly `rows` rows. The first line has the nodes, and the last ones are the newest."""
+def _fit_box(box: SideBox, draw: Callable[[SideBox], list[Line]], rows: int) -> list[Line]:
+    """Fill exactly `rows` rows. The oldest answers give way first, and then the later nodes."""
+    lines = draw(box)
+    for omitted in range(1, len(box.lines)):
+        if len(lines) <= rows:
+            break
+        oldest, *newer = box.lines[omitted:]
+        lines = draw(box._replace(lines=[line(("… ", "dim"), *oldest), *newer]))
     if len(lines) <= rows:
         return [*lines, *[line()] * (rows - len(lines))]
     if rows <= 1:

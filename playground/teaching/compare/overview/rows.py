@@ -101,7 +101,9 @@ def _fill_box(
 ) -> SideBox:
     """Return the box of some nodes. Where no client has news, it counts the messages instead."""
     own = [*_select_answers(standing, lane, pids, answers)]
-    lines = [_word_answer(each, standing.is_anonymous) for each in own]
+    # A side, or a value that all clients share, says more than a client's name.
+    is_anonymous = standing.is_anonymous and (lane.is_split or lane.whole.store is not None)
+    lines = [_word_answer(each, is_anonymous) for each in own]
     if not (standing.has_partition or lane.has_clients_news):
         lines += _describe_traffic(lane)
     chips = [*list_chips(standing, lane, pids)]

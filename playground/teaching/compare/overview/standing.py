@@ -9,17 +9,20 @@ step. A *phase* is a part of a run in which the sides of the network stay the sa
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import NamedTuple
 
-from playground.core import Fire, World
+from playground.core import CannotStep, Fire, World
 from playground.protocol import Input, Pid
 from playground.protocol.consistency.history import History, Operation
 from playground.protocol.services import Executed
 from playground.session.branch import Branch
+from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
 from playground.session.state import State
+from playground.session.transitions import MessageAction, advance
 from playground.teaching.compare.overview.store import Store
 from playground.teaching.compare.overview.track import Track
 from playground.teaching.compare.partition_status import (
@@ -32,6 +35,9 @@ from playground.text.verdict import STUCK
 from playground.views.node_view import NodeView, node_view
 from playground.views.partitions import partition_of
 from playground.views.property_rows import PropertyRow
+
+MAX_ARRIVALS = 200
+"""The most messages that are tried to see whether an answer is on its way."""
 
 
 class Snapshot(NamedTuple):
@@ -64,6 +70,7 @@ class LaneRun:
     names_keys: bool
     _histories: dict[int, History] = field(default_factory=dict)
     _stale: dict[int, set[Operation]] = field(default_factory=dict)
+    _arrived: dict[int, State] = field(default_factory=dict)
     _views: dict[tuple[Pid, int, int], NodeView] = field(default_factory=dict)
 
     @cached_property
@@ -88,6 +95,19 @@ class LaneRun:
             self._stale[id(state)] = find_stale_reads(self.read_history(state))
         return self._stale[id(state)]
 
+    def let_arrive(self, state: State) -> State:
+        """Return the state once all that is on its way has arrived, with the replies to it.
+
+        No timer fires. A crashed node's messages stay in flight, since they may never arrive.
+        """
+        if id(state) not in self._arrived:
+            end = state
+            with suppress(CannotStep):  # it is reported if the real run gets there
+                while end.step - state.step < MAX_ARRIVALS and (action := _find_arrival(end)):
+                    end = advance(end, action, self.session.monitor).state
+            self._arrived[id(state)] = end
+        return self._arrived[id(state)]
+
     def view(self, pid: Pid, before: State, state: State) -> NodeView:
         key = pid, id(before), id(state)
         if key not in self._views:
@@ -101,6 +121,14 @@ class LaneRun:
         while step > first and partition_of(self.worlds[step - first - 1]).sides == sides:
             step -= 1
         return step
+
+
+def _find_arrival(state: State) -> MessageAction | None:
+    for flight in state.in_flight():
+        is_sure = flight.envelope.src not in state.world.down
+        if is_sure and why_not_deliverable(state, flight) is None:
+            return MessageAction("deliver", flight.key)
+    return None
 
 
 class LaneStanding(NamedTuple):
