@@ -16,6 +16,7 @@ from playground.teaching.compare.overview.rows import describe_lane
 from playground.teaching.slides.lane_frames import record_comparison
 from playground.text.ascii import to_ascii
 from playground.text.styled_text import plain_text, width
+from playground.tui.widgets.large import draw_large
 from playground.views.event_text import event_text
 from playground.views.hues import Hues
 
@@ -249,6 +250,18 @@ def test_a_short_box_keeps_its_newest_answers(tmp_path):
     rows = follow_registers(tmp_path, *writes).describe_lanes(False)
     drawn = " ".join(map(plain_text, draw_overview(rows, Look(80, most=7)).lines))
     assert re.findall(r"(… )?w1: write (\w)", drawn) == [("… ", "C"), ("", "D")] * 2
+
+
+def test_a_lane_that_is_too_low_for_large_letters_gets_normal_ones():
+    lanes, overview = follow(comparisons.find("cap_tour"))
+    [*lanes.play()]
+
+    def draw(most):
+        look = Look(100, pitch=5, most=most, enlarge=draw_large)
+        return " ".join(map(plain_text, draw_overview(overview.describe_lanes(False), look).lines))
+
+    assert "(B leader)" not in draw(21)
+    assert "(B leader)" in draw(20) and "(C)" not in draw(20)
 
 
 @pytest.mark.parametrize("columns", [40, 80, 100])

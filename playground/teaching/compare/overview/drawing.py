@@ -13,7 +13,6 @@ in place from step to step.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from functools import partial
 from itertools import groupby, pairwise, zip_longest
 from typing import NamedTuple
 
@@ -144,18 +143,20 @@ def _draw_lane(
     """Return a lane in `height` rows, or in as many as it needs."""
     walls = [number > 0 and not box.is_between for number, box in enumerate(row.boxes)]
     rule, *more_marks = _draw_heading(row, edges, walls, look)
-    places = zip(row.boxes, pairwise(edges), strict=True)
-    painters = [
-        (box, partial(_draw_box, columns=right - left, indent=indents.get(left, 0), look=look))
-        for box, (left, right) in places
+    boxes = [
+        _draw_box(box, right - left, indents.get(left, 0), look)
+        for box, (left, right) in zip(row.boxes, pairwise(edges), strict=True)
     ]
-    boxes = [draw(box) for box, draw in painters]
     if height is not None:
         spare = height - 1 - max(map(len, boxes))
         least = 1 if height > MIN_LANE_ROWS else 0  # a verdict matters more than an old answer
         more_marks = more_marks[: max(spare, least)]
         rows = height - 1 - len(more_marks)
-        boxes = [_fit_box(box, draw, rows) for box, draw in painters]
+        short = look._replace(pitch=min(look.pitch, rows + 1))  # large letters cannot be cut
+        boxes = [
+            _fit_box(box, right - left, indents.get(left, 0), short, rows)
+            for box, (left, right) in zip(row.boxes, pairwise(edges), strict=True)
+        ]
     sides = (_join_boxes(parts, edges, walls) for parts in zip_longest(*boxes, fillvalue=()))
     return [rule, *more_marks, *sides]
 
@@ -233,14 +234,15 @@ def _draw_box(box: SideBox, columns: int, indent: int, look: Look) -> list[Line]
     return [*label, *filter(None, nodes), *answers]
 
 
-def _fit_box(box: SideBox, draw: Callable[[SideBox], list[Line]], rows: int) -> list[Line]:
+def _fit_box(box: SideBox, columns: int, indent: int, look: Look, rows: int) -> list[Line]:
     """Fill exactly `rows` rows. The oldest answers give way first, and then the later nodes."""
-    lines = draw(box)
+    lines = _draw_box(box, columns, indent, look)
     for omitted in range(1, len(box.lines)):
         if len(lines) <= rows:
             break
         oldest, *newer = box.lines[omitted:]
-        lines = draw(box._replace(lines=[line(("… ", "dim"), *oldest), *newer]))
+        shorter = box._replace(lines=[line(("… ", "dim"), *oldest), *newer])
+        lines = _draw_box(shorter, columns, indent, look)
     if len(lines) <= rows:
         return [*lines, *[line()] * (rows - len(lines))]
     if rows <= 1:
