@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from playground.catalog import courses
+from playground.catalog import courses, scenarios
 from playground.session.journal import journal
 from playground.session.journal.last_session import folder
 from playground.teaching.lecture import place as lecture_place
@@ -227,9 +227,12 @@ async def test_in_a_course_back_leads_from_the_first_step_to_the_part_before() -
 
 
 @on_screen
-async def test_the_answer_shows_the_step_that_proves_it() -> None:
+async def test_the_answer_shows_the_step_that_proves_it(tmp_path: Path) -> None:
+    duel = scenarios.find("px_duel").read_text(encoding="utf-8")
+    with_old_proof = tmp_path / "duel.toml"
+    with_old_proof.write_text(duel.replace("a3>p2 n=(3,p2)", "a3>p2 n=(1,p2)"), encoding="utf-8")
     for keys in (["L"], []):
-        async with playing(size=(120, 40), until=8) as d:
+        async with playing(str(with_old_proof), size=(120, 40), until=8) as d:
             await d.press(*keys)
             diagram = d.app.screen.query_one(SpaceTime)
             there = diagram.step
