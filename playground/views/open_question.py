@@ -8,12 +8,14 @@ violation. From that the student reasons. It holds back what the playground has 
     previews  the effect of the selected event, and the valence
 
 Each is hidden at every question, since hiding it only where it matters would itself be a hint.
+But a livelock that the lesson has already shown stays. Unlike a block, it names no way out.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 
+from playground.catalog.scenario import ScenarioStep
 from playground.protocol.pictures import Drawing, Table, Timeline
 from playground.text.styled_text import line
 from playground.values import replace
@@ -23,9 +25,15 @@ from playground.views.property_rows import PropertyRow
 HIDDEN_EFFECT_LINE = line(("Its effect is shown once the question is answered.", "dim"))
 
 
-def hide_goals(rows: Iterable[PropertyRow]) -> list[PropertyRow]:
-    """Return the verdicts without those on goals, unless the goal has been violated."""
-    return [row for row in rows if not row.goal or row.word == "violated"]
+def hide_goals(
+    rows: Iterable[PropertyRow], earlier: Iterable[ScenarioStep] = ()
+) -> list[PropertyRow]:
+    """Return the verdicts without those on goals. A violation stays, and so does a livelock if one
+    of the `earlier` steps of the lesson has expected one.
+    """
+    is_taught = any("livelock" in step.expect.values() for step in earlier)
+    shown = ("violated", "livelock") if is_taught else ("violated",)
+    return [row for row in rows if not row.goal or row.word in shown]
 
 
 def hide_conclusions(drawing: Drawing) -> Drawing:

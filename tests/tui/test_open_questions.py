@@ -16,8 +16,9 @@ from playground.tui.app import Playground, open_comparison
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
 from playground.views.event_text import event_text
-from playground.views.open_question import hide_conclusions
+from playground.views.open_question import hide_conclusions, hide_goals
 from playground.views.pictures import draw_state, stack_pictures
+from playground.views.progress import judge_rows
 from tests.lessons import files, script_of, semester
 from tests.tui.driver import on_screen, playing, starting
 
@@ -96,6 +97,16 @@ async def test_a_value_is_called_chosen_only_once_the_question_about_that_is_ans
         assert "chosen" not in d.pane("picture") and "Reached" not in d.text()
         await d.press("space")
         assert "A ✓" in d.pane("picture") and "chosen" in d.pane("picture")
+
+
+@pytest.mark.parametrize("is_taught", [True, False])
+def test_a_livelock_stays_at_a_question_only_if_an_earlier_step_has_shown_it(is_taught):
+    playback = Playback(scenario.load(files()["px_duel"]))
+    while playback.done < playback.total:
+        playback.skip()
+    earlier = playback.scenario.step[: -1 if is_taught else 8]
+    rows = hide_goals(judge_rows(playback.session), earlier)
+    assert any(row.word == "livelock" for row in rows) == is_taught
 
 
 @on_screen

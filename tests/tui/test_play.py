@@ -298,7 +298,6 @@ async def test_slow_verdicts_appear_automatically() -> None:
     async with playing() as d:
         while d.play.opened.scripted:
             d.play.action_next()
-        await d.press("space")  # answers the last question
         await d.until(lambda: "↻ Livelock while p1 and p2 keep sending Prepare: " in d.text())
 
 

@@ -42,7 +42,6 @@ async def test_a_click_explains_a_term_and_its_example_leaves_the_session_as_it_
 @on_screen
 async def test_the_bars_explain_their_terms() -> None:
     async with playing(until=11) as d:
-        await d.press("space")  # answers the last question
         await d.until(lambda: "Livelock" in d.pane("verdicts"))
         await click_word(d, "Livelock", d.play.query_one("#verdicts"))
         assert "The run misses the goal in a cycle" in d.text()

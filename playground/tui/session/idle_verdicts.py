@@ -41,6 +41,7 @@ class IdleVerdicts:
 
     def __init__(self, screen: Screen[None], opened: OpenSession, show: Callable[[], None]) -> None:
         self._screen = screen
+        self._opened = opened
         self._session = opened.session
         self._show = show
         self._timer = TimerSlot()
@@ -53,7 +54,11 @@ class IdleVerdicts:
     def list_shown(self, asking: bool) -> tuple[list[PropertyRow], list[Cell]]:
         """Return the verdicts and the notes for the bar, which are fewer while `asking`."""
         rows = self.list_rows()
-        return (hide_goals(rows), []) if asking else (rows, list_notes(self._state, self._outlook))
+        if not asking:
+            return rows, list_notes(self._state, self._outlook)
+        script = self._opened.playback
+        earlier = script.scenario.step[: script.done - 1] if script else ()
+        return hide_goals(rows, earlier), []
 
     def list_rows(self) -> list[PropertyRow]:
         """Return the quick verdicts, with each open goal that the outlook finds stuck marked so."""
