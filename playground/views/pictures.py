@@ -108,9 +108,9 @@ def fit_pictures(pictures: Drawings, columns: int, rows: int) -> tuple[list[Line
     figures = [draw_figure(now, then, columns) for now, then in pictures]
     notes = [note_lines(now, columns) for now, _ in pictures]
     parts = [[*figure, *map(FigureRow, note)] for figure, note in zip(figures, notes, strict=True)]
-    omitted = 0
-    while len(parts) > 1 and len(_stack(part[:MIN_SHARED_ROWS] for part in parts)) > rows:
-        omitted += len(parts.pop())
+    count = _count_readable(parts, rows)
+    omitted = sum(map(len, parts[count:]))
+    del parts[count:]
     gaps = len(parts) - 1
     room = rows - gaps
     shortest_first = sorted(range(len(parts)), key=lambda n: len(parts[n]))
@@ -122,6 +122,18 @@ def fit_pictures(pictures: Drawings, columns: int, rows: int) -> tuple[list[Line
         room -= len(parts[n])
     stacked = _stack(part for part in parts if part)
     return [row.cells for row in stacked], omitted
+
+
+def count_kept_pictures(pictures: Drawings, columns: int, rows: int) -> int:
+    """Return how many of the pictures `fit_pictures` shows."""
+    return _count_readable([_render_with_note(now, then, columns) for now, then in pictures], rows)
+
+
+def _count_readable(parts: Sequence[Sequence[FigureRow]], rows: int) -> int:
+    count = len(parts)
+    while count > 1 and len(_stack(part[:MIN_SHARED_ROWS] for part in parts[:count])) > rows:
+        count -= 1
+    return count
 
 
 def _render_within(

@@ -14,6 +14,7 @@ from playground.tui.widgets.lines import FRAME_COLUMNS, Lines
 from playground.views.open_question import hide_conclusions
 from playground.views.pictures import (
     Drawings,
+    count_kept_pictures,
     draw_state,
     fit_pictures,
     split_wide_tables,
@@ -34,8 +35,8 @@ class PicturePane(Lines):
     EDGED: ClassVar[bool] = False
 
     def __init__(self, session: Session) -> None:
-        about = (picture.name.replace("_", " ") for picture in session.protocol.pictures)
-        super().__init__(id="picture", title=" · ".join(about))
+        self._names = [picture.name.replace("_", " ") for picture in session.protocol.pictures]
+        super().__init__(id="picture", title=" · ".join(self._names))
         self._session = session
         self._state: State | None = None
         self._current: list[Drawing] = []  # the pictures of that state, with nothing hidden
@@ -88,7 +89,7 @@ class PicturePane(Lines):
         """Return the width and the height of the whole pictures in a pane of at most `columns`."""
         lines = self._stack(columns - FRAME_COLUMNS)
         height = len(lines) + 1 if lines else 0  # with the header
-        return max([len(self._title), *map(line_width, lines)]), height
+        return max([len(" · ".join(self._names)), *map(line_width, lines)]), height
 
     def _stack(self, columns: int) -> list[Line]:
         """Return the unabridged pictures, drawing them only if those in the cache do not suit."""
@@ -116,6 +117,7 @@ class PicturePane(Lines):
         self._fitted = fitted
         whole = self._stack(self.columns)
         parts = split_wide_tables(pictures, self.columns)
+        shown = len(pictures)
         if self.has_focus:
             lines = stack_pictures(parts, self.columns)
             hint = f"↓ shows all {len(lines)} rows" if len(lines) > self.rows else ""
@@ -123,11 +125,13 @@ class PicturePane(Lines):
             lines = whole
             is_too_tall = len(whole) > self.rows
             if is_too_tall:
-                lines, _ = fit_pictures(self._widen(self.columns), self.columns, self.rows)
+                widened = self._widen(self.columns)
+                lines, _ = fit_pictures(widened, self.columns, self.rows)
+                shown = count_kept_pictures(widened, self.columns, self.rows)
             cut = is_too_tall or len(parts) > len(pictures) or self._is_whole_cut
             hint = f"{self.key} shows all" if cut else ""
         self.show(lines)
-        self.set_title(self._title, hint)
+        self.set_title(" · ".join(self._names[:shown]), hint)
 
     def watch_has_focus(self, has_focus: bool) -> None:
         super().watch_has_focus(has_focus)
