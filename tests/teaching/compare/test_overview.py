@@ -245,6 +245,20 @@ def test_a_request_whose_reply_is_on_its_way_does_not_wait(tmp_path):
     assert [*map(plain_text, majority.lines)] == ["w2: write B → …"]
 
 
+def test_a_request_that_its_clients_timeout_gets_answered_does_not_wait(tmp_path):
+    lane = '[[lane]]\nname = "{}"\nprotocol = "replication/state_machine"\n{}\n'
+    setup = 'setup = { n = 3, clients = 2, object = "register" }'
+    commands = ["cut {p1,c1} | {p2,p3,c2}", "leader p2 p2", "leader p3 p2", "deliver *"]
+    commands += ["ask c1 Call f=read", "ask c2 Call f=read"]  # both ask p1 first
+    lanes = lane.format("X", setup) + lane.format("Y", setup)
+    (tmp_path / "t.toml").write_text(f'title = "T"\n{lanes}[[step]]\ndo = {commands}\n')
+    lanes, overview = follow(tmp_path / "t.toml")
+    lanes.next()
+    minority, majority, *_ = overview.describe_lanes(False)[0].boxes
+    assert [*map(plain_text, minority.lines)] == ["c1: read → waits"]
+    assert [*map(plain_text, majority.lines)] == ["c2: read → …"]
+
+
 def test_a_short_box_keeps_its_newest_answers(tmp_path):
     writes = [each for value in "ABCD" for each in (f"ask w1 Write value={value}", "finish")]
     rows = follow_registers(tmp_path, *writes).describe_lanes(False)

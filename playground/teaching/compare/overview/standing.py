@@ -8,6 +8,7 @@ step. A *phase* is a part of a run in which the sides of the network stay the sa
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -19,7 +20,7 @@ from playground.protocol import Input, Pid
 from playground.protocol.consistency.history import History, Operation
 from playground.protocol.services import Executed
 from playground.session.branch import Branch
-from playground.session.schedule import why_not_deliverable
+from playground.session.schedule import enabled_timers, why_not_deliverable
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import MessageAction, advance
@@ -37,7 +38,7 @@ from playground.views.partitions import partition_of
 from playground.views.property_rows import PropertyRow
 
 MAX_ARRIVALS = 200
-"""The most messages that are tried to see whether an answer is on its way."""
+"""The most events that are tried to see whether an answer is on its way."""
 
 
 class Snapshot(NamedTuple):
@@ -98,12 +99,17 @@ class LaneRun:
     def let_arrive(self, state: State) -> State:
         """Return the state once all that is on its way has arrived, with the replies to it.
 
-        No timer fires. A crashed node's messages stay in flight, since they may never arrive.
+        A client that waits may time out and try other servers, but no other timer fires. A crashed
+        node's messages stay in flight, since they may never arrive.
         """
         if id(state) not in self._arrived:
             end = state
+            timeouts: Counter[Pid] = Counter()
             with suppress(CannotStep):  # it is reported if the real run gets there
-                while end.step - state.step < MAX_ARRIVALS and (action := _find_arrival(end)):
+                while end.step - state.step < MAX_ARRIVALS:
+                    action = _find_arrival(end) or _take_timeout(end, timeouts)
+                    if action is None:
+                        break
                     end = advance(end, action, self.session.monitor).state
             self._arrived[id(state)] = end
         return self._arrived[id(state)]
@@ -128,6 +134,16 @@ def _find_arrival(state: State) -> MessageAction | None:
         is_sure = flight.envelope.src not in state.world.down
         if is_sure and why_not_deliverable(state, flight) is None:
             return MessageAction("deliver", flight.key)
+    return None
+
+
+def _take_timeout(state: State, taken: Counter[Pid]) -> Fire | None:
+    """Choose and count the timeout of a client that waits. It gets one for each other node."""
+    clients = {each.pid for each in state.requests if each.pending}
+    for pid, timer in enabled_timers(state):
+        if pid in clients and taken[pid] < len(state.world.rules.pids) - 1:
+            taken[pid] += 1
+            return Fire(pid, timer)
     return None
 
 
