@@ -32,7 +32,7 @@ from playground.core import Corrupt
 from playground.core.crash_bounds import total_crashes
 from playground.model_checker.caveats import sets_timers
 from playground.model_checker.result import Bound, Progress, Violation
-from playground.portfolio.ladders import list_ladders
+from playground.portfolio.ladders import Ladder, list_ladders
 from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import FIRST_STATES, GROWTH, Turn
 from playground.search.auto_report import AutoAttempt, AutoReport
@@ -97,7 +97,7 @@ class RisingBounds:
         kinds = {session.protocol.property(name).kind for name in options.properties}
         if not kinds and all(p.kind == "eventually" for p in session.properties):
             kinds = {p.kind for p in session.properties}
-        ladders = list_ladders(session.world, options, "eventually" in kinds)
+        ladders = self._list_ladders("eventually" in kinds)
         self.has_only_goals = kinds == {"eventually"}
         if self.has_only_goals:  # a search for dead ends fires timers without limit
             ladders = [ladder for ladder in ladders if ladder.name != "timers"]
@@ -117,6 +117,13 @@ class RisingBounds:
         self.violation: SearchOutcome | None = None
         self.stopped: Bound | None = None
         self.excused: dict[str, Violation] = {}
+
+    def _list_ladders(self, goals: bool) -> list[Ladder]:
+        return list_ladders(self.session.world, self.options, goals)
+
+    def _find(self, options: SearchOptions) -> SearchOutcome:
+        """Run one search. A subclass may look for something other than violations."""
+        return find_violation(self.session, options, self.progress, self.watch.elapsed)
 
     @property
     def is_final(self) -> bool:
@@ -211,7 +218,7 @@ class RisingBounds:
             options = replace(options, recoveries=total_crashes(options.crashes) + len(world.down))
         self.searches += 1
         limited = turn.limit_search(options, limit)
-        found = find_violation(self.session, limited, self.progress, self.watch.elapsed)
+        found = self._find(limited)
         self.explored += found.result.states
         return replace(found, options=options)
 

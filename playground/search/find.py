@@ -80,7 +80,7 @@ def find_violation(
         )
     if options.walks and not options.first:
         found = _shrink_traitors(session.world, found)
-    outcome = _build_outcome(session, options, found)
+    outcome = build_outcome(session, options, found)
     behaviour = found.result.behaviour
     if (missed := found.result.violation) and _is_owed_dead_end(outcome, missed):
         outcome = replace(outcome, blame=Blame(bug=True, given=session.world.rules.given))
@@ -135,17 +135,21 @@ def find_path(
     none, the goal is unreachable within the bounds.
     """
     _refuse_programs(session)
-    # A path to the goal is a counterexample to the claim that it never holds.
-    never = Property(
+    never = deny_goal(goal)
+    with _open_driver(session, (never,), options, progress) as driver:
+        found = _search_within_limits(session, driver, lambda d: d.verify((never,), False))
+    return build_outcome(session, options, found)
+
+
+def deny_goal(goal: Property) -> Property:
+    """Return the claim that a goal never holds, to which a path to it is a counterexample."""
+    return Property(
         name=f"never {goal.name}",
         kind="always",
         check=lambda system: not goal(system),
         sees=goal.sees,
         doc=f"{goal.name} is reached",
     )
-    with _open_driver(session, (never,), options, progress) as driver:
-        found = _search_within_limits(session, driver, lambda d: d.verify((never,), False))
-    return _build_outcome(session, options, found)
 
 
 def compute_valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
@@ -247,7 +251,7 @@ def _starting_world(
     It is the current world, with the observations that the properties need, after the actions
     `first`.
     """
-    world = _add_observations(session.world, properties)
+    world = add_observations(session.world, properties)
     node_steps: tuple[NodeStep, ...] = ()
     for action in first:
         done = perform(world, action)
@@ -256,7 +260,7 @@ def _starting_world(
     return world, node_steps
 
 
-def _add_observations(world: World, properties: Iterable[Property]) -> World:
+def add_observations(world: World, properties: Iterable[Property]) -> World:
     """Return the world, set up to record the events that these properties examine.
 
     Records that the world did not keep before start empty.
@@ -277,7 +281,7 @@ def _refuse_for_goals(options: SearchOptions) -> None:
             raise BadInput(f"{name} can't show that a goal is unreachable; leave it out for goals")
 
 
-def _build_outcome(session: Session, options: SearchOptions, found: Finding) -> SearchOutcome:
+def build_outcome(session: Session, options: SearchOptions, found: Finding) -> SearchOutcome:
     """Replay a counterexample in the session to describe it, then return to the current step."""
     result, prefix = found
     if (broken := result.violation) is None:
