@@ -13,7 +13,7 @@ from contextlib import redirect_stdout
 from playground.cli.out import print_text
 from playground.cli.styled_out import StyledPrinter
 from playground.cli.why_text import print_explanation
-from playground.search.folding import Counterexample, ScriptLine
+from playground.search.folding import HURRIED, Counterexample, ScriptLine
 from playground.session.playback.save import script_lines
 from playground.text.english import format_count
 from playground.text.styled_text import Line, line, make_visible
@@ -33,6 +33,9 @@ def print_counterexample(heading: str, found: Counterexample, verbose: bool) -> 
     else:
         print_text("The starting state already shows the violation.")
     print_trace(found, verbose)
+    if found.is_hurried:
+        print_text()
+        print_text(HURRIED, "warn", hang=2)
     if found.explanation and found.explanation.rows(verdict=False):
         print_text()
         print_explanation(found.explanation, verdict=False)

@@ -123,7 +123,7 @@ def command(
     if one is, with 2 on bad input or if a handler raises an exception, and with 3 if a check of a
     program always gave up.
     """
-    from playground.fuzz.campaign import Budget, fuzz
+    from playground.fuzz.campaign import Budget, fuzz, keep_time
     from playground.fuzz.planning import Scope
     from playground.model_checker.result import Bounds
     from playground.search.failing_run import FailingRun
@@ -144,32 +144,42 @@ def command(
     elif arguments:
         raise BadInput(f"only a program takes arguments such as {arguments[0]!r}; add --workload")
 
+    is_time_given = time is not None
     if time is None:
         time = SECONDS_BEFORE_TIMED_RUN if timed_run else DEFAULT_SECONDS
     shared.check_options(time, save, force)
     jobs = _choose_jobs(jobs, cluster)
 
-    try:
-        with shared.progress_line(str) as progress, redirect_stdout(sys.stderr):
-            session, asked, spent = shared.starting_point(
-                target, sets, ask or [], until, auth="", bounds=Bounds(seconds=time)
-            )
-            budget = Budget(max(0.0, time - spent), steps or inf, jobs, cluster)
-            scope = Scope(asks=asked, vary=not ask, properties=tuple(property_ or ()), seed=seed)
-            result = fuzz(session, scope, budget, progress, timed_run)
-    except FailingRun as failing:
-        return shared.print_exception(failing, save, verbose, as_json)
+    with shared.progress_line(str), redirect_stdout(sys.stderr):
+        session, asked, spent = shared.starting_point(
+            target, sets, ask or [], until, auth="", bounds=Bounds(seconds=time)
+        )
+    budget = Budget(max(0.0, time - spent), steps or inf, jobs, cluster)
+    scope = Scope(asks=asked, vary=not ask, properties=tuple(property_ or ()), seed=seed)
+    with keep_time(session, budget.seconds if is_time_given else None):
+        try:
+            with shared.progress_line(str) as progress, redirect_stdout(sys.stderr):
+                result = fuzz(session, scope, budget, progress, timed_run)
+        except FailingRun as failing:
+            return shared.print_exception(failing, save, verbose, as_json)
+        # A program's default file gets no warning, since the user has not asked for it.
+        has_run = bool(result.violation) or not is_save_given
+        shared.warn_if_unsaved(save, force, has_run)
+        return _report(result, target, save, verbose, as_json)
 
+
+def _report(
+    result: FuzzResult, target: str, save: Path | None, verbose: bool, as_json: bool
+) -> int:
+    """Save and print the result, and return the exit status."""
     has_violation = bool(result.violation)
     saving_failed = has_violation and not shared.try_saving(result.save, save)
-    # A program's default file gets no warning, since the user has not asked for it.
-    shared.warn_if_unsaved(save, force, has_run=has_violation or not is_save_given)
     if as_json:
         print_json(result.report())
     else:
         _print_result(result, None if saving_failed else save, verbose)
-        shared.print_given(session, is_clean=not has_violation)
-        shared.print_mask(session, target)
+        shared.print_given(result.session, is_clean=not has_violation)
+        shared.print_mask(result.session, target)
     return _choose_status(result, saving_failed)
 
 

@@ -36,6 +36,7 @@ if TYPE_CHECKING:
     from playground.portfolio.outcome import PortfolioOutcome
     from playground.search.options import SearchOptions
     from playground.search.outcome import SearchOutcome
+    from playground.session.session import Session
 
 
 @flags.with_search_options
@@ -63,7 +64,7 @@ def command(
     Exits with 0 if no violation is found, with 1 if one is, and with 2 on bad input.
     With --way, it exits with 0 if the condition is possible, 1 if impossible, and 3 if unknown.
     """
-    from playground.portfolio.check import check_protocol
+    from playground.model_checker.timekeeping import keep_deadline
     from playground.search.failing_run import FailingRun
 
     shared.check_options(given["time"], save, force)
@@ -73,22 +74,31 @@ def command(
     # Without --until, a search begins before the script (0), and --way after it (None).
     start = until if way is None or _is_typed(ctx, "until") else None
     # `spent` is the seconds of the time limit that the set-up has used.
-    session, asked, spent = shared.starting_point(
-        target, set_ or [], ask or [], start, auth, options.bounds
-    )
+    with options.choose_clock():
+        session, asked, spent = shared.starting_point(
+            target, set_ or [], ask or [], start, auth, options.bounds
+        )
     options = replace(options, asks=asked)
     if session.world.time is None and (given["grain"] or given["horizon"]):
         raise BadInput(f"{target}: this model has no clocks; leave out --horizon and --grain")
-    try:
-        if way is not None:
-            question = search_way.Question(target, way, tuple(do or ()), options.deduct_time(spent))
-            return search_way.answer(session, question, save, verbose, as_json)
-        # The redirection keeps a protocol's print() calls out of the report.
-        with shared.progress_line(shared.format_progress) as progress, redirect_stdout(sys.stderr):
-            found = check_protocol(session, options, progress, spent)
-    except FailingRun as failing:
-        return shared.print_exception(failing, save, verbose, as_json)
-    return _report(ctx, found, save, verbose, as_json)
+    remaining = options.deduct_time(spent)
+    with options.choose_clock(), keep_deadline(remaining.given_seconds):
+        try:
+            if way is not None:
+                question = search_way.Question(target, way, tuple(do or ()), remaining)
+                return search_way.answer(session, question, save, verbose, as_json)
+            found = _check(session, options, spent)
+        except FailingRun as failing:
+            return shared.print_exception(failing, save, verbose, as_json)
+        return _report(ctx, found, save, verbose, as_json)
+
+
+def _check(session: Session, options: SearchOptions, spent: float) -> PortfolioOutcome:
+    from playground.portfolio.check import check_protocol
+
+    # The redirection keeps a protocol's print() calls out of the report.
+    with shared.progress_line(shared.format_progress) as progress, redirect_stdout(sys.stderr):
+        return check_protocol(session, options, progress, spent)
 
 
 def _read_options(

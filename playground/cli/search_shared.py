@@ -9,7 +9,6 @@ from contextlib import contextmanager, nullcontext, redirect_stdout
 from dataclasses import replace
 from math import isnan
 from pathlib import Path
-from time import monotonic
 from typing import TYPE_CHECKING, NamedTuple, TypeVar
 
 from playground.catalog import scenarios
@@ -17,6 +16,7 @@ from playground.catalog.parts import Until
 from playground.catalog.settings import parse_settings
 from playground.cli.interrupts import report_exception
 from playground.cli.out import is_terminal, print_error, print_json, print_text, print_warning
+from playground.model_checker.timekeeping import read_clock
 from playground.text.errors import BadInput
 from playground.text.shell import quote
 from playground.text.writing import refuse_overwrite
@@ -91,14 +91,14 @@ def _start_protocol(
     from playground.session.session import Session
 
     protocol = catalog.load(name)
-    began = monotonic()
+    began = read_clock()
     # A program has few nodes, and its first build takes long whatever their number.
     with nullcontext() if is_program(name) else _limit_setup(sets, bounds):
         session = Session(protocol, parse_settings(sets))
         if auth:
             session = Session(protocol, session.setup, _with_auth(session, auth))
         asks = parse_inputs(session, lines)
-    seconds_spent = monotonic() - began if is_large(session) else 0.0
+    seconds_spent = read_clock() - began if is_large(session) else 0.0
     return StartingPoint(session, asks, seconds_spent)
 
 

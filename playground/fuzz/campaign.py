@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import AbstractContextManager
 from dataclasses import replace
+from math import inf
 from typing import TYPE_CHECKING
 
 from playground.catalog.program_names import is_program
@@ -16,6 +18,7 @@ from playground.fuzz.planning import Scope, list_fault_kinds
 from playground.fuzz.result import FuzzResult, OutsideFailure
 from playground.fuzz.workers import open_workers
 from playground.model_checker.alarm import Alarm
+from playground.model_checker.timekeeping import count_seconds_left, keep_deadline
 from playground.model_checker.walks.campaign import Budget, Campaign, Status
 from playground.model_checker.walks.tally import Effort
 from playground.search.failing_run import FailingRun
@@ -28,12 +31,23 @@ from playground.values import pause_gc
 if TYPE_CHECKING:
     from playground.maelstrom.timed.schedule import Load
 
-__all__ = ["Budget", "FuzzProgress", "fuzz"]
+__all__ = ["Budget", "FuzzProgress", "OutOfTime", "fuzz", "keep_time"]
 
 FuzzProgress = Status
 
 LEAST_SHARE = 0.1
-"""The share of the budget that remains in any case after a failure outside the model."""
+"""The share of the budget that remains after a failure outside the model, within a given limit."""
+
+
+class OutOfTime(BadInput):
+    """The time limit has passed before the first run."""
+
+
+def keep_time(session: Session, seconds: float | None) -> AbstractContextManager[None]:
+    """Hold a block to the time limit that the user has given. A program is exempt: its timed run
+    follows that limit, and only several slow replays can confirm its failure.
+    """
+    return keep_deadline(None if is_program(session.protocol.name) else seconds)
 
 
 def fuzz(
@@ -81,9 +95,10 @@ def _fuzz_within_model(
             raise
         aside = OutsideFailure(None, f"Then {failing.trace[-1]} fails: {failing}.", failing.run)
     spent = budget.clock() - began
+    least_seconds = min(budget.seconds * LEAST_SHARE, max(count_seconds_left(), 0.0))
     rest = replace(
         budget,
-        seconds=max(budget.seconds - spent, budget.seconds * LEAST_SHARE),
+        seconds=max(budget.seconds - spent, least_seconds),
         steps=max(budget.steps - effort.size, budget.steps * LEAST_SHARE),
     )
     result = _fuzz_protocol(session, start, replace(scope, reboots=False), rest, progress)
@@ -140,14 +155,14 @@ def _fuzz_protocol(
 def _sample_protocol(
     session: Session, scope: Scope, budget: Budget, progress: Callable[[Status], None]
 ) -> tuple[ProtocolSampler, Campaign[Finding], tuple[str, ...]]:
-    """Plan and run a campaign, and also return the problems of its workers. Raises BadInput if a
+    """Plan and run a campaign, and also return the problems of its workers. Raises OutOfTime if a
     large cluster leaves no time for a run.
     """
     problems: tuple[str, ...] = ()
-    alarm = Alarm(budget.seconds)
+    alarm = Alarm(min(budget.seconds, budget.patience))
     campaign = None
     try:
-        with alarm.watch(is_large(session)):
+        with alarm.watch(is_large(session) and budget.seconds < inf):
             sampler = ProtocolSampler(session, scope)
             campaign = Campaign(sampler, budget, progress)
             with open_workers(session, scope, budget) as workers:
@@ -161,7 +176,7 @@ def _sample_protocol(
         if campaign is None and alarm.cause is None:
             raise
         if campaign is None:
-            raise BadInput(
+            raise OutOfTime(
                 f"planning runs of {len(session.nodes):,} nodes alone exceeds the time limit; "
                 "raise it, or choose a smaller size"
             ) from None

@@ -138,8 +138,9 @@ class Finding:
         shown = verdicts.DEAD_END
         if self.kind == "no_progress":
             shown = Verdict("unknown", detail=_describe_wait(self.waited))
-        caused = verdicts.name_cause(shown, self.property, self.session)
-        return verdicts.add_clash(caused, self.property(self.session.world))
+        with suppress(Stopped):
+            shown = verdicts.name_cause(shown, self.property, self.session)
+        return verdicts.add_clash(shown, self.property(self.session.world))
 
     def headline(self, *, name_first: bool = True) -> str:
         return verdicts.format_failure(self.verdict, self.property, name_first=name_first)

@@ -158,7 +158,8 @@ class FuzzResult:
         found = self.violation
         # If the replayed steps do not end in the violation, the timed run's timeline stands in.
         steps = found.counterexample.format_lines() if found.is_shown else found.timeline
-        return "\n".join([found.headline(), found.assessment(), *steps, *found.hints()])
+        notes = [] if found.minimal else ["The run is only partly shrunk."]
+        return "\n".join([found.headline(), found.assessment(), *steps, *notes, *found.hints()])
 
     @property
     def unchecked(self) -> list[str]:

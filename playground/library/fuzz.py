@@ -60,7 +60,8 @@ def fuzz(
     if steps is None and seconds is None:
         steps = DEFAULT_STEPS
     budget = campaign.Budget(seconds or inf, steps or inf)
-    result = campaign.fuzz(session, scope, budget)
+    with campaign.keep_time(session, seconds):
+        result = campaign.fuzz(session, scope, budget)
     if result.stopped == "interrupt":  # an interrupted test must not pass
         raise KeyboardInterrupt
     return result

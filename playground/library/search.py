@@ -7,7 +7,6 @@ from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from functools import partial
 from os import PathLike
-from time import monotonic
 from types import ModuleType
 from typing import Any
 
@@ -33,6 +32,7 @@ from playground.model_checker.driver import Driver, Finding, Start
 from playground.model_checker.errors import Raised, SearchError
 from playground.model_checker.faults import Faults
 from playground.model_checker.result import NO_PROPERTIES_WARNING, Bounds, Progress, Result
+from playground.model_checker.timekeeping import keep_deadline, read_clock
 from playground.portfolio.check import check_protocol
 from playground.protocol import Map, Nodes, Property
 from playground.search.counterexample import replay_actions
@@ -54,6 +54,8 @@ from playground.text.errors import BadInput
 from playground.text.verdict import Verdict
 
 __all__ = ["Bounds", "Faults", "Progress", "Result", "SearchError", "search"]
+
+DEFAULT_BOUNDS = Bounds(seconds=60)
 
 EMPTY_SELECTION_WARNING = "no property was checked, because `properties` is empty; leave it out"
 
@@ -81,7 +83,7 @@ def search(
     start: World | ProtocolLike,
     properties: Properties = None,
     faults: Faults | None = None,
-    bounds: Bounds = Bounds(seconds=60),
+    bounds: Bounds = DEFAULT_BOUNDS,
     *,
     setup: Mapping[str, Any] = Map(),
     asks: Inputs = None,
@@ -112,6 +114,7 @@ def search(
                 assumptions
     faults      by default one timeout and no other fault; crashes also happen in the middle of an
                 event, unless `crash_points` is set
+    bounds      by default 60 seconds of processor time; given seconds count on the wall
     setup       arguments of the module's setup(), and `bug`; for layers, the module that supplies
                 them, or its name
     asks        inputs that may each occur once, at any time, such as "p1 Propose value=A" or
@@ -135,8 +138,10 @@ def search(
     options = replace(options, cluster=cluster, auto=auto)
     if copies:
         options = replace(options, duplicates=None, given=frozenset(["duplicates"]))
-    with _unify_errors():
-        _check_limits(faults, bounds)
+    if bounds is not DEFAULT_BOUNDS:
+        options = replace(options, given=options.given | {"time"})
+    _check_limits(faults, bounds)
+    with _unify_errors(), options.choose_clock(), keep_deadline(options.given_seconds):
         check_setup(setup)
         protocol = None if isinstance(start, World) else _read_searchable(start)
         selected = None if properties is None else read_properties(properties, protocol)
@@ -161,7 +166,8 @@ def _write_headline(result: Result) -> str:
         return format_failure(judge_violation(broken, None), broken.property, name_first=True)
     if result.warning:
         return Verdict("unknown", detail=result.warning).format_sentence()
-    return judge_clean_search(result, format_bounds(result), stop="").format_sentence()
+    stop = f"the time limit stopped {result.cut}" if result.cut else ""
+    return judge_clean_search(result, format_bounds(result), stop).format_sentence()
 
 
 @contextmanager
@@ -179,6 +185,7 @@ def _unify_errors() -> Iterator[None]:
         raise BadSearch(str(error)) from error
 
 
+@_unify_errors()
 def _check_limits(faults: object, bounds: object) -> None:
     if not isinstance(faults, Faults | None):
         raise refuse_argument("faults", "a Faults, such as Faults(crashes=1)", faults)
@@ -357,4 +364,4 @@ def _use_cluster(address: str, driver: Driver, homes: list[ModuleType]) -> Itera
     with connect(address, driver.symmetry) as cluster:
         search_on_cluster = partial(distribute, cluster, homes=homes)
         driver = replace(driver, distribute=search_on_cluster, workers=len(cluster.workers))
-        yield replace(driver, review=cluster.review, began=monotonic())
+        yield replace(driver, review=cluster.review, began=read_clock())

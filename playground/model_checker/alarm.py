@@ -10,10 +10,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 from threading import get_ident
-from time import monotonic, process_time
+from time import process_time
 from typing import Literal
 from warnings import warn_explicit
 
+from playground.model_checker.timekeeping import get_clock
 from playground.protocol.accidents.sources import name_place
 from playground.protocol.accidents.watchdog import Place, measure_peak_memory, raise_in, watchdog
 
@@ -39,7 +40,8 @@ class Alarm:
 
     def __init__(self, seconds: float | None, memory: int | None = None) -> None:
         self.cause: Cause | None = None
-        self._deadline = None if seconds is None else monotonic() + seconds
+        self._clock = get_clock()
+        self._deadline = None if seconds is None else self._clock() + seconds
         self._memory = memory
         self._baseline: int | None = None
         self._overdue_ticks = 0
@@ -82,7 +84,7 @@ class Alarm:
 
     def tick(self) -> None:
         """Raise KeyboardInterrupt if a limit is overrun."""
-        is_late = self._deadline is not None and monotonic() >= self._deadline
+        is_late = self._deadline is not None and self._clock() >= self._deadline
         is_full = self._is_full()
         if (is_late or is_full) and not _pauses:
             self._overdue_ticks += 1

@@ -10,9 +10,9 @@ of them from every `Start`, and stops at the first violation that the request ca
 Which passes run is decided first, in a `_Plan`. They share one time limit, and their results are
 merged into one.
 
-The invariant is that a result never claims more than was checked. If pass 1 or 2 is cut off, the
-result is not complete. A result without a violation lists in `untried` the checks that were left
-out, and the bounds that are tighter than the model (`caveats`).
+The invariant is that a result never claims more than was checked. If pass 1 or 2 is cut off, or
+time ends any pass, the result is not complete. A result without a violation lists in `untried` the
+checks that were left out, and the bounds that are tighter than the model (`caveats`).
 """
 
 from __future__ import annotations
@@ -21,7 +21,6 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
-from time import monotonic
 from typing import Any, NamedTuple
 
 from playground.core import Action, Forge, World
@@ -39,9 +38,11 @@ from playground.model_checker.result import (
     Violation,
     cap_states,
     is_final,
+    mark_cut,
     mark_interrupted,
     merge_results,
 )
+from playground.model_checker.timekeeping import limit_fixed_work, read_clock
 from playground.model_checker.walks.walk import walk
 from playground.protocol import Instant, Property
 from playground.protocol.observations import NodeStep
@@ -127,6 +128,7 @@ class Driver:
     distribute  starts a search on a cluster with `workers` workers
     review      adds that cluster's problems to the final result
     walks       if not 0, this many random walks replace the search for safety violations
+    by_time     the search is one of a series that shares its time, and has no fixed size
 
     `exact`, `copies`, `symmetry` and `proof_work` are passed on to `engine.run`.
 
@@ -148,8 +150,9 @@ class Driver:
     proof_work: int | None = None
     distribute: Callable[..., Any] | None = None
     workers: int = 0
+    by_time: bool = False
     review: Callable[[Result], Result] = lambda result: result
-    began: float = field(default_factory=monotonic)
+    began: float = field(default_factory=read_clock)
 
     def with_time_share(self, share: float) -> Driver:
         """Return a driver that may use only this part of the time limit."""
@@ -258,7 +261,7 @@ class Driver:
 
     def check_safety(self, properties: tuple[Property, ...]) -> Finding:
         """Search from every start until a safety property breaks."""
-        began = monotonic()
+        began = read_clock()
         busy_workers = 0
         result = None
         searches: Iterable[tuple[Start, Callable[[], Result]]]
@@ -278,7 +281,7 @@ class Driver:
         assert result is not None
         if self.distribute:  # the searches ran in parallel, so their times do not add up
             workers = min(busy_workers, self.workers)
-            result = replace(result, seconds=monotonic() - began, workers=workers)
+            result = replace(result, seconds=read_clock() - began, workers=workers)
         return Finding(result, start.prefix)  # a violation ends the loop at its own start
 
     def _check_required_safety(
@@ -310,8 +313,10 @@ class Driver:
             start._replace(faults=replace(start.faults, grain=Instant(1), until=until))
             for start in self._prepare_starts()
         ]
-        finer = replace(self, starts=lambda: starts, bounds=cap_states(self.bounds, UNIT_STEPS))
+        finer = replace(self, starts=lambda: starts, bounds=_fix_size(self.bounds, UNIT_STEPS))
         again = finer.check_safety(properties)
+        if again.result.stopped == "seconds":
+            return Finding(mark_cut(found.result, "the search in steps of time"))
         return again if is_final(again.result) else found
 
     def _check_liveness(self, plan: _Plan, result: Result | None) -> Finding:
@@ -328,6 +333,7 @@ class Driver:
                     part = find_liveness_violation(
                         start.world, goal, faults, self._remaining_bounds(), copies=self.copies,
                         progress=self.progress, only_owed=not plan.are_goals_named,
+                        by_time=self.by_time,
                     )  # fmt: skip
                 never_reached |= dict.fromkeys(part.never_reached)
                 untried |= dict.fromkeys(part.untried)
@@ -357,7 +363,7 @@ class Driver:
         max_states = NAMED_GOAL_STATES if named else UNNAMED_GOAL_STATES
         for start in self._prepare_starts():
             faults = replace(start.faults, timers=None) if named else start.faults
-            bounds = cap_states(self._remaining_bounds(), max_states)
+            bounds = _fix_size(self._remaining_bounds(), max_states)
             with _prefix_traces(start):
                 part = find_lost_goal(start.world, goals, faults, bounds, self.copies)
             is_excused = part.violation and (part.violation.outside or start.world.corrupt)
@@ -368,6 +374,7 @@ class Driver:
             if named and not part.complete:
                 notes["only short runs checked for a goal that is lost again"] = None
             if part.stopped == "seconds":
+                result = mark_cut(result, "the search for a goal that is lost again")
                 break
         return Finding(replace(result, untried=(*result.untried, *notes)))
 
@@ -398,7 +405,12 @@ class Driver:
         seconds = self.bounds.seconds
         if seconds is None or seconds < 0:  # the engine refuses a negative bound
             return self.bounds
-        return replace(self.bounds, seconds=max(0.0, seconds - (monotonic() - self.began)))
+        return replace(self.bounds, seconds=max(0.0, seconds - (read_clock() - self.began)))
+
+
+def _fix_size(bounds: Bounds, states: int) -> Bounds:
+    """Return the bounds of a further check that explores at most this many states."""
+    return replace(cap_states(bounds, states), seconds=limit_fixed_work(bounds.seconds))
 
 
 def _without_forgeries(start: Start) -> Start:

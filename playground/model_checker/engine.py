@@ -7,7 +7,6 @@ worlds are discarded, and the search begins again with a wider field or with les
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 
@@ -28,6 +27,7 @@ from playground.model_checker.symmetry.detection import (
     DetectedSymmetry,
     detect_group,
 )
+from playground.model_checker.timekeeping import read_clock
 from playground.protocol import Pid, Property
 
 
@@ -64,7 +64,7 @@ def run(
     pairs = tuple(p for p in properties if p.kind == "between")
     # An overflow restarts the search, and spare bits cost little.
     widths = Widths().widen("body").widen("ghost")
-    clock = time.monotonic()
+    clock = read_clock()
     prover = Prover(properties, proof_work)
     unlike_pairs = set[tuple[Pid, Pid]]()  # nodes that have proved not to be interchangeable
     symmetry_report = ""
@@ -88,7 +88,7 @@ def run(
                 raise
             unlike_pairs.add(found.pair)
             behaviour = Behaviour(start)  # drop states caused by the false symmetry
-            if bounds.seconds is not None and time.monotonic() - clock > bounds.seconds / 2:
+            if bounds.seconds is not None and read_clock() - clock > bounds.seconds / 2:
                 symmetry = ""
                 symmetry_report = "none was found in half of the time"
 

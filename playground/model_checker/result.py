@@ -218,6 +218,8 @@ class Result:
     warning        why a result without a violation says little; `check` gives it
     saver          implements `save`, which needs the protocol and not only its worlds
     headline       the verdict in words, which `search` adds for `str` and `check`
+    cut            the further check that was stopped, if the search before it was complete
+    walks          the number of random walks that were taken to their end
     """
 
     outcome: Ending
@@ -251,6 +253,8 @@ class Result:
         default=None, repr=False, compare=False
     )
     headline: str = field(default="", repr=False, compare=False)
+    cut: str = ""
+    walks: int = 0
 
     @property
     def complete(self) -> bool:
@@ -327,6 +331,15 @@ def mark_interrupted(result: Result | None) -> Result:
     return result if result.violation else replace(result, outcome="bounded", stopped="interrupt")
 
 
+def mark_cut(result: Result, check: str, stopped: Bound = "seconds") -> Result:
+    """Return a result whose further check was stopped. That check might have found a violation, so
+    the whole is no longer complete.
+    """
+    if not result.complete:
+        return result
+    return replace(result, outcome="bounded", stopped=stopped, cut=check)
+
+
 def merge_results(before: Result | None, result: Result) -> Result:
     """Merge the results of two searches for one request, such as with different traitors.
 
@@ -359,6 +372,8 @@ def merge_results(before: Result | None, result: Result) -> Result:
         not_promised=before.not_promised + result.not_promised,
         cycle=before.cycle or result.cycle,
         workers=max(before.workers, result.workers),
+        cut=before.cut or result.cut,
+        walks=before.walks + result.walks,
     )
 
 

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 
-from playground.model_checker.result import Progress
+from playground.model_checker.result import Progress, mark_cut
+from playground.portfolio import random_runs
 from playground.portfolio.auto import run_auto
 from playground.portfolio.changed_rules import check_change, choose_options
 from playground.portfolio.outcome import PortfolioOutcome
-from playground.portfolio.random_runs import fuzz_safety
 from playground.portfolio.stopwatch import Stopwatch
 from playground.search.find import find_violation
 from playground.search.options import SearchOptions
@@ -27,11 +28,23 @@ def check_protocol(
     """
     if session.changes:
         options = choose_options(options)
-    watch = Stopwatch(options.bounds.seconds, spent)
-    if options.auto:
-        run = check_change if session.changes else run_auto
-        return run(session, options, progress, watch)
-    found = find_violation(session, options, progress, spent)
+    with options.choose_clock():
+        watch = Stopwatch(options.bounds.seconds, spent)
+        if options.auto:
+            run = check_change if session.changes else run_auto
+            return run(session, options, progress, watch)
+        return _run_plain(session, options, progress, watch)
+
+
+def _run_plain(
+    session: Session, options: SearchOptions, progress: Callable[[Progress], None], watch: Stopwatch
+) -> PortfolioOutcome:
+    found = find_violation(session, options, progress, watch.elapsed)
     if not (found.result.complete and options.allows_random_runs):
         return PortfolioOutcome(found)
-    return PortfolioOutcome(found, fuzz_safety(session, options, progress, watch))
+    runs = random_runs.fuzz_safety(session, options, progress, watch)
+    if runs and (stopped := runs.cut_by):
+        steps = runs.result.effort.steps if runs.result else 0
+        check = f"the random runs after {steps:,} of {random_runs.LOOK_STEPS:,} events"
+        found = replace(found, result=mark_cut(found.result, check, stopped))
+    return PortfolioOutcome(found, runs)

@@ -7,12 +7,13 @@ from dataclasses import dataclass
 from math import inf
 
 from playground.core import Ask
-from playground.fuzz.campaign import Budget, fuzz
+from playground.fuzz.campaign import Budget, OutOfTime, fuzz
 from playground.fuzz.finding import Finding
 from playground.fuzz.planning import Scope
 from playground.fuzz.report import relay_progress
 from playground.fuzz.result import FuzzResult
-from playground.model_checker.result import Progress
+from playground.model_checker.result import Bound, Progress
+from playground.model_checker.timekeeping import limit_fixed_work
 from playground.portfolio.stopwatch import Stopwatch
 from playground.protocol import Property
 from playground.protocol.containment import is_accident
@@ -38,12 +39,21 @@ class RandomRuns:
     result    None if it has not come to an end
     finding   the violation that counts, if any
     obstacle  why it has not come to an end, as a clause
+    is_late   time has ended it without a violation
     """
 
     result: FuzzResult | None = None
     finding: Finding | None = None
     obstacle: str = ""
     is_interrupted: bool = False
+    is_late: bool = False
+
+    @property
+    def cut_by(self) -> Bound | None:
+        """What has ended the runs before they had taken all their steps or found a violation."""
+        if self.is_interrupted:
+            return "interrupt"
+        return "seconds" if self.is_late else None
 
 
 def fuzz_safety(
@@ -64,13 +74,15 @@ def fuzz_safety(
         seed=options.seed,
         reboots=False,
     )
+    seconds = limit_fixed_work(watch.remaining)
+    budget = Budget(inf if seconds is None else seconds, LOOK_STEPS, patience=watch.remaining)
     try:
-        runs = _run_fuzzer(session, scope, Budget(watch.remaining, LOOK_STEPS), progress)
+        runs = _run_fuzzer(session, scope, budget, progress)
     except BadInput as error:
         # An accident is a defect such as an endless loop or a random number in a handler.
         if is_accident(error):
             raise
-        return RandomRuns(obstacle=error.sentence)
+        return RandomRuns(obstacle=error.sentence, is_late=isinstance(error, OutOfTime))
     # A bound on crashes may depend on the state, so a run can break an assumption after all.
     if runs.finding and runs.finding.blame.left:
         return RandomRuns(obstacle="a run has left the model")
@@ -123,9 +135,14 @@ def _run_fuzzer(
     session: Session, scope: Scope, budget: Budget, progress: Callable[[Progress], None]
 ) -> RandomRuns:
     if budget.seconds <= 0:
-        return RandomRuns(obstacle="the time was up")
+        return RandomRuns(obstacle="the time was up", is_late=True)
     try:
         result = fuzz(session, scope, budget, relay_progress(progress))
     except KeyboardInterrupt:
         return RandomRuns(obstacle="they were interrupted", is_interrupted=True)
-    return RandomRuns(result, result.violation, is_interrupted=result.stopped == "interrupt")
+    return RandomRuns(
+        result,
+        result.violation,
+        is_interrupted=result.stopped == "interrupt",
+        is_late=result.stopped == "seconds",
+    )

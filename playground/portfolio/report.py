@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 
 from playground.core import Ask
+from playground.fuzz.campaign import keep_time
 from playground.fuzz.finding import Finding
 from playground.fuzz.goal_notes import describe_notes
 from playground.fuzz.report import describe_finding, fuzz_report, report_finding
@@ -51,6 +52,16 @@ def answer_request(
     progress: Callable[[Progress], None] = lambda _: None,
 ) -> SearchReport:
     """Run a search command of the screen, and describe the outcome. Raises BadInput."""
+    with keep_time(session, request.given.get("time")):
+        return _answer_in_time(session, request, asks, progress)
+
+
+def _answer_in_time(
+    session: Session,
+    request: SearchRequest,
+    asks: tuple[Ask, ...],
+    progress: Callable[[Progress], None],
+) -> SearchReport:
     if request.verb == "fuzz":
         return fuzz_report(session, request, asks, progress)
     if request.verb != "search":

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from math import inf
-from time import monotonic
+
+from playground.model_checker.timekeeping import read_clock
 
 
 class Stopwatch:
@@ -11,11 +12,11 @@ class Stopwatch:
 
     def __init__(self, limit: float | None, spent: float = 0.0) -> None:
         self.limit = limit
-        self._began = monotonic() - spent
+        self._began = read_clock() - spent
 
     @property
     def elapsed(self) -> float:
-        return monotonic() - self._began
+        return read_clock() - self._began
 
     @property
     def remaining(self) -> float:

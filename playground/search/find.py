@@ -10,7 +10,6 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from functools import cache, partial
-from time import monotonic
 
 from playground.catalog.program_names import is_program
 from playground.core import Action, Ask, Corrupt, Forge, HandlerFailed, NotEnabled, World, perform
@@ -22,6 +21,7 @@ from playground.model_checker.exhaustive.coverage import find_unforged_kinds
 from playground.model_checker.faults import Faults
 from playground.model_checker.liveness.dead_ends import is_owed
 from playground.model_checker.result import Bounds, Minimality, Progress, Result, Violation
+from playground.model_checker.timekeeping import read_clock
 from playground.model_checker.traces.minimise import shrink_trace
 from playground.model_checker.traces.simplify import cost_of
 from playground.model_checker.valency import Valence, find_valence
@@ -221,7 +221,7 @@ def _search_within_limits(
         with alarm.watch(is_large(session)):
             result, prefix = search_in_two_passes(session, driver, ask)
     except KeyboardInterrupt:
-        seconds = monotonic() - driver.began
+        seconds = read_clock() - driver.began
         result = Result(
             "bounded", session.world, states=0, transitions=0, depth=0, frontier=0,
             seconds=seconds, calls=0, stopped="interrupt",

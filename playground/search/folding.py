@@ -14,6 +14,8 @@ longer: it gets more steps, but fewer commands. A crash is *plain* if it interru
 `fold_run` has three stages: it simplifies the body, pads it if it still has too many commands, and
 folds it. For example, if steps 2 to 7 are fair deliveries and `why` cites step 5, steps 2 to 4
 become `run fifo 3`. Steps 6 and 7 keep their own commands, since they are too few for a fold.
+
+Once the deadline of a given time limit has passed, the run is only folded as it is.
 """
 
 from __future__ import annotations
@@ -28,6 +30,8 @@ from typing import Any, NamedTuple
 
 from playground.catalog.program_names import is_program
 from playground.core import Action, CannotStep, Crash, Elapse, Fire, Tick
+from playground.model_checker.errors import Stopped
+from playground.model_checker.timekeeping import is_overdue, run_until_deadline, stop_if_overdue
 from playground.model_checker.traces.replay import Actions
 from playground.model_checker.traces.simplify import make_crashes_plain
 from playground.protocol import Property
@@ -44,7 +48,7 @@ from playground.text.errors import BadInput
 from playground.text.styled_text import plain_text
 from playground.values import text
 from playground.views.narration import describe_action
-from playground.why import Explanation, explain
+from playground.why import Explanation, explain_in_slices
 
 MAX_UNPADDED_COMMANDS = 12
 """The length up to which a run reads best with only the steps that it needs."""
@@ -57,6 +61,8 @@ MAX_NAMED_KINDS = 4
 
 MAX_NARRATED_STEPS = 4
 """The most steps of a program's `finish` that are narrated, besides a possible cause."""
+
+HURRIED = "The time limit ended the work on this run. A higher one may simplify and explain it."
 
 
 class ScriptLine(NamedTuple):
@@ -77,6 +83,7 @@ class Counterexample:
     explanation  the answer of `why`, if it has one
     ending       how many commands at the end let the run settle after its faults
     unpadded     the number of steps before others were added to fold more; None if none were
+    is_hurried   the deadline has ended the work on the run before it was explained
     """
 
     session: Session
@@ -86,6 +93,7 @@ class Counterexample:
     explanation: Explanation | None
     ending: int = 0
     unpadded: int | None = None
+    is_hurried: bool = False
 
     @property
     def padded(self) -> bool:
@@ -175,7 +183,8 @@ class Counterexample:
         """Return the numbered commands and the explanation as plain text."""
         rows = self.explanation.rows(verdict=False) if self.explanation else ()
         commands = (f"  {line.steps.start}. {line.command}" for line in self.script)
-        return [*commands, *(plain_text(row.text) for row in rows)]
+        notes = [HURRIED] if self.is_hurried else []
+        return [*commands, *notes, *(plain_text(row.text) for row in rows)]
 
     def report(self, minimal: str) -> dict[str, Any]:
         """Return the keys that `search` and `fuzz` share in the JSON of a violation."""
@@ -184,6 +193,7 @@ class Counterexample:
             "trace": list(self.trace),
             "steps": len(self.steps),
             "steps_before_padding": self.unpadded or len(self.steps),
+            **({"hurried": True} if self.is_hurried else {}),
         }
 
     def report_why(self) -> dict[str, Any] | None:
@@ -204,8 +214,9 @@ def fold_run(
     """
     run = _Run(session.fork(), first, failed, ending)
     if may_reorder and not is_program(session.protocol.name):  # each new order starts processes
-        run = run.simplify()
-    commands = run.count_commands() if may_pad else 0
+        with suppress(Stopped):
+            run = run.simplify()
+    commands = run.count_commands() if may_pad and not is_overdue() else 0
     if commands > MAX_UNPADDED_COMMANDS and (longer := run.pad()):
         padded = longer.fold()  # the steps that `why` cites may split the new folds
         if len(padded.script) <= MAX_PADDED_SHARE * commands:
@@ -263,7 +274,7 @@ class _Run:
         """
         if self.failed is None or self._violation is None or self.ending:
             return None
-        with suppress(CannotStep):
+        with suppress(CannotStep, Stopped):
             return self._rewrite(pad(self._start, self._actions(), self.failed))
         return None
 
@@ -292,8 +303,9 @@ class _Run:
 
     def _rewrite(self, actions: Actions) -> _Run | None:
         """Return the run with another body, or None unless that differs and fails in the same way:
-        with the same violation, or else in the same world.
+        with the same violation, or else in the same world. Raises Stopped at the deadline.
         """
+        stop_if_overdue()
         if actions == self._actions():
             return None
         session = self._rewind()
@@ -311,8 +323,11 @@ class _Run:
 
     def fold(self) -> Counterexample:
         explanation = None
-        with suppress(BadInput, CannotStep):  # the run is too long, or its continuation raises
-            explanation = explain(self.session, self.failed.name) if self.failed else None
+        is_hurried = False
+        try:
+            explanation = self._explain()
+        except Stopped:
+            is_hurried = True
         script = self.list_lines(explanation.steps if explanation else ())
         ends_with_fold = bool(script and script[-1].summary) and not self.ending
         if ends_with_fold and self.failed:  # `finish` replaces that fold if it takes the same steps
@@ -322,9 +337,18 @@ class _Run:
         has_folds = len(script) < len(self._body) + len(self.ending)
         if has_folds and not self._is_reproduced_by(script):
             script = self.list_lines(kept=self._body)  # every step, without folds
-        return Counterexample(
+        found = Counterexample(
             self.session, self.first, self.failed, script, explanation, len(self.ending)
         )
+        return replace(found, is_hurried=is_hurried)
+
+    def _explain(self) -> Explanation | None:
+        """Ask `why` about the failure. Raises Stopped at the deadline."""
+        if self.failed is None:
+            return None
+        with suppress(BadInput, CannotStep):  # the run is too long, or its continuation raises
+            return run_until_deadline(explain_in_slices(self.session, self.failed.name))
+        return None
 
     def list_lines(self, kept: Collection[int]) -> tuple[ScriptLine, ...]:
         """Return the script in which these steps, and all eventful ones, have their own line."""

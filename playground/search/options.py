@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import AbstractContextManager
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -11,6 +12,7 @@ from playground.core.crash_bounds import Crashes
 from playground.model_checker.driver import Driver, Start
 from playground.model_checker.faults import TIME_HORIZON
 from playground.model_checker.result import Bounds, Progress, cap_states
+from playground.model_checker.timekeeping import choose_clock
 from playground.protocol import Instant, Map, Pid, Property
 from playground.search.option_table import BUDGETS
 from playground.session.session import Session
@@ -78,6 +80,17 @@ class SearchOptions:
         limiting = RUN_BOUNDS if self.auto else EXPLICIT_SCOPE
         return not self.walks and self.given.isdisjoint(limiting)
 
+    @property
+    def given_seconds(self) -> float | None:
+        """The time limit, if the user has set one."""
+        return self.bounds.seconds if "time" in self.given else None
+
+    def choose_clock(self) -> AbstractContextManager[None]:
+        """Let the time limit count as `timekeeping` explains. A series runs by the time on the
+        wall, and a cluster's processor time is spent elsewhere.
+        """
+        return choose_clock(not ("time" in self.given or self.auto or self.cluster))
+
     def select_properties(self, session: Session) -> tuple[Property, ...]:
         return tuple(map(session.protocol.property, self.properties)) or session.properties
 
@@ -99,4 +112,5 @@ class SearchOptions:
         return Driver(
             starts, self.bounds, progress, exact=self.exact, copies=self.duplicates is None,
             symmetry=self.symmetry, walks=self.walks, seed=self.seed, proof_work=self.proof_work,
+            by_time=self.auto,
         )  # fmt: skip

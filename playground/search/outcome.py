@@ -163,6 +163,10 @@ class SearchOutcome:
             yield "auto", self.auto.to_json()
         if result.cluster_problems:
             yield "cluster_problems", list(result.cluster_problems)
+        if result.cut:
+            yield "cut", result.cut
+        if self.options.walks:
+            yield "walks", result.walks
         if result.cycle:
             yield "cycle", result.cycle
         if self.forging:

@@ -13,7 +13,7 @@ from playground.protocol.showpieces import Showpiece
 from playground.search import sentences
 from playground.search.counterexample import narrate_steps, trace_lines
 from playground.search.failing_run import FailingRun
-from playground.search.folding import Counterexample
+from playground.search.folding import HURRIED, Counterexample
 from playground.search.option_table import BUDGETS, SCREEN_OPTIONS
 from playground.search.outcome import SearchOutcome
 from playground.search.request import SearchRequest, default_limits, format_limit, goal
@@ -64,8 +64,10 @@ class SearchReport:
         # Where a real program's storage service has given an outdated answer, that replaces the
         # narration.
         stale = explanation.stale if explanation else {}
+        notes = [Sentence(HURRIED, "warn")] if found.is_hurried else []
         return replace(
             self,
+            grounds=(*self.grounds, *notes),
             lines=tuple(trace_lines(found.session, steps)),
             sentences=tuple(f"{stale[n]}." if n in stale else narration[n] for n in steps),
             first=found.first,

@@ -23,7 +23,6 @@ from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from time import monotonic
 from typing import Any, Literal, get_args
 
 from playground.core import Action, Ask, step
@@ -31,6 +30,7 @@ from playground.core.client_programs import start_client
 from playground.core.crash_bounds import tolerated_crashes, unbounded_nodes
 from playground.core.perfect_detector import has_detector
 from playground.model_checker.result import Progress
+from playground.model_checker.timekeeping import read_clock
 from playground.protocol import Input, Instant, Map, Pid, Property
 from playground.protocol.roles import stack
 from playground.protocol.showpieces import Showpiece
@@ -152,14 +152,15 @@ def run_request(
     BadInput.
     """
     options = replace(make_options(session, request, asks), proof_work=proof_work)
-    match request.verb:
-        case "search":
-            return find_violation(session, options, progress)
-        case "show" if session.world.rules.model.timing == "rounds":
-            return _search_with_inputs_first(session, request, options, progress)
-        case "show":
-            options = _via_waypoint(session, request, options, progress)
-    return find_path(session, goal(session, request), options, progress)
+    with options.choose_clock():
+        match request.verb:
+            case "search":
+                return find_violation(session, options, progress)
+            case "show" if session.world.rules.model.timing == "rounds":
+                return _search_with_inputs_first(session, request, options, progress)
+            case "show":
+                options = _via_waypoint(session, request, options, progress)
+        return find_path(session, goal(session, request), options, progress)
 
 
 def _search_with_inputs_first(
@@ -174,7 +175,7 @@ def _search_with_inputs_first(
     instructive. If a complete search finds no such path, search again with inputs at any time.
     """
     wanted = goal(session, request)
-    began = monotonic()
+    began = read_clock()
     at_start = find_path(session, wanted, options.with_bounds(depth=0))
     if at_start.result.violation is not None:
         return at_start
@@ -188,7 +189,7 @@ def _search_with_inputs_first(
     found = search_with(replace(options, first=opening, asks=()))
     if found.result.violation is not None or not found.result.complete:
         return found
-    return search_with(options.deduct_time(monotonic() - began))
+    return search_with(options.deduct_time(read_clock() - began))
 
 
 def _effective_inputs(session: Session, options: SearchOptions) -> list[Ask]:

@@ -11,7 +11,13 @@ from dataclasses import replace
 
 from playground.core.assumptions import tolerated_traitors
 from playground.model_checker.driver import Driver, Finding, Start
-from playground.model_checker.result import Result, is_final, mark_interrupted, merge_results
+from playground.model_checker.result import (
+    Result,
+    is_final,
+    mark_cut,
+    mark_interrupted,
+    merge_results,
+)
 from playground.search.traitors import has_listed_forgeries, unlisted_forgeries
 from playground.session.session import Session
 
@@ -68,16 +74,20 @@ def _widen_driver(session: Session, driver: Driver) -> Driver | None:
 
 def _merge_clean_passes(first: Result, second: Result, is_random: bool) -> Result:
     """Keep the verdict and the numbers of the first pass, and add what the second has covered. If
-    that was cut off, this is only a caveat.
+    that has reached its limit on states, this is only a caveat. If time has ended it, another
+    machine might have found a violation, so the whole is not complete.
     """
     # The later argument prevails, so `first` goes last: its entry for a property replaces that of
     # `second` in `by_property`, and its `behaviour` takes over the coverage of `second`.
     both = merge_results(second, first)
     untried = first.untried
     if not (second.complete or is_random):
-        advice = "a higher state bound explores more"
+        limit = "time limit" if second.stopped == "seconds" else "state bound"
+        advice = f"a higher {limit} explores more"
         untried = (f"derived forgeries in only {second.states:,} states ({advice})", *untried)
     by_property = {each.property.name: each for each in both.not_promised}
+    if second.stopped == "seconds":
+        first = mark_cut(first, "the search with derived forgeries")
     return replace(
         first,
         never_reached=both.never_reached,

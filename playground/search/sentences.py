@@ -290,10 +290,12 @@ def describe_stop(found: SearchOutcome, syntax: Syntax) -> str:
     return _format_stop_reason(found.result.stopped, found.options.bounds, syntax)
 
 
-def _format_stop_reason(stopped: Bound | None, bounds: Bounds, syntax: Syntax) -> str:
+def _format_stop_reason(
+    stopped: Bound | None, bounds: Bounds, syntax: Syntax, work: str = "it"
+) -> str:
     match stopped:
         case "interrupt":
-            return "it was interrupted"
+            return "it was interrupted" if work == "it" else f"an interrupt stopped {work}"
         case "cluster":
             return "the cluster failed"
         case "dead ends":
@@ -306,7 +308,7 @@ def _format_stop_reason(stopped: Bound | None, bounds: Bounds, syntax: Syntax) -
             option = syntax.spell_option("depth", bounds.depth)
         case _:
             option = syntax.spell_option("states", bounds.states)
-    return f"{option} stopped it"
+    return f"{option} stopped {work}"
 
 
 def describe_failure(
@@ -399,7 +401,8 @@ def _describe_clean_result(found: SearchOutcome, syntax: Syntax) -> Iterator[Sen
     if found.options.walks and not result.complete:
         clean = Verdict("not found", scope=bounds).format_sentence()
         if result.stopped != "walks":
-            clean += f" Not all walks were run: {describe_stop(found, syntax)}."
+            stop = describe_stop(found, syntax)
+            clean += f" Not all walks were run: {stop} after {result.walks:,}."
         yield Sentence(f"{clean} Random walks do not cover every run.", "warn")
         return
     stop = "" if result.complete else describe_unfinished(found, syntax)
@@ -416,8 +419,11 @@ def _describe_clean_result(found: SearchOutcome, syntax: Syntax) -> Iterator[Sen
 
 def describe_unfinished(found: SearchOutcome, syntax: Syntax) -> str:
     """Return "--time 20 stopped it, with 12 states unexplored"."""
+    result = found.result
+    if result.cut:
+        return _format_stop_reason(result.stopped, found.options.bounds, syntax, result.cut)
     stop = describe_stop(found, syntax)
-    frontier = found.result.frontier
+    frontier = result.frontier
     return f"{stop}, with {_format_states(frontier)} unexplored" if frontier else stop
 
 

@@ -28,6 +28,7 @@ from playground.core import (
     step,
 )
 from playground.core.monitor import Monitor
+from playground.model_checker.timekeeping import stop_if_overdue
 from playground.model_checker.traces.minimise import replay_to_violation
 from playground.model_checker.traces.replay import Actions
 from playground.protocol import Property
@@ -160,6 +161,7 @@ class _Padder:
             if self._budget <= 0:
                 break
             self._budget -= len(stretch) + len(rest)
+            stop_if_overdue()
             run = replay_to_violation(state.world, stretch + rest, self._broken, self._allowed)
             if run is None:
                 continue
@@ -212,8 +214,11 @@ def _next_delivery(fair: FairSchedule, state: State) -> Deliver | None:
 
 
 def _take_all(state: State, actions: Iterable[Action]) -> State:
-    """Return the state after these actions, without checking properties. Raises CannotStep."""
+    """Return the state after these actions, without checking properties. Raises CannotStep, and
+    Stopped at the deadline.
+    """
     for action in actions:
+        stop_if_overdue()
         if isinstance(action, Deliver | Drop | Duplicate):
             keys = [key for key, f in state.flights.items() if f.envelope == action.envelope]
             if not keys:

@@ -5,14 +5,16 @@ A *change* is a user's variant of a protocol, which overrides some of its method
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import Literal
 
+from playground.model_checker.errors import Stopped
 from playground.model_checker.result import LOST_GOAL_VERDICT, Result, Violation
 from playground.model_checker.scope import list_scope
+from playground.model_checker.timekeeping import run_until_deadline
 from playground.protocol import Clash, Property
 from playground.session.outlook import foresee_from
 from playground.session.session import Session
-from playground.session.verdicts import run_to_end
 from playground.text.english import capitalise, format_count, join_words
 from playground.text.property_names import distinct_label, name_in_sentence
 from playground.text.verdict import STUCK, Verdict
@@ -28,16 +30,20 @@ def judge_violation(broken: Violation, end: Session | None) -> Verdict:
     p = broken.property
     if p.kind != "eventually" or broken.verdict == LOST_GOAL_VERDICT:
         return Verdict("violated", detail=broken.why())
-    shown = _judge_cycle(broken, end) if broken.cycle else DEAD_END
-    return add_clash(name_cause(shown, p, end) if end else shown, p(broken.world))
+    if end is not None:
+        with suppress(Stopped):
+            shown = _judge_cycle(broken, tries_repairs=True) if broken.cycle else DEAD_END
+            return add_clash(name_cause(shown, p, end), p(broken.world))
+    shown = _judge_cycle(broken, tries_repairs=False) if broken.cycle else DEAD_END
+    return add_clash(shown, p(broken.world))
 
 
-def _judge_cycle(broken: Violation, end: Session | None) -> Verdict:
+def _judge_cycle(broken: Violation, tries_repairs: bool) -> Verdict:
     detail = f"the last {format_count(broken.cycle, 'event')} return to the same state"
     if broken.raises_ballots:
         detail += ", apart from higher ballot numbers"
     # Only a session can try whether the repair of a fault ends the cycle.
-    may_need_repair = end is None and (broken.world.down or broken.world.cuts)
+    may_need_repair = not tries_repairs and (broken.world.down or broken.world.cuts)
     return Verdict("blocked" if may_need_repair else "livelock", detail=detail)
 
 
@@ -45,11 +51,11 @@ def name_cause(shown: Verdict, goal: Property, end: Session) -> Verdict:
     """Give a missed goal the word and the cause that `play` and `why` give it after the same run.
 
     They try one fair order of events, which may reach the goal from a cycle, or be too long to
-    decide. Then what the search or the fuzzer has `shown` stands.
+    decide. Then what the search or the fuzzer has `shown` stands. Raises Stopped at the deadline.
     """
     # A session judges no goal before its first event, but a dead end may begin there.
     foreseeing = end.foresee() if end.state.step else foresee_from(end.state, end.properties)
-    rows = list_rows(end, end.state, run_to_end(foreseeing))
+    rows = list_rows(end, end.state, run_until_deadline(foreseeing))
     played = next((row.verdict for row in rows if row.name == goal.name), None)
     if played is None or played.word not in STUCK:
         return shown
@@ -89,6 +95,8 @@ def judge_clean_search(result: Result, bounds: str, stop: str) -> Verdict:
 
     `bounds` and `stop` say how far it was to go, and what stopped it if it is incomplete.
     """
+    if result.cut:
+        return Verdict("not found", scope="in a search that was cut short", detail=stop)
     if not result.complete:
         return Verdict("not found", scope="in an incomplete search", detail=stop)
     scope = "under an assumption" if result.assumed else ""

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from tests.model_checker.sweeps import count_walks_as_time
+from tests.model_checker.sweeps import shorten_livelock_search
 
 
 @pytest.fixture(autouse=True)
-def _walks_as_time(monkeypatch: pytest.MonkeyPatch) -> None:
-    count_walks_as_time(monkeypatch)
+def _short_livelock_search(monkeypatch: pytest.MonkeyPatch) -> None:
+    shorten_livelock_search(monkeypatch)

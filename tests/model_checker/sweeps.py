@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-from itertools import count
-from types import SimpleNamespace
-
 import pytest
 
 from playground.model_checker.liveness import livelock
 from tests.sampling import CORE
 
-WALKS_PER_SECOND = 4
+LIVELOCK_WORK = 5_000
 
 
 def slow_unless(quick, *values, id=None):
@@ -21,7 +18,6 @@ def is_core(protocol: str) -> bool:
     return protocol.rpartition("/")[2] in CORE
 
 
-def count_walks_as_time(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Give the livelock search a clock that advances with each walk, whatever the machine."""
-    clock = count(step=1 / WALKS_PER_SECOND)
-    monkeypatch.setattr(livelock, "time", SimpleNamespace(monotonic=clock.__next__))
+def shorten_livelock_search(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Give the livelock search less work, since it finds nothing in most of a sweep."""
+    monkeypatch.setattr(livelock, "SEARCH_WORK", LIVELOCK_WORK)

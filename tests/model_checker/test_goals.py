@@ -148,7 +148,7 @@ def test_two_leaders_starve_each_other_for_ever() -> None:
         "ask p2 Propose value=B",
         setup={"acceptors": 1},
     )
-    found = find_livelock(duel.world, duel.protocol.property("chosen"), Bounds(seconds=1))
+    found = find_livelock(duel.world, duel.protocol.property("chosen"))
     assert found is not None and found.minimal == "circle"
     length = int(found.why().split("last ")[1].split()[0])
     begins = walked(duel.world, found.trace[:-length])

@@ -143,7 +143,7 @@ def test_the_plain_search_gets_a_third_of_the_time(tmp_path, monkeypatch):
 
     monkeypatch.setattr(rising_bounds, "find_violation", note)
     monkeypatch.setattr(rising_bounds, "FIRST_STATES", 1)
-    monkeypatch.setattr(stopwatch, "monotonic", lambda: now[0])
+    monkeypatch.setattr(stopwatch, "read_clock", lambda: now[0])
     monkeypatch.setattr(auto, "fuzz_everything", fuzz_in_vain)
     options = SearchOptions(
         asks=parse_inputs(session), timers=30, auto=True, bounds=Bounds(seconds=30)

@@ -10,7 +10,7 @@ from playground.model_checker.errors import Stopped
 from playground.portfolio import random_runs, stopwatch
 from playground.portfolio.check import check_protocol
 from playground.portfolio.report import answer_request
-from playground.search import Bounds, search
+from playground.search import search
 from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.search.report import walk
@@ -97,15 +97,6 @@ def test_an_exception_beyond_the_bounds_qualifies_the_verdict(cli, tmp_path):
     assert cli("search", write(tmp_path, source), "--auto").status == 2
 
 
-def test_random_runs_get_only_the_time_that_is_left(tmp_path, monkeypatch):
-    session = Session(load(counter(tmp_path, "n.pings > 1")))
-    readings = iter([0, 1000])
-    monkeypatch.setattr(stopwatch, "monotonic", lambda: next(readings))
-    options = SearchOptions(asks=parse_inputs(session), bounds=Bounds(seconds=100))
-    found = check_protocol(session, options)
-    assert found.result.complete and found.random.obstacle == "the time was up"
-
-
 def test_an_interrupt_of_the_random_runs_keeps_the_search(tmp_path):
     session = Session(load(counter(tmp_path, "False")))
 
@@ -114,7 +105,8 @@ def test_an_interrupt_of_the_random_runs_keeps_the_search(tmp_path):
             raise Stopped
 
     found = check_protocol(session, SearchOptions(asks=parse_inputs(session)), interrupt)
-    assert found.is_interrupted and found.result.complete
+    assert found.is_interrupted and found.result.frontier == 0
+    assert not found.result.complete and found.result.cut.startswith("the random runs after")
 
 
 def test_the_screen_finds_it_from_its_state_and_can_walk_the_run(tmp_path):

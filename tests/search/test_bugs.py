@@ -6,7 +6,7 @@ import pytest
 
 from docs.generate import bugs
 from playground.catalog.catalog import load, names
-from tests.model_checker.sweeps import count_walks_as_time, is_core, slow_unless
+from tests.model_checker.sweeps import is_core, shorten_livelock_search, slow_unless
 from tests.search.known_bugs import PAGE, ROWS, SMALLEST, name_of
 
 QUICK_STATES = 300
@@ -20,7 +20,7 @@ def is_quick(row: bugs.Row) -> bool:
 @pytest.mark.parametrize("row", [slow_unless(is_quick(r), r, id=name_of(r)) for r in ROWS])
 @pytest.mark.flagship
 def test_a_bug_is_found_as_the_page_says(row: bugs.Row, monkeypatch: pytest.MonkeyPatch) -> None:
-    count_walks_as_time(monkeypatch)
+    shorten_livelock_search(monkeypatch)
     found = bugs.searched(row.protocol, row.bug, row.property, row.options)
     assert found.steps is not None
     if not row.shortest and "--walks" not in row.options:  # more time may find a shorter livelock

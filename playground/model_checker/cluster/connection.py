@@ -32,6 +32,7 @@ from playground.model_checker.cluster.sources import describe_difference, hash_n
 from playground.model_checker.cluster.worker import greet
 from playground.model_checker.errors import SearchError
 from playground.model_checker.result import Bound, Result
+from playground.model_checker.timekeeping import pause_deadline
 
 SILENCE_TIMEOUT = 10
 """The seconds without an answer after which a worker or the scheduler counts as lost."""
@@ -319,11 +320,13 @@ def connect(address: str, symmetry: str = "") -> Iterator[Cluster]:
         raise SearchError("must import this script; put its search under if __name__ == '__main__'")
     hash_new_modules()
     is_local = address == Scheduler.address
-    scheduler = Scheduler() if is_local else DaskScheduler(address)
+    with pause_deadline():
+        scheduler = Scheduler() if is_local else DaskScheduler(address)
     with scheduler.silence():
         cluster = Cluster(scheduler)
         try:
-            cluster.wait_for_workers()
+            with pause_deadline():
+                cluster.wait_for_workers()
             yield cluster
         finally:
             cluster.close()

@@ -12,7 +12,6 @@ Ctrl-C ends a chunk early, its new worlds are removed again, so the result count
 from __future__ import annotations
 
 import sys
-import time
 from collections.abc import Callable
 from contextlib import suppress
 from typing import TYPE_CHECKING
@@ -25,6 +24,7 @@ from playground.model_checker.packed.space import LARGE_CLUSTER, MAX_CACHED_STEP
 from playground.model_checker.properties.checks import Checks, PackedViolation, find_vacuous
 from playground.model_checker.result import Bound, Bounds, Ending, Progress, Result, Violation
 from playground.model_checker.symmetry.canonical import Symmetry
+from playground.model_checker.timekeeping import read_clock
 from playground.model_checker.traces.trace import (
     actions_of,
     find_path,
@@ -64,7 +64,7 @@ def _choose_chunk_size(nodes: int) -> int:
 class Search:
     """An exact breadth-first search that stores each visited world as one integer.
 
-    clock     the monotonic time from which its time limit counts
+    clock     the reading of the clock from which its time limit counts
     frontier  the number of worlds that are found but not yet expanded
     broken    the first violation
     advance   the inner loop: it adds the unseen successors of some worlds to `seen` and to a list
@@ -96,7 +96,7 @@ class Search:
         self.broken: PackedViolation | None = None
         self.stopped: Bound | None = None
         self.prover: Prover | None = None
-        self._next_poll = time.monotonic() + POLL_SECONDS
+        self._next_poll = read_clock() + POLL_SECONDS
 
     @property
     def states(self) -> int:
@@ -122,7 +122,7 @@ class Search:
             transitions=self.transitions,
             depth=self.depth,
             frontier=self.frontier,
-            seconds=time.monotonic() - self.clock,
+            seconds=read_clock() - self.clock,
             calls=self.space.behaviour.calls,
             stopped=None if violation else self.stopped,
             violation=violation,
@@ -220,7 +220,7 @@ class Search:
         if self.symmetry is None:
             return []
         seconds = self.bounds.seconds
-        if seconds is not None and self.frontier and time.monotonic() - self.clock >= seconds:
+        if seconds is not None and self.frontier and read_clock() - self.clock >= seconds:
             self.stopped = "seconds"
             raise _BoundReached
         return self.symmetry.images(world)
@@ -242,7 +242,7 @@ class Search:
 
     def _poll(self) -> None:
         """Raise _BoundReached if a slow chunk has used up the time or the memory."""
-        if time.monotonic() >= self._next_poll:
+        if read_clock() >= self._next_poll:
             self._check_time_and_memory()
             if self.stopped:
                 raise _BoundReached
@@ -253,7 +253,7 @@ class Search:
         if self.bounds.states is not None and self.states >= self.bounds.states and self.frontier:
             self.stopped = "states"
         states = self.states + (self.prover.states if self.prover else 0)
-        now = time.monotonic() - self.clock
+        now = read_clock() - self.clock
         self.report_progress(Progress(states, self.transitions, self.depth, self.frontier, now))
 
     def _check_time_and_memory(self) -> None:
@@ -261,7 +261,7 @@ class Search:
         complete, so no limit applies.
         """
         bounds = self.bounds
-        now = time.monotonic() - self.clock
+        now = read_clock() - self.clock
         self._next_poll = self.clock + now + POLL_SECONDS
         if bounds.seconds is not None and now >= bounds.seconds and self.frontier:
             self.stopped = "seconds"

@@ -57,7 +57,7 @@ class DeadEndQuery:
     """The input of a search for a dead end.
 
     copies     links duplicate: any message that was sent may arrive any number of times
-    clock      the monotonic time from which the time limit counts
+    clock      the reading of the clock from which the time limit counts
     only_owed  report only a dead end within the goal's own assumptions
     single     skip the worlds with two equal messages in flight
     """

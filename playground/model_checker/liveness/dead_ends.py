@@ -15,7 +15,6 @@ from dataclasses import replace
 from functools import reduce
 from math import ceil
 from random import Random
-from time import monotonic
 from typing import Literal
 
 from playground import values
@@ -45,6 +44,7 @@ from playground.model_checker.packed.networks import Overflow, Widths
 from playground.model_checker.properties.checks import PackedViolation
 from playground.model_checker.result import Bounds, Violation
 from playground.model_checker.start import narrow_observations
+from playground.model_checker.timekeeping import read_clock
 from playground.model_checker.traces.minimise import list_violated_assumptions
 from playground.protocol import Property
 from playground.protocol.events import Emit
@@ -116,7 +116,7 @@ def _search_goal(world: World, goal: Property, recoveries: int, copies: bool) ->
     while True:
         try:
             space = GoalSpace(behaviour, faults, copies, widths, len(world.nodes))
-            search = _SearchForGoal(space, (goal,), bounds, lambda _: None, monotonic(), None)
+            search = _SearchForGoal(space, (goal,), bounds, lambda _: None, read_clock(), None)
             search.explore()
             if search.checks.reached:
                 return "reachable"

@@ -14,7 +14,6 @@ Each of them reports only real failures, so their order decides only which one i
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable
 from dataclasses import replace
 from math import inf
@@ -31,7 +30,7 @@ from playground.model_checker.liveness.dead_end_search import (
 )
 from playground.model_checker.liveness.dead_ends import is_dead_end, is_owed
 from playground.model_checker.liveness.initial_states import initial_states
-from playground.model_checker.liveness.livelock import TIME_EXTENSION, find_livelock
+from playground.model_checker.liveness.livelock import find_livelock
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.result import (
     Bounds,
@@ -40,16 +39,16 @@ from playground.model_checker.result import (
     Violation,
     cap_states,
     is_final,
+    mark_cut,
 )
 from playground.model_checker.start import narrow_observations, validate_bounds
+from playground.model_checker.timekeeping import limit_fixed_work, read_clock
 from playground.protocol import Property
 
-LIVELOCK_SHARE = 5.0
-"""The livelock search, with its extension, gets at most the time limit divided by this number."""
-
-MAX_LIVELOCK_SECONDS = 1.0
-"""The most time for the livelock search, before its extension. It runs for every goal that was
-named, and finds nothing in a correct protocol.
+LIVELOCK_SHARE = 0.5
+LIVELOCK_SHARE_BY_TIME = 0.2
+"""The most of the remaining time that the livelock search gets, so that some is left for dead ends.
+It gets less in a series, where every search repeats it.
 """
 
 SINGLE_COPY_SHARE = 0.5
@@ -73,14 +72,16 @@ def find_liveness_violation(
     copies: bool = False,
     progress: Callable[[Progress], None] = lambda _: None,
     only_owed: bool = False,
+    by_time: bool = False,
 ) -> Result:
     """Search for a nearby dead end, then for a fault-free livelock, then for any dead end. Raises
     the same errors as `run`, and HandlerFailed.
 
     only_owed  report only a dead end within the goal's own assumptions, and no livelock
     copies     the network lets each message arrive never, or repeatedly
+    by_time    the livelock search has no fixed size, so running out of time does not cut it
     """
-    began = time.monotonic()
+    began = read_clock()
 
     def search(max_states: int | None, time_share: float = 1, single: bool = False) -> Result:
         limits = _narrow_bounds(bounds, began, max_states, time_share)
@@ -90,20 +91,36 @@ def find_liveness_violation(
         )  # fmt: skip
 
     shallow = search(SHALLOW_STATES)
-    if is_final(shallow):
+    if is_final(shallow) or shallow.stopped == "seconds":
         return shallow
+    share = LIVELOCK_SHARE_BY_TIME if by_time else LIVELOCK_SHARE
+    seconds = limit_fixed_work(_narrow_bounds(bounds, began, None, share).seconds)
+    end = inf if seconds is None or only_owed or by_time else read_clock() + seconds
     try:
-        livelock = None if only_owed else _find_livelock_after_inputs(start, goal, faults, bounds)
+        livelock = None if only_owed else _find_livelock_after_inputs(start, goal, faults, seconds)
     except KeyboardInterrupt:
         return replace(shallow, outcome="bounded", stopped="interrupt")
-
-    has_more_states = shallow.stopped == "states"
+    is_cut = read_clock() >= end
     # A timer that polls or retransmits fills the network without end, so no world would ever be
     # known to be a dead end. With one copy of each message, the states are often finite.
     may_fill_network = not copies and start.rules.model.timing == "async" and sets_timers(shallow)
+    found = _search_deeper(search, shallow, livelock, bounds, may_fill_network, only_owed)
+    return mark_cut(found, "the search for livelocks") if is_cut else found
+
+
+def _search_deeper(
+    search: Callable[..., Result],
+    shallow: Result,
+    livelock: Violation | None,
+    bounds: Bounds,
+    may_fill_network: bool,
+    only_owed: bool,
+) -> Result:
+    """Run the searches for a dead end that follow the shallow one, or else report the livelock."""
+    has_more_states = shallow.stopped == "states"
     tries_single_copies = has_more_states and may_fill_network
     # If the goal is unreachable from a livelock, the dead end that leads there explains more.
-    if tries_single_copies and (livelock is None or is_dead_end(livelock.world, goal)):
+    if tries_single_copies and (livelock is None or is_dead_end(livelock.world, livelock.property)):
         max_states = None if bounds.seconds else SINGLE_COPY_STATES
         single = search(max_states, SINGLE_COPY_SHARE, single=True)
         if is_final(single):
@@ -126,16 +143,14 @@ def _narrow_bounds(
 ) -> Bounds:
     """Return the bounds with at most these states, and with a share of the time that is left."""
     if bounds.seconds:
-        seconds_left = max(0.0, bounds.seconds - (time.monotonic() - began))
+        seconds_left = max(0.0, bounds.seconds - (read_clock() - began))
         bounds = replace(bounds, seconds=seconds_left * time_share)
     return bounds if max_states is None else cap_states(bounds, max_states)
 
 
 def _find_livelock_after_inputs(
-    start: World, goal: Property, faults: Faults, bounds: Bounds
+    start: World, goal: Property, faults: Faults, seconds: float | None
 ) -> Violation | None:
-    limit = inf if bounds.seconds is None else bounds.seconds
-    seconds = min(MAX_LIVELOCK_SECONDS, limit / LIVELOCK_SHARE / TIME_EXTENSION)
     after_inputs = next(initial_states(start, faults))
     livelock = find_livelock(after_inputs.world, goal, Bounds(seconds=seconds))
     if livelock is None:
@@ -166,7 +181,7 @@ def find_dead_end(
     start = narrow_observations(start, (goal,))
     validate_bounds(start, faults, bounds, copies)
     behaviour = Behaviour(start)
-    clock = time.monotonic()
+    clock = read_clock()
     query = DeadEndQuery(
         behaviour, goal, faults, bounds, copies, progress, clock, only_owed, single
     )
@@ -188,7 +203,7 @@ def _find_excused_dead_end(query: DeadEndQuery) -> tuple[Violation, ...]:
     """Look briefly for a dead end beyond the crash bound, which a report mentions as no bug."""
     start = query.behaviour.start
     bounds = replace(query.bounds, states=SHALLOW_STATES)
-    shallow = replace(query, bounds=bounds, clock=time.monotonic(), only_owed=False)
+    shallow = replace(query, bounds=bounds, clock=read_clock(), only_owed=False)
     found = search_dead_end(shallow, most_down=len(start.nodes)).violation
     if found is None or is_owed(start, found, query.faults.requests):
         return ()

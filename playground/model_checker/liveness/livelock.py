@@ -11,7 +11,6 @@ any protocol would have a livelock, in which a timer fires forever while a messa
 
 from __future__ import annotations
 
-import time
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
@@ -36,6 +35,7 @@ from playground.core.perfect_detector import crash_reports
 from playground.core.ranks import numbers_in_use
 from playground.model_checker.alarm import pause_alarms
 from playground.model_checker.result import Bounds, Violation
+from playground.model_checker.timekeeping import read_clock
 from playground.protocol import Choice, Clash, Property
 
 WALK_STEPS = 120
@@ -46,8 +46,14 @@ MAX_CHOICES = 3
 that contains such a choice does not count as a livelock.
 """
 
-TIME_EXTENSION = 5
-"""The factor by which the time limit is extended until a first cycle is found."""
+SEARCH_WORK = 15_000
+SHORTENING_WORK = 3_000
+"""The work after which no further walk begins: without a cycle, and once one is known. A step that
+is tried is one unit, and more in a large world. This takes a few seconds for a correct protocol.
+"""
+
+ITEMS_PER_UNIT = 100
+"""How many nodes and messages in flight add one unit to a step."""
 
 NEWEST_FIRST_SHARE = 0.6
 ORDERED_SHARE = 0.9
@@ -64,10 +70,21 @@ class Lasso(NamedTuple):
     raises_ballots: bool
 
 
+class _Stepper:
+    """Takes steps, and adds up their work."""
+
+    def __init__(self) -> None:
+        self.work = 0
+
+    def take(self, world: World, action: Action) -> World:
+        self.work += 1 + (len(world.nodes) + len(world.network)) // ITEMS_PER_UNIT
+        return step(world, action)
+
+
 def find_livelock(
     start: World,
     goal: Property,
-    bounds: Bounds = Bounds(seconds=1),
+    bounds: Bounds = Bounds(),
     *,
     walks: int = 400,
     seed: int = 0,
@@ -79,13 +96,14 @@ def find_livelock(
     must record the goal's observations.
     """
     random = Random(seed)
-    began = time.monotonic()
+    stepper = _Stepper()
+    began = read_clock()
     best: Lasso | None = None
     for _ in range(walks):
         steps = len(best.trace) - 1 if best else (bounds.depth or WALK_STEPS)
-        best = _walk(start, goal, random, steps) or best
-        extension = TIME_EXTENSION if best is None else 1
-        if bounds.seconds is not None and time.monotonic() - began > bounds.seconds * extension:
+        best = _walk(start, goal, random, steps, stepper) or best
+        is_late = bounds.seconds is not None and read_clock() - began >= bounds.seconds
+        if is_late or stepper.work >= (SHORTENING_WORK if best else SEARCH_WORK):
             break
     if best is None:
         return None
@@ -99,7 +117,9 @@ def find_livelock(
     )
 
 
-def _walk(start: World, goal: Property, random: Random, steps: int) -> Lasso | None:
+def _walk(
+    start: World, goal: Property, random: Random, steps: int, stepper: _Stepper
+) -> Lasso | None:
     worlds = [start]
     actions = list[Action]()
     cycles = CycleDetector()
@@ -107,7 +127,7 @@ def _walk(start: World, goal: Property, random: Random, steps: int) -> Lasso | N
     sent_at = dict.fromkeys(start.network, 0)  # the step in which each message first appeared
     choices = 0
     for n in range(1, steps + 1):
-        taken = _pick_avoiding_step(worlds[-1], goal, sent_at, random)
+        taken = _pick_avoiding_step(worlds[-1], goal, sent_at, random, stepper)
         if taken is None:
             return None
         action, world = taken
@@ -127,7 +147,7 @@ def _walk(start: World, goal: Property, random: Random, steps: int) -> Lasso | N
 
 
 def _pick_avoiding_step(
-    world: World, goal: Property, sent_at: dict[Envelope, int], random: Random
+    world: World, goal: Property, sent_at: dict[Envelope, int], random: Random, stepper: _Stepper
 ) -> tuple[Action, World] | None:
     """Pick a step that avoids the goal, if any. It usually delivers the newest or the oldest
     message, so that one exchange advances before another interferes.
@@ -142,7 +162,7 @@ def _pick_avoiding_step(
         deliveries.sort(key=lambda delivery: sent_at[delivery.envelope], reverse=newest_first)
         possible = [*deliveries, *others]
     for action in possible:
-        after = step(world, action)
+        after = stepper.take(world, action)
         if not goal(after):
             return action, after
     return None

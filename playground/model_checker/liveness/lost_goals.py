@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from time import monotonic
 
 from playground.core import World
 from playground.model_checker.exhaustive.breadth_first import Search
@@ -18,6 +17,7 @@ from playground.model_checker.packed.networks import Overflow, Widths
 from playground.model_checker.properties.checks import PackedViolation
 from playground.model_checker.result import LOST_GOAL_VERDICT, Bounds, Result, Violation
 from playground.model_checker.start import narrow_observations
+from playground.model_checker.timekeeping import read_clock
 from playground.model_checker.traces.trace import find_move
 from playground.protocol import Property
 
@@ -28,7 +28,7 @@ def find_lost_goal(
     """Search for a shortest run in which one of the goals holds, and then no longer does."""
     behaviour = Behaviour(narrow_observations(start, tuple(goals)), trusting=True)
     widths = Widths(body=16, ghost=16)
-    clock = monotonic()
+    clock = read_clock()
     while True:
         try:
             space = DetectorSpace(behaviour, faults, copies=copies, widths=widths)

@@ -34,6 +34,7 @@ from playground.core import (
 )
 from playground.core.assumptions import find_breaches
 from playground.model_checker.errors import Stopped
+from playground.model_checker.timekeeping import stop_if_overdue
 from playground.model_checker.traces import simplify
 from playground.model_checker.traces.chunks import Chunks
 from playground.model_checker.traces.replay import Actions, Attempt, Ended, Tolerance, replay
@@ -52,6 +53,7 @@ def shrink_run(begin: Callable[[], Attempt], run: Actions) -> Iterator[Actions]:
     fewer faults may be longer. `begin` starts an attempt.
 
     From the last one no step can be removed, not counting the deliveries of a complete round.
+    Raises Stopped at the deadline.
     """
     return _Shrinking(begin, run).shrink()
 
@@ -102,6 +104,7 @@ class _Shrinking:
             if (key := (hash(actions), tolerance)) in self._tried:
                 continue
             self._tried.add(key)
+            stop_if_overdue()
             found, exact = replay(self._begin(), actions, tolerance, self._forged_for)
             if exact:  # an exact replay would take the same steps
                 self._tried.add((hash(actions), "exact"))

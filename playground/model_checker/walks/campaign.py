@@ -18,11 +18,12 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from math import inf
-from time import monotonic, sleep
+from time import sleep
 from typing import Generic, Literal, NamedTuple, Protocol, TypeVar
 
 from playground.model_checker.alarm import pause_alarms
 from playground.model_checker.errors import Stopped
+from playground.model_checker.timekeeping import count_seconds_left, read_clock, stop_if_overdue
 from playground.model_checker.walks.tally import Effort, Failure, Tally
 
 R_co = TypeVar("R_co", covariant=True)
@@ -32,19 +33,28 @@ Poll = Callable[[], None]
 
 Reason = Literal["seconds", "steps", "interrupt", "cluster"]
 
+SHRINKING_SHARE = 0.25
+"""The share of a given time limit that is kept for shrinking, once a run has failed. The search for
+a more useful failure would otherwise always last until the deadline.
+"""
+
 IDLE_SECONDS = 0.05
 """The pause between two polls while only other processes are working."""
 
 
 @dataclass(frozen=True)
 class Budget:
-    """The time, steps and processes that a campaign may use. Shrinking takes extra time."""
+    """The time, steps and processes that a campaign may use. Shrinking ends at the deadline.
+
+    patience  the time after which a single call of protocol code that does not return ends it
+    """
 
     seconds: float = 20
     steps: float = inf
     jobs: int = 1
     cluster: str = ""
-    clock: Callable[[], float] = monotonic
+    clock: Callable[[], float] = read_clock
+    patience: float = inf
 
 
 class Batch(NamedTuple):
@@ -203,7 +213,9 @@ class Campaign(Generic[R_co]):
 
     @pause_alarms()
     def conclude(self) -> R_co | None:
-        """Shrink and confirm the failure, if there is one. Ctrl-C ends only the shrinking."""
+        """Shrink and confirm the failure, if there is one. Ctrl-C and the deadline end only the
+        shrinking.
+        """
         tally = self.tally
         if tally.failure is None:
             return None
@@ -212,6 +224,7 @@ class Campaign(Generic[R_co]):
         minimal = False
 
         def poll() -> None:
+            stop_if_overdue()
             self._progress(Status(tally.effort, self._budget.clock() - self._began, True, length))
 
         with suppress(KeyboardInterrupt, Stopped):
@@ -286,6 +299,11 @@ class Campaign(Generic[R_co]):
         failed = others.failure is not None or here.failure is not None
         effort = others.effort + here.effort
         self._progress(Status(effort, seconds, failed, decided=self._decisive < inf))
-        if is_late:
+        if is_late or (failed and self._is_time_to_shrink(seconds)):
             self.stopped = "seconds"
             raise Stopped
+
+    def _is_time_to_shrink(self, seconds: float) -> bool:
+        """Check whether little is left of a given limit, after sampling for these seconds."""
+        left = count_seconds_left()
+        return left < SHRINKING_SHARE * (seconds + left)

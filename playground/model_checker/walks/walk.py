@@ -119,6 +119,7 @@ class _Walker:
 
     def __post_init__(self) -> None:
         self.depth = 0
+        self._finished = 0  # the walks that have been taken to their end
         self._runner = Runner(Behaviour(self.start))
         self._checker = Checker(self._runner.behaviour, self.properties)
         self._unreached = self._checker.goals
@@ -148,6 +149,7 @@ class _Walker:
                 self._broken = violated.property
                 tally.note(Failure("safety", violated.property.name, tuple(run.log)))
                 return
+            self._finished += 1
             poll_within_memory()
 
     def reduce(self, failure: Failure) -> _Reduction:
@@ -193,4 +195,5 @@ class _Walker:
             never_reached=tuple(goal.property.name for goal in self._unreached),
             unseen=tuple(p.name for p in safety if p.sees and self._unobserved.issuperset(p.sees)),
             behaviour=behaviour,
+            walks=self._finished,
         )
