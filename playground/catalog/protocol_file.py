@@ -81,6 +81,7 @@ class ProtocolFile:
     name: str
     module: ModuleType
     below: tuple[type[Role], ...] = ()  # the roles of layers from other protocols
+    is_changed: bool = False  # the nodes run a change, which has other promises
 
     @property
     def place(self) -> str:
@@ -161,7 +162,8 @@ class ProtocolFile:
         """The protocol's properties, in the order of the file.
 
         Of two with the same name, the later takes the place of the earlier, unless they apply to
-        different roles. One that is bound to several globals is listed once.
+        different roles. One that is bound to several globals is listed once. With a change, those
+        that count majorities are lemmas, each followed by the promises that replace it.
         """
         found: dict[str, Property] = {}
         for later in vars(self.module).values():
@@ -175,7 +177,8 @@ class ProtocolFile:
                 name = f"{to_snake_case(earlier.each.__name__)}_{earlier.name}"
                 found[name] = replace(earlier, name=name)
             found[later.name] = later
-        return tuple(found.values())
+        declared = tuple(found.values())
+        return _adapt_to_change(declared) if self.is_changed else declared
 
     # Below this method, `property` in the class body no longer means the built-in decorator.
     def property(self, name: str) -> Property:
@@ -438,10 +441,11 @@ class ProtocolFile:
         return load_python_protocol(str(layers), folder, again=False)
 
     def over(self, nodes: Nodes) -> ProtocolFile:
-        """Return this protocol extended with the roles of the layers in these nodes."""
+        """Return this protocol as these nodes run it: with their layers, and any change."""
         parts = {find_unchanged(type(part)): None for node in nodes for part in kinds(node)}
         own = {*self.roles} - {*self.below}
-        return replace(self, below=tuple(role for role in parts if role not in own))
+        below = tuple(role for role in parts if role not in own)
+        return replace(self, below=below, is_changed=runs_change(nodes))
 
     def _with_bug(self, nodes: Nodes, arguments: Mapping[str, Any]) -> Nodes:
         """Return the nodes with the bug or changes that `bug` selects. Raises BadInput."""
@@ -469,7 +473,8 @@ class ProtocolFile:
 
     def model(self, nodes: Nodes) -> Model:
         """Return the protocol's model, combined with the models of its layers. With a change, it
-        does not promise the lemmas, which belong to the proof of the original.
+        does not promise the lemmas, which belong to the proof of the original, nor any property or
+        goal that counts majorities.
         """
         with report_errors(self.module, "model"):
             try:
@@ -479,8 +484,8 @@ class ProtocolFile:
         if not isinstance(model, Model):
             raise self.locate_problem("model", f"model() returned {model!r}, not a Model")
         if runs_change(nodes):
-            lemmas = [p.name for p in self.properties if p.lemma and p.name not in model.gives_up]
-            return replace(model, gives_up=(*model.gives_up, *lemmas))
+            unpromised = [p.name for p in self.properties if p.lemma or p.instead is not None]
+            return replace(model, gives_up=tuple(dict.fromkeys([*model.gives_up, *unpromised])))
         return model
 
     def workload(self, nodes: Nodes) -> list[Ask]:
@@ -496,6 +501,18 @@ class ProtocolFile:
         """Return the source of the role's handler for `event`, or "" if it has none."""
         name = role.handlers.get(event)
         return inspect.cleandoc(inspect.getsource(getattr(role, name))) if name else ""
+
+
+def _adapt_to_change(declared: Sequence[Property]) -> tuple[Property, ...]:
+    """Return the properties of a protocol that may have other quorums than majorities."""
+    names = {p.name for p in declared}
+    adapted: list[Property] = []
+    for p in declared:
+        is_lemma = p.instead is not None and p.kind != "eventually"
+        adapted.append(p.as_lemma() if is_lemma else p)
+        adapted += [each for each in p.instead or () if each.name not in names]
+        names.update(each.name for each in adapted)
+    return tuple(adapted)
 
 
 def load_python_protocol(name: str, folder: Path | None, again: bool) -> ProtocolFile:

@@ -73,7 +73,7 @@ def _describe_runs(result: FuzzResult, syntax: Syntax) -> Iterator[Sentence]:
 
 def describe_finding(found: Finding, syntax: Syntax) -> list[Sentence]:
     """Say what is violated, and whether that is a bug."""
-    verdict = [*describe_failure(found.session, found.property, found.verdict, found.blame, syntax)]
+    verdict = [*describe_failure(found.property, found.verdict, found.blame, syntax)]
     if is_only_lemma(found.session, found.property):
         verdict.append(Sentence(describe_lemma(found.session, found.property, syntax), "warn"))
     return verdict

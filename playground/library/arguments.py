@@ -6,6 +6,7 @@ Each function raises BadInput for an argument that has none of the accepted form
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import Any, TypeAlias
@@ -56,7 +57,10 @@ def _read_property(given: object, protocol: ProtocolFile | None) -> Property:
         raise refuse_argument("a property", "a name, an id or a Property", given)
     if protocol is None:
         raise BadInput(f"a world has no property named {given!r}; pass the Property itself")
-    return protocol.property(given)
+    # The set-up is not known here, and may select a change, which has further properties.
+    with suppress(BadInput):
+        return protocol.property(given)
+    return replace(protocol, is_changed=bool(protocol.changes)).property(given)
 
 
 def _match_property(given: Property, protocol: ProtocolFile) -> Property:

@@ -106,7 +106,7 @@ class LibraryProtocol(ProtocolFile):
 
     @cached_property
     def properties(self) -> tuple[Property, ...]:
-        own = ProtocolFile(self.name, self.module).properties
+        own = ProtocolFile(self.name, self.module, is_changed=self.is_changed).properties
         return tuple({p.name: p for p in (*own, *self.added)}.values())
 
     def _convert_argument(self, name: str, given: Any, kind: Any) -> Any:

@@ -225,8 +225,9 @@ def _search_world(world: World, request: _Request) -> Result:
 
 
 def _search_protocol(protocol: ProtocolFile, request: _Request) -> Result:
+    nodes = protocol.setup(request.setup)
     if request.selected is None:
-        checked = protocol.properties
+        checked = protocol.over(nodes).properties
         liveness = False  # whether to search the goals for dead ends and livelocks
     else:
         checked = request.selected
@@ -234,9 +235,9 @@ def _search_protocol(protocol: ProtocolFile, request: _Request) -> Result:
         # selection has a property that the protocol does not define. A mix of its own goals and
         # safety properties is treated like the default selection, which is such a mix too.
         has_only_goals = all(p.kind == "eventually" for p in checked)
-        has_foreign_property = any(p not in protocol.properties for p in checked)
+        own = (*protocol.properties, *protocol.over(nodes).properties)
+        has_foreign_property = any(p not in own for p in checked)
         liveness = has_only_goals or has_foreign_property
-    nodes = protocol.setup(request.setup)
     observers = (observer for p in checked for observer in p.sees)
     world = begin(nodes, protocol.model(nodes), observers)
     world = add_past(world, nodes, read_given(protocol, nodes, request.setup))

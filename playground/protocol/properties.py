@@ -106,6 +106,7 @@ class Property:
     each     a role whose nodes the property constrains one by one; `check` then takes nodes instead
              of Systems, and only nodes that changed need to be checked
     lemma    it is a step in the proof of the other properties, and no promise to users
+    instead  see `assuming_majorities`; None if it holds with any quorums that intersect
     """
 
     name: str
@@ -121,6 +122,7 @@ class Property:
     label: str = ""
     background: bool = False  # see `in_background`
     lemma: bool = False
+    instead: tuple[Property, ...] | None = None
 
     def __post_init__(self) -> None:
         """Warn about unknown assumptions, which no action can violate."""
@@ -156,6 +158,13 @@ class Property:
         if self.kind == "eventually":
             raise TypeError(f"{self.name} is a goal; only a safety property can be a lemma")
         return replace(self, lemma=True)
+
+    def assuming_majorities(self, *instead: Property) -> Property:
+        """Return a copy of this property that is promised only while no change is selected, because
+        it counts majorities and a change may use other quorums. A change must keep the properties
+        `instead`, which are checked only then.
+        """
+        return replace(self, instead=instead)
 
     def in_background(self) -> Property:
         """Return a copy of this goal for which `finish` does not wait, such as slow maintenance."""

@@ -7,17 +7,19 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from pathlib import Path
 
+from playground.catalog.given_settings import split_setup
 from playground.model_checker.exhaustive.coverage import Line, LineTracer
 from playground.protocol import Property
 from playground.search.lemmas import list_promises
-from playground.search.quorums import list_sizes
 from playground.search.sentences import MAX_UNEXECUTED_LINES, Sentence
 from playground.search.syntax import Syntax
 from playground.search.verdicts import doubt_change, name_changes
 from playground.session.session import Session
 from playground.text.english import join_words
+from playground.text.errors import BadInput
 from playground.text.verdict import Verdict
 
 
@@ -62,7 +64,7 @@ def describe_clean_change(
         clean = Verdict("not found", scope=f"with {name_changes(session)}").format_sentence()
         yield Sentence(f"{clean} That is no proof: it covers only the runs below.", "warn")
     yield from (Sentence(str(line), indent=2) for line in unrun[:MAX_UNEXECUTED_LINES])
-    if not unrun and (sizes := list_sizes(session)):
+    if not unrun and (sizes := _list_sizes(session)):
         tried = join_words(f"{name}={value}" for name, value in sizes.items())
         yield Sentence(f"All runs have {tried}. Some changes fail only with more nodes.", "warn")
 
@@ -72,3 +74,18 @@ def describe_open_safety(session: Session, broken: Property, syntax: Syntax) -> 
     if broken.kind == "eventually" and (promises := list_promises(session)):
         doubt = doubt_change(session, "this run is about progress").format_sentence()
         yield Sentence(f"{doubt} For safety, search with {syntax.spell_auto_search(promises)}.")
+
+
+def _list_sizes(session: Session) -> dict[str, int]:
+    """Return the settings that add nodes if they are raised, with their present values."""
+    protocol = session.protocol
+    settings, _ = split_setup(protocol, session.setup)
+    defaults = {name: each.default for name, each in protocol.parameters.items()}
+    sizes = {}
+    for name, value in (defaults | protocol.convert(settings)).items():
+        with suppress(BadInput):
+            if type(value) is int and value > 0:
+                larger = protocol.setup({**settings, name: value + 1})
+                if len(larger) > len(session.nodes):
+                    sizes[name] = value
+    return sizes

@@ -33,17 +33,14 @@ from playground.search.counterexample import hint_at_recovery, spell_input
 from playground.search.idle_options import list_idle_options
 from playground.search.lemmas import describe_lemma
 from playground.search.outcome import SearchOutcome
-from playground.search.quorums import list_rules_in_doubt
 from playground.search.syntax import Syntax
 from playground.search.verdicts import (
-    doubt_change,
     format_bounds,
     format_failure,
     judge_clean_search,
     judge_violation,
 )
 from playground.session.blame import EXEMPT_DEAD_END, Blame
-from playground.session.session import Session
 from playground.text.english import capitalise, format_count, join_words
 from playground.text.property_names import full_titles, name_in_sentence
 from playground.text.verdict import NO_PROPERTIES, Verdict
@@ -312,22 +309,14 @@ def _format_stop_reason(
 
 
 def describe_failure(
-    session: Session, p: Property, verdict: Verdict, blame: Blame | None, syntax: Syntax
+    p: Property, verdict: Verdict, blame: Blame | None, syntax: Syntax
 ) -> Iterator[Sentence]:
     """Open the report of a counterexample: what has failed, and whether that is a bug."""
-    rules = list_rules_in_doubt(session, p)
-    if rules:
-        shared = f"{p.name} counts a majority, like the original {join_words(rules)}"
-        yield Sentence(doubt_change(session, shared).format_sentence(), "warn")
-    is_bug = blame is not None and blame.bug and not rules
+    is_bug = blame is not None and blame.bug
     headline = format_failure(verdict, p, name_first=syntax.is_shell)
     yield Sentence(headline, "bad" if is_bug else "warn")
     if blame is not None:
-        assessment = blame._replace(other_quorums=bool(rules)).sentence()
-        yield Sentence(assessment, "bad" if is_bug else "")
-    if rules:
-        way = "--way" if syntax.is_shell else ":way"
-        yield Sentence(f"{way} can look for nodes that decide differently.")
+        yield Sentence(blame.sentence(), "bad" if is_bug else "")
 
 
 def _describe_violation(
@@ -339,7 +328,7 @@ def _describe_violation(
     # `blame.left` are the actions by which the run has left the model.
     is_blamed = found.bug or found.blame.left or p.kind != "eventually"
     blame = found.blame if is_blamed else None
-    yield from describe_failure(found.session, p, verdict, blame, syntax)
+    yield from describe_failure(p, verdict, blame, syntax)
     if found.is_only_lemma:
         yield Sentence(describe_lemma(found.session, p, syntax), "warn")
     if found.bug:

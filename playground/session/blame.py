@@ -60,7 +60,6 @@ class Blame(NamedTuple):
     given    the run starts from a given state, which may be at fault instead
     lemma_of_original  the property is a lemma of a protocol that the user has changed
     unproved       the property is a goal that a long run misses, without a proven dead end
-    other_quorums  the property counts a majority, and the user has changed a rule that did too
     """
 
     bug: bool
@@ -72,7 +71,6 @@ class Blame(NamedTuple):
     given: bool = False
     lemma_of_original: bool = False
     unproved: bool = False
-    other_quorums: bool = False
 
     @classmethod
     def of(cls, guaranteed: bool, breaches: Sequence[Breach], given: bool = False) -> Blame:
@@ -86,8 +84,6 @@ class Blame(NamedTuple):
             return LOST_GOAL_HINT
         if self.bug and self.unproved:
             return "the run is inside the model, so this is likely a bug, but no proven dead end"
-        if self.bug and self.other_quorums:
-            return "with other quorums, this is a bug only if nodes can decide differently"
         if self.bug and self.given:
             return "BUG, or the given state is unreachable: the property's assumptions held"
         if self.bug:

@@ -81,9 +81,11 @@ class Session:
         self.given = read_given(protocol, self.nodes, setup)
         self.bug = protocol.find_bug(setup)
         self.mask = protocol.find_mask(setup)  # why the set-up hides a bug or a change, if it does
-        self.properties: tuple[Property, ...] = protocol.properties
+        self.properties: tuple[Property, ...] = self.protocol.properties
         # A run records the observations that any property, measure or picture reads.
-        sees = [p.sees for p in self.properties] + [m.sees for m in protocol.measures.values()]
+        # Its worlds must be comparable with and without a change, which has further properties.
+        sees = [each.sees for p in self.properties for each in (p, *(p.instead or ()))]
+        sees += [m.sees for m in protocol.measures.values()]
         sees += [p.sees for p in self.protocol.pictures]
         observed = dict.fromkeys(observation for each in sees for observation in each)
         try:

@@ -530,3 +530,7 @@ def commit_point(system: System) -> Verdict:
     if commits and missing:
         return Clash(f"{min(commits)} committed, and {min(missing)} is not known to be prepared")
     return True
+
+
+# Quorums need only intersect (Flexible Paxos), so a change is judged by its outcomes alone.
+commit_point = commit_point.assuming_majorities(agreement, unanimity)

@@ -406,7 +406,7 @@ def returns(system: System) -> Verdict:
     return all(p.phase == "idle" and (p.pid, p.ballot) not in silent for p in undecided)
 
 
-chosen = chosen.unless("loss")
+chosen = chosen.unless("loss").assuming_majorities()
 returns = returns.unless("loss")
 
 

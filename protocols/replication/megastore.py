@@ -545,6 +545,9 @@ def durable(system: System) -> Verdict:
     return True
 
 
+durable = durable.assuming_majorities(agreement, atomic)
+
+
 @always(needs=CLOCKS, label="Accepted or invalidated", lemma=True)
 def accepted_or_invalidated(system: System) -> Verdict:
     """While a coordinator is valid, its replica has every entry that any replica has applied."""

@@ -496,6 +496,11 @@ def only_chosen(system: System) -> Verdict:
     return True
 
 
+# Quorums need only intersect (Flexible Paxos), so a change is judged by what the servers commit.
+one_command_per_slot = one_command_per_slot.assuming_majorities(same_log)
+only_chosen = only_chosen.assuming_majorities(same_log)
+
+
 @between("MP.S4", label="Promises are kept", lemma=True)
 def promises_kept(before: System, after: System) -> Verdict:
     """The promised ballot never decreases, and no lower ballot is accepted in any slot."""

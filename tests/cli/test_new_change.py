@@ -50,7 +50,7 @@ def compare_with_original(name: str, methods: Sequence[Method], path: Path) -> N
     unchanged = Session(original, {key: value for key, value in setup.items() if key != "bug"})
     assert changed.changes
     assert not changed.mask.why
-    assert [p.name for p in changed.properties] == [p.name for p in unchanged.properties]
+    assert {p.name for p in changed.properties} >= {p.name for p in unchanged.properties}
     model = unchanged.world.rules.model
     assert replace(changed.world.rules.model, gives_up=model.gives_up) == model
     assert record_run(changed) == record_run(unchanged)

@@ -6,7 +6,9 @@ The time limit is out of reach, so budgets of states and a seed decide the resul
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
+from inspect import getsource, isfunction
 from math import inf
 from pathlib import Path
 from textwrap import dedent
@@ -15,11 +17,15 @@ from typing import Any
 import pytest
 
 from playground.catalog import catalog, scenario
+from playground.fuzz.campaign import Budget, fuzz
+from playground.fuzz.planning import Scope
 from playground.portfolio import changed_rules
 from playground.portfolio.check import check_protocol
 from playground.portfolio.outcome import PortfolioOutcome
 from playground.portfolio.report import describe_verdict
+from playground.protocol.consensus import decisions
 from playground.search.inputs import parse_inputs
+from playground.search.lemmas import list_promises
 from playground.search.options import SearchOptions
 from playground.search.syntax import SHELL
 from playground.session.playback.playback import Playback
@@ -99,7 +105,7 @@ def test_a_proposer_that_adopts_any_reported_value_replaces_a_chosen_one() -> No
             return min(filter(None, self.promises.values()), default=(self.n, self.value))[1]
     """
     found = search(start(PAXOS, source))
-    assert read_answer(found) == ("agreement", "BasicProposer.highest_accepted_value")
+    assert read_answer(found) == ("decision_agreement", "BasicProposer.highest_accepted_value")
 
 
 def test_a_server_that_forgets_its_vote_elects_two_leaders_in_a_term() -> None:
@@ -109,22 +115,20 @@ def test_a_server_that_forgets_its_vote_elects_two_leaders_in_a_term() -> None:
     assert len(found.actions) == 8
 
 
-def test_a_proposer_that_ignores_reported_values_gets_two_chosen() -> None:
-    """MIT: a proposer always proposes its own value. The lemma P2c fails two steps earlier."""
+def test_a_proposer_that_ignores_reported_values_gets_two_decided() -> None:
+    """MIT: a proposer always proposes its own value. The lemma P2c fails earlier."""
     source = """
     class Mine(Proposer):
         def highest_accepted_value(self):
             return self.value
     """
     found = search(start(PAXOS, source))
-    assert read_answer(found) == ("agreement", "BasicProposer.highest_accepted_value")
-    assert len(found.actions) == 14
-    assert "counts a majority" not in read_verdict(found)
+    assert read_answer(found) == ("decision_agreement", "BasicProposer.highest_accepted_value")
     found.save(Path("found.toml"))
     playback = Playback(scenario.load(Path("found.toml")))
     assert all(each.ok for played in playback.play() for each in played.expectations)
     explanation = explain(playback.session)
-    assert explanation and explanation.to_json()["property"] == "agreement"
+    assert explanation and explanation.to_json()["property"] == "decision_agreement"
 
 
 def test_ballots_may_be_ordered_by_proposer_and_then_by_round() -> None:
@@ -152,35 +156,65 @@ def test_a_broken_lemma_is_no_bug() -> None:
     assert "All runs have proposers=2 and acceptors=2." in read_verdict(found)
 
 
-def test_a_property_that_counts_a_majority_does_not_judge_other_quorums() -> None:
-    source = """
-    class Mine(Proposer):
-        def on_accepted(self, src, n, value):
-            for each in self.acceptors:
-                super().on_accepted(each, n, value)
-    """
-    found = search(start(PAXOS, source), RIVALS[:1], timers=0)
-    verdict = read_verdict(found)
-    doubt = "only_chosen counts a majority, like the original on_accepted."
-    assert verdict.startswith(f"Unknown whether the change Mine is safe: {doubt}")
-    assert "only_chosen is violated" in verdict and "BUG" not in verdict
-
-
-@pytest.mark.parametrize(
-    ("extra", "opening"), [("", "agreement is violated"), (" - 1", "Unknown whether the change")]
-)
-def test_only_an_edit_of_the_quorum_puts_a_violation_in_doubt(extra: str, opening: str) -> None:
+def start_with_quorums(promises: int, accepts: int) -> Session:
+    """Start Paxos with two acceptors, and quorums of these sizes."""
     source = f"""
     class Mine(Proposer):
         def on_promise(self, src, n, accepted):
-            if n == self.n and self.phase == "prepare":
-                self.promises |= {{src: accepted}}
-                if len(self.promises) >= majority(self.acceptors){extra}:
-                    self.phase = "accept"
-                    self.send(Accept(n, self.value), to=self.acceptors)
+            for each in {"self.acceptors" if promises == 1 else "[src]"}:
+                super().on_promise(each, n, accepted)
+
+        def on_accepted(self, src, n, value):
+            for each in {"self.acceptors" if accepts == 1 else "[src]"}:
+                super().on_accepted(each, n, value)
     """
-    found = search(start(PAXOS, source, acceptors=2), RIVALS, timers=0)
-    assert read_verdict(found).startswith(opening)
+    return start(PAXOS, source, acceptors=2)
+
+
+def test_quorums_that_intersect_are_no_bug() -> None:
+    session = start_with_quorums(promises=2, accepts=1)
+    found = search(session, RIVALS, timers=0)
+    assert found.result.complete
+    assert read_verdict(found).startswith("Unknown whether the change Mine is safe: a lemma fails")
+    assert fuzz(session, Scope(), Budget(inf, 3_000)).violation is None
+
+
+def test_quorums_that_do_not_intersect_let_nodes_decide_differently() -> None:
+    found = search(start_with_quorums(promises=1, accepts=1), RIVALS, timers=0)
+    assert found.search.bug
+    assert {each.value for _, each in found.search.replay().world.seen(decisions)} == {"A", "B"}
+
+
+def test_a_change_must_decide_a_proposed_value() -> None:
+    source = """
+    class Mine(Proposer):
+        def highest_accepted_value(self):
+            return "Z"
+    """
+    found = search(start(PAXOS, source, acceptors=1), RIVALS[:1], timers=0)
+    assert read_answer(found)[0] == "decision_validity"
+
+
+def test_only_a_change_has_the_promises_about_decisions() -> None:
+    changed = start_with_quorums(promises=2, accepts=1)
+    original = Session(changed.protocol)
+    added = {p.name for p in changed.properties} - {p.name for p in original.properties}
+    assert added == {"decision_agreement", "decision_validity"}
+    assert "agreement" in list_promises(original)
+    assert "agreement" not in list_promises(changed)
+
+
+def test_no_promise_to_a_change_counts_a_majority() -> None:
+    def list_names(function: Any, depth: int = 3) -> set[str]:
+        if not (isfunction(function) and depth):
+            return set()
+        names = set(re.findall(r"(\w+)\(", getsource(function)))
+        return names.union(*(list_names(function.__globals__.get(n), depth - 1) for n in names))
+
+    for name in catalog.names():
+        for p in catalog.load(name).properties:
+            if not p.lemma and p.instead is None:
+                assert not list_names(p.check) & {"majority", "is_majority"}, (name, p.name)
 
 
 def test_a_search_that_never_runs_the_change_is_unknown() -> None:
