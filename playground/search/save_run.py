@@ -106,7 +106,7 @@ def check_destination(given: object, run: Counterexample) -> Path:
     if os.path.realpath(path) == protocol.place:
         raise BadInput(f"{path} is the protocol itself; choose another name")
     failed = {broken.property for broken in run.session.state.broken}
-    in_file = ProtocolFile(protocol.name, protocol.module).properties
+    in_file = ProtocolFile(protocol.name, protocol.module).over(run.session.nodes).properties
     for each in run.session.properties:
         if each not in in_file and (each == run.failed or each.name in failed):
             problem = f"a saved run can't refer to {each.name}, which is not in {protocol.name}"
