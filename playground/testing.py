@@ -2,30 +2,30 @@
 
 from __future__ import annotations
 
-import re
+import logging
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
+from warnings import warn
 
 from playground.catalog.catalog import ProtocolFile
 from playground.catalog.program_names import restore_setup
-from playground.core import CannotStep, Fire, NotEnabled, why_undeliverable
 from playground.fuzz.result import FuzzResult
 from playground.library.arguments import Inputs, check_setup, read_lines, spell_inputs
 from playground.library.fuzz import fuzz
 from playground.library.protocols import ProtocolLike, load, read_protocol
 from playground.library.search import search
 from playground.protocol import Map, Pid
-from playground.protocol.execution import can_handle
 from playground.search import Bounds, Faults, Result
+from playground.search.regression.follow import Follower
+from playground.search.regression.nearby import Claim, NearbySearch
+from playground.search.regression.report import describe_doubt, describe_failure
+from playground.search.regression.script import Script
 from playground.session import simulate as simulation
-from playground.session.schedule import Odds, enabled_timers
+from playground.session.schedule import Odds
 from playground.session.session import Session
 from playground.session.simulate import Plan, Policy, Summary
-from playground.session.spelling import spell
-from playground.session.verdicts import Status, bugs
-from playground.text.commands import AskCommand, MessageCommand
+from playground.session.verdicts import FAILURES, Status, bugs
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
 
 __all__ = [
     "BadInput",
@@ -36,6 +36,7 @@ __all__ = [
     "Replayed",
     "Result",
     "Summary",
+    "check_run",
     "fuzz",
     "load",
     "replay",
@@ -43,8 +44,9 @@ __all__ = [
     "simulate",
 ]  # fmt: skip
 
-MAX_ADDED_STEPS = 20
-"""The most steps that `replay` inserts before one line of a run that it adapts."""
+_LOG = logging.getLogger(__name__)
+"""Receives the failures of `replay`, which pytest prints if the test then fails."""
+_LOG.addHandler(logging.NullHandler())
 
 Word = Status
 """The earlier name of the type of a verdict."""
@@ -95,6 +97,12 @@ class Replayed(NamedTuple):
     outside: list[str]
     nodes: Mapping[Pid, Any]
 
+    def __repr__(self) -> str:
+        """Name only the failures, because pytest prints this in the midst of an assertion."""
+        failures = [f"{name} {word}" for name, word in self.verdicts.items() if word in FAILURES]
+        refusal = [f"refused {self.refused}"] if self.refused else []
+        return f"<run: {', '.join([*failures, *refusal]) or 'nothing fails'}>"
+
 
 def replay(
     protocol: ProtocolLike,
@@ -106,84 +114,95 @@ def replay(
     """Execute lines of the notation, such as "deliver Prepare p1>a1". Raises BadInput if the
     protocol can't be set up.
 
-    adapt  follow the run as far as a changed protocol allows: skip each step that can no longer
-           happen, such as the delivery of a message that was not sent, and then `finish`. Any
-           other refusal, such as an unknown name or an exception in a handler, raises BadInput
+    adapt  follow the run through a changed protocol, as `check_run` does, except that an unknown
+           name raises BadInput. If the run may no longer be the same, `verdicts` and `bugs` also
+           have the failures of similar runs
     """
+    start = _start_session(protocol, setup)
+    lines = read_lines(lines)
+    session = start.fork()
+    refused = _execute_lines(session, lines)
+    if not adapt:
+        return _summarize(session, refused)
+    script = Script(start, lines, strict=True)
+    may_differ = refused or session.outside() or any(line.is_positional for line in script.lines)
+    return _adapt_run(script, may_differ=bool(may_differ))
+
+
+def check_run(
+    protocol: ProtocolLike,
+    lines: str | Iterable[str],
+    setup: Mapping[str, Any],
+    property: str,
+    *,
+    bug: bool = True,
+    reached: bool = False,
+) -> None:
+    """Raise AssertionError if a property fails in a saved run, or in a similar one. Warn if it
+    does not, and the protocol has changed so much that the run can't be followed. Raises BadInput
+    for an unknown node or input, and for an exception in a handler.
+
+    bug      only a failure inside the model counts
+    reached  the property is a goal that must hold at the end, and not merely be within reach
+    """
+    __tracebackhide__ = True  # pytest shows the line that called it
+    start = _start_session(protocol, setup)
+    try:
+        claim = Claim(start.protocol.property(property), bug, reached)
+    except BadInput as error:
+        raise AssertionError(f"{error}; if it was renamed, rename it in this test") from None
+    script = Script(start, read_lines(lines))
+    saved = Follower(script).follow()
+    if claim.is_refuted_by(saved.session):
+        raise AssertionError(describe_failure(saved, claim.property, saved))
+    nearby = NearbySearch(script, saved)
+    if failing := nearby.find_failures([claim]).get(claim.property.name):
+        raise AssertionError(describe_failure(failing, claim.property, saved))
+    if saved.misses:
+        warn(describe_doubt(saved, nearby.runs, claim.property.name), stacklevel=2)
+
+
+def _start_session(protocol: ProtocolLike, setup: Mapping[str, Any]) -> Session:
     check_setup(setup)
     loaded = read_protocol(protocol)
     session = Session(loaded, restore_setup(loaded.name, setup))
     session.mask.warn()
-    refused = None
-    lines = read_lines(lines)
-    named = set(re.findall(r"\w+", " ".join(lines)))  # includes the kinds of message and timer
+    return session
+
+
+def _execute_lines(session: Session, lines: Iterable[str]) -> str | None:
+    """Execute lines until one is refused, and return why it was."""
     for line in lines:
         try:
-            if adapt:
-                _add_new_steps(session, line, named)
             session.say(line)
         except BadInput as error:
-            refused = refused or f"{line}: {error}"
-            if not adapt:
-                break
-            if not _is_impossible_now(session, line, error):
-                advice = "if the protocol has changed on purpose, edit or delete that line"
-                raise BadInput(f"can't replay {line!r}: {error}; {advice}") from error
-    if adapt and refused:  # the steps that replace the skipped ones may lead to the same failure
-        session.say("finish")
+            return f"{line}: {error}"
+    return None
+
+
+def _summarize(session: Session, refused: str | None) -> Replayed:
     broken = [b.property for b in bugs(session.state, session.properties)]
     return Replayed(refused, session.verdicts(), broken, session.outside(), session.world.nodes)
 
 
-def _add_new_steps(session: Session, line: str, named: set[str]) -> None:
-    """Try to bring about the message that a line needs, if it is not in flight.
-
-    The protocol may have gained a phase since the run was saved. So this delivers the kinds of
-    message, and fires the kinds of timer, that are not among the words `named` in the run. A timer
-    that does not help is taken back.
+def _adapt_run(script: Script, may_differ: bool) -> Replayed:
+    """Follow the run of a test that an earlier release has saved. Only the assertion after it names
+    the property, so all of them are checked.
     """
-    if not isinstance(command := parse(line), MessageCommand) or command.which.id:
-        return
-    if _deliver_until_sent(session, command, named):
-        return
-    start = session.state
-    for pid, timer in enabled_timers(start):
-        if type(timer.bare).__name__ not in named:
-            session.say(spell(start, Fire(pid, timer)))
-            if _deliver_until_sent(session, command, named):
-                return
-            session.say(f"undo {session.state.step - start.step}")
-
-
-def _deliver_until_sent(session: Session, command: MessageCommand, named: set[str]) -> bool:
-    """Deliver messages of kinds that are not `named` until the command's message is in flight.
-    Return whether it is.
-    """
-    for _ in range(MAX_ADDED_STEPS):
-        flights = session.state.in_flight()
-        if any(session.resolver.means(command.which, flight.envelope) for flight in flights):
-            return True
-        new = (each for each in flights if type(each.envelope.message).__name__ not in named)
-        not_held = (each for each in new if not each.held)
-        world = session.world
-        deliverable = (each for each in not_held if not why_undeliverable(world, each.envelope))
-        ready = next(deliverable, None)
-        if ready is None:
-            break
-        session.say(f"deliver {ready.name}")
-    return False
-
-
-def _is_impossible_now(session: Session, line: str, error: BadInput) -> bool:
-    """Check whether a refused line is valid for this protocol, and only the state rules it out."""
-    try:
-        session.resolver.check(command := parse(line))
-    except BadInput:
-        return False
-    if isinstance(command, AskCommand):  # an input is always possible at a node that accepts it
-        ask = session.resolver.ask(command)
-        if not can_handle(session.world.nodes[ask.pid], type(ask.input)):
-            return False
-    cause = error.__cause__
-    has_code_failed = isinstance(cause, CannotStep) and not isinstance(cause, NotEnabled)
-    return not has_code_failed
+    saved = Follower(script).follow()
+    refused = next((f"{miss.line}: {miss.reason}" for miss in saved.misses), None)
+    run = _summarize(saved.session, refused)
+    properties = saved.session.properties
+    failures = {p.name: saved for p in properties if run.verdicts[p.name] in FAILURES}
+    nearby = NearbySearch(script, saved)
+    found = nearby.find_other_failures() if may_differ else {}
+    for name, failing in found.items():
+        other = _summarize(failing.session, None)
+        run.verdicts[name] = other.verdicts[name]
+        if name in other.bugs:
+            run.bugs.append(name)
+    for name, failing in (failures | found).items():
+        _LOG.warning(describe_failure(failing, saved.session.protocol.property(name), saved))
+    if saved.misses and properties and not (found or run.bugs):
+        warn(describe_doubt(saved, nearby.runs), stacklevel=3)
+    return run

@@ -17,12 +17,8 @@ from playground.model_checker.walks.campaign import Reason
 from playground.model_checker.walks.tally import Effort
 from playground.search.folding import Counterexample
 from playground.search.lemmas import is_only_lemma
-from playground.search.save_run import (
-    HOLDS_ASSERTION,
-    NO_BUG_ASSERTION,
-    check_destination,
-    regression_test,
-)
+from playground.search.regression.nearby import Claim
+from playground.search.save_run import check_destination, regression_test
 from playground.search.saved_scenario import build_scenario
 from playground.search.syntax import SHELL, Syntax
 from playground.session.blame import UNDECLARED_CRASH
@@ -37,8 +33,6 @@ from playground.text.writing import write_text
 
 if TYPE_CHECKING:
     from playground.fuzz.programs.timed_report import TimedReport
-
-_REACHED_ASSERTION = 'run.verdicts[{name!r}] == "reached"'
 
 
 class OutsideFailure(NamedTuple):
@@ -255,14 +249,11 @@ class FuzzResult:
         path = check_destination(path, found.counterexample)
         name = found.property.name
         if path.suffix.lower() == ".py":
-            trace = found.counterexample.unfold()
-            claim = NO_BUG_ASSERTION if found.blame.bug else HOLDS_ASSERTION
-            if found.kind != "safety":  # a fixed protocol may need more steps than this one took
-                trace = (*trace, *found.sequel, "finish")
-                claim = _REACHED_ASSERTION
-            write_text(
-                regression_test(self.session, trace, name, found.why, claim, path, "fuzz"), path
-            )
+            claim = Claim(found.property, found.blame.bug, reached=found.kind != "safety")
+            # A fixed protocol may need more steps to reach a goal than this run took.
+            sequel = (*found.sequel, "finish") if claim.reached else ()
+            test = regression_test(found.counterexample, claim, found.why, path, "fuzz", sequel)
+            write_text(test, path)
             return
         title = title_counterexample(found.property, self.session.protocol.name)
         lesson = f"Found by fuzzing: {found.headline(name_first=False)}"

@@ -26,7 +26,7 @@ from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.spelling import spell, spell_event
 from playground.session.state import InFlightMessage
-from playground.session.transitions import Verb
+from playground.session.transitions import CrashInStep, Verb
 from playground.text.errors import BadInput
 from playground.text.node_names import name_text
 from playground.values import text
@@ -61,6 +61,19 @@ def replay_actions(session: Session, actions: Iterable[Action]) -> range:
     for line in _spell_actions(session, actions):
         session.say(line)
     return range(first, session.state.step + 1)
+
+
+def list_actions(session: Session, steps: range) -> tuple[Action, ...]:
+    """Return these steps as core actions. A crash point precedes the step that it cuts."""
+    history = session.history
+    actions = list[Action]()
+    for number, result in history.skim(steps[0], steps[-1]) if steps else ():
+        if isinstance(done := history.action(number), CrashInStep):
+            # A session records the crash after that step, but the core sets it up beforehand.
+            actions.insert(len(actions) - 1, Crash(done.pid, done.after))
+        elif result.action is not None:
+            actions.append(result.action)
+    return tuple(actions)
 
 
 def trace_lines(session: Session, steps: range) -> list[str]:

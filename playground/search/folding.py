@@ -29,13 +29,13 @@ from itertools import groupby, pairwise
 from typing import Any, NamedTuple
 
 from playground.catalog.program_names import is_program
-from playground.core import Action, CannotStep, Crash, Elapse, Fire, Tick
+from playground.core import CannotStep, Elapse, Fire, Tick
 from playground.model_checker.errors import Stopped
 from playground.model_checker.timekeeping import is_overdue, run_until_deadline, stop_if_overdue
 from playground.model_checker.traces.replay import Actions
 from playground.model_checker.traces.simplify import make_crashes_plain
 from playground.protocol import Property
-from playground.search.counterexample import replay_actions, trace_lines
+from playground.search.counterexample import list_actions, replay_actions, trace_lines
 from playground.search.straighten import MIN_FOLDED_STEPS, pad, straighten
 from playground.session.events import StepRecord
 from playground.session.schedule import FairSchedule
@@ -111,16 +111,6 @@ class Counterexample:
     def _body_length(self) -> int:
         """The number of commands before the ending."""
         return len(self.script) - self.ending
-
-    def unfold(self) -> tuple[str, ...]:
-        """Return a command for each step before the ending, for a test: one more step in a changed
-        protocol would shift the end of a fold. A program's script stays as it is.
-        """
-        if is_program(self.session.protocol.name):
-            return self.trace
-        ending = self.script[self._body_length :]
-        body = range(self.steps.start, ending[0].steps.start if ending else self.steps.stop)
-        return (*trace_lines(self.session, body), *(line.command for line in ending))
 
     @cached_property
     def cited(self) -> tuple[int, ...]:
@@ -283,17 +273,7 @@ class _Run:
         return self.session.history.at(self.first)
 
     def _actions(self) -> Actions:
-        """Return the core actions of the body. A crash point precedes the step that it cuts."""
-        history = self.session.history
-        body = self._body
-        actions = list[Action]()
-        for number, result in history.skim(body[0], body[-1]) if body else ():
-            if isinstance(done := history.action(number), CrashInStep):
-                # A session records the crash after that step, but the core sets it up beforehand.
-                actions.insert(len(actions) - 1, Crash(done.pid, done.after))
-            elif result.action is not None:
-                actions.append(result.action)
-        return tuple(actions)
+        return list_actions(self.session, self._body)
 
     def _rewind(self) -> Session:
         """Return a session of its own at step `first`."""

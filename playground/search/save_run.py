@@ -12,72 +12,95 @@ from playground.catalog.program_names import is_program
 from playground.search.failing_run import FailingRun
 from playground.search.folding import Counterexample
 from playground.search.outcome import SearchOutcome
+from playground.search.regression.follow import Follower
+from playground.search.regression.lines import list_lines
+from playground.search.regression.nearby import Claim, NearbySearch, is_owed
+from playground.search.regression.script import Script
 from playground.session.playback.portable import relate_protocol, spell_setup
-from playground.session.playback.save import script_lines, write
+from playground.session.playback.save import write
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.text.writing import write_text
 
 _TEST_TEMPLATE = '''"""Found by `playground {command}`: {why}."""
 
-from playground.testing import load, replay
+from playground.testing import check_run, load
 
 RUN = {run}
 
 
 def test_{name}_survives_this_run() -> None:
-    run = replay(load({protocol!r}, __file__), RUN, {setup!r}, adapt=True)
-    assert {claim}
+    check_run(load({protocol!r}, __file__), RUN, {setup!r}, {name!r}{options})
 '''
 
-NO_BUG_ASSERTION = "{name!r} in run.verdicts and {name!r} not in run.bugs"
-"""The assertion for a bug. A fixed protocol may send more messages, which arrive too late in this
-run, so a violation outside the model is allowed.
-"""
-
-HOLDS_ASSERTION = 'run.verdicts[{name!r}] != "violated"'
-
-_REACHABLE_ASSERTION = 'run.verdicts[{name!r}] not in ("blocked", "livelock", "violated")'
-"""The assertion for a run after which a goal is unreachable, or in which a lasting one is lost."""
+MAX_UNFOLDED_PROGRAM_STEPS = 300
+"""The length above which the run of a real program keeps its folds, to remain readable."""
 
 
 def as_test(found: SearchOutcome, path: Path) -> str:
     """Return the source of a test that fails while this run violates the property. Raises BadInput
     if there is no run, or if its scenario overrides the model.
     """
-    trace = found.counterexample.unfold()
+    run = found.counterexample
     broken = found.result.violation
     assert broken is not None
-    name = broken.property.name
-    claim = NO_BUG_ASSERTION if found.bug else HOLDS_ASSERTION
-    if broken.property.kind == "eventually":
-        claim = _REACHABLE_ASSERTION
-    return regression_test(found.session, trace, name, broken.why(), claim, path, "search")
+    return regression_test(run, Claim(broken.property, found.bug), broken.why(), path, "search")
 
 
 def regression_test(
-    session: Session,
-    trace: Sequence[str],
-    name: str,
+    run: Counterexample,
+    claim: Claim,
     why: str,
-    claim: str,
     path: Path,
     command: str,
+    sequel: Sequence[str] = (),
 ) -> str:
-    """Return a test that replays a trace from this session and asserts a claim about a property."""
+    """Return a test that follows a run, and then the commands of `sequel`, and checks a claim."""
+    session = run.session
     if session.world.rules.model != session.protocol.model(session.nodes):
         raise BadInput("the scenario changes the model of the protocol; save it as a .toml file")
-    lines = [*script_lines(session), *trace]
-    run = "[\n" + "".join(f"    {line!r},\n" for line in lines) + "]"
+    p = claim.property
+    if claim.bug and p.kind == "eventually" and not is_program(session.protocol.name):
+        claim = claim._replace(bug=is_owed(session, p))
+    lines = _list_test_lines(run, sequel, only_exact=False)
+    if not _is_refuted(session, lines, claim):  # it matters which of two like messages is taken
+        lines = _list_test_lines(run, sequel, only_exact=True)
+    options = ["" if claim.bug else ", bug=False", ", reached=True" if claim.reached else ""]
     return _TEST_TEMPLATE.format(
         command=command,
         why=re.sub(r'["\\]', "'", why),
-        run=run,
-        name=name,
-        claim=claim.format(name=name),
+        run="[\n" + "".join(f"    {line!r},\n" for line in lines) + "]",
+        name=p.name,
+        options="".join(options),
         protocol=relate_protocol(session.protocol.place, path.parent),
         setup=spell_setup(session.protocol, session.setup),
     )
+
+
+def _list_test_lines(run: Counterexample, sequel: Sequence[str], only_exact: bool) -> list[str]:
+    """Return a line for each step before the run's ending, and then the commands of that."""
+    session = run.session.fork()
+    body = run.script[: len(run.script) - run.ending]
+    ending = run.script[len(body) :]
+    if ending:
+        session.history.go(min(ending[0].steps.start - 1, session.state.step))
+    keeps_folds = is_program(session.protocol.name) and len(run.steps) > MAX_UNFOLDED_PROGRAM_STEPS
+    folds = [line for line in body if line.summary and keeps_folds]
+    lines = [*list_lines(session, folds, only_exact), *ending]
+    return [*(line.command for line in lines), *sequel]
+
+
+def _is_refuted(session: Session, lines: Sequence[str], claim: Claim) -> bool:
+    """Check whether a test with these lines fails now. A program is not started again for that."""
+    if is_program(session.protocol.name):
+        return True
+    start = session.fork()
+    start.history.go(0)
+    script = Script(start.fork(), lines)
+    saved = Follower(script).follow()
+    if claim.is_refuted_by(saved.session):
+        return True
+    return bool(NearbySearch(script, saved).find_failures([claim]))
 
 
 def is_saved_run(source: str) -> bool:

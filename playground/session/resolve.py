@@ -173,7 +173,11 @@ class Resolver:
             (selector.src == ANY_NODE or envelope.src in map(self._restore_hyphen, selector.srcs))
             and (ANY_NODE in selector.dsts or envelope.dst in selector.dsts)
             and (wanted is None or _matches_fields(envelope.message, wanted))
+            and (not selector.layer or envelope.path == self._parse_path(selector.layer))
         )
+
+    def _parse_path(self, layer: Sequence[str]) -> Path:
+        return tuple(notation.parse_value(step, Any, self._protocol.classes) for step in layer)
 
     def edit(self, state: State, command: c.EditCommand) -> EditInFlight:
         [flight] = self.flights(state, command.which)
@@ -185,8 +189,7 @@ class Resolver:
         """Return one forgery for each link."""
         message = self.build(Message, command.kind, command.fields)
         links = self._pair_up(command.srcs, command.dsts)
-        classes = self._protocol.classes
-        path = tuple(notation.parse_value(step, Any, classes) for step in command.layer)
+        path = self._parse_path(command.layer)
         for dst in command.dsts:
             _require_layer(self._initial_nodes[self.node(dst)], path)
         return [Forge(Envelope(src, dst, message, path=path)) for src, dst in links]

@@ -23,7 +23,9 @@ MAX_INSTANT_STEPS = 500
 
 
 class Selector(Record):
-    """Selects messages by id, or by kind ("*" for any), senders, receivers and fields."""
+    """Selects messages by id, or by kind ("*" for any), senders, receivers and fields. `layer`
+    is the path to the receiving layer, or () for any.
+    """
 
     id: str = ""
     kind: str = "*"
@@ -31,6 +33,7 @@ class Selector(Record):
     dsts: tuple[str, ...] = (ANY_NODE,)
     fields: Fields = ()
     more_srcs: tuple[str, ...] = ()
+    layer: tuple[str, ...] = ()
 
     @property
     def srcs(self) -> tuple[str, ...]:
@@ -44,7 +47,8 @@ class Selector(Record):
     def __str__(self) -> str:
         if self.id:
             return self.id
-        return f"{self.kind} {links_text(self.srcs, self.dsts)}" + _print_fields(self.fields)
+        kind = ".".join((*self.layer, self.kind))
+        return f"{kind} {links_text(self.srcs, self.dsts)}" + _print_fields(self.fields)
 
 
 Verb = Literal["deliver", "drop", "duplicate", "hold", "release"]

@@ -103,10 +103,18 @@ def _parse_selector(rest: str) -> Selector:
         return Selector()
     if match := _KIND_WITH_WILDCARD.match(rest):
         return Selector(kind=match.group(1), fields=_parse_fields(rest[match.end() :]))
+    layer, rest = _parse_layer(rest)
     kind, (srcs, dsts), fields = _parse_kind_and_link(rest)
-    return Selector(
-        kind=kind, src=srcs[0], more_srcs=srcs[1:], dsts=dsts, fields=_parse_fields(fields)
-    )
+    return Selector("", kind, srcs[0], dsts, _parse_fields(fields), srcs[1:], layer)
+
+
+def _parse_layer(rest: str) -> tuple[tuple[str, ...], str]:
+    """Parse the start of "slots.2.Decide p1>p2". Return the layer's path and the remaining text."""
+    layer = []
+    while step := _LAYER.match(rest):
+        layer.append(step.group(1))
+        rest = rest[step.end() :]
+    return tuple(layer), rest
 
 
 def _message_parser(verb: c.Verb) -> Callable[[str], Command]:
@@ -122,14 +130,11 @@ def _parse_edit(rest: str) -> Command:
 
 
 def _parse_forge(rest: str) -> Command:
-    layer = []
-    while step := _LAYER.match(rest):
-        layer.append(step.group(1))
-        rest = rest[step.end() :]
+    layer, rest = _parse_layer(rest)
     kind, (srcs, dsts), fields = _parse_kind_and_link(rest, _FORGE_HINT)
     if kind == "*" or ANY_NODE in (*srcs, *dsts):
         raise BadInput("* is not allowed in a forgery; name its kind, sender and receivers")
-    return c.ForgeCommand(kind, srcs[0], dsts, _parse_fields(fields), tuple(layer), srcs[1:])
+    return c.ForgeCommand(kind, srcs[0], dsts, _parse_fields(fields), layer, srcs[1:])
 
 
 def _parse_replay(rest: str) -> Command:

@@ -188,7 +188,7 @@ def test_a_saved_test_passes_only_once_the_bug_is_fixed(cli, feed, tmp_path):
     for edits, error in [
         ((), AssertionError),
         (relayed, AssertionError),
-        ([("Entry", "Item")], BadInput),
+        ([("Entry", "Item")], AssertionError),
         ([("self.seen |= {n}", "1 / 0")], BadInput),
     ]:
         feed(*edits)
