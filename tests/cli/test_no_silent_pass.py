@@ -195,7 +195,8 @@ def test_a_saved_test_passes_only_once_the_bug_is_fixed(cli, feed, tmp_path):
         with pytest.raises(error):
             test()
     feed(FIX)
-    test()
+    with pytest.warns(UserWarning, match="can't be followed at 'deliver Entry log>r n=2'"):
+        test()
 
 
 @pytest.mark.parametrize(
