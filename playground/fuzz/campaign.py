@@ -13,7 +13,7 @@ from playground.core import Heal
 from playground.fuzz.batches import ProtocolSampler
 from playground.fuzz.coverage import summarize_reach
 from playground.fuzz.finding import Finding
-from playground.fuzz.goal_notes import GoalNote, review_suspects
+from playground.fuzz.goal_notes import Review, review_suspects
 from playground.fuzz.planning import Scope, list_fault_kinds
 from playground.fuzz.result import FuzzResult, OutsideFailure
 from playground.fuzz.workers import open_workers
@@ -126,12 +126,13 @@ def _fuzz_protocol(
         sampler, campaign, problems = _sample_protocol(start, scope, budget, progress)
         with sampler.fuzzer.meter.lines.monitor():
             found = campaign.conclude()
-            notes: tuple[GoalNote, ...] = ()
+            review = Review()
             if found is None and campaign.stopped != "interrupt":
-                found, notes = review_suspects(start, sampler.fuzzer, campaign.tally.suspects)
+                review = review_suspects(start, sampler.fuzzer, campaign.tally.suspects)
+                found = review.finding
     if found and healing:  # the run begins at `start`, so from `session` it must heal first
         found = replace(found, first=session.state.step, actions=(*healing, *found.actions))
-    notes = tuple(replace(note, first=session.state.step) for note in notes)
+    notes = tuple(replace(note, first=session.state.step) for note in review.notes)
     fuzzer = sampler.fuzzer
     reach = campaign.tally.reach
     return FuzzResult(
@@ -149,6 +150,7 @@ def _fuzz_protocol(
         reached=None if found or reach is None else summarize_reach(start, fuzzer, reach),
         cluster_problems=problems,
         goal_notes=notes,
+        unexamined=review.skipped,
     )
 
 

@@ -28,6 +28,7 @@ from playground.model_checker.faults import Faults
 from playground.model_checker.liveness.dead_ends import is_dead_end
 from playground.model_checker.liveness.goals import find_dead_end
 from playground.model_checker.result import Bounds
+from playground.model_checker.timekeeping import is_overdue
 from playground.model_checker.traces.causality import reorder
 from playground.model_checker.walks.tally import Failure
 from playground.protocol import Clash, Property
@@ -188,11 +189,13 @@ def declare_excuse(goal: Property, excuse: Excuse) -> str:
 
 
 def confirm_stall(session: Session, stall: Stall) -> StallKind | None:
-    """Check whether the live schedule also misses the goal, and whether it ends in a dead end."""
+    """Check whether the live schedule also misses the goal, and whether it ends in a dead end.
+    Raises Stopped at the deadline, which leaves the run unfinished like any other.
+    """
     first = session.state.step
     session = session.fork()
     replay_actions(session, stall.faulty)
-    live = run_live(session, stall)
+    live = run_live(session, stall, is_optional=True)
     # A crash bound may depend on the state, so even these steps without faults can exceed it.
     breached = {each.breach.assumption for each in session.state.outside if each.step > first}
     # `live` is None if the goal was reached. A goal that needs an exceeded bound is not owed.
@@ -315,9 +318,13 @@ class ProtocolReduction:
             violation = _confirm_violation(self._session, name, best, minimal)
             return replace(violation, varied=inputs.is_exceeded_by(best), actions=best)
         # The live schedule confirmed the first stall; it may get past a shorter one.
+        first = self._stalls[0]
+        simplest = self._stalls[-1]
         for stall in filter(None, reversed(self._stalls)):
-            shrunk = minimal and stall is self._stalls[-1]
-            if found := _build_stall_finding(self._session, stall, shrunk):
+            if is_overdue() and stall is not simplest and stall is not first:
+                continue
+            shrunk = minimal and stall is simplest
+            if found := _build_stall_finding(self._session, stall, shrunk, stall is first):
                 varied = inputs.is_exceeded_by(stall.faulty)
                 return replace(found, varied=varied, actions=stall.faulty)
         raise CoreMismatch(f"the run that missed {name} cannot be replayed")
@@ -339,14 +346,19 @@ def _confirm_violation(
     return Finding("safety", violated, broken.why, cause, steps.start - 1, minimal, session)
 
 
-def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Finding | None:
-    """Replay a stall, or return None if the live schedule reaches its goal."""
+def _build_stall_finding(
+    session: Session, stall: Stall, minimal: bool, is_confirmed: bool = False
+) -> Finding | None:
+    """Replay a stall, or return None if the live schedule reaches its goal. If it `is_confirmed`,
+    `confirm_stall` has tried it already.
+    """
     session = session.fork()
     steps = replay_actions(session, stall.faulty)
     after_faults = session.fork()
     # `stall.requests` are rounds of new requests. A trial with all of them rules out that one was
     # merely lost. The counterexample then keeps only the first round, since it reads better.
-    if run_live(session.fork(), stall) is None:
+    needs_trial = len(stall.requests) > 1 and not is_confirmed
+    if needs_trial and run_live(session.fork(), stall) is None:
         return None
     live = run_live(session, stall._replace(requests=stall.requests[:1]))
     if live is None:

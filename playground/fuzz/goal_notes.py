@@ -12,7 +12,7 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any
+from typing import Any, NamedTuple
 
 from playground.core import Action, Ask, CannotStep
 from playground.fuzz.finding import Finding, number_lines
@@ -24,6 +24,7 @@ from playground.fuzz.runs.hangs import has_other_inputs, has_request, judge_hang
 from playground.fuzz.runs.plan import Acquittal
 from playground.model_checker.alarm import pause_alarms
 from playground.model_checker.errors import Raised, Stopped
+from playground.model_checker.timekeeping import run_until_deadline, stop_if_overdue
 from playground.model_checker.walks.runner import Run
 from playground.model_checker.walks.safety import Checker
 from playground.model_checker.walks.tally import Failure, Suspect
@@ -33,7 +34,7 @@ from playground.search.folding import Counterexample, ScriptLine, fold_run
 from playground.search.sentences import Sentence
 from playground.session.blame import ACQUITTALS
 from playground.session.session import Session
-from playground.session.verdicts import look_ahead, run_to_end
+from playground.session.verdicts import look_ahead
 from playground.text.english import join_words
 from playground.text.errors import BadInput
 from playground.text.property_names import name_in_sentence
@@ -99,24 +100,41 @@ def describe_notes(notes: Sequence[GoalNote]) -> list[Sentence]:
     return sentences
 
 
+class Review(NamedTuple):
+    """What has become of the suspects. `skipped` are the goals for which no time was left."""
+
+    finding: Finding | None = None
+    notes: tuple[GoalNote, ...] = ()
+    skipped: tuple[str, ...] = ()
+
+
+def describe_skipped(goals: Sequence[str]) -> list[Sentence]:
+    runs = f"runs in which {join_words(goals)} needed further requests"
+    return [Sentence(f"The time limit left no time to examine {runs}.", "warn")] if goals else []
+
+
 @pause_alarms()
-def review_suspects(
-    session: Session, fuzzer: Fuzzer, suspects: Iterable[Suspect]
-) -> tuple[Finding | None, tuple[GoalNote, ...]]:
+def review_suspects(session: Session, fuzzer: Fuzzer, suspects: Iterable[Suspect]) -> Review:
     """Return a note for each goal with a suspect that a replay confirms, or else a failure, if
     shrinking shows that a suspect is a bug after all. Ctrl-C leaves out the remaining ones.
     """
     notes: dict[str, GoalNote] = {}
+    skipped = dict[str, None]()
     with suppress(KeyboardInterrupt):
         for suspect in suspects:
             if suspect.name in notes:
                 continue
-            found = _review(session, fuzzer, Failure("hang", suspect.name, suspect.actions))
+            try:
+                found = _review(session, fuzzer, Failure("hang", suspect.name, suspect.actions))
+            except Stopped:
+                skipped[suspect.name] = None
+                continue
             if isinstance(found, Finding):
-                return found, ()
+                return Review(found)
             if found:
                 notes[suspect.name] = found
-    return None, tuple(sorted(notes.values(), key=lambda note: [*ACQUITTALS].index(note.reason)))
+    ordered = sorted(notes.values(), key=lambda note: [*ACQUITTALS].index(note.reason))
+    return Review(None, tuple(ordered), tuple(skipped))
 
 
 def _review(session: Session, fuzzer: Fuzzer, failure: Failure) -> Finding | GoalNote | None:
@@ -124,7 +142,10 @@ def _review(session: Session, fuzzer: Fuzzer, failure: Failure) -> Finding | Goa
 
     A hang's `faulty` actions are its run until the faults stop, and its `settled` ones continue
     until it has settled. `judge_hang` returns the reason why it is no bug, or None for a bug.
+
+    Raises Stopped at the deadline.
     """
+    stop_if_overdue()
     hangs = _shrink_briefly(fuzzer, failure)
     if not hangs:
         return None
@@ -197,7 +218,7 @@ def _confirm(
     if stuck is None:
         return None
     session, ending = stuck
-    sequel = LiveContinuation(session.fork(), hang.goal)
+    sequel = LiveContinuation(session.fork(), hang.goal, is_optional=True)
     if not any(sequel.advance(requests) for requests in rounds):
         return None
     verdict = hang.goal(session.world)
@@ -212,8 +233,8 @@ def _replay_hang(
     """Replay a run and let it settle. Return None if it reaches the goal, or a fair run would."""
     session = start.fork()
     steps = replay_actions(session, actions)
-    live = LiveContinuation(session, goal)
+    live = LiveContinuation(session, goal, is_optional=True)
     # `advance` returns whether the live schedule reaches the goal.
-    if live.advance() or goal.name in run_to_end(look_ahead(session.state, (goal,))).goals:
+    if live.advance() or goal.name in run_until_deadline(look_ahead(session.state, (goal,))).goals:
         return None
     return session, tuple(number_lines(live.lines, steps.stop))

@@ -12,6 +12,7 @@ from typing import NamedTuple
 from playground.core import Ask
 from playground.core.client_programs import required_inputs
 from playground.fuzz.runs.convergence import Stall
+from playground.model_checker.timekeeping import stop_if_overdue
 from playground.protocol import Property
 from playground.search.counterexample import spell_action
 from playground.session.live import SettlingSchedule
@@ -41,11 +42,15 @@ class LiveRun(NamedTuple):
 
 
 class LiveContinuation:
-    """Continues a session whose faults have stopped, towards a goal. `lines` are its commands."""
+    """Continues a session whose faults have stopped, towards a goal. `lines` are its commands.
 
-    def __init__(self, session: Session, goal: Property) -> None:
+    If it `is_optional`, it raises Stopped at the deadline.
+    """
+
+    def __init__(self, session: Session, goal: Property, is_optional: bool = False) -> None:
         self._session = session
         self._goal = goal
+        self._is_optional = is_optional
         self.lines: list[LiveLine] = []
         for flight in session.state.in_flight():
             if flight.held:
@@ -75,7 +80,7 @@ class LiveContinuation:
                 self._execute(command)
 
     def _run_schedule(self) -> bool:
-        steps, reached = _settle(self._session, self._goal)
+        steps, reached = _settle(self._session, self._goal, self._is_optional)
         if steps:
             outcome = "holds" if reached else "is not reached"
             goal = caption(self._goal.name, self._goal.label)
@@ -84,14 +89,14 @@ class LiveContinuation:
         return reached
 
 
-def run_live(session: Session, stall: Stall) -> LiveRun | None:
+def run_live(session: Session, stall: Stall, is_optional: bool = False) -> LiveRun | None:
     """Continue a session whose faults have stopped, and return the run if it misses the goal.
 
     The session settles once, and again after each of the stall's rounds of new requests. Reaching
     the goal after any round counts. Reaching it before them counts only if there are no rounds,
     since a system may have answered all old requests and yet be unable to serve a new one.
     """
-    live = LiveContinuation(session, stall.goal)
+    live = LiveContinuation(session, stall.goal, is_optional)
     since = session.state.step
     reached = live.advance()
     if reached:
@@ -103,12 +108,14 @@ def run_live(session: Session, stall: Stall) -> LiveRun | None:
     return None if reached else LiveRun(live.lines, session.state.step - since)
 
 
-def _settle(session: Session, goal: Property) -> tuple[int, bool]:
+def _settle(session: Session, goal: Property, is_optional: bool) -> tuple[int, bool]:
     """Return how many steps the live schedule took, and whether it reached the goal."""
     live = SettlingSchedule(session.properties, lambda s: goal.name in s.goals, session.seed)
     steps = 0
     reached = False
     while steps < MAX_LIVE_STEPS and (action := live.next(session.state)) is not None:
+        if is_optional:
+            stop_if_overdue()
         session.history.do(action)
         steps += 1
         # Where traffic never ends, the goal may hold only now and then. So it is enough that it

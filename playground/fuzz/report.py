@@ -13,7 +13,6 @@ from math import inf
 from playground.core import Ask
 from playground.fuzz.campaign import Budget, FuzzProgress, fuzz
 from playground.fuzz.finding import Finding
-from playground.fuzz.goal_notes import describe_notes
 from playground.fuzz.planning import Scope
 from playground.fuzz.result import FuzzResult
 from playground.model_checker.result import FuzzingProgress, Progress
@@ -44,7 +43,7 @@ def describe_verdict(result: FuzzResult, syntax: Syntax) -> list[Sentence]:
         return [*describe_finding(found, syntax), *scope, *problems]
     sentences = [*_describe_runs(result, syntax)]
     sentences += problems
-    sentences += describe_notes(result.goal_notes)
+    sentences += result.describe_goals()
     sentences += map(Sentence, result.coverage(syntax))
     if result.reached:
         sentences += result.reached.describe()

@@ -11,7 +11,7 @@ from warnings import warn
 from playground.catalog.program_names import is_program
 from playground.fuzz.coverage import Reached
 from playground.fuzz.finding import Finding
-from playground.fuzz.goal_notes import GoalNote, describe_notes
+from playground.fuzz.goal_notes import GoalNote, describe_notes, describe_skipped
 from playground.model_checker.result import NO_PROPERTIES_WARNING
 from playground.model_checker.walks.campaign import Reason
 from playground.model_checker.walks.tally import Effort
@@ -20,6 +20,7 @@ from playground.search.lemmas import is_only_lemma
 from playground.search.regression.nearby import Claim
 from playground.search.save_run import check_destination, regression_test
 from playground.search.saved_scenario import build_scenario
+from playground.search.sentences import Sentence
 from playground.search.syntax import SHELL, Syntax
 from playground.session.blame import UNDECLARED_CRASH
 from playground.session.given import report_given
@@ -66,6 +67,7 @@ class FuzzResult:
     reached  the values that the runs reached and the lines they missed, if nothing was found
     outside  a failure that is no violation, because it needs a fault that the model lacks
     goal_notes        the goals that some run reached only after further requests, without a bug
+    unexamined        the goals with such a run, for which the time limit left no time
     cluster_problems  the workers that were lost or refused, and why the cluster failed
 
     Only for programs:
@@ -101,6 +103,11 @@ class FuzzResult:
     cluster_problems: tuple[str, ...] = ()
     notes: tuple[str, ...] = ()
     goal_notes: tuple[GoalNote, ...] = ()
+    unexamined: tuple[str, ...] = ()
+
+    def describe_goals(self) -> list[Sentence]:
+        """Describe the runs that reached a goal only after further requests."""
+        return [*describe_notes(self.goal_notes), *describe_skipped(self.unexamined)]
 
     @property
     def verdict(self) -> str:
@@ -147,7 +154,7 @@ class FuzzResult:
     def __str__(self) -> str:
         if self.violation is None:
             outside = self.outside.describe() if self.outside else []
-            notes = [" " * each.indent + each.text for each in describe_notes(self.goal_notes)]
+            notes = [" " * each.indent + each.text for each in self.describe_goals()]
             return "\n".join([f"{self.headline()} {self.summary()}", *outside, *notes])
         found = self.violation
         # If the replayed steps do not end in the violation, the timed run's timeline stands in.
@@ -220,6 +227,8 @@ class FuzzResult:
         }
         if self.cluster_problems:
             report["cluster_problems"] = list(self.cluster_problems)
+        if self.unexamined:
+            report["unexamined"] = list(self.unexamined)
         if self.complaints:
             report["complaints"] = list(self.complaints)
         if is_program(self.session.protocol.name):

@@ -97,6 +97,7 @@ class PortfolioOutcome:
             "checked": fuzzed.get("checked", []),
             "stopped": fuzzed.get("stopped"),
             "goal_notes": fuzzed.get("goal_notes", []),
+            "unexamined": fuzzed.get("unexamined", []),
             "obstacle": self.random.obstacle or None,
             "found": self.finding is not None,
             "lacked": self.list_lacked(),

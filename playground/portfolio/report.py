@@ -13,7 +13,6 @@ from dataclasses import replace
 from playground.core import Ask
 from playground.fuzz.campaign import keep_time
 from playground.fuzz.finding import Finding
-from playground.fuzz.goal_notes import describe_notes
 from playground.fuzz.report import describe_finding, fuzz_report, report_finding
 from playground.model_checker.result import Progress
 from playground.portfolio.change_report import frame_verdict
@@ -103,7 +102,7 @@ def _describe_clean_runs(runs: RandomRuns | None) -> Iterator[Sentence]:
     if outside := runs.result.outside:
         yield from (Sentence(text, "warn") for text in outside.describe())
     if not runs.result.session.changes:  # it would seem to be a result of the change
-        yield from describe_notes(runs.result.goal_notes)
+        yield from runs.result.describe_goals()
 
 
 def _recommend(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:

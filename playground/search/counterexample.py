@@ -78,7 +78,7 @@ def list_actions(session: Session, steps: range) -> tuple[Action, ...]:
 
 def trace_lines(session: Session, steps: range) -> list[str]:
     """Return these steps as lines of the notation."""
-    return script_lines(session)[steps.start - 1 : steps.stop - 1]
+    return script_lines(session, steps)
 
 
 def narrate_steps(session: Session, steps: range) -> list[str]:

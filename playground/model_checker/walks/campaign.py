@@ -23,7 +23,12 @@ from typing import Generic, Literal, NamedTuple, Protocol, TypeVar
 
 from playground.model_checker.alarm import pause_alarms
 from playground.model_checker.errors import Stopped
-from playground.model_checker.timekeeping import count_seconds_left, read_clock, stop_if_overdue
+from playground.model_checker.timekeeping import (
+    count_seconds_left,
+    is_overdue,
+    read_clock,
+    stop_if_overdue,
+)
 from playground.model_checker.walks.tally import Effort, Failure, Tally
 
 R_co = TypeVar("R_co", covariant=True)
@@ -208,7 +213,7 @@ class Campaign(Generic[R_co]):
             if self._decisive == inf and self.tally.effort.size >= self._budget.steps:
                 self.stopped = "steps"
         except (KeyboardInterrupt, Stopped):
-            self.stopped = self.stopped or "interrupt"
+            self.stopped = self.stopped or ("seconds" if is_overdue() else "interrupt")
         self.seconds = self._budget.clock() - self._began
 
     @pause_alarms()

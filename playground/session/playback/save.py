@@ -173,16 +173,18 @@ def _user_steps(
             yield ScenarioStep(do=list(lines[begin:end]))
 
 
-def script_lines(session: Session) -> list[str]:
-    """Return the lines of the notation that lead from the start to the current state."""
-    return run_to_end(_spell_history(session))
+def script_lines(session: Session, steps: range | None = None) -> list[str]:
+    """Return the lines of the notation for these steps, by default all up to the current state."""
+    return run_to_end(_spell_history(session, steps))
 
 
-def _spell_history(session: Session) -> Generator[int, None, list[str]]:
+def _spell_history(session: Session, steps: range | None = None) -> Generator[int, None, list[str]]:
     history = session.history
+    if steps is None:
+        steps = range(1, history.step + 1)
     lines = []
-    before = history.at(0)
-    for step, result in history.walk(1, history.step):
+    before = history.at(steps.start - 1)
+    for step, result in history.walk(steps.start, steps.stop - 1):
         lines.append(_spell_action(session, before, history.action(step)))
         before = result.state
         yield step
