@@ -148,7 +148,7 @@ EFFORT = (
         "Bounds.states", "maximum states to explore", lifts=True, minimum=1,
     ),
     Option(
-        "time", "S", 20.0, "Stop after S seconds. The default of a plain search is processor time.",
+        "time", "S", 20.0, "Stop after S seconds. A plain search's default counts processor time.",
         "Bounds.seconds", "time limit in seconds", lifts=True,
     ),
     Option(

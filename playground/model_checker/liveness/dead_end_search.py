@@ -36,7 +36,7 @@ from playground.model_checker.liveness.rank_shifts import ShiftDetector
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.packed.networks import Move, Overflow, Widths
 from playground.model_checker.properties.checks import PackedViolation
-from playground.model_checker.result import Bounds, Progress, Result, Violation
+from playground.model_checker.result import Bounds, Progress, Result, Violation, mark_cut
 from playground.model_checker.traces.trace import find_path
 from playground.protocol import Clash, Property
 
@@ -93,6 +93,8 @@ def search_dead_end(query: DeadEndQuery, most_down: int) -> Result:
             further = replace(query.bounds, states=2 * result.states + SHALLOW_STATES)
             unmerged = _Search(space, replace(query, bounds=further), initial, merges_shifts=False)
             again = unmerged.run()
+            if again.stopped == "seconds":
+                return mark_cut(result, "the search without merging shifted numbers")
             return again if again.stopped in (None, "interrupt") else result
         except Overflow as overflow:
             widths = widths.widen(overflow.field)  # a bit field was too narrow, so start again
