@@ -51,8 +51,8 @@ File = Annotated[
     Path,
     argument(
         "FILE",
-        "A timeline with rows such as C1: |--Wx1--| |--Rx?--|, or a Jepsen, Knossos or Porcupine "
-        "history in EDN, JSON or a log. Use - for stdin.",
+        "A timeline with rows such as C1: |--Wx1--| |--Rx?--| or P1: W(x)a R(x)b, or a Jepsen, "
+        "Knossos or Porcupine history in EDN, JSON or a log. Use - for stdin.",
         complete_file,
     ),
 ]

@@ -35,7 +35,7 @@ def report(checked: CheckedRecording) -> dict[str, Any]:
         "ordered_by": recording.order,
         "seconds": round(checked.seconds, 6),
         "configurations": linear.tried,
-        "clash": result.clash or None,
+        "clash": result.format_argument() or None,
         "possible": [edn_to_json(state) for state in linear.possible],
         "shortest": linear.shortest if linear.holds is False else None,
         "prefix": [operation_json(op, recording) for op in linear.prefix] or None,

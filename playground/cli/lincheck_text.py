@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from playground.cli.lincheck_json import edn_to_json
 from playground.cli.lincheck_recording import CheckedRecording
 from playground.cli.out import escape_controls, print_text
 from playground.formats.jepsen.loading import Recording
-from playground.protocol.consistency.guarantees import GUARANTEES
+from playground.protocol.consistency.guarantees import GUARANTEES, describe_definition
 from playground.protocol.consistency.history import CheckResult
 from playground.protocol.consistency.linear import LinearizabilityResult
 from playground.text.english import capitalise, format_count
@@ -30,8 +32,11 @@ def print_result(checked: CheckedRecording) -> None:
     else:
         print_text(f"Not {meaning} ({checked.seconds:.2f} seconds).", "bad")
         print_text(f"{capitalise(result.clash)}.")
+        print_steps(result.steps)
         if isinstance(result, LinearizabilityResult):
             _print_prefix(recording, result)
+    if definition := describe_definition(checked.guarantee, recording.operations):
+        print_text(definition, "dim")
     for hint in checked.hints:
         print_text(hint, "warn")
     if result.holds is False:
@@ -40,6 +45,11 @@ def print_result(checked: CheckedRecording) -> None:
 
 def print_unknown(reason: str) -> None:
     print_text(Verdict("unknown", detail=reason).format_sentence(), "warn")
+
+
+def print_steps(steps: Iterable[str]) -> None:
+    for number, step in enumerate(steps, 1):
+        print_text(f"{number}. {step}.", indent=2, hang=3)
 
 
 def _print_header(name: str, recording: Recording) -> None:

@@ -16,7 +16,7 @@ from time import perf_counter
 from typing import Any
 
 from playground.cli.interrupts import PartialResult
-from playground.cli.lincheck_text import print_unknown
+from playground.cli.lincheck_text import print_steps, print_unknown
 from playground.cli.lincheck_timeline_json import report
 from playground.cli.out import escape_controls, print_json, print_text, terminal_width
 from playground.formats.timeline.answers import Answer, Verdict, answer_timeline
@@ -81,6 +81,7 @@ def _print_answer(timeline: Timeline, guarantee: str, answer: Answer) -> None:
         print_text(f"Not {meaning}{', whatever ? is' if timeline.asked else ''}.", "bad")
         for sentence in describe_conflict(timeline, guarantee, answer):
             print_text(sentence)
+        print_steps(verdict.steps)
     elif timeline.asked:
         _print_results(timeline, meaning, verdict)
     elif verdict.outcomes:

@@ -24,7 +24,8 @@ def report(
     """Return the whole JSON object. `guessed` says that the user did not name the model."""
     verdict = answer.verdict
     encoder = _Encoder(timeline, guarantee)
-    explanation = " ".join(describe_conflict(timeline, guarantee, answer))
+    steps = (f"{step}." for step in verdict.steps)
+    explanation = " ".join([*describe_conflict(timeline, guarantee, answer), *steps])
     order = verdict.outcomes.get(())  # the outcome of a timeline without questions
     return {
         "file": timeline.bars[0].place.file,
@@ -37,7 +38,7 @@ def report(
         "processes": len(timeline.clients),
         "skipped": list(timeline.skipped),
         "unchecked_reads": 0,
-        "ordered_by": "columns",
+        "ordered_by": "columns" if timeline.has_times else "rows",
         "seconds": round(seconds, 6),
         "configurations": verdict.states,
         "clash": explanation or verdict.reason or None,

@@ -8,8 +8,9 @@ The properties depend only on the history of operations that the clients observe
 any register protocol. From weakest to strongest, a register is safe, regular or atomic. Causal
 consistency is incomparable with these: it guarantees less about real time and more across keys,
 including the four session guarantees. Sequential consistency implies both FIFO (PRAM) and causal
-consistency. Neither of those two implies the other here, because FIFO requires one order of all
-writes per client. (Causal memory in the strict sense requires that too.)
+consistency. Neither of those two implies the other here, because `causal` is weak causal
+consistency, which explains each read by itself, while FIFO requires one order of all writes per
+client. Causal memory, which `lincheck` checks, requires that too.
 
 Source  Lamport, On interprocess communication (1986); Herlihy and Wing, Linearizability (1990);
         Ahamad et al., Causal memory (1995).
@@ -118,7 +119,7 @@ def atomic(system: System) -> Verdict:
     return _check(registers.atomic, system)
 
 
-@always(sees=[operations], label="Causal Consistency")
+@always(sees=[operations], label="Weak Causal Consistency")
 def causal(system: System) -> Verdict:
     """No client reads a value that is superseded by a write in its causal past."""
     return _check(causality.causal, system)

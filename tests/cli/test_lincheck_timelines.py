@@ -9,6 +9,7 @@ import pytest
 
 from playground.cli import lincheck_timeline
 from playground.formats.timeline import orders
+from playground.protocol.consistency.guarantees import GUARANTEES
 from tests.cli.running import Cli, Ran
 
 Check = Callable[..., Ran]
@@ -141,6 +142,37 @@ def test_other_guarantees_apply_to_timelines(check: Check) -> None:
     assert check(FLICKER, "--guarantee", "regular").status == 0
     assert check("|-Wx1-| |-Wx2-| |-Rx1-|", "--guarantee", "causal").status == 1
     assert "? needs the guarantee" in check("|-Rx?-|", "--guarantee", "causal").err
+
+
+@pytest.mark.parametrize("guarantee", GUARANTEES)
+@pytest.mark.parametrize("initial", ["", "initially x = 1, y = 2\n"])
+def test_every_guarantee_applies_to_keys_with_different_initial_values(
+    check: Check, guarantee: str, initial: str
+) -> None:
+    rows = "C1: |-Wx1-| |-Wy1-| |-Rx1-|\nC2:                 |-Ry1-| |-Rx5-|"
+    assert check(initial + rows, "--guarantee", guarantee).status == 1
+
+
+def test_a_causal_violation_is_derived_in_steps_and_names_its_definition(check: Check) -> None:
+    rows = "P1: W(x)a\r\nP2: R(x)a W(y)b\r\nP3: R(y)b R(x)NIL\r\n"
+    ran = check(rows, "--guarantee", "causal")
+    assert (
+        "  P3: read(y)=b  read(x)=nothing\n\n"
+        "Not causally consistent.\n"
+        "No order of the writes explains P3's read(x)=nothing: for P3, P1's write(x,a) has "
+        "already overwritten the initial value.\n"
+        "  1. P1's write(x,a) precedes P2's read(x)=a, which returns its value.\n"
+    ) in ran.out
+    assert "The definition is causal memory" in ran.out
+    facts = check(rows, "--guarantee", "causal", "--json").json
+    assert (facts["verdict"], facts["ordered_by"]) == ("not causal", "rows")
+    assert facts["clash"].endswith("precedes P3's read(x)=nothing in program order.")
+
+
+def test_rows_without_bars_are_not_called_linearizable(check: Check) -> None:
+    ran = check("P1: W(x)a R(x)a")
+    assert (ran.status, ran.out) == (2, "")
+    assert "use --guarantee sequential, causal or fifo" in ran.err
 
 
 def test_a_model_must_fit_the_operations(check: Check) -> None:

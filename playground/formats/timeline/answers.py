@@ -16,10 +16,11 @@ from time import monotonic
 from typing import Any
 
 from playground.formats.timeline.conflicts import Conflict, find_conflict
-from playground.formats.timeline.guarantees import TIMED_GUARANTEES, check_as_recorded
+from playground.formats.timeline.guarantees import check_as_recorded, require_times
 from playground.formats.timeline.initial import find_seen_value
 from playground.formats.timeline.orders import LimitReached, Outcomes, Precedence, Search
 from playground.formats.timeline.timeline import Bar, Initial, Timeline
+from playground.protocol.consistency.guarantees import GUARANTEES
 
 PRECEDENCES: dict[str, Precedence] = {
     "linearizable": Bar.precedes,
@@ -40,12 +41,14 @@ class Verdict:
 
     outcomes  complete if the verdict is known and the guarantee is in `PRECEDENCES`
     reason    why it is unknown, or the sentence of another checker
+    steps     that checker's argument for its sentence
     """
 
     holds: bool | None
     outcomes: Outcomes = field(default_factory=dict)
     reason: str = ""
     states: int = 0
+    steps: tuple[str, ...] = ()
 
     def differs(self, other: Verdict) -> bool | None:
         if self.holds is None or other.holds is None:
@@ -75,13 +78,14 @@ class Answer:
 
 def answer_timeline(timeline: Timeline, guarantee: str, seconds: float) -> Answer:
     """Return the verdict with its reasons. Raises BadInput if the guarantee does not apply."""
+    require_times(timeline, guarantee)
     deadline = monotonic() + seconds
     verdict = _check(timeline, guarantee, deadline)
     if verdict.holds is None:
         return Answer(verdict)
     deadline = min(deadline, monotonic() + EXPLANATION_SECONDS)
     if_ordered = None
-    if timeline.touching and guarantee in TIMED_GUARANTEES:
+    if timeline.touching and GUARANTEES[guarantee].is_timed:
         if_ordered = _check(_separate_ends(timeline), guarantee, deadline)
     conflict = None
     if not verdict.holds and guarantee in PRECEDENCES:
@@ -97,7 +101,8 @@ def answer_timeline(timeline: Timeline, guarantee: str, seconds: float) -> Answe
 def _check(timeline: Timeline, guarantee: str, deadline: float) -> Verdict:
     if guarantee not in PRECEDENCES:
         result = check_as_recorded(timeline, guarantee, max(deadline - monotonic(), MIN_SECONDS))
-        return Verdict(result.holds, reason=result.clash)
+        advice = "; allow more with --time S" if result.exhausted else ""
+        return Verdict(result.holds, reason=result.clash + advice, steps=result.steps)
     search = Search(PRECEDENCES[guarantee], deadline)
     try:
         outcomes = search.find_outcomes(timeline)

@@ -28,7 +28,7 @@ def draw_timeline(timeline: Timeline, most: int | None = None) -> list[str]:
     """
     margin = max(map(width, timeline.clients)) + 2
     names = [pad(f"{client}:", margin) for client in timeline.clients]
-    rows = _draw_rows(timeline)
+    rows = _draw_rows(timeline) if timeline.has_times else _list_plain_rows(timeline)
     total = max(map(width, rows))
     room = total if most is None else max(most - margin, MIN_WIDTH)
     lines = [format_initial(timeline)]
@@ -44,6 +44,13 @@ def _slice_columns(row: str, left: int, right: int) -> str:
     """Return the characters that end in these columns. A wide one may stick out to the left."""
     ends = accumulate(map(width, row))
     return "".join(char for char, end in zip(row, ends, strict=True) if left < end <= right)
+
+
+def _list_plain_rows(timeline: Timeline) -> list[str]:
+    return [
+        "  ".join(format_call(bar.call) for bar in timeline.bars if bar.client == client)
+        for client in timeline.clients
+    ]
 
 
 def _draw_rows(timeline: Timeline) -> list[str]:

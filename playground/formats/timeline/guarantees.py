@@ -7,16 +7,16 @@ history is a sequence of invocations and responses instead, so the bars' ends ar
 from __future__ import annotations
 
 from collections import Counter
-from typing import NamedTuple
+from dataclasses import replace
+from typing import Any, NamedTuple
 
 from playground.formats.timeline.timeline import NOTHING, Bar, Timeline
 from playground.protocol.consistency.errors import BadHistory
-from playground.protocol.consistency.guarantees import check_guarantee
+from playground.protocol.consistency.guarantees import GUARANTEES, check_guarantee
 from playground.protocol.consistency.history import CheckResult, Completion, Operation
-from playground.text.errors import BadInput
-
-TIMED_GUARANTEES = ("linearizable", "regular", "safe", "convergent")
-"""The guarantees that compare the times of different clients."""
+from playground.protocol.consistency.objects import Keyed, Register
+from playground.text.errors import BadInput, Place
+from playground.values import Map
 
 
 class _End(NamedTuple):
@@ -35,22 +35,44 @@ class _End(NamedTuple):
 _STARTS, _SHARED, _ENDS = range(3)
 
 
+def require_times(timeline: Timeline, guarantee: str) -> None:
+    """Raise BadInput if the guarantee depends on real time, and the timeline shows none."""
+    if GUARANTEES[guarantee].is_timed and not timeline.has_times:
+        raise BadInput(
+            f"whether a history is {GUARANTEES[guarantee].meaning} depends on real time, which "
+            "rows without bars do not show; use --guarantee sequential, causal or fifo, or draw "
+            "each operation as a bar, as in |--W(x)a--|",
+            Place(timeline.bars[0].place.file),
+        )
+
+
 def check_as_recorded(timeline: Timeline, guarantee: str, seconds: float) -> CheckResult:
     """Check a timeline as a recorded history. Raises BadInput if the guarantee does not apply."""
     for bar in timeline.bars:
         if bar.call.asked:
             sentence = "? needs the guarantee linearizable or sequential; write a result instead"
             raise BadInput(sentence, bar.place)
-    if guarantee in TIMED_GUARANTEES:
+    if GUARANTEES[guarantee].is_timed:
         _reject_partial_order(timeline)
     store = timeline.make_object()
-    # If all keys start with the same value, the object of any one key serves for all.
-    is_uniform = len(set(store.initial.values())) == 1
-    obj = store.at(timeline.keys[0]) if is_uniform else store
+    history = list_operations(timeline)
+    if timeline.model == "register":
+        history, store = _convert_nothing(history, store)
     try:
-        return check_guarantee(guarantee, list_operations(timeline), obj, seconds)
+        return check_guarantee(guarantee, history, store, seconds)
     except BadHistory as bad:
         raise BadInput(f"{timeline.bars[0].place.file}: {bad}") from None
+
+
+def _convert_nothing(history: list[Operation], store: Keyed) -> tuple[list[Operation], Keyed]:
+    """Put None into empty registers, which the checkers' sentences call "nothing" as ours do."""
+
+    def convert(value: Any) -> Any:
+        return None if value == NOTHING else value
+
+    converted = [replace(op, value=convert(op.value), result=convert(op.result)) for op in history]
+    initial = Map((key, convert(value)) for key, value in store.initial.items())
+    return converted, Keyed(initial, Register())
 
 
 def _list_shared_ends(timeline: Timeline) -> list[tuple[str, int]]:

@@ -17,6 +17,7 @@ As in Jepsen, `f` is the name of an operation, such as "read".
 from __future__ import annotations
 
 import re
+import unicodedata
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple
@@ -79,8 +80,12 @@ _SHORT_FORM = re.compile(
 _NEGATIVE_SHORT_FORM = re.compile(r"(?P<verb>[A-Za-z])(?P<key>[A-Za-z]) *= *(?P<value>-\d+)")
 """`Wx=-1`. In `W-1`, the minus could be a dash of the bar."""
 
-_FORM_WITH_PROCESS = re.compile(r"((?:E|D|Enq|Deq)\(\w+\)|[RW]\(\d+\)) +[A-Z]")
+_FORM_WITH_PROCESS = re.compile(r"((?:E|D|Enq|Deq)\(\w+\)|[RW]\(\d+\)) +([A-Z])")
 """Herlihy and Wing name the process after the operation, as in `E(x) A`. Here its row does."""
+
+SUBSCRIPT = r"_?[0-9₀-₉]{1,9}"
+_FORM_WITH_SUBSCRIPT = re.compile(rf"([A-Za-z]+)({SUBSCRIPT})(\(.*)")
+"""Others put its number after the verb, as in `W1(x)a`, `w_1(x)a` or `W₁(x)a`."""
 
 
 class _Parts(NamedTuple):
@@ -101,8 +106,9 @@ def parse_label(label: str) -> Call:
     """Read the text inside a bar. Raises BadInput, without a place."""
     plain = re.sub(r"(?i)\bok\(\)$", "ok", label)
     plain = re.sub(r"(?i)\bnot found$", "nothing", plain)
-    if with_process := _FORM_WITH_PROCESS.fullmatch(plain):
-        plain = with_process[1]
+    plain, _ = split_process(plain)
+    if re.fullmatch(r"_.*_|.*__", label):
+        raise BadInput(f"{format_briefly(label)!r} is underlined; draw lines with - instead of _")
     parts = _split_long_form(plain) or _split_short_form(plain)
     if parts is None or not label.isprintable():
         raise BadInput(f"{format_briefly(label)!r} is not an operation; write {ALL_FORMS}")
@@ -113,14 +119,28 @@ def parse_label(label: str) -> Call:
         raise BadInput(sentence) from None
 
 
-def _find_verb(word: str) -> str | None:
+def split_process(label: str) -> tuple[str, int | str | None]:
+    """Return a label without the number or letter of its process, and that, if it has one."""
+    if found := _FORM_WITH_PROCESS.fullmatch(label):
+        return found[1], found[2]
+    if found := _FORM_WITH_SUBSCRIPT.fullmatch(label):
+        return found[1] + found[3], parse_number(found[2].lstrip("_"))
+    return label, None
+
+
+def parse_number(digits: str) -> int:
+    """Read digits, which may be subscripts."""
+    return int(unicodedata.normalize("NFKC", digits))
+
+
+def find_verb(word: str) -> str | None:
     return _VERBS.get(word.lower().replace("_", ""))
 
 
 def _split_long_form(label: str) -> _Parts | None:
     """Split a label such as `Put(x, 1)` or `read x -> 1`. None if it has no such form."""
     found = _LONG_FORM.fullmatch(label)
-    if not found or not (f := _find_verb(found["verb"])):
+    if not found or not (f := find_verb(found["verb"])):
         return None
     # `Rd` and `Wr1` begin like the verbs rd and wr, but are short forms with the value d or key r.
     if len(found["verb"]) == 2 and "(" not in label:
@@ -137,7 +157,7 @@ def _split_long_form(label: str) -> _Parts | None:
 def _split_short_form(label: str) -> _Parts | None:
     """Split a label such as `Wx1`. None if it has no such form. Raises BadInput if ambiguous."""
     found = _SHORT_FORM.fullmatch(label) or _NEGATIVE_SHORT_FORM.fullmatch(label)
-    if not found or not (f := _find_verb(found["verb"])):
+    if not found or not (f := find_verb(found["verb"])):
         return None
     value = found["value"]
     # `Wxa` could write "xa", or write a to the key x. But `Rab` is a read after two appends.

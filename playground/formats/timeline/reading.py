@@ -9,14 +9,17 @@ from dataclasses import dataclass, field
 from playground.formats.jepsen.logs import is_log
 from playground.formats.jepsen.places import SourceText
 from playground.formats.timeline import initial as initial_values
+from playground.formats.timeline import plain_rows
 from playground.formats.timeline.characters import Line, Widths, is_wide, make_line
-from playground.formats.timeline.labels import resolve_keys
+from playground.formats.timeline.labels import format_value, parse_number, resolve_keys
 from playground.formats.timeline.rows import (
     EXAMPLE,
     Row,
+    is_access_to_key,
     is_decoration,
     parse_row,
     resembles_row,
+    split_name,
     strip_comment,
 )
 from playground.formats.timeline.timeline import MODELS, Bar, Initial, Timeline
@@ -44,20 +47,27 @@ def is_timeline(text: str) -> bool:
     beginnings = (line[:SAMPLED_LINE_LENGTH] for line in text.split("\n", MAX_LINES)[:MAX_LINES])
     # A line with a brace is taken for a map of EDN or JSON.
     lines = (make_line("", 0, beginning).text for beginning in beginnings if "{" not in beginning)
-    return any(map(resembles_row, lines)) and not is_log(text[:MAX_LINE_LENGTH])
+    has_row = any(resembles_row(line) or plain_rows.resembles_plain_row(line) for line in lines)
+    return has_row and not is_log(text[:MAX_LINE_LENGTH])
 
 
 def read_timeline(
     source: SourceText, model: str | None = None, init: str | None = None
 ) -> Timeline:
     """Read a timeline. `model` and `init` are the command's options. Raises BadInput."""
-    page = _Page()
-    for line in _split_lines(source):
+    lines = list(_split_lines(source))
+    page = _Page(has_bars=any(map(_has_bar, lines)))
+    for line in lines:
         page.add_line(line)
     if not page.rows:
         raise BadInput(f"no row such as {EXAMPLE} was found", Place(source.file))
     bars = resolve_keys(_place_bars(page.rows, Widths()))
-    notes = [*page.notes, *_check_widths(page.rows)]
+    _check_processes(page.rows)
+    notes = [*page.notes, *_note_cases(bars)]
+    if page.has_bars:
+        notes += _check_widths(page.rows)
+    else:
+        plain_rows.require_keys(bars)
     model = _choose_model(bars, model)
     initial = page.initial if init is None else initial_values.parse_option(init)
     initial = initial or initial_values.assume_initial(bars, model)
@@ -65,7 +75,7 @@ def read_timeline(
         initial = initial_values.fit_initial(initial, bars, model)
     except BadInput as bad:
         raise bad.at(page.initial_place if init is None else Place("--init")) from None
-    return Timeline(tuple(bars), model, initial, tuple(page.skipped), tuple(notes))
+    return Timeline(tuple(bars), model, initial, tuple(page.skipped), tuple(notes), page.has_bars)
 
 
 def _split_lines(source: SourceText) -> Iterator[Line]:
@@ -76,10 +86,28 @@ def _split_lines(source: SourceText) -> Iterator[Line]:
         yield make_line(source.file, number, typed)
 
 
+def _has_bar(line: Line) -> bool:
+    text = strip_comment(line.text)
+    is_row = resembles_row(text) and not is_decoration(text) and not _is_initial_line(text)
+    return is_row and plain_rows.has_end_of_bar(text)
+
+
+def _is_initial_line(text: str) -> bool:
+    """Return whether a line states initial values, and is not the row of a client named "init"."""
+    _, _, rest = text.partition(":")
+    first_word, _, _ = rest.strip().partition(" ")
+    is_row = "|" in text or is_access_to_key(first_word.rstrip(",;"))
+    return initial_values.states_initial(text) and not is_row
+
+
 @dataclass
 class _Page:
-    """The lines so far, sorted into rows, the initial values and other text."""
+    """The lines so far, sorted into rows, the initial values and other text.
 
+    has_bars  whether the rows have bars; either all have, or none
+    """
+
+    has_bars: bool
     rows: list[Row] = field(default_factory=list)
     initial: Initial | None = None
     initial_place: Place = Place("")
@@ -93,15 +121,25 @@ class _Page:
             self.notes.append(f"The bars in the comment in line {line.number} are not read.")
         if is_decoration(text):
             self._note_unread_text(line)
-        elif initial_values.states_initial(text) and "|" not in text:
+        elif _is_initial_line(text):
             self._add_initial(line, text)
-        elif resembles_row(text):
-            self._add_row(parse_row(line))
+        elif row := self._parse_row(line, text):
+            self._add_row(row)
             if initial_values.mentions_initial(comment):
                 self._note_initial(f"The comment in line {line.number}")
         else:
             self.skipped.append(line.number)
             self._note_unread_text(line)
+
+    def _parse_row(self, line: Line, text: str) -> Row | None:
+        """Return None for a line of other text. Raises BadInput."""
+        if not self.has_bars:
+            return plain_rows.read_line(line)
+        if plain_rows.is_client_row(line):
+            raise line.error_at(
+                f"this row has no bars, but others have; draw all rows as in {EXAMPLE}, or none", 0
+            )
+        return parse_row(line) if resembles_row(text) else None
 
     def _note_unread_text(self, line: Line) -> None:
         if "```" not in line.text and initial_values.mentions_initial(line.text):
@@ -125,10 +163,13 @@ class _Page:
         self.initial_place = place
 
     def _add_row(self, row: Row) -> None:
+        if not row.spans:
+            return
         # Text may stand above and below the rows. Between two, it may be a mistyped row.
         if self.rows and self.skipped and self.skipped[-1] > self.rows[-1].line.number:
+            example = EXAMPLE if self.has_bars else plain_rows.EXAMPLE
             raise BadInput(
-                f"this line is between rows, but has no bar as in {EXAMPLE}; put a # before a "
+                f"this line is between rows, but is not one such as {example}; put a # before a "
                 "remark, and each history in a file of its own",
                 Place(row.line.file, self.skipped[-1], 1),
             )
@@ -153,10 +194,44 @@ def _place_bars(rows: Sequence[Row], widths: Widths) -> list[Bar]:
     bars = []
     for line, name, spans in rows:
         columns = line.measure_columns(widths)
-        for call, start, end in spans:
+        for call, start, end, _ in spans:
             last = None if end is None else columns[end]
             bars.append(Bar(str(name), call, columns[start], last, line.place(start)))
     return bars
+
+
+def _check_processes(rows: Sequence[Row]) -> None:
+    """Refuse an operation such as `W2(x)a` if its process is not that of its row."""
+    owners: dict[int | str, Row] = {}
+    for row in rows:
+        named = [span for span in row.spans if span.process is not None]
+        number = re.fullmatch(r"\D*([0-9₀-₉]{1,9})", split_name(row.line.text)[0] or "")
+        for span in named:
+            assert span.process is not None
+            own = named[0].process
+            if number and isinstance(span.process, int):
+                own = parse_number(number[1])
+            if span.process != own or owners.setdefault(span.process, row) is not row:
+                raise row.line.error_at(
+                    f"this operation of process {span.process} is in the row of {row.name}; give "
+                    "each process one row, with only its own operations",
+                    span.start,
+                )
+
+
+def _note_cases(bars: Sequence[Bar]) -> Iterator[str]:
+    """Point out clients, keys or values that differ only in case, which is more often a slip."""
+    values = [each for bar in bars for each in (bar.call.value, bar.call.result)]
+    names = {
+        "clients": [bar.client for bar in bars],
+        "keys": [bar.call.key for bar in bars if bar.call.key],
+        "values": [format_value(value) for value in values if isinstance(value, str)],
+    }
+    for kind, words in names.items():
+        first: dict[str, str] = {}
+        for word in dict.fromkeys(words):
+            if (other := first.setdefault(word.casefold(), word)) != word:
+                yield f"Case matters, so {other} and {word} are different {kind}."
 
 
 def _check_widths(rows: Sequence[Row]) -> Iterator[str]:

@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from playground.formats.jepsen.entries import format_briefly
 from playground.formats.timeline.characters import Line
-from playground.formats.timeline.labels import ALL_FORMS, parse_label
+from playground.formats.timeline.labels import ALL_FORMS, find_verb, parse_label, split_process
 from playground.formats.timeline.timeline import Call
 from playground.text.errors import BadInput
 
@@ -34,11 +34,14 @@ _BEFORE_COMMENT = re.compile(rf"(?:{_QUOTED}|[^#/]|/(?!/))*")
 """The text up to a `#` or `//` that is outside quotes."""
 
 _MARGIN = r"[ >]*+"  # Markdown quotes with >
-_NAME = re.compile(rf"{_MARGIN}(?:(\w[\w.' ()-]*?) *:|(\w+(?: \w+)?) +(?=[|\[<]))?")
+_NAME = re.compile(rf"{_MARGIN}(?:(\w[\w.' ()#-]*?) *:|(\w+(?: \w+)?(?: ?# ?\w+)?) +(?=[|\[<]))?")
 """The margin and the client, as in "C1:" or, before a bar, "C1 ". It may match nothing.
 
 Group 1 is a name with a colon, and group 2 one without.
 """
+
+_NUMBER_SIGN = re.compile(r"[^#]*(?:\w#|#\w|# \d)[^#]*")
+"""A name whose `#` is attached to a word or stands before a number: "Reader #1" or "C# client"."""
 
 _BARS = {
     "|": re.compile(rf"\|(?P<inside>(?:{_QUOTED}|[^|])*)(?P<end>\|)?"),
@@ -63,16 +66,17 @@ _PIECE_OF_BAR = re.compile(r"\||\[ ?-|- ?\]|<-|--[^- ]+--")
 _UNLIKE_WORD = re.compile(r"""[A-Za-z]{1,2}[\d?"=]|[\w.]+\(|[AWRED][a-z]$""")
 """The start of an operation that no English word has: `Wx1`, `get(`, or all of `Ra`."""
 
-_USUAL_NAME = re.compile(r"(?i)[CP]\d+|client ?\w{1,2}")
+_USUAL_NAME = re.compile(r"(?i)[CP]\d+|client ?#?\w{1,2}")
 """A name that can only be a client's: "C1", "P2" or "Client A"."""
 
 
 class Span(NamedTuple):
-    """A bar, with the offsets of its ends in the line."""
+    """A bar, with the offsets of its ends in the line, and the process if its label names one."""
 
     call: Call
     start: int
     end: int | None
+    process: int | str | None = None
 
 
 class Row(NamedTuple):
@@ -82,7 +86,22 @@ class Row(NamedTuple):
 
 
 def strip_comment(text: str) -> str:
-    return text[: _match_always(_BEFORE_COMMENT, text).end()].rstrip()
+    """Cut a line at the first `#` or `//` that is neither in quotes nor part of a client's name."""
+    name, end = split_name(text)
+    is_title = _starts_with_prose(text[end:])  # as in "Quiz #3: what can C1 read?"
+    start = end if _NUMBER_SIGN.fullmatch(name or "") and not is_title else 0
+    return text[: _match_always(_BEFORE_COMMENT, text, start).end()].rstrip()
+
+
+def _starts_with_prose(text: str) -> bool:
+    found = re.match(r" *([A-Za-z]{2,}) ", text)
+    return found is not None and not find_verb(found[1]) and not resembles_label(found[1])
+
+
+def split_name(text: str) -> tuple[str | None, int]:
+    """Return the name with which a line begins, if any, and the offset of the rest."""
+    found = _match_always(_NAME, text)
+    return found[1] or found[2], found.end()
 
 
 def is_decoration(text: str) -> bool:
@@ -102,13 +121,13 @@ def resembles_row(text: str) -> bool:
         return True
     # Without the ends of bars, look for an operation between dashes, brackets or wide gaps.
     pieces = re.split(r"-+(?![->])|[\[\]<!]| {2,}", text[name.end() :])
-    if any(_resembles_label(piece.strip(" =_~.>")) for piece in pieces):
+    if any(resembles_label(piece.strip(" =_~.>")) for piece in pieces):
         return True
     words = text.split()[1:]  # the first may be a name
-    return bool(words) and all(map(_resembles_label, words))
+    return bool(words) and all(map(resembles_label, words))
 
 
-def _resembles_label(text: str) -> bool:
+def resembles_label(text: str) -> bool:
     """Return whether the text is an operation, and not also a word such as "Raft"."""
     if len(text) > MAX_LABEL_LENGTH or not _UNLIKE_WORD.match(text):
         return False
@@ -119,10 +138,19 @@ def _resembles_label(text: str) -> bool:
     return True
 
 
+def is_access_to_key(word: str) -> bool:
+    """Return whether a word reads or writes a key, as `Wx1` does. No name or value is like that."""
+    if not resembles_label(word):
+        return False
+    call = parse_label(word)
+    return call.f in ("read", "write") and call.key is not None
+
+
 def parse_row(line: Line) -> Row:
     """Read a line that resembles a row. Raises BadInput."""
     text = strip_comment(line.text)
     name = _match_always(_NAME, text)
+    _reject_operation_in_name(line, name)
     spans: list[Span] = []
     # Between brackets, dashes can only be the client's time axis.
     filler = " ->" if text[name.end() :].lstrip(" -").startswith("[") else " "
@@ -139,6 +167,13 @@ def parse_row(line: Line) -> Row:
             raise line.error_at(_UNFINISHED, found.start())
         at = _skip(text, at, filler)
     return Row(line, name[1] or name[2], spans)
+
+
+def _reject_operation_in_name(line: Line, name: re.Match[str]) -> None:
+    """Refuse `C1 Wx1 |--Rx1--|`, whose first operation would be taken for part of the name."""
+    _, _, word = (name[2] or "").partition(" ")
+    if is_access_to_key(word):
+        raise line.error_at(_describe_stray_text(word), name.end(2) - len(word))
 
 
 def _skip(text: str, at: int, characters: str) -> int:
@@ -176,12 +211,15 @@ def _parse_span(line: Line, found: re.Match[str]) -> Span:
     if len(label) > MAX_LABEL_LENGTH:
         raise line.error_at(f"an operation may have up to {MAX_LABEL_LENGTH} characters", at)
     try:
-        return Span(parse_label(label), start, end)
+        call = parse_label(label)
     except BadInput as bad:
         raise bad.at(line.place(at)) from None
+    _, process = split_process(label)
+    # The letter of `E(x) A` is only a remark in a bar, whose columns and row say all that matters.
+    return Span(call, start, end, process if isinstance(process, int) else None)
 
 
-def _match_always(pattern: re.Pattern[str], text: str) -> re.Match[str]:
-    found = pattern.match(text)
+def _match_always(pattern: re.Pattern[str], text: str, start: int = 0) -> re.Match[str]:
+    found = pattern.match(text, start)
     assert found is not None, "the pattern also matches the empty string"
     return found

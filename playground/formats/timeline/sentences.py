@@ -8,12 +8,12 @@ from typing import Any, NamedTuple
 
 from playground.formats.timeline.answers import Answer, Verdict, rank_value
 from playground.formats.timeline.conflicts import Conflict
-from playground.formats.timeline.guarantees import TIMED_GUARANTEES
+from playground.formats.timeline.guarantees import list_operations
 from playground.formats.timeline.initial import format_initial
 from playground.formats.timeline.labels import format_call, format_value
 from playground.formats.timeline.orders import Order
 from playground.formats.timeline.timeline import Bar, Timeline
-from playground.protocol.consistency.guarantees import GUARANTEES
+from playground.protocol.consistency.guarantees import GUARANTEES, describe_definition
 from playground.text.english import capitalise, join_words
 
 MAX_NAMED = 8
@@ -56,7 +56,7 @@ def describe_conflict(timeline: Timeline, guarantee: str, answer: Answer) -> Ite
     if conflict.given:
         together = " together" if len(conflict.given) > 1 else ""
         yield f"It contradicts {_join(map(locate_bar, conflict.given))}{together}."
-    if guarantee in TIMED_GUARANTEES:
+    if GUARANTEES[guarantee].is_timed:
         yield from _describe_timing(timeline, conflict)
 
 
@@ -82,7 +82,11 @@ def _describe_timing(timeline: Timeline, conflict: Conflict) -> Iterator[str]:
 def describe_assumptions(timeline: Timeline, guarantee: str, answer: Answer) -> Iterator[Remark]:
     """Yield the rules that were applied where the drawing is silent, and whether they matter."""
     meaning = GUARANTEES[guarantee].meaning
-    if timeline.touching and guarantee in TIMED_GUARANTEES:
+    if definition := describe_definition(guarantee, list_operations(timeline)):
+        yield Remark(definition)
+    if not timeline.has_times:
+        yield Remark("Rows without bars give each client's order; their columns mean nothing.")
+    if timeline.touching and GUARANTEES[guarantee].is_timed:
         yield _describe_touching(timeline, meaning, answer)
     if pending := [bar for bar in timeline.bars if bar.end is None]:
         yield Remark(

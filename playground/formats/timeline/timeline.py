@@ -83,10 +83,11 @@ class Initial:
 class Timeline:
     """A history that was read from a drawing.
 
-    bars     row by row, from left to right
-    model    a key of `MODELS`
-    skipped  the lines with text that was not read, except comments
-    notes    sentences on how the text was read
+    bars       row by row, from left to right
+    model      a key of `MODELS`
+    skipped    the lines with text that was not read, except comments
+    notes      sentences on how the text was read
+    has_times  False for rows without bars, whose columns only give each client's order
     """
 
     bars: tuple[Bar, ...]
@@ -94,6 +95,7 @@ class Timeline:
     initial: Initial
     skipped: tuple[int, ...] = ()
     notes: tuple[str, ...] = ()
+    has_times: bool = True
 
     @cached_property
     def clients(self) -> list[str]:

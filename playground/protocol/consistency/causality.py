@@ -1,8 +1,9 @@
-"""Checkers for causal consistency, the session guarantees and convergence.
+"""Checkers for weak causal consistency, the session guarantees and convergence.
 
 Causal order is the transitive closure of program order and the reads-from relation. It involves no
 real time and does not order concurrent writes. Each read may be explained by its own serialization,
-which is weaker than causal memory, where all reads of a process share one.
+which is weaker than causal memory, where all reads of a process share one. Protocols' properties
+use these checks. `lincheck` uses those of `client_views`, which judge a process's reads together.
 
 A read is matched to a write by its value. If several writes have that value, the read cannot
 violate a session guarantee, and the causal consistency check tries each of them.
@@ -51,8 +52,8 @@ def causal(
     remove it. The verdict is unknown after `seconds`, or after `most` attempts.
     """
     deadline = None if seconds is None else monotonic() + seconds
-    ops = _relevant_ops(history)
-    candidates = _candidate_writes(ops, initial)
+    ops = list_relevant_ops(history)
+    candidates = find_candidate_writes(ops, lambda key: initial)
     for read, found in candidates.items():
         if not found:
             return CheckResult(
@@ -67,7 +68,7 @@ def causal(
     reads = sorted(candidates, key=rank)
     result = CheckResult(True)
     tried = 0
-    stack = [_CausalOrder.of(ops)]
+    stack = [CausalOrder.of(ops)]
     while stack:
         order = stack.pop()
         result = _check_causal(order)
@@ -83,14 +84,12 @@ def causal(
             read = reads[len(order.sources)]
             stack += [
                 order.add_reads_from(read, write)
-                for write in _sort_by_likelihood(order, read, candidates[read])
+                for write in sort_by_likelihood(order, read, candidates[read])
             ]
     return result  # every relation has a violation, and this is that of the last one tried
 
 
-def _sort_by_likelihood(
-    order: _CausalOrder, read: int, writes: list[int | None]
-) -> list[int | None]:
+def sort_by_likelihood(order: CausalOrder, read: int, writes: list[int | None]) -> list[int | None]:
     """Sort the writes that a read may have read from, with the most likely one last.
 
     The most likely is the latest write that was invoked before the read returned.
@@ -107,22 +106,22 @@ def _sort_by_likelihood(
 
 def read_your_writes(history: History, initial: Hashable = None) -> CheckResult:
     """Check that a process reads its own latest write, or a newer one."""
-    return _check_session(history, initial, _list_written)
+    return _check_session(history, initial, list_written)
 
 
 def monotonic_reads(history: History, initial: Hashable = None) -> CheckResult:
     """Check that a process never reads an older value than it has read before."""
-    return _check_session(history, initial, _list_seen)
+    return _check_session(history, initial, list_seen)
 
 
 def monotonic_writes(history: History, initial: Hashable = None) -> CheckResult:
     """Check that a process that sees a write also sees the writer's earlier writes."""
-    return _check_session(history, initial, _list_written_by_writers)
+    return _check_session(history, initial, list_written_by_writers)
 
 
 def writes_follow_reads(history: History, initial: Hashable = None) -> CheckResult:
     """Check that a process that sees a write also sees what the writer had read before."""
-    return _check_session(history, initial, _list_seen_by_writers)
+    return _check_session(history, initial, list_seen_by_writers)
 
 
 def convergent(history: History) -> CheckResult:
@@ -162,7 +161,7 @@ def _find_final_reads(history: History) -> dict[Hashable, dict[Hashable, Operati
 
 
 @dataclass(frozen=True)
-class _CausalOrder:
+class CausalOrder:
     """The causal order under a partial reads-from relation.
 
     sources  for each read matched so far, the index of its write (None: the initial value)
@@ -175,7 +174,7 @@ class _CausalOrder:
     writes: Map[Hashable, tuple[int, ...]]  # by key
 
     @classmethod
-    def of(cls, ops: tuple[Operation, ...]) -> _CausalOrder:
+    def of(cls, ops: tuple[Operation, ...]) -> CausalOrder:
         """Return program order alone, before any read is matched to a write."""
         pasts = [0] * len(ops)
         indices = {id(op): i for i, op in enumerate(ops)}
@@ -191,19 +190,23 @@ class _CausalOrder:
                 writes[op.key] += (i,)
         return cls(ops, Map(), tuple(pasts), Map(writes))
 
-    def add_reads_from(self, read: int, write: int | None) -> _CausalOrder:
+    def add_reads_from(self, read: int, write: int | None) -> CausalOrder:
         """Return the order with a reads-from edge from `write` to `read`, transitively closed."""
-        sources = self.sources | {read: write}
-        if write is None or self.has_in_past(read, write):
-            return replace(self, sources=sources)
-        # The read, and all that has the read in its past, gains the write and the write's past.
-        gained = self.pasts[write] | 1 << write
-        read_bit = 1 << read
+        matched = replace(self, sources=self.sources | {read: write})
+        return matched if write is None else matched.add_edge(write, read)
+
+    def add_edge(self, earlier: int, later: int) -> CausalOrder:
+        """Return the order in which `earlier` precedes `later`, transitively closed."""
+        if self.has_in_past(later, earlier):
+            return self
+        # `later`, and all that has it in its past, gains `earlier` and the past of that.
+        gained = self.pasts[earlier] | 1 << earlier
+        later_bit = 1 << later
         pasts = [
-            past | gained if i == read or past & read_bit else past
+            past | gained if i == later or past & later_bit else past
             for i, past in enumerate(self.pasts)
         ]
-        return replace(self, sources=sources, pasts=tuple(pasts))
+        return replace(self, pasts=tuple(pasts))
 
     def has_in_past(self, later: int, earlier: int) -> bool:
         """Return whether `earlier` causally precedes `later`."""
@@ -223,15 +226,17 @@ class _CausalOrder:
         return None
 
 
-def _relevant_ops(history: History) -> tuple[Operation, ...]:
+def list_relevant_ops(history: History) -> tuple[Operation, ...]:
     """Return the history without failed operations and without reads whose result is unknown."""
     return tuple(
         op for op in history if op.outcome != "fail" and not (is_read(op) and op.result is UNKNOWN)
     )
 
 
-def _candidate_writes(ops: Sequence[Operation], initial: Hashable) -> dict[int, list[int | None]]:
-    """Return, for each read, the writes that it may have read from."""
+def find_candidate_writes(
+    ops: Sequence[Operation], get_initial: Callable[[Hashable], Hashable]
+) -> dict[int, list[int | None]]:
+    """Return, for each read, the writes that it may have read from. None is the initial value."""
     found: dict[int, list[int | None]] = {}
     for i, read in enumerate(ops):
         if is_read(read):
@@ -240,12 +245,12 @@ def _candidate_writes(ops: Sequence[Operation], initial: Hashable) -> dict[int, 
                 for j, op in enumerate(ops)
                 if not is_read(op) and op.key == read.key and op.value == read.result
             ]
-            if read.result == initial:
+            if read.result == get_initial(read.key):
                 found[i].append(None)
     return found
 
 
-def _check_causal(order: _CausalOrder) -> CheckResult:
+def _check_causal(order: CausalOrder) -> CheckResult:
     """Check that the order has no cycle, and that no matched read misses a write in its past."""
     ops = order.ops
     for i, op in enumerate(ops):
@@ -264,7 +269,7 @@ def _check_causal(order: _CausalOrder) -> CheckResult:
 
 # ---- session guarantees
 
-Requirement = Callable[[_CausalOrder, list[int]], Iterator[int]]
+Requirement = Callable[[CausalOrder, list[int]], Iterator[int]]
 """A function from the order and a process's operations so far to the writes that its next read must
 reflect. A process has *seen* the writes whose values it has read.
 
@@ -277,7 +282,7 @@ writes follow reads  for each that it has seen, those that the writer had seen b
 
 def _check_session(history: History, initial: Hashable, requirement: Requirement) -> CheckResult:
     """Check that no read returns a write that is causally older than one that it must reflect."""
-    ops = _relevant_ops(history)
+    ops = list_relevant_ops(history)
     order = _match_unambiguous_reads(ops, initial)
     indices = {id(op): i for i, op in enumerate(ops)}
     for session in by_process(ops).values():
@@ -296,38 +301,38 @@ def _check_session(history: History, initial: Hashable, requirement: Requirement
     return CheckResult(True)
 
 
-def _match_unambiguous_reads(ops: tuple[Operation, ...], initial: Hashable) -> _CausalOrder:
+def _match_unambiguous_reads(ops: tuple[Operation, ...], initial: Hashable) -> CausalOrder:
     """Return the causal order in which only the reads with one possible write are matched."""
-    order = _CausalOrder.of(ops)
-    for read, writes in _candidate_writes(ops, initial).items():
+    order = CausalOrder.of(ops)
+    for read, writes in find_candidate_writes(ops, lambda key: initial).items():
         if len(writes) == 1:
             order = order.add_reads_from(read, writes[0])
     return order
 
 
-def _list_written(order: _CausalOrder, before: list[int]) -> Iterator[int]:
+def list_written(order: CausalOrder, before: list[int]) -> Iterator[int]:
     """Yield the writes among a process's earlier operations."""
     return (i for i in before if not is_read(order.ops[i]))
 
 
-def _list_seen(order: _CausalOrder, before: list[int]) -> Iterator[int]:
+def list_seen(order: CausalOrder, before: list[int]) -> Iterator[int]:
     """Yield the writes whose values a process's earlier operations have read."""
     return (seen for i in before if (seen := order.sources.get(i)) is not None)
 
 
-def _list_written_by_writers(order: _CausalOrder, before: list[int]) -> Iterator[int]:
+def list_written_by_writers(order: CausalOrder, before: list[int]) -> Iterator[int]:
     """Yield, for each write that a process has seen, the earlier writes of the same writer."""
-    for seen in _list_seen(order, before):
-        yield from _list_written(order, _earlier_ops(order, seen))
+    for seen in list_seen(order, before):
+        yield from list_written(order, _earlier_ops(order, seen))
 
 
-def _list_seen_by_writers(order: _CausalOrder, before: list[int]) -> Iterator[int]:
+def list_seen_by_writers(order: CausalOrder, before: list[int]) -> Iterator[int]:
     """Yield, for each write that a process has seen, those that its writer had seen earlier."""
-    for seen in _list_seen(order, before):
-        yield from _list_seen(order, _earlier_ops(order, seen))
+    for seen in list_seen(order, before):
+        yield from list_seen(order, _earlier_ops(order, seen))
 
 
-def _earlier_ops(order: _CausalOrder, write: int) -> list[int]:
+def _earlier_ops(order: CausalOrder, write: int) -> list[int]:
     """Return the completed operations that precede `write` in program order."""
     own = order.ops[write]
     return [

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 from time import monotonic
 from typing import Any
 
-from playground.protocol.consistency import causality, orders, registers
+from playground.protocol.consistency import causality, client_views, orders, registers
 from playground.protocol.consistency.errors import BadHistory, TooLarge
-from playground.protocol.consistency.history import CheckResult, History
+from playground.protocol.consistency.history import CheckResult, History, by_key
 from playground.protocol.consistency.linear import linearizable
-from playground.protocol.consistency.objects import Keyed, Sequential
+from playground.protocol.consistency.objects import Sequential
 
 Checker = Callable[[History, Sequential[Any], float], CheckResult]
 
@@ -29,61 +30,94 @@ MIN_SECONDS = 0.001
 class Guarantee:
     """A consistency guarantee.
 
-    check    its checker
-    meaning  the words that complete "this history is ..."
-    most     the maximum number of operations in a history that is not linearizable
-    weaker   whether linearizability implies it
+    check       its checker
+    meaning     the words that complete "this history is ..."
+    most        the maximum number of operations in a history that is not linearizable
+    weaker      whether linearizability implies it
+    is_timed    whether it compares the times of different processes
+    definition  a sentence that says what was checked, if the literature has several meanings
     """
 
     check: Checker
     meaning: str
     most: int
     weaker: bool = True
+    is_timed: bool = False
+    definition: str = ""
 
 
-def _wrap_register_check(check: Callable[..., CheckResult], timed: bool = False) -> Checker:
-    """Wrap a checker that supports only reads and writes. A `timed` one takes a time limit."""
+def _restrict_to_registers(check: Checker) -> Checker:
+    """Wrap a checker that supports only reads and writes."""
 
     def checker(history: History, obj: Sequential[Any], seconds: float) -> CheckResult:
-        if isinstance(obj, Keyed):
-            raise BadHistory("this guarantee needs one initial value for all keys")
         for op in history:
             if op.f not in ("read", "write", "get", "put"):
                 raise BadHistory(f"this guarantee applies to reads and writes, not to {op.f}")
-        return check(history, obj.initial, seconds) if timed else check(history, obj.initial)
+        return check(history, obj, seconds)
 
     return checker
 
 
-def _make_guarantee(check: Callable[..., CheckResult], name: str) -> Guarantee:
-    """Build one of the four session guarantees."""
-    return Guarantee(_wrap_register_check(check), f"consistent with {name}", SMALL_HISTORY)
+def _make_session_guarantee(session: client_views.Session, name: str) -> Guarantee:
+    check = partial(client_views.check_session, session)
+    return Guarantee(_restrict_to_registers(check), f"consistent with {name}", SMALL_HISTORY)
 
 
-def _check_convergence(history: History, initial: Any) -> CheckResult:
-    return causality.convergent(history)
+def _make_register_guarantee(check: Callable[[History, Any], CheckResult], name: str) -> Guarantee:
+    """Build one of Lamport's guarantees, which hold if they hold for each key."""
+
+    def check_keys(history: History, obj: Sequential[Any], seconds: float) -> CheckResult:
+        results = (check(part, obj.at(key).initial) for key, part in by_key(history).items())
+        return next((result for result in results if not result), CheckResult(True))
+
+    return Guarantee(_restrict_to_registers(check_keys), name, LARGE_HISTORY, is_timed=True)
 
 
 GUARANTEES = {
-    "linearizable": Guarantee(linearizable, "linearizable", LARGE_HISTORY),
+    "linearizable": Guarantee(linearizable, "linearizable", LARGE_HISTORY, is_timed=True),
     "sequential": Guarantee(orders.sequential, "sequentially consistent", SMALL_HISTORY),
     "fifo": Guarantee(orders.fifo, "FIFO consistent", SMALL_HISTORY),
     "one-copy-serializable": Guarantee(
         orders.one_copy_serializable, "one-copy serializable", SMALL_HISTORY
     ),
     "causal": Guarantee(
-        _wrap_register_check(causality.causal, timed=True), "causally consistent", SMALL_HISTORY
+        _restrict_to_registers(client_views.check_causal_memory),
+        "causally consistent",
+        SMALL_HISTORY,
+        definition="The definition is causal memory (Ahamad et al.): each client sees all writes "
+        "in one order of its own, which respects causality.",
     ),
-    "read-your-writes": _make_guarantee(causality.read_your_writes, "read your writes"),
-    "monotonic-reads": _make_guarantee(causality.monotonic_reads, "monotonic reads"),
-    "monotonic-writes": _make_guarantee(causality.monotonic_writes, "monotonic writes"),
-    "writes-follow-reads": _make_guarantee(causality.writes_follow_reads, "writes follow reads"),
-    "regular": Guarantee(_wrap_register_check(registers.regular), "regular", LARGE_HISTORY),
-    "safe": Guarantee(_wrap_register_check(registers.safe), "safe", LARGE_HISTORY),
+    "read-your-writes": _make_session_guarantee(client_views.READ_YOUR_WRITES, "read your writes"),
+    "monotonic-reads": _make_session_guarantee(client_views.MONOTONIC_READS, "monotonic reads"),
+    "monotonic-writes": _make_session_guarantee(client_views.MONOTONIC_WRITES, "monotonic writes"),
+    "writes-follow-reads": _make_session_guarantee(
+        client_views.WRITES_FOLLOW_READS, "writes follow reads"
+    ),
+    "regular": _make_register_guarantee(registers.regular, "regular"),
+    "safe": _make_register_guarantee(registers.safe, "safe"),
     "convergent": Guarantee(
-        _wrap_register_check(_check_convergence), "convergent", LARGE_HISTORY, weaker=False
+        _restrict_to_registers(lambda history, obj, seconds: causality.convergent(history)),
+        "convergent",
+        LARGE_HISTORY,
+        weaker=False,
+        is_timed=True,
     ),
 }
+
+
+def describe_definition(name: str, history: History) -> str:
+    """Return the sentence that says which of a guarantee's definitions applies, or ""."""
+    if name in ("regular", "safe") and _has_several_writers(history):
+        return (
+            "With several writers, the definition is the weakest of Shao et al.: a write counts "
+            "as the last unless another lies entirely between it and the read."
+        )
+    return GUARANTEES[name].definition
+
+
+def _has_several_writers(history: History) -> bool:
+    writers = {(op.key, op.process) for op in history if op.f in ("write", "put")}
+    return len(writers) > len({key for key, _ in writers})
 
 
 def check_guarantee(

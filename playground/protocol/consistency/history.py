@@ -90,17 +90,23 @@ class CheckResult:
     """A checker's verdict on a history: true, false or unknown (`holds` is None).
 
     clash       one sentence that explains a false or unknown verdict
-    operations  the operations that the sentence mentions
+    operations  the operations that the sentences mention
     exhausted   whether the verdict is unknown because the check has reached one of its limits
+    steps       sentences that derive the clash, if it takes an argument
     """
 
     holds: bool | None
     clash: str = ""
     operations: tuple[Operation, ...] = ()
     exhausted: bool = field(default=False, kw_only=True, repr=False)
+    steps: tuple[str, ...] = field(default=(), kw_only=True, repr=False)
 
     def __bool__(self) -> bool:
         return self.holds is True
+
+    def format_argument(self) -> str:
+        """Return the clash and its steps as one text."""
+        return ". ".join((self.clash, *self.steps))
 
 
 class Recorder:

@@ -66,6 +66,7 @@ def test_the_forms_on_the_page_are_the_operations_of_their_rows() -> None:
         "C1: <-Wx1-> <-Get(x) -> 1->",
         "> C1: ├─Wx1─┤ ├─Rx1─┤",
         "C1: |-Wx1-| |-R1-|",
+        "C1: [  W1(x)1  ] [  R1(x)1  ]",
     ],
 )
 def test_all_styles_of_a_row_mean_the_same(row: str) -> None:
@@ -84,6 +85,23 @@ def test_rows_are_named_by_the_file_or_numbered() -> None:
 
 
 @pytest.mark.parametrize(
+    "name", ["Reader #1", "Reader # 1", "Reader#A", "C# client", "R #1 (slow)"]
+)
+@pytest.mark.parametrize("operation", ["|--Rx1--|", "Rx1"])
+def test_a_number_sign_in_a_name_starts_no_comment(name: str, operation: str) -> None:
+    timeline = read(f"{name}: {operation}  # as in slide #4: a read")
+    assert (timeline.clients, len(timeline.bars), timeline.notes) == ([name], 1, ())
+
+
+def test_a_client_may_be_named_init() -> None:
+    assert read("init: Wx0\nP1: Rx0").clients == ["init", "P1"]
+
+
+def test_keys_that_differ_only_in_case_get_a_note() -> None:
+    assert read("|-W(X)1-| |-R(x)1-|").notes == ("Case matters, so X and x are different keys.",)
+
+
+@pytest.mark.parametrize(
     ("text", "place", "words"),
     [
         ("C1: |--Axa--|", "1:8", "'Axa' is ambiguous; write A(x,a) for a key and a value, A(xa)"),
@@ -99,6 +117,9 @@ def test_rows_are_named_by_the_file_or_numbered() -> None:
         ("C1: |--Wx1--| |--E(x,1)--|", "1:15", "no model has the operations write and enqueue"),
         ("C1: |--Rx1--", "1:5", "has a result, but its bar has no end"),
         ("C1: |--Wx1--  |--Rx1--|", "1:5", "no end before the next one starts"),
+        ("C1: |__W(x)a__|", "1:6", "is underlined"),
+        ("C1 Wx1 |--Rx1--|", "1:4", "expected a bar, not 'Wx1'"),
+        ("C1: |--W2(x)a--|", "1:5", "operation of process 2 is in the row of C1"),
         ("C1: |--Wx1", "1:5", "this bar has no end"),
         ("C1: |------|", "1:5", "this bar has no operation"),
         ("C1: |--Wx1--| (failed)", "1:15", "expected a bar, not '(failed)'"),
@@ -144,7 +165,16 @@ def test_a_mistyped_row_is_never_skipped(row: str) -> None:
 
 @pytest.mark.parametrize(
     "title",
-    ["Question 3 — reads", "--- Example 2 ---", "Raft", "Round2", "Is Rx1 allowed?", "Read-only"],
+    [
+        "Question 3 — reads",
+        "--- Example 2 ---",
+        "Raft",
+        "Round2",
+        "Is Rx1 allowed?",
+        "Read-only",
+        "Quiz #3: what is read | why?",
+        "Order: Wx1, Rx1",
+    ],
 )
 def test_a_title_is_skipped_and_listed(title: str) -> None:
     timeline = read(f"{title}\nC1: |--Wx1--|")
