@@ -7,14 +7,13 @@ The keys up to "order" are those that `lincheck_json` has for a recorded history
 
 from __future__ import annotations
 
-import re
 from typing import Any
 
 from playground.formats.timeline.answers import Answer, Verdict, rank_value
 from playground.formats.timeline.drawing import draw_timeline
 from playground.formats.timeline.labels import format_call
 from playground.formats.timeline.sentences import describe_assumptions, describe_conflict
-from playground.formats.timeline.timeline import NOTHING, Bar, Initial, Timeline
+from playground.formats.timeline.timeline import Bar, Initial, Timeline, convert_text
 from playground.protocol.consistency.history import UNKNOWN
 
 
@@ -75,9 +74,7 @@ class _Encoder:
             return [self.encode_value(part) for part in value]
         if not isinstance(value, str) or self.timeline.model == "kv":
             return None if value is UNKNOWN else value
-        if re.fullmatch(r"0|-?[1-9][0-9]{0,14}", value):  # up to 15 digits are exact in a double
-            return int(value)
-        return None if value == NOTHING else value
+        return convert_text(value)
 
     def encode_bar(self, bar: Bar) -> dict[str, Any]:
         return {

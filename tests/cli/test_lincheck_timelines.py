@@ -169,6 +169,11 @@ def test_a_causal_violation_is_derived_in_steps_and_names_its_definition(check: 
     assert facts["clash"].endswith("precedes P3's read(x)=nothing in program order.")
 
 
+def test_an_explanation_spells_numbers_as_the_drawing_does(check: Check) -> None:
+    ran = check("P1: W(x)1 W(x)2 R(x)1", "--guarantee", "causal")
+    assert "P1's write(x,2) has already overwritten P1's write(x,1)." in ran.out
+
+
 def test_rows_without_bars_are_not_called_linearizable(check: Check) -> None:
     ran = check("P1: W(x)a R(x)a")
     assert (ran.status, ran.out) == (2, "")

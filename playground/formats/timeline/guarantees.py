@@ -10,7 +10,7 @@ from collections import Counter
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from playground.formats.timeline.timeline import NOTHING, Bar, Timeline
+from playground.formats.timeline.timeline import NOTHING, Bar, Timeline, convert_text
 from playground.protocol.consistency.errors import BadHistory
 from playground.protocol.consistency.guarantees import GUARANTEES, check_guarantee
 from playground.protocol.consistency.history import CheckResult, Completion, Operation
@@ -57,21 +57,24 @@ def check_as_recorded(timeline: Timeline, guarantee: str, seconds: float) -> Che
     store = timeline.make_object()
     history = list_operations(timeline)
     if timeline.model == "register":
-        history, store = _convert_nothing(history, store)
+        history, store = _convert_texts(history, store)
     try:
         return check_guarantee(guarantee, history, store, seconds)
     except BadHistory as bad:
         raise BadInput(f"{timeline.bars[0].place.file}: {bad}") from None
 
 
-def _convert_nothing(history: list[Operation], store: Keyed) -> tuple[list[Operation], Keyed]:
-    """Put None into empty registers, which the checkers' sentences call "nothing" as ours do."""
+def _convert_texts(history: list[Operation], store: Keyed) -> tuple[list[Operation], Keyed]:
+    """Give registers numbers and None, so that the checkers spell values as the drawing does."""
 
     def convert(value: Any) -> Any:
-        return None if value == NOTHING else value
+        return convert_text(value) if isinstance(value, str) else value
 
-    converted = [replace(op, value=convert(op.value), result=convert(op.result)) for op in history]
-    initial = Map((key, convert(value)) for key, value in store.initial.items())
+    converted = [
+        replace(op, key=convert(op.key), value=convert(op.value), result=convert(op.result))
+        for op in history
+    ]
+    initial = Map((convert(key), convert(value)) for key, value in store.initial.items())
     return converted, Keyed(initial, Register())
 
 

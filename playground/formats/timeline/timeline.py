@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -24,6 +25,13 @@ NOTHING = ""
 
 Value = str | tuple[str, ...]
 """All values are text, so that `W1` and `R"1"` agree. A queue and `cas` have several."""
+
+
+def convert_text(text: str) -> int | str | None:
+    """Return a value as a recorded history has it. Different texts stay different."""
+    if re.fullmatch(r"0|-?[1-9][0-9]{0,14}", text):  # up to 15 digits are exact in JSON's doubles
+        return int(text)
+    return None if text == NOTHING else text
 
 
 @dataclass(frozen=True)
