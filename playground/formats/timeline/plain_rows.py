@@ -33,7 +33,7 @@ from playground.formats.timeline.rows import (
     split_name,
     strip_comment,
 )
-from playground.formats.timeline.timeline import Bar
+from playground.formats.timeline.timeline import Bar, Call
 from playground.text.errors import BadInput
 
 EXAMPLE = "P1: W(x)a R(x)b"
@@ -97,10 +97,12 @@ def read_line(line: Line) -> Row | None:
     return _parse_row(line) if is_row else None
 
 
-def is_client_row(line: Line) -> bool:
-    """Return whether a line is a row without bars, and no remark such as "Order: Wx1, Rx1"."""
+def list_client_calls(line: Line) -> list[Call]:
+    """Return the operations of a row without bars, and none for a remark such as "Hint: Wx1"."""
     name, _ = _split_client(strip_comment(line.text))
-    return not _HEADING.fullmatch(name or "") and _is_well_formed(line)
+    if _HEADING.fullmatch(name or "") or not _is_well_formed(line):
+        return []
+    return [span.call for span in _parse_row(line).spans]
 
 
 def _has_call(text: str) -> bool:

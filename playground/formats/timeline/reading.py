@@ -63,6 +63,7 @@ def read_timeline(
         raise BadInput(f"no row such as {EXAMPLE} was found", Place(source.file))
     bars = resolve_keys(_place_bars(page.rows, Widths()))
     _check_processes(page.rows)
+    _check_skipped([line for line in lines if line.number in page.skipped], page.rows)
     notes = [*page.notes, *_note_cases(bars)]
     if page.has_bars:
         notes += _check_widths(page.rows)
@@ -135,10 +136,6 @@ class _Page:
         """Return None for a line of other text. Raises BadInput."""
         if not self.has_bars:
             return plain_rows.read_line(line)
-        if plain_rows.is_client_row(line):
-            raise line.error_at(
-                f"this row has no bars, but others have; draw all rows as in {EXAMPLE}, or none", 0
-            )
         return parse_row(line) if resembles_row(text) else None
 
     def _note_unread_text(self, line: Line) -> None:
@@ -217,6 +214,20 @@ def _check_processes(rows: Sequence[Row]) -> None:
                     "each process one row, with only its own operations",
                     span.start,
                 )
+
+
+def _check_skipped(skipped: Sequence[Line], rows: Sequence[Row]) -> None:
+    """Refuse a row without bars among others. A line that only lists their operations is a remark,
+    such as a solution.
+    """
+    drawn = {span.call for row in rows for span in row.spans}
+    for line in skipped:
+        if not drawn.issuperset(plain_rows.list_client_calls(line)):
+            raise line.error_at(
+                f"this row has no bars, but others have; draw all rows as in {EXAMPLE}, or put a # "
+                "before a remark",
+                0,
+            )
 
 
 def _note_cases(bars: Sequence[Bar]) -> Iterator[str]:

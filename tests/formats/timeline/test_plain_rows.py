@@ -119,3 +119,7 @@ def test_a_long_repetition_does_not_hang_a_pattern(scrap: str) -> None:
     for opening in "P1: ", "P1: W(", "P1: W(x)", "P1 ":
         with pytest.raises(BadInput):
             read(f"{opening}{scrap * 600}!\nP2: !")
+
+
+def test_a_line_that_lists_the_operations_of_the_bars_is_a_remark() -> None:
+    assert read("C1: |--Wx1--|\nC2:    |--Rx1--|\nWitness: Wx1, Rx1").skipped == (3,)
