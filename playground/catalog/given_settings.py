@@ -21,12 +21,11 @@ from playground.protocol.accidents.calls import supervise
 from playground.protocol.execution import with_fields
 from playground.protocol.given import GivenStates, ShortForm, Stated, Unreachable
 from playground.text.errors import BadInput, describe_unknown, suggest_choice
-from playground.text.notation import fields_of, parse_value
+from playground.text.notation import fields_of
+from playground.text.spellings import NONE_WORDS, read_value
 
 if TYPE_CHECKING:
     from playground.catalog.protocol_file import ProtocolFile
-
-NO_VALUE = "none"
 
 
 def flatten_setup(protocol: ProtocolFile, setup: Mapping[str, Any]) -> dict[str, Any]:
@@ -121,15 +120,10 @@ def _read_variable(protocol: ProtocolFile, nodes: Mapping[str, Role], name: str,
 
 
 def _parse_text(protocol: ProtocolFile, typed: str, kind: Any, form: ShortForm | None) -> Any:
-    """Parse a value in the notation, or else in its short form."""
-    if typed.strip() == NO_VALUE and NoneType in get_args(kind):
+    """Read a stated value. Where there may be none, a word such as `none` is no string."""
+    if typed.strip().lower() in NONE_WORDS and NoneType in get_args(kind):
         return None
-    try:
-        return parse_value(typed, kind, protocol.classes)
-    except BadInput:
-        if form is None:
-            raise
-        return read_short_form(form, typed)
+    return read_value(typed, kind, protocol.classes, form)
 
 
 def spell_given(protocol: ProtocolFile, name: str, value: Any) -> str:
@@ -150,11 +144,3 @@ def _spell_value(value: Any, form: ShortForm | None) -> str:
     if form and isinstance(value, list):
         return " ".join(_spell_value(each, form) for each in value)
     return as_notation(value)
-
-
-def read_short_form(form: ShortForm, typed: str) -> Any:
-    """Return the value of a text in a paper's notation. Raises BadInput."""
-    try:
-        return form.read(" ".join(typed.split()))
-    except ValueError as why:
-        raise BadInput(f'{why}; write it as in "{form.example}"') from None

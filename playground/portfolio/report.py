@@ -26,6 +26,7 @@ from playground.search.report import SearchReport, list_warnings, report_path, r
 from playground.search.request import SearchRequest, make_options, run_request
 from playground.search.sentences import Sentence
 from playground.search.syntax import SCREEN, Syntax
+from playground.session.playback.conditions import read as read_condition
 from playground.session.session import Session
 from playground.text.english import join_words
 
@@ -64,7 +65,11 @@ def _answer_in_time(
     if request.verb == "fuzz":
         return fuzz_report(session, request, asks, progress)
     if request.verb != "search":
-        return report_path(session, request, run_request(session, request, asks, progress))
+        path = run_request(session, request, asks, progress)
+        if request.verb == "way":
+            is_met = path.result.violation is not None
+            read_condition(session, request.what).check_answer(is_met, asks)
+        return report_path(session, request, path)
     found = check_protocol(session, make_options(session, request, asks), progress)
     verdict = describe_verdict(found, SCREEN)
     if found.lesson:  # its run belongs to another session, so the screen can't walk it

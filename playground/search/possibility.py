@@ -127,4 +127,6 @@ def find_way(
         if value:
             raise BadInput(f"--way can't be combined with {flag}; leave it out")
     parsed = read(session, condition)
-    return Possibility(parsed.words, find_path(session, parsed.goal(), options, progress))
+    found = find_path(session, parsed.goal(), options, progress)
+    parsed.check_answer(found.result.violation is not None, options.asks)
+    return Possibility(parsed.words, found)

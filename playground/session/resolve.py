@@ -29,7 +29,8 @@ from playground.text import commands as c
 from playground.text import notation
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.node_names import ANY_NODE, link_text
-from playground.text.notation import TypeMismatch, conform, fields_of
+from playground.text.notation import TypeMismatch, fields_of
+from playground.text.spellings import read_value
 from playground.text.value_types import describe_type
 from playground.values import naturally, replace, text
 
@@ -313,7 +314,7 @@ class Resolver:
             if name not in types:
                 raise BadInput(describe_unknown(f"field of {kind.__name__}", name, types))
             try:
-                values[name] = conform(tree, types[name], self._protocol.classes)
+                values[name] = read_value(str(tree), types[name], self._protocol.classes)
             except TypeMismatch as mismatch:
                 raise BadInput(f"{kind.__name__}.{name}: {mismatch.sentence}") from None
         return values

@@ -12,7 +12,7 @@ from typing import Any, Literal
 from playground.core import Ask, Envelope, World
 from playground.core.assumptions import Breach
 from playground.core.persistent import PersistentMap
-from playground.protocol import Pid, Timer
+from playground.protocol import Output, Pid, Timer
 from playground.protocol.properties import Excuse
 from playground.session.nominal import NominalClock, Reports
 from playground.session.requests import OutputRecord as OutputRecord
@@ -128,6 +128,7 @@ class State(Record):
     decisions: PersistentMap[Pid, OutputRecord] = PersistentMap()  # the first of each node
     latest: PersistentMap[Pid, OutputRecord] = PersistentMap()  # the last decision of each node
     told: PersistentMap[Pid, OutputRecord] = PersistentMap()  # the last output of each node
+    outputs: PersistentMap[int, tuple[Pid, Output]] = PersistentMap()  # all, numbered in order
     outside: tuple[Outside, ...] = ()
     broken: tuple[BrokenProperty, ...] = ()
     goals: PersistentMap[str, int] = PersistentMap()  # the step since which each goal holds

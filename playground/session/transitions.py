@@ -45,6 +45,7 @@ from playground.core.assumptions import find_breaches, find_excess_faults
 from playground.core.crash_bounds import note_reboot
 from playground.core.excuses import list_excuses
 from playground.core.monitor import Monitor
+from playground.core.persistent import PersistentMap
 from playground.core.step import Step, perform
 from playground.core.world import World
 from playground.protocol import Choice, Decision, Message, Pid, Property, Verdict
@@ -150,7 +151,10 @@ class Transition(Record):
 
 def start(world: World, monitor: Monitor, node_steps: Iterable[NodeStep] = ()) -> State:
     """Return the initial state, with the messages that nodes sent on start-up in flight."""
-    state = State(world, clock=NominalClock().after(node_steps, ()))
+    node_steps = tuple(node_steps)
+    emitted = [(s.pid, e.output) for s in node_steps for e in s.effects if isinstance(e, Emit)]
+    outputs = PersistentMap(dict(enumerate(emitted)))
+    state = State(world, outputs=outputs, clock=NominalClock().after(node_steps, ()))
     place = {pid: n for n, pid in enumerate(naturally(world.rules.pids))}
     for envelope in sorted(world.network, key=lambda e: (place[e.src], place[e.dst])):
         access = world.rules.accesses(envelope)
@@ -325,6 +329,7 @@ def _record_effects(state: State, cause: Depth, step: Step, lost_at_once: list[E
     sent = state.sent
     writes = state.writes
     told = state.told
+    outputs = state.outputs
     requests = state.requests
     decisions = state.decisions
     latest = state.latest
@@ -360,6 +365,7 @@ def _record_effects(state: State, cause: Depth, step: Step, lost_at_once: list[E
                 redone = state.redone == state.step
                 record = OutputRecord(effect.output, state.step, delays, written, redone)
                 told = told.set(pid, record)
+                outputs = outputs.set(len(outputs), (pid, effect.output))
                 requests = record_output(requests, pid, record)
                 if isinstance(record.output, Decision):
                     latest = latest.set(pid, record)
@@ -378,6 +384,7 @@ def _record_effects(state: State, cause: Depth, step: Step, lost_at_once: list[E
         decisions=decisions,
         latest=latest,
         told=told,
+        outputs=outputs,
         requests=requests,
     )
 

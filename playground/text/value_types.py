@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from enum import Enum
 from fractions import Fraction
 from types import NoneType, UnionType
-from typing import Annotated, Any, Literal, Union, get_args, get_origin
+from typing import Annotated, Any, Literal, NewType, Union, get_args, get_origin
 
 from playground.protocol import Event, Layers, Map, Signed
 from playground.protocol import Record as AnyRecord
@@ -29,6 +29,54 @@ TYPE_NAMES = {
 def has_fields(kind: Any) -> bool:
     """Check whether `kind` is an event class, another record class or a frozen dataclass."""
     return isinstance(kind, type) and names_of(kind) is not None
+
+
+def list_alternatives(kind: Any) -> list[Any]:
+    """Return the members of a union, or else the type itself, without annotations and aliases."""
+    origin = get_origin(kind)
+    if origin is Annotated:
+        return list_alternatives(get_args(kind)[0])
+    if isinstance(kind, NewType):
+        return list_alternatives(kind.__supertype__)
+    if origin in (Union, UnionType):
+        return [each for member in get_args(kind) for each in list_alternatives(member)]
+    return [NoneType if kind is None else kind]
+
+
+def can_be_equal(one: Any, other: Any) -> bool:
+    """Return whether two types have a value in common, other than a None that both allow."""
+    ones = list_alternatives(one)
+    others = list_alternatives(other)
+    if NoneType in (one, other):
+        return not {NoneType, Any}.isdisjoint(others if one is NoneType else ones)
+    pairs = ((a, b) for a in ones for b in others if NoneType not in (a, b))
+    return any(_overlap(a, b) for a, b in pairs)
+
+
+def _overlap(one: Any, other: Any) -> bool:
+    """Like `can_be_equal`, for types that are no unions. Empty collections do not count."""
+    if Any in (one, other) or one == other:
+        return True
+    if get_origin(one) is Literal and get_origin(other) is Literal:
+        return not set(get_args(one)).isdisjoint(get_args(other))
+    first = _find_base(one)
+    second = _find_base(other)
+    if not (issubclass(first, second) or issubclass(second, first)):
+        return False
+    args = get_args(one), get_args(other)
+    if first not in (tuple, frozenset, Map) or not all(args):
+        return True
+    if any(Ellipsis in each for each in args):
+        return can_be_equal(args[0][0], args[1][0])
+    return len(args[0]) == len(args[1]) and all(map(can_be_equal, *args))
+
+
+def _find_base(kind: Any) -> type:
+    """Return the class of a type's values, with one class for all numbers."""
+    base = type(get_args(kind)[0]) if get_origin(kind) is Literal else get_origin(kind) or kind
+    if not isinstance(base, type):
+        return object
+    return float if base is not bool and issubclass(base, int | float | Fraction) else base
 
 
 def classes_in(*kinds: Any) -> dict[str, type[Any]]:

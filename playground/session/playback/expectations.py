@@ -2,6 +2,7 @@
 
 "p1.n" = "(1, p1)"        a node's field, in the notation; "p1.output" is its last output
 "p1.clock" = "5.5"        its local time, in models with clocks
+"p3 delivered b" = true   any condition is true, or false
 p1 = "down"               a node is up or down
 agreement = "holds"       a property's verdict, by its name or one of its ids
 in_flight = {Accept = 3}  messages in flight, by kind or as a total
@@ -15,6 +16,7 @@ detector = ["Omega"]      exactly these detector classes fit the outputs so far
 from __future__ import annotations
 
 import json
+import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, get_args
@@ -25,7 +27,9 @@ from playground.protocol.detector import CLASSES, classes
 from playground.protocol.model import Assumption
 from playground.session.budget import LOOKAHEAD_WORK
 from playground.session.oracle import scenes
-from playground.session.playback.fields import FieldCondition, parse_comparison, split_field_name
+from playground.session.playback.comparisons import Comparison, parse_comparison
+from playground.session.playback.conditions import read as read_condition
+from playground.session.playback.fields import split_field_name
 from playground.session.playback.outside import (
     lists_exactly,
     lists_former_breaches,
@@ -107,6 +111,8 @@ def check(session: Session, what: str, expected: Any) -> None:
             _require_count(what, expected)
     elif what in session.world.nodes:
         _require_one_of(what, expected, ("up", "down"))
+    elif _is_condition(session, what, expected):
+        read_condition(session, what)
     elif split_field_name(session, what):
         _parse_field(session, what, expected)
     else:
@@ -134,6 +140,8 @@ def compare(session: Session, step: int, what: str, expected: Any) -> list[Expec
     if what in session.world.nodes:
         got = "down" if what in session.world.down else "up"
         return [Expectation(step, what, expected, got, got == expected)]
+    if _is_condition(session, what, expected):
+        return [_compare_condition(session, step, what, expected)]
     if split_field_name(session, what):
         return [_compare_field(session, step, what, expected)]
     p = _find_property(session, what)
@@ -225,18 +233,43 @@ def _reject_misspelt_assumption(entry: str) -> None:
         raise BadInput(f"outside: {entry!r} is not an assumption; did you mean {similar}?")
 
 
-def _parse_field(session: Session, what: str, expected: Any) -> FieldCondition:
+def _is_condition(session: Session, what: str, expected: Any) -> bool:
+    """Return whether a key is a condition, and not the name of a Boolean field or a property."""
+    _, field = split_field_name(session, what) or ("", what)
+    is_name = re.fullmatch(r"[^\s=<>\[]+(\[[^\]]*\])?", field)
+    return (
+        isinstance(expected, bool) and not is_name and not find_property(session.properties, what)
+    )
+
+
+def _compare_condition(session: Session, step: int, what: str, expected: bool) -> Expectation:
+    condition = read_condition(session, what)
+    is_met = condition.holds(session.state)
+    if is_met == expected:  # a misspelling must not make an expectation pass
+        condition.check_answer(is_met)
+        return Expectation(step, what, text(expected), text(expected), True)
+    got = text(is_met) if is_met else f"false, as {condition.explain(session.state)}"
+    return Expectation(step, what, text(expected), got, False)
+
+
+def _parse_field(session: Session, what: str, expected: Any) -> Comparison:
     pid, field = split_field_name(session, what) or ("", "")
-    line = expected if isinstance(expected, str) else text(expected)
-    return parse_comparison(session, pid, field, line)
+    return parse_comparison(session, pid, field, _spell_expected(expected))
+
+
+def _spell_expected(expected: Any) -> str:
+    return expected if isinstance(expected, str) else text(expected)
 
 
 def _compare_field(session: Session, step: int, what: str, expected: Any) -> Expectation:
     comparison = _parse_field(session, what, expected)
-    wanted = comparison.wanted
-    got = comparison.current_value(session.state)
-    show = str if comparison.name == "output" else text
-    return Expectation(step, what, show(wanted), show(got), comparison.holds(session.state))
+    ok = comparison.holds(session.state)
+    is_output = comparison.field.source == "output"
+    if comparison.mistake and not (ok or is_output):
+        raise BadInput(comparison.mistake)
+    is_text = is_output or not comparison.readings
+    wanted = _spell_expected(expected) if is_text else text(comparison.wanted)
+    return Expectation(step, what, wanted, text(comparison.current_value(session.state)), ok)
 
 
 def _compare_counts(

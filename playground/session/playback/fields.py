@@ -1,93 +1,129 @@
-"""Comparisons of a node's field with a value: `p1.phase == done`, `"p1.n" = "(1, p1)"`.
+"""Finds what a condition or an expectation names at a node, and reads its value.
 
-A comparison can also select one entry of a map, as in `p1.log[3]`, and can use the short form that
-a protocol declares for given states, in which `*` stands for any word.
-
-A value is read in the notation first, and as a short form only if that fails. Each comparison of a
-field becomes the same test, `view(field) == wanted`:
-
-typed                 wanted      what the view returns
-p1.phase == done      "done"      the field itself, so there is no view
-p1.votes[p2] == yes   "yes"       the entry for p2
-p1.votes[p2] == none  "none"      that entry, or "none" if it is missing
-p1.log == 1 1 *       "1 1 *"     the short form with the same wildcards: "1 1 *" for 1 1 4
-p1.log[3] == 4        "4"         the short form of that entry alone
-
-A *short form* is a protocol's own way to write a field as words, such as a log by the terms of its
-entries: `p1.log == 1 1 *`. A *layer* is a role inside a node, whose fields have dotted names such
-as `p1.omega.leader`. In the functions, `line` is the typed value, `kind` is a type, and `what`
-names the field in errors.
+p1.phase          a field                    p1.log[3]   one entry of a map
+p1.omega.leader   a field of a layer         p1.commit   a row of the node's card
+p1.output         its last output            p1.clock    its local time
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import suppress
-from functools import partial
-from itertools import chain, repeat
-from string import digits
-from types import NoneType, UnionType
-from typing import Annotated, Any, NamedTuple, Union, get_args, get_origin
+from typing import Any, Literal, NamedTuple, get_args, get_origin
 
-from playground.catalog.given_settings import NO_VALUE, read_short_form
 from playground.protocol import Instant, Map, Output, Pid
+from playground.protocol.display import OnDisk, pane_of
 from playground.protocol.events import Path, dotted
 from playground.protocol.execution import layer_at, part_of
 from playground.protocol.given import ShortForm
 from playground.protocol.logs import Slot
 from playground.protocol.roles import Role, stack
+from playground.session.playback.doubts import NO_NAMES, check_node_names
+from playground.session.playback.role_code import is_vector
 from playground.session.session import Session
 from playground.session.state import State
-from playground.text.errors import BadInput, describe_unknown, nearest_name
+from playground.text.errors import BadInput, describe_unknown
 from playground.text.node_names import NAME_PATTERN, parse_name
-from playground.text.notation import TypeMismatch, fields_of, parse_value
-from playground.values import text
+from playground.text.notation import fields_of, parse_value
+from playground.text.spellings import read_value
+from playground.text.value_types import list_alternatives
+from playground.values import parts_of
 
-ANY_WORD = "*"
-
-ENTRY_PATTERN = r"(.+)\[(.+)\]"
-
-MISSING_WORDS = (NO_VALUE, "empty")
-"""What people write for a missing entry. A protocol's short form has the second for a whole log."""
+ENTRY_PATTERN = r"([^\[]+)\[(.+)\]"
 
 
-class FieldCondition(NamedTuple):
-    """A node's field, in the layer at `path`, and its expected value.
+class Key(NamedTuple):
+    """The key of a map's entry, with its type, and the value of a missing entry."""
 
-    Unless the node has fields with these names, "output" is its last output and "clock" its local
-    time. `of_node` is False for those two.
+    value: Any
+    kind: Any
+    missing: Any
+
+
+class Field(NamedTuple):
+    """A part of a node's state. A real field takes precedence over the other sources.
+
+    what       its name in errors
+    path       the layer that has it
+    kind       the type of its value
+    is_vector  it is a map in which a missing entry means 0
+    form       the short form of the whole field, if the protocol declares one
     """
 
+    what: str
     pid: Pid
     path: Path
     name: str
-    wanted: Any
-    kind: Any = str
-    of_node: bool = True
-    printed: str | None = None  # the expected output in canonical form
-    view: Callable[[Any], Any] | None = None  # returns what of the field's value is compared
+    kind: Any
+    source: Literal["field", "row", "output", "clock"] = "field"
+    key: Key | None = None
+    is_vector: bool = False
+    form: ShortForm | None = None
 
-    def current_value(self, state: State) -> Any:
-        """Return the field's current value, or None if its layer does not exist."""
-        if self.of_node:
-            return self.of(state.world.nodes[self.pid])
-        if self.name == "clock":
+    @property
+    def is_in_node(self) -> bool:
+        return self.source in ("field", "row")
+
+    @property
+    def is_text(self) -> bool:
+        """Whether it is a row of the card that has no type, so that only its text is known."""
+        return self.source == "row" and self.kind is Any
+
+    def read(self, state: State) -> Any:
+        """Return the current value, or None if there is none."""
+        if self.source == "clock":
             return state.world.local_time(self.pid)
-        last = state.told.get(self.pid)  # the record of its last output
-        return text(last.output if last else None)
+        if self.source == "output":
+            last = state.told.get(self.pid)
+            return last.output if last else None
+        return self.read_node(state.world.nodes[self.pid], read_clock(state, self.pid))
 
-    def holds(self, state: State) -> bool:
-        now = self.current_value(state)
-        return bool(now == self.wanted or (self.printed is not None and now == self.printed))
+    def read_node(self, node: Role, clock: Instant | None) -> Any:
+        """Return the value in a node, or None if the field's layer does not exist."""
+        if self.source == "row":
+            return list_rows(node, clock).get(self.name)
+        value = getattr(layer_at(node, self.path), self.name, None)
+        if self.key is None:
+            return value
+        return value.get(self.key.value, self.key.missing) if value else self.key.missing
 
-    def of(self, node: Role) -> Any:
-        """Return the field's value in this node. Valid only if `of_node` is set."""
-        layer = layer_at(node, self.path)
-        if layer is None:
-            return None
-        value = getattr(layer, self.name)
-        return self.view(value) if self.view else value
+    def normalise(self, value: Any, pids: frozenset[Pid]) -> Any:
+        """Return a value of this field in a form in which those that mean the same are equal."""
+        if isinstance(value, Map) and self.key is None:
+            kept = {key: held for key, held in value.items() if held != 0 or not self.is_vector}
+            return _normalise_entries(kept, pids)
+        return normalise(value, pids)
+
+
+def normalise(value: Any, pids: frozenset[Pid]) -> Any:
+    """Return a value with None for each string that means no value, and no zeros in its vectors."""
+    match value:
+        case str():
+            return None if value in NO_NAMES else value
+        case Map():
+            kept = {key: held for key, held in value.items() if held != 0 or key not in pids}
+            return _normalise_entries(kept, pids)
+        case tuple():
+            return tuple(normalise(part, pids) for part in value)
+        case frozenset():
+            return frozenset(normalise(part, pids) for part in value)
+    parts = parts_of(value)
+    return value if parts is None else (type(value).__name__, normalise((*parts.values(),), pids))
+
+
+def _normalise_entries(entries: dict[Any, Any], pids: frozenset[Pid]) -> frozenset[Any]:
+    return frozenset((key, normalise(held, pids)) for key, held in entries.items())
+
+
+def read_clock(state: State, pid: Pid) -> Instant | None:
+    return state.world.local_time(pid) if state.world.time else None
+
+
+def list_rows(node: Role, clock: Instant | None) -> dict[str, Any]:
+    """Return the rows of a node's card, by their names."""
+    rows = pane_of(node, clock).rows
+    return {name: row.value if isinstance(row, OnDisk) else row for name, row in rows.items()}
 
 
 def split_field_name(session: Session, what: str) -> tuple[Pid, str] | None:
@@ -104,25 +140,6 @@ def _parse_name(typed: str) -> Pid:
     return parse_name(typed) if re.fullmatch(NAME_PATTERN, typed) else typed
 
 
-def parse_comparison(session: Session, pid: Pid, field: str, line: str) -> FieldCondition:
-    """Parse a comparison of a field with a value. Raises BadInput for an unknown field or a value
-    of the wrong type.
-    """
-    node = session.world.nodes[pid]
-    if _find_field_path(node, field) is None:  # a real field takes precedence over these readings
-        if entry := re.fullmatch(ENTRY_PATTERN, field):
-            map_name, typed_key = entry.groups()
-            whole = _make_blank_condition(node, map_name)
-            return _expect_map_entry(session, whole, typed_key, line)
-        if field == "output":
-            printed = _normalise_output(session, line)
-            return FieldCondition(pid, (), field, line, of_node=False, printed=printed)
-        if field == "clock" and session.world.time:
-            local_time = _parse_value(f"{pid}.clock", line, Instant, session)
-            return FieldCondition(pid, (), field, local_time, Instant, of_node=False)
-    return _expect_whole_field(session, _make_blank_condition(node, field), f"{pid}.{field}", line)
-
-
 def names_field(session: Session, typed: str) -> bool:
     """Check whether a value, such as `a2.learned`, is meant as a field. `p1.3` is an identifier."""
     split = split_field_name(session, typed)
@@ -132,207 +149,61 @@ def names_field(session: Session, typed: str) -> bool:
     return field[:1].isidentifier()
 
 
-def locate_operand(session: Session, what: str) -> FieldCondition:
-    """Return a field or entry that is compared with another, not with a value. Raises BadInput."""
-    pid, field = split_field_name(session, what) or (what.partition(".")[0], "")
-    node = session.world.nodes[session.resolver.node(pid)]
-    if _find_field_path(node, field) is None:
-        if entry := re.fullmatch(ENTRY_PATTERN, field):
-            map_name, typed_key = entry.groups()
-            whole = _make_blank_condition(node, map_name)
-            key = _parse_key(session, whole, typed_key)
-            return whole._replace(view=partial(_get_entry, key, None))
-        if field == "output" or (field == "clock" and session.world.time):
-            return FieldCondition(pid, (), field, None, of_node=False)
-    return _make_blank_condition(node, field)
+def find_field(session: Session, what: str) -> Field:
+    """Return what a name such as `p1.log[3]` refers to. Raises BadInput."""
+    pid, name = split_field_name(session, what) or (what.partition(".")[0], "")
+    return locate_field(session, session.resolver.node(pid), name)
 
 
-def _expect_whole_field(
-    session: Session, whole: FieldCondition, what: str, line: str
-) -> FieldCondition:
-    """Add the expected value to the comparison of a whole field. `what` names it in errors."""
-    try:
-        wanted = _parse_value(what, line, whole.kind, session)
-    except BadInput:
-        if (form := _find_short_form(session, whole)) is None:
-            raise
-        words = _parse_pattern(what, form, line)
-        view = partial(_write_masked, form, words)
-        return whole._replace(wanted=" ".join(words), kind=str, view=view)
-    if wanted == NO_VALUE:  # the notation reads it as a name, but people mean no value by it
-        return whole._replace(
-            wanted=wanted, view=lambda value: NO_VALUE if value is None else value
-        )
-    return whole._replace(wanted=wanted)
+def locate_field(session: Session, pid: Pid, name: str) -> Field:
+    """Return the field of a node that has this name. Raises BadInput."""
+    node = session.world.nodes[pid]
+    what = f"{pid}.{name}"
+    if found := _find_field_path(node, name):
+        return _describe_field(session, what, node, *found)
+    if entry := re.fullmatch(ENTRY_PATTERN, name):
+        return _locate_entry(session, locate_field(session, pid, entry[1]), entry[2])
+    if name == "output":
+        return Field(what, pid, (), name, Output | None, "output")
+    if name == "clock" and session.world.time:
+        return Field(what, pid, (), name, Instant, "clock")
+    rows = list_rows(node, read_clock(session.state, pid))
+    if name in rows:
+        # A row has no declared type, and only a number is sure to stay what it is now.
+        return Field(what, pid, (), name, int if type(rows[name]) is int else Any, "row")
+    raise BadInput(describe_unknown(f"field of {pid}", name, [*list_field_names(node), "output"]))
 
 
-def _make_blank_condition(node: Role, field: str) -> FieldCondition:
-    """Return a comparison of a field that has no expected value yet. Raises BadInput."""
-    found = _find_field_path(node, field)
-    if found is None:
-        known = [dotted((*path, name)) for path, part in stack(node) for name in part.names()]
-        raise BadInput(describe_unknown(f"field of {node.pid}", field, [*known, "output"]))
-    path, name = found
-    kind = fields_of(type(part_of(node, path)))[name]
-    return FieldCondition(node.pid, path, name, None, kind)
+def list_field_names(node: Role) -> list[str]:
+    return [dotted((*path, name)) for path, part in stack(node) for name in part.names()]
 
 
-def _parse_key(session: Session, whole: FieldCondition, typed: str) -> Any:
-    """Parse the key in `field[key]`. Raises BadInput if the field is no map, or the key invalid."""
-    what = f"{whole.pid}.{whole.name}[{typed}]"
-    if get_origin(whole.kind) is not Map:
-        raise BadInput(f"{what}: {whole.name} is not a map; compare it as a whole")
-    key_kind, _ = get_args(whole.kind)
-    key = _parse_value(what, typed, key_kind, session)
-    check_node_names(session, whole._replace(wanted=key, kind=key_kind))
-    # `Slot` is any int. Only a short form, such as that of a log, shows that the keys are slots.
-    if key_kind == Slot and key < 1 and _find_short_form(session, whole):
-        raise BadInput(f"{what}: slots start at 1")
-    return key
-
-
-def _expect_map_entry(
-    session: Session, whole: FieldCondition, typed: str, line: str
-) -> FieldCondition:
-    """Parse a comparison of one entry of a map. A missing entry equals `none`."""
-    what = f"{whole.pid}.{whole.name}[{typed}]"
-    key = _parse_key(session, whole, typed)
-    _, kind = get_args(whole.kind)
-    missing_words = MISSING_WORDS if _find_short_form(session, whole) else (NO_VALUE,)
-    if line.strip() in missing_words:
-        view = partial(_get_entry, key, NO_VALUE)
-        return whole._replace(wanted=NO_VALUE, kind=str, view=view)
-    try:
-        wanted = _parse_value(what, line, kind, session)
-    except BadInput:
-        if (form := _find_short_form(session, whole)) is None:
-            raise
-        word, *more = _parse_pattern(what, form, line)
-        if more:
-            raise BadInput(f"{what}: an entry is one word, not {line}") from None
-        return whole._replace(
-            wanted=word, kind=str, view=partial(_write_masked_entry, form, key, word)
-        )
-    return whole._replace(wanted=wanted, kind=kind, view=partial(_get_entry, key, None))
-
-
-def _get_entry(key: Any, missing: Any, entries: Map[Any, Any]) -> Any:
-    entry = entries.get(key)
-    return missing if entry is None else entry
-
-
-def _find_short_form(session: Session, field: FieldCondition) -> ShortForm | None:
-    """Return the short form of a field, if it has one. Those of layers have none."""
+def _describe_field(session: Session, what: str, node: Role, path: Path, name: str) -> Field:
+    layer = part_of(node, path)
     declared = session.protocol.given_states
-    return declared.short_forms.get(field.name) if declared and not field.path else None
+    form = declared.short_forms.get(name) if declared and not path else None
+    kind = fields_of(type(layer))[name]
+    return Field(what, node.pid, path, name, kind, is_vector=is_vector(layer, name), form=form)
 
 
-def _parse_pattern(what: str, form: ShortForm, line: str) -> list[str]:
-    """Return the words of a short form as the protocol writes them, keeping each `*`.
-
-    For example, with the form's example "1 1 2", the pattern "1 *" is read as "1 1", written back
-    by the protocol, and masked again to ["1", "*"].
-    """
-    typed = line.strip().strip("\"'").split()
-    example = form.example.split()
-    # The example's words stand in for the wildcards, so that the other words are checked.
-    stand_ins = chain(example, repeat(example[-1]))
-    valid = [
-        stand_in if word == ANY_WORD else word
-        for word, stand_in in zip(typed, stand_ins, strict=False)
-    ]
+def _locate_entry(session: Session, whole: Field, typed: str) -> Field:
+    what = f"{whole.what}[{typed}]"
+    maps = [each for each in list_alternatives(whole.kind) if get_origin(each) is Map]
+    if not maps:
+        raise BadInput(f"{what}: {whole.name} is not a map; compare it as a whole")
+    if "][" in typed:
+        raise BadInput(f"{what}: only one key can be given; compare the entry as a whole")
+    key_kind, kind = get_args(maps[0])
     try:
-        words = form.write(read_short_form(form, " ".join(valid))).split()
+        key = read_value(typed, key_kind, session.protocol.classes)
     except BadInput as error:
         raise BadInput(f"{what}: {error.sentence}") from None
-    return _mask(words, typed)
-
-
-def _mask(words: list[str], pattern: list[str]) -> list[str]:
-    """Replace the words at the positions of a pattern's wildcards, if the lengths are equal."""
-    if len(words) != len(pattern):
-        return words
-    pairs = zip(words, pattern, strict=True)
-    return [ANY_WORD if wanted == ANY_WORD else word for word, wanted in pairs]
-
-
-def _write_masked(form: ShortForm, pattern: list[str], value: Any) -> str:
-    """Write a value in its short form, with the wildcards of a pattern.
-
-    An empty value is not masked, so that `*` does not match a word such as "empty".
-    """
-    written = form.write(value)
-    return " ".join(_mask(written.split(), pattern)) if value else written
-
-
-def _write_masked_entry(form: ShortForm, key: Any, word: str, entries: Map[Any, Any]) -> str | None:
-    """Write one entry of a map in its short form, or as `*` if `word` is; None if it is missing."""
-    return _write_masked(form, [word], Map({key: entries[key]})) if key in entries else None
-
-
-def _normalise_output(session: Session, line: str) -> str | None:
-    """Return an output in canonical form, or None if it can't be parsed: a layer may have outputs
-    that the protocol file does not name.
-    """
-    try:
-        return text(parse_value(line, Output, session.protocol.classes))
-    except BadInput:
-        return None
-
-
-def _parse_value(what: str, line: str, kind: Any, session: Session) -> Any:
-    try:
-        return parse_value(line, kind, session.protocol.classes)
-    except TypeMismatch as mismatch:
-        raise BadInput(f"{what}: {mismatch.sentence}") from None
-
-
-def check_node_names(session: Session, comparison: FieldCondition) -> None:
-    """Raise BadInput if the value has a misspelt node name. Unrelated names may mean "no node"."""
-    pids = session.world.rules.pids
-    groups = {name.rstrip(digits) for name in pids}  # such as "p" for p1 and p2
-    for pid in _find_pids(comparison.wanted, comparison.kind):
-        is_unknown = pid and pid not in pids
-        if is_unknown and (pid.rstrip(digits) in groups or nearest_name(pid, pids)):
-            raise BadInput(describe_unknown("node", pid, pids))
-
-
-def check_output_name(session: Session, comparison: FieldCondition) -> None:
-    """Raise BadInput if the expected output's name looks misspelt."""
-    if comparison.of_node or comparison.name != "output":
-        return
-    name = comparison.wanted.partition("(")[0].strip()
-    known = [n for n, event in session.protocol.events.items() if issubclass(event, Output)]
-    if name not in known and nearest_name(name, known):
-        raise BadInput(describe_unknown("output", name, known))
-
-
-def _find_pids(value: Any, kind: Any) -> Iterator[Pid]:
-    """Yield the parts of a value that its type `kind` declares as names of nodes."""
-    if get_origin(kind) is Annotated and "pid" in get_args(kind)[1:]:
-        yield value
-        return
-    for part, part_kind in _list_typed_parts(value, kind):
-        yield from _find_pids(part, part_kind)
-
-
-def _list_typed_parts(value: Any, kind: Any) -> Iterator[tuple[Any, Any]]:
-    """Unwrap one level of a type, and yield each part of the value with its own type."""
-    origin = get_origin(kind)
-    args = get_args(kind)
-    if origin is Annotated:
-        yield value, args[0]
-    elif origin in (Union, UnionType):
-        alternatives = [each for each in args if each is not NoneType]
-        if value is not None and len(alternatives) == 1:
-            yield value, alternatives[0]
-    elif origin is frozenset or (origin is tuple and args[1:] == (Ellipsis,)):
-        yield from ((member, args[0]) for member in value)
-    elif origin is tuple:
-        yield from zip(value, args, strict=True)
-    elif origin is Map:
-        for key_and_value in value.items():
-            yield from zip(key_and_value, args, strict=True)
+    check_node_names(session, key, key_kind)
+    # `Slot` is any int. Only a short form, such as that of a log, shows that the keys are slots.
+    if key_kind == Slot and key < 1 and whole.form:
+        raise BadInput(f"{what}: slots start at 1")
+    missing = 0 if whole.is_vector else None
+    return whole._replace(what=what, kind=kind, key=Key(key, key_kind, missing), is_vector=False)
 
 
 def _find_field_path(node: Role, field: str) -> tuple[Path, str] | None:

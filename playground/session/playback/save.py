@@ -22,8 +22,8 @@ import msgspec
 
 from playground.catalog.scenario import Scenario, ScenarioStep, assumptions_of, dump
 from playground.protocol.roles import variables
+from playground.session.playback.comparisons import parse_comparison
 from playground.session.playback.expectations import SUMMARY_KEYS
-from playground.session.playback.fields import parse_comparison
 from playground.session.playback.outside import BreachDescriptions
 from playground.session.playback.portable import relate_protocol, spell_setup, strip_folders
 from playground.session.session import Session
@@ -125,7 +125,8 @@ def expect_values(
     for name, value in values:
         written = text(value)
         with suppress(BadInput):
-            if parse_comparison(session, pid, name, written).holds(session.state):
+            comparison = parse_comparison(session, pid, name, written)
+            if comparison.readings and comparison.holds(session.state):
                 yield f"{pid}.{name}", written
 
 

@@ -26,15 +26,18 @@ def look_ahead(session: Session, wanted: str) -> Generator[int, None, c.RunComma
     tried. Raises BadInput if the condition is invalid or never holds.
     """
     condition = read(session, wanted)
+    condition.check_answer(is_met=True)
     if condition.holds(session.state):
         raise BadInput(f"this is already true: {condition.words}")
     state = session.state
-    # A FairRun stops when the run repeats itself, but a counter in a field may still reach a value.
-    may_name_field = "." in wanted
-    run = FairSchedule() if may_name_field else FairRun(reports=False)
+    # A FairRun stops when the run repeats itself, but a counter in a field may still reach a value,
+    # and the next round may complete a sequence of outputs.
+    may_count = "." in wanted or "before" in wanted.split()
+    run = FairSchedule() if may_count else FairRun(reports=False)
     for steps in range(1, MAX_STEPS + 1):
         action = run.next(state)
         if action is None:
+            condition.check_answer(is_met=False)
             repeats = isinstance(run, FairRun) and run.period
             over = "the run only repeats itself" if repeats else "nothing can happen"
             unless = " unless a crash is reported, as by `finish`" if find_due_report(state) else ""
@@ -46,4 +49,5 @@ def look_ahead(session: Session, wanted: str) -> Generator[int, None, c.RunComma
         if condition.holds(state):
             return c.RunCommand("fifo", steps)
         yield steps
+    condition.check_answer(is_met=False)
     raise BadInput(f"{wanted} does not hold within {MAX_STEPS:,} events of the fair schedule")

@@ -100,6 +100,8 @@ class Task:
                 raise BadInput("fuzz is not a goal; use search, reach or way")
             if self.request.verb == "show" and is_graded:
                 raise BadInput("a run can't be graded against show; state the situation with way")
+            if self.request.verb == "way":
+                read_condition(begun, self.request.what).refuse_texts()
         except BadInput as error:
             raise error.at(file.place("challenge", "goal")) from None
         # The budgets by option name, such as "crashes". None means unlimited.

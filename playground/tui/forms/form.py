@@ -15,6 +15,7 @@ from playground.session.session import Session
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.examples import example_value, list_choices
 from playground.text.notation import Classes, conform, fields_of
+from playground.text.spellings import read_value
 from playground.text.syntax_trees import read
 from playground.text.value_types import describe_type
 from playground.values import text
@@ -155,7 +156,7 @@ def typed_field(
         choices = (*choices, value)  # always allow the message's actual value
 
     def check(typed_in: str) -> None:
-        conform(read(typed_in), kind, known)
+        read_value(str(read(typed_in)), kind, known)
 
     if choices and not value:
         value = choices[0]

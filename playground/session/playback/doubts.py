@@ -1,0 +1,175 @@
+"""Parts of a condition that may be misspelt, although no type excludes them.
+
+A field of type `str` can hold any word, and a card can show any text. A run in which `p1.state ==
+leader` holds proves the spelling right. But to find no run to `p1.state == leeder` proves nothing,
+and neither does a run to `p1.state != leeder`. So such a part is kept as a `Doubt`, and an answer
+that rests on it is refused.
+
+A word is beyond doubt if a node can get it from somewhere: its code, the state, or an input.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator
+from functools import cached_property
+from string import digits
+from types import FunctionType
+from typing import Annotated, Any, Literal, NamedTuple, get_args, get_origin
+
+from playground.core import Ask
+from playground.protocol import Pid
+from playground.protocol.roles import kinds
+from playground.protocol.typed_values import list_parts, select_member
+from playground.session.playback.role_code import find_mentions, list_strings
+from playground.session.session import Session
+from playground.text.errors import BadInput, describe_unknown, nearest_name
+from playground.text.notation import fields_of
+from playground.text.value_types import list_alternatives, types_in
+
+NO_NAMES = ("", "none")
+"""The strings by which protocols say that there is no value, as in the first ballot."""
+
+MIN_SIMILARITY = 0.7
+"""How close a word must be to another to count as its misspelling: "leeder" is, "later" is not."""
+
+
+class Doubt(NamedTuple):
+    """A part of a condition that may be misspelt.
+
+    problem     the error for an answer that rests on it, and `fix` the rest of that sentence
+    word        the word in question, which an input may still bring; "" for any other text
+    is_negated  a misspelling would make the condition true, so that no run settles the doubt
+    is_faint    it counts only if an input has the same word in another case
+    """
+
+    problem: str
+    fix: str = ""
+    word: str = ""
+    is_negated: bool = False
+    is_faint: bool = False
+
+    def describe(self, brought: Collection[str] = ()) -> str:
+        """Return the error, given the words that inputs have brought."""
+        similar = self.word and nearest_name(self.word, brought, MIN_SIMILARITY)
+        fix = f"did you mean {similar}?" if similar else self.fix
+        return f"{self.problem}; {fix}" if fix else self.problem
+
+
+def negate_doubts(doubts: Iterable[Doubt]) -> tuple[Doubt, ...]:
+    return tuple(doubt._replace(is_negated=True) for doubt in doubts)
+
+
+def refuse_doubts(doubts: Iterable[Doubt], asks: Iterable[Ask], is_met: bool) -> None:
+    """Raise BadInput if the answer that a condition `is_met`, or is not, may be due to spelling."""
+    brought = sorted(set(list_strings([*asks])) - {""})
+    for doubt in doubts:
+        is_void = doubt.is_faint and doubt.word.swapcase() not in brought
+        is_settled = _is_known(doubt.word, brought) or (is_met and not doubt.is_negated)
+        if not (is_void or is_settled):
+            raise BadInput(doubt.describe(brought))
+
+
+def _is_known(word: str, words: Collection[str]) -> bool:
+    """Return whether a word is one of these. Where some values are numerals, any numeral may be."""
+    return word in words or (word.isdecimal() and any(map(str.isdecimal, words)))
+
+
+class Vocabulary:
+    """The strings that the nodes of a session can hold without a further input."""
+
+    def __init__(self, session: Session) -> None:
+        self._session = session
+
+    @cached_property
+    def roles(self) -> set[type]:
+        running = {
+            type(part) for node in self._session.world.nodes.values() for part in kinds(node)
+        }
+        return running | set(self._session.protocol.roles)
+
+    @cached_property
+    def in_code(self) -> set[str]:
+        forge = getattr(self._session.protocol.module, "forgeries", None)
+        declared = self._session.protocol.given_states
+        writers = [form.write for form in declared.short_forms.values()] if declared else []
+        owners = [*self.roles, *(f for f in (forge, *writers) if isinstance(f, FunctionType))]
+        return {word for owner in owners for word in find_mentions(owner).strings}
+
+    @cached_property
+    def words(self) -> set[str]:
+        state = self._session.state
+        world = state.world
+        held = [
+            [*world.nodes.values(), *world.programs.values(), *world.network, *world.timers],
+            [*state.outputs.values(), *state.list_asks(), *world.ghosts],
+        ]
+        events = self._session.protocol.events.values()
+        declared = types_in(*(kind for event in events for kind in fields_of(event).values()))
+        choices = [get_args(kind) for kind in declared if get_origin(kind) is Literal]
+        return self.in_code | set(list_strings([held, choices]))
+
+    def list_doubts(self, what: str, value: Any, kind: Any) -> Iterator[Doubt]:
+        """Yield a doubt for each unknown word in a value. Raises BadInput for an unknown node."""
+        for word, word_kind in list_words(value, kind):
+            if _is_node_type(word_kind):
+                yield from self._doubt_node(word)
+            elif self._is_unknown(word, word_kind, is_part=word is not value):
+                yield self._doubt_word(what, word)
+
+    def _doubt_node(self, word: str) -> Iterator[Doubt]:
+        pids = self._session.world.rules.pids
+        if word in (*pids, *NO_NAMES):
+            return
+        problem = describe_unknown("node", word, pids)
+        if word not in self.in_code:
+            raise BadInput(problem)
+        yield Doubt(problem, word=word)  # it may be the protocol's own word for "nobody"
+
+    def _is_unknown(self, word: str, kind: Any, is_part: bool) -> bool:
+        if get_origin(kind) is Literal:
+            return False
+        if word in NO_NAMES:
+            return not is_part and self.words.isdisjoint(NO_NAMES)
+        return not _is_known(word, self.words)
+
+    def _doubt_word(self, what: str, word: str) -> Doubt:
+        similar = nearest_name(word, sorted(self.words), MIN_SIMILARITY)
+        fix = f"did you mean {similar}?" if similar else "correct it, or give an input that has it"
+        return Doubt(f"{what}: {word!r} is in no input, no state and no node's code", fix, word)
+
+
+def list_words(value: Any, kind: Any) -> Iterator[tuple[str, Any]]:
+    """Yield the strings in a value, each with its declared type."""
+    if isinstance(value, str):
+        yield value, select_member(value, kind)
+    elif list_alternatives(kind) == [Any]:
+        yield from ((word, Any) for word in list_strings(value))
+    else:
+        for place, part, part_kind in list_parts(value, kind):
+            if isinstance(value, dict):
+                yield from list_words(place, _find_key_type(kind))
+            yield from list_words(part, part_kind)
+
+
+def _find_key_type(kind: Any) -> Any:
+    maps = (each for each in list_alternatives(kind) if len(get_args(each)) == 2)
+    return next((get_args(each)[0] for each in maps), Any)
+
+
+def _is_node_type(kind: Any) -> bool:
+    return get_origin(kind) is Annotated and "pid" in get_args(kind)[1:]
+
+
+def list_nodes(value: Any, kind: Any) -> list[Pid]:
+    """Return the parts of a value that its type declares as names of nodes."""
+    return [word for word, word_kind in list_words(value, kind) if _is_node_type(word_kind)]
+
+
+def check_node_names(session: Session, value: Any, kind: Any) -> None:
+    """Raise BadInput if a value has a misspelt node name. Unrelated names may mean "no node"."""
+    pids = session.world.rules.pids
+    groups = {name.rstrip(digits) for name in pids}  # such as "p" for p1 and p2
+    for pid in list_nodes(value, kind):
+        is_unknown = pid not in (*pids, *NO_NAMES)
+        if is_unknown and (pid.rstrip(digits) in groups or nearest_name(pid, pids)):
+            raise BadInput(describe_unknown("node", pid, pids))

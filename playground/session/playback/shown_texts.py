@@ -1,0 +1,48 @@
+"""Compares a typed text with what cards and traces show for a value.
+
+A label may omit detail and has no inverse, so here texts are compared, and not values.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+from playground.protocol.labels import MAX_ITEMS, describe, label_text, listing_of
+from playground.text.ascii import spell_in_ascii, to_ascii
+from playground.text.signatures import format_compact, format_labelled
+from playground.text.styled_text import make_visible
+
+_REMARK = re.compile(r" ·.*| \(.*| ✓$")
+"""What follows the main part of a row, as in "committed (c)" and "2/2 ✓"."""
+
+_FILLER = re.compile(r"[\s,·]+")
+
+
+def show_row(row: Any) -> str:
+    """Return the text of a row of a card."""
+    return label_text(row or "-") if isinstance(row, str) else describe(row)
+
+
+def list_row_texts(row: Any) -> list[str]:
+    """Return the texts that name a row of a card: as it is shown, in full, and its main part."""
+    shown = show_row(row)
+    listing = listing_of(row)
+    return [shown, listing.shortened(MAX_ITEMS) if listing else _REMARK.sub("", shown)]
+
+
+def list_value_texts(value: Any) -> list[str]:
+    """Return the texts that traces and the details of a node have for a value."""
+    return [describe(value), format_compact(value), format_labelled(value)]
+
+
+def is_among(typed: str, texts: list[str]) -> bool:
+    """Return whether a typed text is one of these, in Unicode or ASCII and with any spacing."""
+    wanted = _simplify(typed)
+    visible = [make_visible(each) for each in texts]
+    spellings = (*visible, *map(to_ascii, visible), *map(spell_in_ascii, visible))
+    return any(_simplify(each) == wanted for each in spellings)
+
+
+def _simplify(words: str) -> str:
+    return _FILLER.sub(" ", words.replace(",)", ")").replace('"', "")).strip()
