@@ -19,7 +19,9 @@ from playground.search.regression.script import Script
 from playground.session.playback.portable import relate_protocol, spell_setup
 from playground.session.playback.save import write
 from playground.session.session import Session
+from playground.text.commands import Command, MessageCommand
 from playground.text.errors import BadInput
+from playground.text.grammar import parse
 from playground.text.writing import write_text
 
 _TEST_TEMPLATE = '''"""Found by `playground {command}`: {why}."""
@@ -60,7 +62,7 @@ def regression_test(
     if session.world.rules.model != session.protocol.model(session.nodes):
         raise BadInput("the scenario changes the model of the protocol; save it as a .toml file")
     p = claim.property
-    if claim.bug and p.kind == "eventually" and not is_program(session.protocol.name):
+    if claim.bug and p.kind == "eventually":
         claim = claim._replace(bug=is_owed(session, p))
     lines = _list_test_lines(run, sequel, only_exact=False)
     if not _is_refuted(session, lines, claim):  # it matters which of two like messages is taken
@@ -86,8 +88,19 @@ def _list_test_lines(run: Counterexample, sequel: Sequence[str], only_exact: boo
         session.history.go(min(ending[0].steps.start - 1, session.state.step))
     keeps_folds = is_program(session.protocol.name) and len(run.steps) > MAX_UNFOLDED_PROGRAM_STEPS
     folds = [line for line in body if line.summary and keeps_folds]
-    lines = [*list_lines(session, folds, only_exact), *ending]
-    return [*(line.command for line in lines), *sequel]
+    lines = list_lines(session, folds, only_exact)
+    ending_commands = (line.command for line in ending)
+    return [*(line.command for line in lines), *_release_at_once([*ending_commands, *sequel])]
+
+
+def _release_at_once(ending: Sequence[str]) -> list[str]:
+    """Replace the commands with which an ending releases each held message by its id."""
+    others = [line for line in ending if not _is_release(parse(line))]
+    return others if len(others) == len(ending) else ["release *", *others]
+
+
+def _is_release(command: Command) -> bool:
+    return isinstance(command, MessageCommand) and command.verb == "release"
 
 
 def _is_refuted(session: Session, lines: Sequence[str], claim: Claim) -> bool:

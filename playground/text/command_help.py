@@ -5,6 +5,7 @@ NOTATION_HELP: tuple[tuple[str, str], ...] = (
     ("deliver Prepare p1>*", "deliver all Prepare messages from p1, oldest first"),
     ("deliver Accept p1>a1,a2 n=(1, p1)", "deliver one matching message to each receiver"),
     ("deliver Promise a1,a2>p1", "deliver one from each sender; a1->p1 is the same as a1>p1"),
+    ("deliver slots.2.Accept p1>a1", "deliver the message for a specific layer"),
     ("drop m12", "lose the message"),
     ("duplicate m12", "put a duplicate, m12', in flight"),
     ("hold m12", "delay the message: no schedule delivers it until it is released"),

@@ -66,7 +66,9 @@ class Claim(NamedTuple):
         p = self.property
         if p.kind == "eventually":
             status = session.verdicts()[p.name]
-            return status != "reached" if self.reached else status in FAILURES
+            is_missed = status != "reached" if self.reached else status in FAILURES
+            is_excusable = self.bug and status != "violated"
+            return is_missed and (not is_excusable or is_owed(session, p))
         broken = (each for each in session.state.broken if each.property == p.name)
         return any(not self.bug or blame(session.state, p, each).bug for each in broken)
 
@@ -109,9 +111,11 @@ class NearbySearch:
         more work, so they get a search of their own.
         """
         claims = [Claim(p) for p in self._saved.properties]
-        left = [claim for claim in claims if not claim.is_refuted_by(self._saved)]
-        safety = [claim for claim in left if claim.property.kind != "eventually"]
-        goals = [claim for claim in left if claim.property.kind == "eventually"]
+        statuses = self._saved.verdicts()
+        invariants = (claim for claim in claims if claim.property.kind != "eventually")
+        safety = [claim for claim in invariants if not claim.is_refuted_by(self._saved)]
+        unstuck = (claim for claim in claims if statuses[claim.property.name] not in FAILURES)
+        goals = [claim for claim in unstuck if claim.property.kind == "eventually"]
         # The test of a run that leaves the model may be about a failure that is no bug.
         is_excused = bool(self._saved.state.outside) and not self._saved.state.broken
         excused = [claim._replace(bug=False) for claim in safety if is_excused]
@@ -120,7 +124,7 @@ class NearbySearch:
     def _list_variations(self) -> Iterator[Variation]:
         events = self._script.start.protocol.events.values()
         kinds = {each.__name__ for each in events if issubclass(each, Message | Timer)}
-        unnamed = sorted(kinds - self._script.named)
+        unnamed = sorted({*kinds, *self._saved.state.sent} - self._script.named)
         guesses = [frozenset[str](), frozenset(unnamed), *(frozenset({kind}) for kind in unnamed)]
         faithful = [Variation(new) for new in dict.fromkeys(guesses)]
         random = Random(0)
@@ -150,7 +154,7 @@ class NearbySearch:
             return False
         if run.is_faithful:
             self._work += GOAL_WORK
-            return claim.is_refuted_by(session) and (not claim.bug or is_owed(session, goal))
+            return claim.is_refuted_by(session)
         ahead = session.fork()
         self._work += ahead.run(FairRun(lambda state: goal.name in state.goals), GOAL_STEPS)
         if goal.name in ahead.state.goals or session.world.cuts:
@@ -162,6 +166,8 @@ class NearbySearch:
 
 def is_owed(session: Session, goal: Property) -> bool:
     """Check whether the protocol has to reach a goal after this session's run."""
+    if is_program(session.protocol.name):  # its workload has already made the final requests
+        return True
     actions = list_actions(session, range(1, session.state.step + 1))
     inputs = [action for action in dict.fromkeys(actions) if isinstance(action, Ask)]
     start = session.history.at(0).world

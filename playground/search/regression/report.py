@@ -17,6 +17,9 @@ from playground.text.styled_text import plain_text
 from playground.text.verdict import Verdict
 from playground.why import explain
 
+MAX_UNFOLDED_STEPS = 60
+"""The length up to which a run to a violation is shown step by step, even within `finish`."""
+
 
 def describe_failure(failing: Follower, p: Property, saved: Follower) -> str:
     """Return what clashes, the run that leads to it, and the answer of `why`."""
@@ -32,7 +35,8 @@ def describe_failure(failing: Follower, p: Property, saved: Follower) -> str:
         verdict = Verdict("violated", detail=broken.why)
         cause = blame(session.state, p, broken)
         head = [format_failure(verdict, p, name_first=True), cause.sentence()]
-    lines = list_lines(session, failing.folds)
+    shows_all = broken is not None and broken.step <= MAX_UNFOLDED_STEPS
+    lines = list_lines(session, () if shows_all else failing.folds)
     run = [f"  {line.steps.start}. {line.command}" for line in lines]
     return "\n".join([*head, *_introduce_run(failing, saved), *run, *_explain(session, p)])
 
