@@ -45,6 +45,7 @@ def _run_plain(
     runs = random_runs.fuzz_safety(session, options, progress, watch)
     if runs and (stopped := runs.cut_by):
         steps = runs.result.effort.steps if runs.result else 0
-        check = f"the random runs after {steps:,} of {random_runs.LOOK_STEPS:,} events"
+        due = random_runs.count_look_steps(session)
+        check = f"the random runs after {steps:,} of {due:,} events"
         found = replace(found, result=mark_cut(found.result, check, stopped))
     return PortfolioOutcome(found, runs)

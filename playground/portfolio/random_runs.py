@@ -24,9 +24,12 @@ from playground.session.state import BrokenProperty
 from playground.text.errors import BadInput
 
 LOOK_STEPS = 20_000
-"""The steps after a search without bounds: about two seconds' worth. Unlike a number of seconds,
+"""The steps after a search without bounds: a few seconds' worth. Unlike a number of seconds,
 they give the same verdict on every machine.
 """
+
+LOOK_NODES = 64
+"""The size beyond which those steps are reduced in proportion, because each takes longer."""
 
 AUTO_STEPS = 60_000
 """The steps in `--auto` if there is no time limit, or if the searches leave nothing to explore."""
@@ -56,6 +59,11 @@ class RandomRuns:
         return "seconds" if self.is_late else None
 
 
+def count_look_steps(session: Session) -> int:
+    """Return the fixed number of steps after a search of this session."""
+    return LOOK_STEPS * LOOK_NODES // max(len(session.nodes), LOOK_NODES)
+
+
 def fuzz_safety(
     session: Session, options: SearchOptions, progress: Callable[[Progress], None], watch: Stopwatch
 ) -> RandomRuns | None:
@@ -75,7 +83,8 @@ def fuzz_safety(
         reboots=False,
     )
     seconds = limit_fixed_work(watch.remaining)
-    budget = Budget(inf if seconds is None else seconds, LOOK_STEPS, patience=watch.remaining)
+    steps = count_look_steps(session)
+    budget = Budget(inf if seconds is None else seconds, steps, patience=watch.remaining)
     try:
         runs = _run_fuzzer(session, scope, budget, progress)
     except BadInput as error:

@@ -216,3 +216,8 @@ def test_runs_that_the_deadline_leaves_unexamined_are_named(cli, leap_at):
     leap_at(Campaign, "conclude")
     report = cli(*arguments, "--json").json
     assert "chosen" in report["unexamined"] and report["goal_notes"] == []
+
+
+def test_a_very_large_set_up_gets_fewer_random_steps():
+    sessions = (Session(load("central_mutex"), {"clients": n}) for n in (2, 63, 127))
+    assert [*map(random_runs.count_look_steps, sessions)] == [3_000, 3_000, 1_500]
