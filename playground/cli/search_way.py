@@ -41,7 +41,7 @@ def answer(
     session: Session, question: Question, save: Path | None, verbose: bool, as_json: bool
 ) -> int:
     """Print the answer and return the exit status. Raises BadInput, and FailingRun."""
-    from playground.search.possibility import find_way
+    from playground.portfolio.way.answer import find_way
     from playground.session.playback.save import write
 
     if save is not None and save.suffix.lower() != ".toml":
@@ -63,7 +63,7 @@ def answer(
         if is_possible and not saving_failed:
             shared.print_saved(save)
         shared.print_mask(session, question.target)
-    if way.found.result.stopped == "interrupt":
+    if way.stopped == "interrupt":
         return EXIT_INTERRUPTED
     return EXIT_BAD_INPUT if saving_failed else STATUS[way.answer]
 
@@ -80,9 +80,10 @@ def _print_answer(way: Possibility, verbose: bool) -> None:
     from playground.cli.counterexample_text import describe_length, print_trace
     from playground.model_checker.result import HEADINGS
     from playground.search.sentences import describe_effort
+    from playground.search.syntax import SHELL
 
     search = way.found
-    shared.print_sentences([*way.describe(), *describe_effort(search)])
+    shared.print_sentences([*way.describe(SHELL), *describe_effort(search)])
     reached = search.result.violation  # the search takes the condition for a violation
     shared.print_given(search.session, is_clean=reached is None)
     if reached and way.run.script:

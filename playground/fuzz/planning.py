@@ -21,6 +21,7 @@ from playground.model_checker.start import narrow_observations
 from playground.protocol import Pid, Property, Role, System
 from playground.protocol.observations import InFlight, Observation
 from playground.protocol.projections import Projection
+from playground.search.find import add_observations
 from playground.search.inputs import parse_inputs
 from playground.search.traitors import select_forgeries, unlisted_forgeries
 from playground.session.live import needs_perfect_detector
@@ -73,6 +74,17 @@ def make_plan(session: Session, scope: Scope) -> Plan:
     )
     plan = replace(plan, exemptions=_find_exemptions(session, scope, plan))
     return with_workload_goals(plan) if scope.vary and not scope.properties else plan
+
+
+def make_path_plan(session: Session, scope: Scope, never: Property, may_recover: bool) -> Plan:
+    """Plan runs that check only `never`, which need not be a property of the protocol."""
+    plan = make_plan(session, scope)
+    world = add_observations(session.world, (never,))
+    if not may_recover:
+        model = replace(world.rules.model, recovery=False)
+        world = values.replace(world, rules=values.replace(world.rules, model=model))
+    start = _prepare_start(world, (never,), plan.projections)
+    return replace(plan, start=start, properties=(never,), workload_goals=frozenset())
 
 
 def _plan_inputs(session: Session, scope: Scope) -> Inputs:

@@ -14,4 +14,5 @@ turns          how long a method may search, by the `stopwatch` that all share
 outcome        what they have found, as a result, JSON and a file
 lacked         what a random run has that the search did not
 report         the outcome as sentences, and for the screen
+way            the same methods for another question: "can this condition follow?"
 """

@@ -7,7 +7,7 @@ the screen.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 
 from playground.core import Ask
@@ -19,14 +19,20 @@ from playground.portfolio.change_report import frame_verdict
 from playground.portfolio.check import check_protocol
 from playground.portfolio.outcome import PortfolioOutcome
 from playground.portfolio.random_runs import RandomRuns
+from playground.portfolio.way.answer import find_way
 from playground.search import sentences
 from playground.search.options import RUN_BOUNDS
 from playground.search.outcome import SearchOutcome
-from playground.search.report import SearchReport, list_warnings, report_path, report_search
+from playground.search.report import (
+    SearchReport,
+    list_warnings,
+    report_path,
+    report_search,
+    report_way,
+)
 from playground.search.request import SearchRequest, make_options, run_request
 from playground.search.sentences import Sentence
 from playground.search.syntax import SCREEN, Syntax
-from playground.session.playback.conditions import read as read_condition
 from playground.session.session import Session
 from playground.text.english import join_words
 
@@ -50,10 +56,14 @@ def answer_request(
     request: SearchRequest,
     asks: tuple[Ask, ...] = (),
     progress: Callable[[Progress], None] = lambda _: None,
+    script: Sequence[str] | None = None,
 ) -> SearchReport:
-    """Run a search command of the screen, and describe the outcome. Raises BadInput."""
+    """Run a search command of the screen, and describe the outcome. Raises BadInput.
+
+    script  the commands that have led to the session's state, if its history lacks them
+    """
     with keep_time(session, request.given.get("time")):
-        return _answer_in_time(session, request, asks, progress)
+        return _answer_in_time(session, request, asks, progress, script)
 
 
 def _answer_in_time(
@@ -61,15 +71,16 @@ def _answer_in_time(
     request: SearchRequest,
     asks: tuple[Ask, ...],
     progress: Callable[[Progress], None],
+    script: Sequence[str] | None,
 ) -> SearchReport:
     if request.verb == "fuzz":
         return fuzz_report(session, request, asks, progress)
+    if request.verb == "way":
+        options = make_options(session, request, asks)
+        with options.choose_clock():
+            return report_way(request, find_way(session, request.what, options, progress, script))
     if request.verb != "search":
-        path = run_request(session, request, asks, progress)
-        if request.verb == "way":
-            is_met = path.result.violation is not None
-            read_condition(session, request.what).check_answer(is_met, asks)
-        return report_path(session, request, path)
+        return report_path(session, request, run_request(session, request, asks, progress))
     found = check_protocol(session, make_options(session, request, asks), progress)
     verdict = describe_verdict(found, SCREEN)
     if found.lesson:  # its run belongs to another session, so the screen can't walk it

@@ -45,6 +45,17 @@ def is_ordinal(word: str) -> bool:
     return word.isascii() and word.isdecimal() and len(word) <= 6 and int(word) > 0
 
 
+class Alternative(Record):
+    """Another way to fill in what a set-up leaves open, such as the variant of a paper's figure.
+
+    settings    the settings that choose it, with values as `--set` takes them
+    assumption  what holds without them, as a clause: "a new leader appends a no-op"
+    """
+
+    settings: Map[str, str]
+    assumption: str
+
+
 class GivenStates(Record):
     """Declares that a scenario's `[setup]` may state variables of the protocol's nodes.
 
@@ -53,6 +64,7 @@ class GivenStates(Record):
     past         returns the events and earlier states that the complete nodes imply
     short_forms  the variables that have a notation of their own
     is_exact     returns whether, for these nodes, every unreachable state is refused
+    alternatives returns those with which a question is asked again, to see if its answer changes
 
     `complete` and `past` raise Unreachable for a state that contradicts itself, and ValueError for
     one that can't be given.
@@ -63,3 +75,4 @@ class GivenStates(Record):
     past: Callable[[Nodes], Past]
     short_forms: Map[str, ShortForm] = Map()
     is_exact: Callable[[Nodes], bool] | None = None
+    alternatives: Callable[[Nodes, Stated], Iterable[Alternative]] | None = None

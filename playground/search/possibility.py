@@ -1,47 +1,142 @@
-"""Answers whether a condition can follow a session's state: possible, impossible or unknown."""
+"""Whether a condition can follow a session's state: possible, impossible or unknown.
+
+`portfolio.way` runs the searches, and this module has their result as a word, sentences and JSON.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import Any
+from itertools import starmap
+from typing import Any, NamedTuple
 
 from playground.catalog.scenario import Scenario
-from playground.model_checker.result import Progress
+from playground.core import Ask
+from playground.core.crash_bounds import total_crashes
+from playground.model_checker.result import Bound
+from playground.model_checker.scope import limit_inputs, name_input, spell_count
+from playground.protocol import Map
+from playground.protocol.detector import Oracle
+from playground.protocol.given import Alternative
 from playground.search import sentences
-from playground.search.find import find_path
+from playground.search.auto_report import AutoAttempt
+from playground.search.counterexample import spell_input
 from playground.search.folding import Counterexample, fold_run
-from playground.search.options import SearchOptions
 from playground.search.outcome import SearchOutcome
 from playground.search.saved_scenario import build_scenario
 from playground.search.sentences import Sentence, Tone
-from playground.search.syntax import SHELL
+from playground.search.syntax import Syntax
 from playground.search.verdicts import Answer, answer_path, judge_path
 from playground.session.blame import blame
 from playground.session.given import report_given
-from playground.session.playback.conditions import read
-from playground.session.session import Session
-from playground.text.english import join_words
-from playground.text.errors import BadInput
+from playground.text.english import capitalise, format_count, join_words
 from playground.text.property_names import name_in_sentence
+
+BOUND_NOUNS = {
+    "asks": ("input", "inputs"),
+    "timers": ("timeout", "timeouts"),
+    "horizon": ("time unit", "time units"),
+    "drifts": ("clock rate change", "clock rate changes"),
+    "crashes": ("crash", "crashes"),
+    "reports": ("detector report", "detector reports"),
+    "drops": ("loss", "losses"),
+    "duplicates": ("duplicate", "duplicates"),
+    "corrupt": ("traitor", "traitors"),
+    "forgeries": ("forgery", "forgeries"),
+}
+"""What each bound that may rise counts, in the singular and the plural."""
+
+
+class RaisedPath(NamedTuple):
+    """A path that the plain search has not found.
+
+    needs        what it has beyond the plain search's bounds, such as "a second timeout"
+    bounds       the same as options
+    is_repeated  a search with those options has found it, and not only a random run
+    """
+
+    found: SearchOutcome
+    needs: tuple[str, ...]
+    bounds: AutoAttempt
+    is_repeated: bool
+
+
+class Beyond(NamedTuple):
+    """What rising bounds and random runs have shown.
+
+    asks       the inputs from which they began
+    highest    the highest value of each bound that a complete search has raised
+    completed  the largest of those searches
+    steps      the events of the random runs
+    unusual    further inputs with which a run has a path, but which the question hardly means
+    doubt      why all that does not rule out a path, as a clause
+    stopped    the user's time limit or interrupt, if it has cut the work short
+    """
+
+    path: RaisedPath | None = None
+    asks: tuple[Ask, ...] = ()
+    highest: Mapping[str, Any] = Map()
+    completed: tuple[AutoAttempt, ...] = ()
+    steps: int = 0
+    unusual: tuple[Ask, ...] = ()
+    doubt: str = ""
+    stopped: Bound | None = None
+
+
+class Dependence(NamedTuple):
+    """An alternative that changes the answer. `trace` is its path, or None if it rules one out."""
+
+    alternative: Alternative
+    trace: tuple[str, ...] | None
 
 
 @dataclass(frozen=True)
 class Possibility:
-    """The result of a search for a run to a condition."""
+    """The result of looking for a run to a condition.
+
+    plain   the search within the typed bounds, or else the default ones
+    beyond  None if that search has found a path, or if the user has limited it
+    """
 
     condition: str
-    found: SearchOutcome
+    plain: SearchOutcome
+    beyond: Beyond | None = None
+    dependence: Dependence | None = None
+    is_interrupted: bool = False
+
+    @property
+    def _path(self) -> RaisedPath | None:
+        return self.beyond.path if self.beyond else None
+
+    @property
+    def found(self) -> SearchOutcome:
+        """The search with the path, or else the plain one."""
+        return self._path.found if self._path else self.plain
+
+    @property
+    def stopped(self) -> Bound | None:
+        if self.is_interrupted:
+            return "interrupt"
+        return (self.beyond and self.beyond.stopped) or self.found.result.stopped
 
     @property
     def answer(self) -> Answer:
-        return "unknown" if self._is_idle else answer_path(self.found.result)
+        if self.beyond is None:
+            return self._plain_answer
+        if self._path:
+            return "possible"
+        is_in_doubt = self.beyond.doubt or self.beyond.stopped or self.dependence
+        return "unknown" if is_in_doubt or self.is_interrupted else "impossible"
+
+    @property
+    def _plain_answer(self) -> Answer:
+        return "unknown" if self._is_idle else answer_path(self.plain.result)
 
     @property
     def _is_idle(self) -> bool:
         """Whether the bounds allow no step at all, so that the question was not tested."""
-        return self.found.result.complete and not self.found.result.transitions
+        return self.plain.result.complete and not self.plain.result.transitions
 
     @cached_property
     def run(self) -> Counterexample:
@@ -54,18 +149,99 @@ class Possibility:
         title = f"How {self.found.session.protocol.name} reaches a condition"
         return build_scenario(self.run, title, f"Found by a search: {self.condition}.")
 
-    def describe(self) -> list[Sentence]:
+    def describe(self, syntax: Syntax) -> list[Sentence]:
         """Return the answer in sentences, beginning with the verdict."""
-        verdict = judge_path(self.answer, self.condition, self.found.session)
+        assumption = self._name_assumption()
+        session = self.found.session
+        verdict = judge_path(self.answer, self.condition, session, self._name_bounds(), assumption)
         tone: Tone = "warn" if self.answer == "unknown" else "good"
-        head = Sentence(verdict.format_sentence(), tone)
-        match self.answer:
-            case "possible":
-                return [head, *self._describe_run()]
-            case "impossible":
-                return [head, *self._describe_bounds()]
-            case "unknown":
-                return [head, self._describe_stop(), *self._describe_bounds()]
+        head = [Sentence(verdict.format_sentence(), tone), *self._describe_dependence()]
+        if self.answer == "possible":
+            return [*head, *self._describe_needs(syntax), *self._describe_run()]
+        if self.beyond:
+            return [*head, *self._describe_beyond(self.beyond, syntax)]
+        stop = [self._describe_stop(syntax)] if self.answer == "unknown" else []
+        return [*head, *stop, *self._describe_bounds(syntax)]
+
+    def _name_assumption(self) -> str:
+        if self.dependence:
+            return self.dependence.alternative.assumption
+        if self.beyond and self.beyond.unusual and self.answer == "impossible":
+            kinds = dict.fromkeys(name_input(ask.input) for ask in self.beyond.unusual)
+            return f"there is no further {join_words(kinds, 'or')}"
+        return ""
+
+    def _name_bounds(self) -> str:
+        """Name what the path needs or, without one, how far the bounds were raised."""
+        if self.beyond is None:
+            return ""
+        if self.beyond.path:
+            return join_words(self.beyond.path.needs)
+        raised = list(starmap(_count_raised, self.beyond.highest.items()))
+        parts = [] if "asks" in self.beyond.highest else [_count_inputs(self.beyond.asks)]
+        if raised:
+            parts.append(f"up to {join_words(raised, 'or')}")
+        world = self.plain.session.world
+        if world.down and not self.plain.options.recoveries:
+            parts.append(f"{join_words(sorted(world.down))} down")
+        if world.cuts:
+            parts.append("no healing")
+        return "; ".join(parts)
+
+    def _describe_dependence(self) -> Iterator[Sentence]:
+        if self.dependence is None:
+            return
+        alternative, trace = self.dependence
+        settings = join_words(f'{name} = "{value}"' for name, value in alternative.settings.items())
+        if trace is None:
+            outcome = "no run within the same bounds reaches it"
+        elif trace:
+            outcome = f"it is possible, in {format_count(len(trace), 'event')}"
+        else:
+            outcome = "it holds from the start"
+        yield Sentence(f"The set-up leaves that open. With {settings}, {outcome}.", "warn")
+
+    def _describe_needs(self, syntax: Syntax) -> Iterator[Sentence]:
+        if self._path is None:
+            return
+        yield self._describe_plain()
+        options = _spell_options(self._path.bounds, syntax)
+        if options and self._path.is_repeated:
+            yield Sentence(f"To repeat the search that found it, add: {options}")
+        elif options:
+            yield Sentence(f"The run keeps to these bounds, but a search may miss it: {options}")
+
+    def _describe_plain(self) -> Sentence:
+        """Give the answer within the default bounds."""
+        bounds = sentences.describe_bounds(self.plain)
+        if self.plain.result.complete:
+            return Sentence(f"It is impossible {bounds}.")
+        states = f"{self.plain.result.states:,} states"
+        return Sentence(f"The search {bounds} found no run, but ended unfinished after {states}.")
+
+    def _describe_beyond(self, beyond: Beyond, syntax: Syntax) -> Iterator[Sentence]:
+        if beyond.stopped:
+            cut = replace(self.plain, result=replace(self.plain.result, stopped=beyond.stopped))
+            yield Sentence(f"The work was cut short: {sentences.describe_stop(cut, syntax)}.")
+        elif beyond.doubt:
+            yield Sentence(f"{capitalise(beyond.doubt)}.")
+        yield self._describe_plain()
+        completed = beyond.completed[: sentences.MAX_COMPLETED_BOUNDS] if beyond.highest else ()
+        if completed:
+            yield Sentence("These searches are complete, and found none:")
+        for attempt in completed:
+            yield Sentence(_spell_completed(attempt, beyond, syntax), indent=2)
+        if beyond.unusual:
+            further = _quote_inputs(beyond.unusual)
+            yield Sentence(f"A random run that also has {further} reaches it.", "warn")
+        elif beyond.steps:
+            runs = f"Random runs of {beyond.steps:,} events in all, with the model's faults"
+            yield Sentence(f"{runs}, found none inside the model.")
+        if self.answer == "unknown" and not self.dependence:
+            example = syntax.spell_option("crashes", 0)
+            yield Sentence(f"With a bound such as {example}, one search answers within its bounds.")
+        for assumption in self.plain.result.assumed:
+            yield Sentence(f"This assumes that {assumption}.", "warn")
 
     def _describe_run(self) -> Iterator[Sentence]:
         if not self.found.actions:
@@ -79,19 +255,23 @@ class Possibility:
             name = name_in_sentence(violated, short=True)
             yield Sentence(f"The run violates the {name}: {broken.why}. {cause}", "warn")
 
-    def _describe_stop(self) -> Sentence:
+    def _describe_stop(self, syntax: Syntax) -> Sentence:
         if self._is_idle:
-            advice = "Give an input with --ask, or allow a timer; a heartbeat is a timer too."
+            give = "Give an input with --ask" if syntax.is_shell else "Submit a request"
+            advice = f"{give}, or allow a timer; a heartbeat is a timer too."
             return Sentence(f"Nothing can happen within these bounds. {advice}")
-        if self.found.options.walks:
+        if self.plain.options.walks:
             return Sentence("Random walks do not cover every run.")
-        advice = "Raise that limit, or fire the timers that matter with --do and add --timers 0."
-        return Sentence(f"{sentences.describe_stop(self.found, SHELL)}. {advice}")
+        advice = "Raise that limit"
+        if syntax.is_shell:
+            advice += ", or fire the timers that matter with --do and add --timers 0"
+        return Sentence(f"{sentences.describe_stop(self.plain, syntax)}. {advice}.")
 
-    def _describe_bounds(self) -> Iterator[Sentence]:
-        yield Sentence(f"Bounds: runs {sentences.describe_bounds(self.found)}.")
-        yield Sentence(f"It tried {sentences.name_inputs(self.found)}; --ask chooses the inputs.")
-        yield from sentences.describe_caveats(self.found)
+    def _describe_bounds(self, syntax: Syntax) -> Iterator[Sentence]:
+        yield Sentence(f"Bounds: runs {sentences.describe_bounds(self.plain)}.")
+        advice = "; --ask chooses the inputs" if syntax.is_shell else ""
+        yield Sentence(f"It tried {sentences.name_inputs(self.plain)}{advice}.")
+        yield from sentences.describe_caveats(self.plain)
 
     def report(self) -> dict[str, Any]:
         """Return the output of `playground search --way CONDITION --json`."""
@@ -104,29 +284,70 @@ class Possibility:
             "outside": self.run.session.outside() if is_possible else [],
             "violated": [b.property for b in self.run.session.state.broken] if is_possible else [],
             "states": result.states,
-            "stopped": result.stopped,
+            "stopped": self.stopped,
             "seconds": round(result.seconds, 3),
             "untried": list(result.untried),
             "assumed": list(result.assumed),
+            "raised": self._report_beyond(self.beyond) if self.beyond else None,
+            "depends_on": _report_dependence(self.dependence) if self.dependence else None,
             **self.found.session.mask.report(),
             **report_given(self.found.session.given),
         }
 
+    def _report_beyond(self, beyond: Beyond) -> dict[str, Any]:
+        needed = beyond.path.bounds if beyond.path else None
+        return {
+            "default_verdict": self._plain_answer,
+            "needs": list(beyond.path.needs) if beyond.path else [],
+            "bounds": needed.to_json()["bounds"] if needed else {},
+            "asks": list(needed.asks) if needed else [],
+            "completed": [attempt.to_json() for attempt in beyond.completed],
+            "unusual_inputs": list(map(spell_input, beyond.unusual)),
+            "doubt": beyond.doubt or None,
+        }
 
-def find_way(
-    session: Session, condition: str, options: SearchOptions, progress: Callable[[Progress], None]
-) -> Possibility:
-    """Search for a shortest run to a condition. Raises BadInput, and FailingRun."""
-    unfit = {
-        "--property": options.properties,
-        "--auto": options.auto,
-        "--symmetry": options.symmetry,  # a condition names nodes, so they are not interchangeable
-        "--cluster": options.cluster,
+
+def _report_dependence(dependence: Dependence) -> dict[str, Any]:
+    alternative, trace = dependence
+    return {
+        "assumption": alternative.assumption,
+        "settings": dict(alternative.settings),
+        "trace": None if trace is None else list(trace),
     }
-    for flag, value in unfit.items():
-        if value:
-            raise BadInput(f"--way can't be combined with {flag}; leave it out")
-    parsed = read(session, condition)
-    found = find_path(session, parsed.goal(), options, progress)
-    parsed.check_answer(found.result.violation is not None, options.asks)
-    return Possibility(parsed.words, found)
+
+
+def _count_inputs(asks: Sequence[Ask]) -> str:
+    inputs = [each for ask in asks for each in (ask.input, *ask.then)]
+    requests = [each for each in inputs if not isinstance(each, Oracle)]
+    return join_words(limit_inputs(requests, at_start=False).phrases)
+
+
+def _count_raised(name: str, most: Any) -> str:
+    if name == "asks":
+        return _count_inputs(most)
+    one, many = BOUND_NOUNS[name]
+    if most is None:
+        return f"any number of {many}"
+    if isinstance(most, Map):
+        return f"{spell_count(total_crashes(most), one, many)} of {join_words(most)}"
+    return spell_count(int(most), one, many)
+
+
+def _quote_inputs(asks: Sequence[Ask]) -> str:
+    return join_words(f'"{spell_input(ask)}"' for ask in asks)
+
+
+def _spell_completed(attempt: AutoAttempt, beyond: Beyond, syntax: Syntax) -> str:
+    asks = beyond.highest.get("asks", beyond.asks)[: attempt.inputs]
+    inputs = f"with {_quote_inputs(asks)}" if asks else "without inputs"
+    return ", ".join(filter(None, [_spell_options(attempt, syntax), inputs]))
+
+
+def _spell_options(attempt: AutoAttempt, syntax: Syntax) -> str:
+    """Write the options of a search. The screen has none for inputs, nor for named nodes."""
+    options = attempt.list_options()
+    if syntax.is_shell:
+        options += [("ask", line) for line in attempt.asks]
+    elif attempt.asks or isinstance(attempt.bounds.get("corrupt"), tuple):
+        return ""
+    return " ".join(starmap(syntax.spell_option, options))

@@ -16,6 +16,7 @@ from playground.search.failing_run import FailingRun
 from playground.search.folding import HURRIED, Counterexample
 from playground.search.option_table import BUDGETS, SCREEN_OPTIONS
 from playground.search.outcome import SearchOutcome
+from playground.search.possibility import Possibility
 from playground.search.request import SearchRequest, default_limits, format_limit, goal
 from playground.search.sentences import Sentence
 from playground.search.syntax import SCREEN
@@ -100,6 +101,24 @@ def report_path(session: Session, request: SearchRequest, found: SearchOutcome) 
     length = Sentence(f"{heading}: {format_count(len(found.trace), 'event')}.")
     name = "way" if request.verb == "way" else request.what
     return _assemble(session, request, found, name, [*verdict, length])
+
+
+def report_way(request: SearchRequest, way: Possibility) -> SearchReport:
+    """Arrange the answer to `way`, which may come from other searches than the requested one."""
+    found = way.found
+    session = found.session
+    if not (way.beyond or way.dependence):
+        return report_path(session, request, found)
+    head, *grounds = way.describe(SCREEN)
+    reached = found.result.violation
+    if reached:
+        heading = HEADINGS[reached.minimal].format("path")
+        grounds.append(Sentence(f"{heading}: {format_count(len(found.trace), 'event')}."))
+    elif session.given:
+        grounds.append(Sentence(NO_OLD_MESSAGES, "warn"))
+    grounds = [*list_warnings(session, request), *grounds, *sentences.describe_effort(found)]
+    report = SearchReport("way" if reached else "", head.text, tuple(grounds))
+    return replace(report, lines=found.trace, sentences=found.sentences, first=session.state.step)
 
 
 def _assemble(

@@ -39,6 +39,7 @@ from playground.search.option_table import SCREEN_OPTIONS, screen_defaults
 from playground.search.options import SearchOptions
 from playground.search.outcome import SearchOutcome
 from playground.session.playback.conditions import read as read_condition
+from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.property_names import find_property
@@ -58,6 +59,9 @@ _SCREEN_NAMES = {
 
 WAYPOINT_STATES = 100_000
 """The maximum number of states to explore when looking for a showpiece's waypoint (`via`)."""
+
+MAX_REPLAYED_STEPS = 500
+"""The longest past that `way` replays. Writing it down must not delay the screen."""
 
 _LAST_BOUND = re.compile(r"(?:^|\s+)([a-z]+)=(\w+)$")
 
@@ -249,6 +253,13 @@ def goal(session: Session, request: SearchRequest) -> Property:
     return Property(
         piece.name, "always", lambda s: bool(piece.check(s)), sees=piece.sees, doc=piece.about
     )
+
+
+def list_replayed_commands(session: Session, request: SearchRequest) -> tuple[str, ...]:
+    """Return the commands so far, if `way` may replay them with other settings."""
+    is_replayed = request.verb == "way" and session.protocol.given_states is not None
+    is_short = session.state.step <= MAX_REPLAYED_STEPS
+    return tuple(script_lines(session)) if is_replayed and is_short else ()
 
 
 def goals(session: Session) -> list[str]:

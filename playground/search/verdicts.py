@@ -110,16 +110,27 @@ def answer_path(result: Result) -> Answer:
     return "impossible" if result.complete else "unknown"
 
 
-def judge_path(answer: Answer, target: str, start: Session) -> Verdict:
-    """Return the verdict on whether a run from a session's state reaches a condition or a goal."""
+def judge_path(
+    answer: Answer, target: str, start: Session, bounds: str = "", assumption: str = ""
+) -> Verdict:
+    """Return the verdict on whether a run from a session's state reaches a condition or a goal.
+
+    bounds      those that the user did not choose: what the run needs, or how far they were raised
+    assumption  what the protocol has filled in, if the answer is different without it
+    """
+    assumptions = [assumption] if assumption else []
     match answer:
         case "possible":
-            return Verdict(answer, (target,))
+            scope = f"with {bounds}" if bounds else ""
         case "impossible":
-            unless = ", if there are no old messages" if start.given else ""
-            return Verdict(answer, (target,), f"within bounds{unless}")
+            scope = f"within bounds ({bounds})" if bounds else "within bounds"
+            assumptions += ["there are no old messages"] if start.given else []
+        case "unknown" if assumption:
+            return Verdict(answer, (target,), detail=f"it depends on whether {assumption}")
         case "unknown":
             return Verdict(answer, detail=f"no run to {target} was found")
+    proviso = f"if {join_words(assumptions)}" if assumptions else ""
+    return Verdict(answer, (target,), ", ".join(filter(None, [scope, proviso])))
 
 
 def name_changes(session: Session) -> str:

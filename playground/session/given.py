@@ -153,6 +153,15 @@ def _spell(declared: GivenStates, node: Role, name: str) -> GivenValue:
     return GivenValue(node.pid, name, write(getattr(node, name)))
 
 
+def spell_initial(protocol: ProtocolFile, nodes: Nodes, value: GivenValue) -> str:
+    """Return what a given variable is in a new node, as `--set` takes it."""
+    assert protocol.given_states is not None
+    new = next(reset_all(node) for node in nodes if node.pid == value.pid)
+    if getattr(new, value.variable) is None:
+        return "none"
+    return _spell(protocol.given_states, new, value.variable).value
+
+
 def add_past(world: World, nodes: Nodes, given: GivenState | None) -> World:
     """Return an initial world whose observations have seen the past of its given state.
 

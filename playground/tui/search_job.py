@@ -32,6 +32,7 @@ class SearchTask(NamedTuple):
 
     snapshot: SessionSnapshot
     line: str = ""
+    script: tuple[str, ...] = ()  # the commands so far, if the search replays them
 
 
 class ParTask(NamedTuple):
@@ -68,7 +69,8 @@ class Searcher:
             session, asks = self._begin(request.snapshot)
             if not request.line:
                 return SearchUpdate("valence", valence(find_valence(session, asks)))
-            result = answer_request(session, read(session, request.line), asks, progress)
+            command = read(session, request.line)
+            result = answer_request(session, command, asks, progress, request.script)
         except FailingRun as failing:
             return SearchUpdate("answer", exception_report(failing))
         except BadInput as error:

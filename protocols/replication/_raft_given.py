@@ -3,11 +3,13 @@
 The checks are necessary conditions. A state that passes them may still be unreachable.
 """
 
+from collections.abc import Iterator
 from dataclasses import replace
 from itertools import combinations, pairwise
 
 from playground.protocol import Map, Nodes, Pid, majority
-from playground.protocol.given import GivenStates, Past, ShortForm, Stated, Unreachable, is_ordinal
+from playground.protocol.given import Alternative, GivenStates, Past, ShortForm, Stated
+from playground.protocol.given import Unreachable, is_ordinal
 from playground.protocol.logs import Committed, Slot, Submit
 from protocols.replication._raft_basic import BasicServer, Beat, Entry, Term, _given_command
 
@@ -42,6 +44,7 @@ def complete(nodes: Nodes, stated: Stated) -> Nodes:
     for server in servers:
         check_values(server, servers)
     servers = fill_terms(servers, stated)
+    servers = [fill_commit_index(server, servers, stated) for server in servers]
     for server in servers:
         check_log(server)
         check_commit_index(server, servers, stated)
@@ -103,6 +106,32 @@ def check_log(server: BasicServer) -> None:
             f"{server.pid} is in term {server.term} and has an entry of term {newest}, but a "
             "server adopts the term of the leader whose entries it stores"
         )
+
+
+def find_acknowledgeable(leader: BasicServer, follower: BasicServer) -> list[Slot]:
+    """Return the slots of the leader's own entries that a follower stores."""
+    own = (slot for slot in sorted(leader.log) if leader.term_at(slot) == leader.term)
+    return [slot for slot in own if follower.log.get(slot) == leader.log[slot]]
+
+
+def fill_commit_index(server: BasicServer, servers: Servers, stated: Stated) -> BasicServer:
+    """A leader has committed the entries of its term that a majority has acknowledged."""
+    pid = server.pid
+    if server.match_index and server.state != "leader":
+        raise ValueError(f'only a leader has a match index; add {pid}.state = "leader"')
+    followers = {each.pid: each for each in servers if each.pid in server.others()}
+    for other, slot in server.match_index.items():
+        if other not in followers:
+            raise ValueError(f"{other} is not a follower of {pid}")
+        if slot and (slot not in server.log or followers[other].log.get(slot) != server.log[slot]):
+            raise ValueError(f"{other} has acknowledged slot {slot}; give it that entry of {pid}")
+    own = find_acknowledgeable(server, server) if server.match_index else []
+    committed = max(filter(server.is_stored, own), default=0)
+    if committed > server.commit_index and (pid, "commit_index") in stated:
+        raise Unreachable(
+            f"a majority has acknowledged slot {committed}, so {pid} has committed it"
+        )
+    return replace(server, commit_index=max(committed, server.commit_index))
 
 
 def check_commit_index(server: BasicServer, servers: Servers, stated: Stated) -> None:
@@ -227,9 +256,28 @@ def may_have_voted(
 
 
 def fill_leader(server: BasicServer) -> BasicServer:
-    """A given leader knows nothing about its followers' logs yet, as after its election."""
-    next_index: Map[Pid, Slot] = Map(dict.fromkeys(server.others(), len(server.log) + 1))
+    """A given leader knows of its followers' logs only what its match index says."""
+    last = len(server.log)
+    next_index: Map[Pid, Slot] = Map(
+        (pid, server.match_index.get(pid, last) + 1) for pid in server.others()
+    )
     return replace(server, leader=server.pid, next_index=next_index)
+
+
+def list_alternatives(nodes: Nodes, stated: Stated) -> Iterator[Alternative]:
+    """Figure 2 has no no-op, and a given leader may already have its followers' replies."""
+    yield Alternative(Map({"noop": "false"}), "a new leader appends a no-op")
+    servers = [node for node in nodes if isinstance(node, BasicServer)]
+    for leader in (server for server in servers if server.state == "leader"):
+        others = [server for server in servers if server.pid in leader.others()]
+        stored = {each.pid: find_acknowledgeable(leader, each) for each in others}
+        replies = [f"{pid}: {slots[-1]}" for pid, slots in stored.items() if slots]
+        choices = [", ".join(replies)] if replies else []
+        if len(replies) > 1 and (leader.pid, "commit_index") in stated:  # all may be too many
+            choices += replies
+        for each in choices:
+            settings = Map({f"{leader.pid}.match_index": f"{{{each}}}"})
+            yield Alternative(settings, f"{leader.pid} has received no acknowledgements yet")
 
 
 def past(nodes: Nodes) -> Past:
@@ -246,8 +294,9 @@ def past(nodes: Nodes) -> Past:
 
 
 given_states = GivenStates(
-    ("log", "term", "voted_for", "state", "commit_index"),
+    ("log", "term", "voted_for", "state", "commit_index", "match_index"),
     complete,
     past,
     Map({"log": ShortForm(read_log, write_log, "1 1 4")}),
+    alternatives=list_alternatives,
 )

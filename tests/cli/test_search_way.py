@@ -69,7 +69,7 @@ def test_a_possible_condition_comes_with_a_run_that_can_be_saved(cli, logs, tmp_
 
 
 def test_impossible_names_its_bounds_and_its_assumption(cli, logs):
-    ran = cli("search", logs, "--way", "p3.state == leader")
+    ran = cli("search", logs, "--timers", "1", "--way", "p3.state == leader")
     assert ran.status == 1 and ran.out.startswith("Impossible within bounds, if there are no old")
     for words in (
         "no recoveries",
@@ -81,8 +81,9 @@ def test_impossible_names_its_bounds_and_its_assumption(cli, logs):
 
 
 def test_the_search_starts_after_the_script_unless_until_is_given(cli, logs):
-    assert cli("search", logs, "--way", "p1.state == leader").status == 1
-    assert cli("search", logs, "--way", "p1.state == leader", "--until", "0").status == 0
+    question = ["search", logs, "--timers", "1", "--way", "p1.state == leader"]
+    assert cli(*question).status == 1
+    assert cli(*question, "--until", "0").status == 0
 
 
 @pytest.mark.parametrize("limit", ["--states 2", "--depth 1", "--walks 2"])

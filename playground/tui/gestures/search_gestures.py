@@ -84,7 +84,9 @@ class SearchGestures(GesturePart):
         self._offer = None
         self._search = BackgroundSearch(request, session.history.branch, session.state.step)
         self.play.add_to_log(line(("⌕ ", "now"), (make_visible(str(request)), "code")))
-        job = partial(self._run_search, self._search, search_job.SearchTask(snapshot, str(request)))
+        script = search_request.list_replayed_commands(session, request)
+        task = search_job.SearchTask(snapshot, str(request), script)
+        job = partial(self._run_search, self._search, task)
         self.run_in_background(job)
         self.play.show_status()
         return None

@@ -1,0 +1,207 @@
+"""Answers whether a condition can follow a session's state.
+
+A typed bound asks for one search. Without any, the *plain search* with the default bounds is only
+the beginning. If it finds no path, a short series with rising bounds follows, then random runs with
+every fault and request of the model, and then a search for each bound that is still unraised.
+Each has a fixed amount of work, which only a typed time limit cuts.
+
+"Impossible" is then earned if all of this holds, and otherwise the answer is unknown:
+
+- For each bound, a complete search has had it higher than the plain one.
+- The random runs came to their end, and the model has no fault that neither method makes.
+- No number in the condition is still being approached as the bounds rise.
+- No run reaches the condition with more nodes down than the model allows.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+
+from playground.core import Ask, Crash
+from playground.model_checker.result import Progress, is_final
+from playground.portfolio.stopwatch import Stopwatch
+from playground.portfolio.turns import Turn
+from playground.portfolio.way.filled_in import find_dependence
+from playground.portfolio.way.needs import find_needs
+from playground.portfolio.way.question import Question
+from playground.portfolio.way.series import SEARCH_STATES, PathSeries
+from playground.search.find import find_path
+from playground.search.options import RUN_BOUNDS, SearchOptions
+from playground.search.outcome import SearchOutcome
+from playground.search.possibility import BOUND_NOUNS, Beyond, Possibility
+from playground.session.playback.conditions import read
+from playground.session.playback.doubts import refuse_doubts
+from playground.session.playback.save import script_lines
+from playground.session.session import Session
+from playground.text.errors import BadInput
+
+SERIES_STATES = 15_000
+"""The states after which the series begins no search of its own choice."""
+
+RANDOM_STEPS = 20_000
+INVENTED_STEPS = 8_000
+"""The events of random runs: with the workload's kinds of request, and then with all kinds."""
+
+
+def find_way(
+    session: Session,
+    condition: str,
+    options: SearchOptions,
+    progress: Callable[[Progress], None] = lambda _: None,
+    script: Sequence[str] | None = None,
+) -> Possibility:
+    """Look for a shortest run to a condition. Raises BadInput, and FailingRun.
+
+    script  the commands that have led to the session's state, if its history lacks them
+    """
+    _refuse_unfit(options)
+    parsed = read(session, condition)
+    untimed = options.with_bounds(seconds=options.given_seconds)
+    watch = Stopwatch(options.given_seconds)
+    question = Question(session, parsed.words, untimed, progress, watch)
+    may_rise = not options.walks and options.given.isdisjoint(RUN_BOUNDS)
+    if may_rise:
+        way = _rise(question, options)
+    else:
+        way = Possibility(parsed.words, find_path(session, parsed.goal(), options, progress))
+    parsed.check_answer(way.answer == "possible", _list_known_inputs(question, may_rise))
+    if way.stopped == "interrupt" or session.protocol.given_states is None:
+        return way
+    lines = script_lines(session) if script is None else script
+    try:
+        return replace(way, dependence=find_dependence(question, way.found, lines, may_rise))
+    except KeyboardInterrupt:
+        return replace(way, is_interrupted=True)
+
+
+def _list_known_inputs(question: Question, may_rise: bool) -> list[Ask]:
+    """Return the inputs whose words are no misspellings in the condition."""
+    has_workload = may_rise and not question.is_scripted
+    return [*question.options.asks, *(question.variety.workload if has_workload else ())]
+
+
+def _refuse_unfit(options: SearchOptions) -> None:
+    unfit = {
+        "--property": options.properties,
+        "--auto": options.auto,
+        "--symmetry": options.symmetry,  # a condition names nodes, so they are not interchangeable
+        "--cluster": options.cluster,
+    }
+    for flag, value in unfit.items():
+        if value:
+            raise BadInput(f"--way can't be combined with {flag}; leave it out")
+
+
+def _rise(question: Question, timed: SearchOptions) -> Possibility:
+    """Run the plain search, and look beyond it. `timed` are its options with a time limit."""
+    has_own_limit = question.options.bounds.states is not None
+    plain = question.search(question.options, None if has_own_limit else SEARCH_STATES)
+    is_large = plain.result.stopped == "states" and not has_own_limit
+    if not (plain.result.complete or is_large):
+        return Possibility(question.condition, replace(plain, options=timed))
+    # A further input must not make a misspelt word come true.
+    words = (doubt for doubt in question.parsed.doubts if doubt.word)
+    refuse_doubts(words, _list_known_inputs(question, may_rise=True), is_met=False)
+    try:
+        beyond = _look_beyond(question, plain)
+    except BadInput as error:  # the protocol need not expect these faults and requests
+        beyond = Beyond(doubt=f"with higher bounds, {error.sentence}")
+    except KeyboardInterrupt:
+        beyond = Beyond(stopped="interrupt")
+    if is_large and not (beyond.path or beyond.stopped):
+        # "Impossible" is out of reach, but the time that any search has may still find a path.
+        spent = question.watch.elapsed if question.watch.limit else 0
+        plain = find_path(
+            question.session, question.goal, timed.deduct_time(spent), question.progress
+        )
+        if is_final(plain.result):
+            return Possibility(question.condition, plain)
+    return Possibility(question.condition, plain, beyond)
+
+
+def _look_beyond(question: Question, plain: SearchOutcome) -> Beyond:
+    asks = question.fit_inputs()
+    if not (asks or plain.result.transitions):  # nothing has happened, so faults would test nothing
+        asks = question.pick_request()
+    fitted = replace(question, options=replace(question.options, asks=asks))
+    first = plain
+    if asks != tuple(plain.options.asks):
+        first = fitted.search(fitted.options, SEARCH_STATES)
+    if is_final(first.result):
+        return _accept(question, first)
+    series = PathSeries(fitted, first)
+    series.run(Turn(states=question.scale(SERIES_STATES)))
+    if series.is_final:
+        return _accept(question, series.violation)
+    runs = [fitted.fuzz(RANDOM_STEPS)]
+    has_more_inputs = question.variety.others or (question.is_scripted and question.variety.repeats)
+    if has_more_inputs and not is_final(runs[0].result):
+        runs.append(fitted.fuzz(INVENTED_STEPS, invents_inputs=True))
+    random = runs[-1]
+    unusual = _list_unusual_inputs(fitted, random)
+    if is_final(random.result) and not (unusual or _leaves_model(random)):
+        return _accept(question, random)
+    if first.result.complete:
+        series.raise_each()
+    if series.violation or series.stopped == "interrupt":
+        return _accept(question, series.violation)
+    stops = [series.stopped, first.result.stopped, *(each.result.stopped for each in runs)]
+    return Beyond(
+        asks=asks,
+        highest=series.report_highest(),
+        completed=series.list_completed(),
+        steps=sum(each.result.transitions for each in runs),
+        unusual=unusual,
+        doubt=_find_doubt(question, series, random),
+        stopped="seconds" if "seconds" in stops or not question.watch.remaining else None,
+    )
+
+
+def _accept(question: Question, found: SearchOutcome | None) -> Beyond:
+    """Conclude from a method that has ended the work, with a path or by an interrupt."""
+    if found is None or found.result.violation is None:
+        return Beyond(stopped="interrupt")
+    return Beyond(find_needs(question, found))
+
+
+def _leaves_model(found: SearchOutcome) -> bool:
+    return not set(found.outside) <= set(found.session.outside())
+
+
+def _list_unusual_inputs(question: Question, found: SearchOutcome) -> tuple[Ask, ...]:
+    """Return the further requests of a path with which it would answer another question.
+
+    After a script with requests, that is any. Otherwise it is a kind that the workload lacks, in a
+    path that also needs a crash: a read-only participant of two-phase commit may restart as
+    "aborted" while the others commit.
+    """
+    variety = question.variety
+    usual = {each.kind for request in variety.repeats for each in request.templates}
+    kinds = {request.kind for request in (*variety.repeats, *variety.others)}
+    if not question.is_scripted:
+        has_crash = any(isinstance(action, Crash) for action in found.actions)
+        kinds = kinds - usual if usual and has_crash else set()
+    planned = {(ask.pid, each) for ask in question.options.asks for each in (ask.input, *ask.then)}
+    asks = (action for action in found.actions if isinstance(action, Ask))
+    return tuple(a for a in asks if type(a.input) in kinds and (a.pid, a.input) not in planned)
+
+
+def _find_doubt(question: Question, series: PathSeries, random: SearchOutcome) -> str:
+    """Return why the searches do not earn "impossible", as a clause, or ""."""
+    if series.excluded or _leaves_model(random):
+        return "a run reaches it, but with more nodes down at once than the model allows"
+    if not series.plain.result.complete:
+        is_fitted = tuple(series.options.asks) != tuple(question.options.asks)
+        which = "inputs that fit the condition" if is_fitted else "higher bounds"
+        return f"a search with {which} is too large to complete"
+    if not series.plain.result.transitions:
+        return "nothing can happen without an input or a fault, so the question was hardly tested"
+    if counter := series.find_rising_counter():
+        return f"{counter} still grows with the bounds, and has reached {series.counters[counter]}"
+    if unraised := series.list_unraised():
+        return f"a search with more {BOUND_NOUNS[unraised[0]][1]} is too large to complete"
+    model = question.session.world.rules.model
+    if model.partitionable and not question.session.world.cuts:
+        return "the model allows partitions, which no search makes; set one up first"
+    return ""

@@ -1,0 +1,133 @@
+"""The bounds that a run needs beyond those of the plain search.
+
+They are counted in the run, since the search that found it may have allowed more. A search with
+just these bounds then confirms that typing them gives the answer, and finds a shortest run.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import Any
+
+from playground.core import (
+    Action,
+    Ask,
+    Corrupt,
+    Crash,
+    Drop,
+    Duplicate,
+    Elapse,
+    Fire,
+    Forge,
+    Recover,
+    SetClock,
+)
+from playground.core.crash_bounds import total_crashes
+from playground.model_checker.caveats import do_losses_matter
+from playground.portfolio.lacked import list_lacked
+from playground.portfolio.way.question import Question
+from playground.protocol import Choice
+from playground.protocol.detector import Oracle
+from playground.search.auto_report import AutoAttempt
+from playground.search.counterexample import spell_input
+from playground.search.outcome import SearchOutcome
+from playground.search.possibility import RaisedPath
+
+REPEAT_STATES = 40_000
+"""The most states of the search that confirms the bounds."""
+
+_KINDS: dict[str, type[Action]] = {
+    "timers": Fire,
+    "crashes": Crash,
+    "drops": Drop,
+    "duplicates": Duplicate,
+    "forgeries": Forge,
+    "drifts": SetClock,
+}
+"""The bounds that count one kind of action."""
+
+
+def find_needs(question: Question, found: SearchOutcome) -> RaisedPath:
+    """Return a path with the bounds that it needs."""
+    for are_reports_inputs in (False, True) if _list_reports(question, found) else (False,):
+        bounds = dict(_count_bounds(question, found, are_reports_inputs))
+        options = replace(question.options, **bounds)
+        if not question.may_recover:
+            options = replace(options, recoveries=0)
+        again = question.search(options, REPEAT_STATES)
+        if again.result.violation and set(again.outside) <= set(found.outside):
+            return _describe_path(question, again, are_reports_inputs, is_repeated=True)
+    return _describe_path(question, found, are_reports_inputs=True, is_repeated=False)
+
+
+def _describe_path(
+    question: Question, found: SearchOutcome, are_reports_inputs: bool, is_repeated: bool
+) -> RaisedPath:
+    run = _list_counted(found)
+    # Each part is compared by itself, or a fault would hide that the inputs differ.
+    parts = [a for a in run if isinstance(a, Ask)], [a for a in run if not isinstance(a, Ask)]
+    world = question.session.world
+    needs = [noun for part in parts for noun in list_lacked(world, question.options, part)]
+    bounds = dict(_count_bounds(question, found, are_reports_inputs))
+    asks = tuple(map(spell_input, bounds.pop("asks", ())))
+    result = found.result
+    attempt = AutoAttempt(
+        bounds, len(asks or found.options.asks), result.states, result.depth, asks
+    )
+    return RaisedPath(found, tuple(needs), attempt, is_repeated)
+
+
+def _list_counted(found: SearchOutcome) -> list[Action]:
+    """Leave out the choices, which fire like timers but are no timeouts."""
+    actions = found.actions
+    return [a for a in actions if not (isinstance(a, Fire) and isinstance(a.timer.bare, Choice))]
+
+
+def _list_reports(question: Question, found: SearchOutcome) -> list[Ask]:
+    """Return the run's reports of a failure detector, other than those among the inputs."""
+    asks = (action for action in found.actions if isinstance(action, Ask))
+    return [a for a in asks if isinstance(a.input, Oracle) and a not in question.options.asks]
+
+
+def _count_bounds(
+    question: Question, found: SearchOutcome, are_reports_inputs: bool
+) -> Iterator[tuple[str, Any]]:
+    """Yield each option that the run exceeds, with the least value that allows it.
+
+    are_reports_inputs  the failure detector errs, so its reports have to be given as inputs
+    """
+    options = question.options
+    world = question.session.world
+    run = _list_counted(found)
+    used = Counter(map(type, run))
+    unbounded = {"timers": world.time is not None, "drops": not do_losses_matter(world, False)}
+    for name, kind in _KINDS.items():
+        most = getattr(options, name)
+        if most is not None and used[kind] > total_crashes(most) and not unbounded.get(name):
+            yield name, used[kind]
+    if options.recoveries is not None and used[Recover] > options.recoveries:
+        yield "recoveries", used[Recover]
+    if traitors := tuple(dict.fromkeys(a.pid for a in run if isinstance(a, Corrupt))):
+        yield "corrupt", traitors
+    duration = sum(action.by for action in run if isinstance(action, Elapse))
+    if options.horizon is not None and duration > options.horizon:
+        yield "horizon", duration
+    reports = [] if are_reports_inputs else _list_reports(question, found)
+    if reports:
+        yield "reports", len(reports)
+    requests = [ask for ask in _list_requests(run) if ask not in reports]
+    if not Counter(requests) <= Counter(options.asks):
+        yield "asks", tuple(requests)
+
+
+def _list_requests(run: Sequence[Action]) -> Iterator[Ask]:
+    """Yield the inputs of a run, except those that an earlier one has announced with `then`."""
+    announced: list[tuple[str, object]] = []
+    for ask in (action for action in run if isinstance(action, Ask)):
+        if (ask.pid, ask.input) in announced and not ask.then:
+            announced.remove((ask.pid, ask.input))
+        else:
+            announced += [(ask.pid, each) for each in ask.then]
+            yield ask

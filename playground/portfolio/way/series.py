@@ -1,0 +1,164 @@
+"""Searches for a path with rising bounds, on the ladders of `--auto`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from playground.core.crash_bounds import tolerated_crashes, unbounded_nodes
+from playground.model_checker.caveats import count_tolerated_down, sets_timers
+from playground.model_checker.result import Result
+from playground.portfolio.ladders import Ladder, list_ladders
+from playground.portfolio.rising_bounds import Point, RisingBounds
+from playground.portfolio.turns import Turn
+from playground.portfolio.way.question import Question
+from playground.protocol.roles import variables
+from playground.search.auto_report import AutoAttempt
+from playground.search.options import SearchOptions
+from playground.search.outcome import SearchOutcome
+
+SEARCH_STATES = 100_000
+"""The most states of one search, also of the plain one."""
+
+_PREREQUISITES = {"forgeries": "corrupt", "reports": "crashes"}
+"""The bounds that allow nothing by themselves, each with the one that has to rise with it."""
+
+
+class PathSeries(RisingBounds):
+    """The series that goes on from a `plain` search without a path.
+
+    counters  the highest value so far of each number that the condition names
+    """
+
+    def __init__(self, question: Question, plain: SearchOutcome) -> None:
+        self.question = question
+        self.plain = plain
+        self.counters = _find_counters(question, plain.result)
+        self._has_timers = sets_timers(plain.result)
+        options = question.options.limit_states(question.scale(SEARCH_STATES))
+        if question.may_recover:
+            options = replace(options, recoveries=None)
+        else:
+            options = replace(options, recoveries=0, given=options.given | {"recoveries"})
+        super().__init__(question.session, options, question.progress, question.watch)
+
+    def _list_ladders(self, goals: bool) -> list[Ladder]:
+        """Begin each ladder at the plain search. Without a place on it, that has no such bound."""
+        ladders = {
+            each.name: each for each in list_ladders(self.session.world, self.options, goals)
+        }
+        if not self.options.asks and (request := self.question.pick_request()):
+            ladders["asks"] = Ladder("asks", [(), request])
+        if "duplicates" in ladders and None in ladders["duplicates"].values:
+            # Any number has no end if each message advances a clock.
+            ladders["duplicates"] = Ladder("duplicates", (0, 1, None))
+        ladders["crashes"] = self._adapt_crashes(ladders.get("crashes", Ladder("crashes", [0])))
+        if len(ladders["crashes"].values) == 1 and not self.session.world.down:
+            ladders.pop("reports", None)
+        plain = {name: getattr(self.options, name) for name in ladders}
+        plain["asks"] = tuple(self.options.asks)
+        return [
+            ladder._replace(start=ladder.values.index(plain[name]))
+            for name, ladder in ladders.items()
+            if plain[name] in ladder.values
+        ]
+
+    def _adapt_crashes(self, ladder: Ladder) -> Ladder:
+        world = self.session.world
+        tolerated = count_tolerated_down(world)
+        room = max(0, tolerated + len(unbounded_nodes(world)) - len(world.down))
+        if tolerated > tolerated_crashes(world):  # a condition may need a traitor to be down
+            return ladder._replace(values=range(room + 1))
+        if self.question.may_recover:
+            return ladder
+        return ladder._replace(values=ladder.values[: room + 1])
+
+    def _find(self, options: SearchOptions) -> SearchOutcome:
+        is_plain = all(
+            getattr(options, ladder.name) == ladder.values[ladder.start] for ladder in self.ladders
+        )
+        if is_plain and self.plain.result.complete:
+            return self.plain
+        found = self.question.search(options)
+        self._has_timers |= sets_timers(found.result)
+        for name, value in _find_counters(self.question, found.result).items():
+            self.counters[name] = max(value, self.counters.get(name, value))
+        return found
+
+    def raise_each(self) -> None:
+        """Search one step up each ladder that needs it, until such a search is too large.
+
+        The series alone would share its work with searches that raise several bounds.
+        """
+        for name in self.list_unraised():
+            for point in self._list_steps_up(name):
+                if name in self.list_unraised() and not self.is_final:
+                    self._attempt(point, self.question.scale(SEARCH_STATES), Turn())
+            if name in self.list_unraised():
+                return
+
+    def _list_steps_up(self, name: str) -> Iterator[Point]:
+        """Yield the point with the next value of a bound, and then the one without any limit, which
+        may take fewer states.
+        """
+        raised = {name, _PREREQUISITES.get(name)}
+        point = [
+            min(each.start + 1, len(each.values) - 1) if each.name in raised else each.start
+            for each in self.ladders
+        ]
+        yield tuple(point)
+        for axis, ladder in enumerate(self.ladders):
+            if ladder.name == name and None in ladder.values[point[axis] + 1 :]:
+                yield *point[:axis], len(ladder.values) - 1, *point[axis + 1 :]
+
+    def list_unraised(self) -> list[str]:
+        """Return the bounds that no complete search has had higher than the plain one."""
+        highest = dict(self._list_highest())
+        return [
+            ladder.name
+            for ladder in self.ladders
+            if ladder.name not in highest
+            and ladder.start + 1 < len(ladder.values)
+            and (ladder.name != "timers" or self._has_timers)
+        ]
+
+    def report_highest(self) -> dict[str, object]:
+        """Return the highest value of each bound that a complete search has raised."""
+        return dict(self._list_highest())
+
+    def _list_highest(self) -> Iterator[tuple[str, object]]:
+        for axis, ladder in enumerate(self.ladders):
+            position = max((point[axis] for point in self._list_full()), default=0)
+            if position > ladder.start:
+                yield ladder.name, ladder.values[position]
+
+    def _list_full(self) -> list[Point]:
+        """Return the completed points that include the plain search."""
+        return [point for point in self.completed if not self._is_reduced(point)]
+
+    def list_completed(self) -> tuple[AutoAttempt, ...]:
+        """Return the largest complete searches that include the plain one."""
+        full = [self.completed[point] for point in self._list_full()]
+        return tuple(each for each in self._list_largest_completed() if each in full)
+
+    def find_rising_counter(self) -> str:
+        """Return a variable that grows with the bounds, and has not yet passed a number in the
+        condition, as a term does with each timeout. Return "" if there is none.
+        """
+        numbers = [int(word) for word in self.question.words if word.isdecimal()]
+        before = _find_counters(self.question, self.plain.result)
+        for name, highest in self.counters.items():
+            if numbers and before.get(name, highest) < highest <= max(numbers):
+                return name
+        return ""
+
+
+def _find_counters(question: Question, result: Result) -> dict[str, int]:
+    """Return the highest value in a search of each integer variable that the condition names."""
+    highest: dict[str, int] = {}
+    for bodies in result.behaviour.bodies if result.behaviour else ():
+        for body in bodies:
+            for name, value, _ in variables(body.role):
+                if type(value) is int and name.rpartition(".")[2] in question.words:
+                    highest[name] = max(value, highest.get(name, value))
+    return highest

@@ -1,0 +1,259 @@
+"""Nothing that the user did not choose decides whether a condition is possible."""
+
+from dataclasses import replace
+
+import pytest
+
+from playground.catalog import catalog
+from playground.portfolio import stopwatch
+from playground.portfolio.report import answer_request
+from playground.portfolio.way import answer, filled_in, series
+from playground.portfolio.way.answer import find_way
+from playground.search.inputs import parse_inputs
+from playground.search.options import SearchOptions
+from playground.search.request import list_replayed_commands, read
+from playground.search.snapshot import SessionSnapshot
+from playground.search.syntax import SHELL
+from playground.session.session import Session
+from playground.text.errors import BadInput
+
+LOGS = {"p1.log": "1 1 2", "p2.log": "1 1", "p3.log": "1"}
+LEADER = {"n": 5, "p1.state": "leader", "p1.log": "1 2", "p2.log": "1 2"}
+TWO_LEADERS = "p1.state == leader and p2.state == leader"
+
+TICKER = '''\
+"""A node that counts its timeouts, and can be poked."""
+from playground.protocol import *
+
+class Tick(Timer): pass
+class Poke(Input): pass
+
+class Ticker(Role):
+    count: int = stable(0)
+    is_odd: bool = False
+    is_poked: bool = False
+
+    def start(self): self.set_timer(Tick())
+
+    def recover(self):
+        assert not {fails}
+
+    @upon(Tick)
+    def tick(self):
+        self.count += 1
+        self.set_timer(Tick())
+
+    @upon(Poke)
+    def poke(self): self.is_poked = True
+
+def setup(): return [Ticker("t")]
+def model(nodes): return Model(crashes=1)
+def workload(nodes): return []
+'''
+
+
+@pytest.fixture(autouse=True)
+def little_work(monkeypatch):
+    monkeypatch.setattr(answer, "SERIES_STATES", 3_000)
+    monkeypatch.setattr(answer, "RANDOM_STEPS", 1_500)
+    monkeypatch.setattr(answer, "INVENTED_STEPS", 500)
+    monkeypatch.setattr(filled_in, "ALTERNATIVE_STEPS", 200)
+
+
+@pytest.fixture
+def ticker(tmp_path):
+    def write(fails=False):
+        (file := tmp_path / f"ticker_{fails}.py").write_text(TICKER.format(fails=fails))
+        return start(str(file))
+
+    return write
+
+
+def start(name, setup=None, *commands):
+    session = Session(catalog.load(name), setup or {})
+    for line in commands:
+        session.say(line)
+    return session
+
+
+def ask(session, condition, has_workload=True, **bounds):
+    asks = parse_inputs(session) if has_workload else ()
+    return find_way(session, condition, SearchOptions(asks=asks, given=frozenset(bounds), **bounds))
+
+
+def tell(way):
+    return [sentence.text for sentence in way.describe(SHELL)]
+
+
+def test_both_answers_are_given_and_the_named_bounds_repeat_the_run():
+    session = start("raft", LOGS)
+    way = ask(session, TWO_LEADERS, has_workload=False)
+    first, second, third = tell(way)
+    assert first == f"Possible with a second timeout: {TWO_LEADERS}."
+    assert second.startswith("It is impossible") and "at most one timeout" in second
+    assert third.endswith(": --timers 2")
+    assert way.report()["raised"]["bounds"] == {"timers": 2}
+    assert ask(session, TWO_LEADERS, False, timers=2).run.trace == way.run.trace
+    assert ask(session, TWO_LEADERS, False, timers=1).answer == "impossible"
+
+
+@pytest.mark.parametrize(
+    ("protocol", "condition", "bounds", "asks"),
+    [
+        ("two_phase_commit", "c down and p1.state == prepared", {"crashes": 1}, []),
+        ("paxos", "a1.learned == Z", {}, ["p1 Propose value=Z"]),
+        ("best_effort_broadcast", "p1 down", {"crashes": 1}, []),
+        ("om", "l1 down", {"crashes": 1}, []),
+    ],
+)
+def test_only_what_the_run_needs_is_named(protocol, condition, bounds, asks):
+    raised = ask(start(protocol), condition).report()["raised"]
+    assert (raised["default_verdict"], raised["bounds"]) == ("impossible", bounds)
+    assert raised["asks"] == asks
+
+
+def test_a_request_that_the_workload_lacks_is_tried_unless_the_inputs_are_given(ticker):
+    way = ask(ticker(), "t.is_poked == true")
+    assert tell(way)[0].startswith("Possible with a Poke input")
+    chosen = SearchOptions(given=frozenset({"ask"}))
+    assert find_way(ticker(), "t.is_poked == true", chosen).answer == "impossible"
+
+
+def test_a_script_with_requests_is_not_answered_by_further_ones():
+    session = start("best_effort_broadcast", {}, "ask p1 Broadcast m=a")
+    way = ask(session, "p2.seq == 1", has_workload=False)
+    assert way.answer == "impossible" and "if there is no further broadcast" in tell(way)[0]
+
+
+def test_a_further_request_neither_repeats_a_value_nor_brings_a_misspelt_one():
+    session = start("reliable_broadcast")
+    assert ask(session, "p2 delivered a before a").answer != "possible"
+    with pytest.raises(BadInput, match="did you mean a"):
+        ask(session, "p2 delivered A")
+
+
+def test_impossible_names_how_far_the_bounds_were_raised():
+    way = ask(start("flood_set"), "p1.decision == A and p2.decision == B")
+    assert tell(way)[0].startswith("Impossible within bounds (three proposals; up to one crash): ")
+
+
+def test_a_bound_that_no_complete_search_has_raised_leaves_the_answer_unknown(monkeypatch):
+    monkeypatch.setattr(series, "SEARCH_STATES", 500)
+    way = ask(start("flood_set"), "p1.decision == A and p2.decision == B")
+    assert way.answer == "unknown" and "more crashes is too large" in tell(way)[1]
+
+
+def test_a_number_that_is_still_being_approached_is_not_impossible(ticker):
+    assert ask(ticker(), "t.is_odd == true").answer == "impossible"
+    way = ask(ticker(), "t.count == 100000")
+    assert way.answer == "unknown" and "still grows" in tell(way)[1]
+
+
+def test_an_exception_under_raised_bounds_leaves_the_answer_unknown(ticker):
+    way = ask(ticker(fails=True), "t.is_odd == true")
+    assert way.answer == "unknown" and "AssertionError" in tell(way)[1]
+
+
+def test_a_node_that_the_question_has_crashed_stays_down():
+    way = ask(start("best_effort_broadcast", {}, "crash p2"), "p2 up")
+    assert way.answer == "impossible" and "p2 down" in tell(way)[0]
+
+
+def test_a_partition_of_the_question_stays():
+    session = start("best_effort_broadcast", {}, "cut {p1} | {p2,p3}")
+    options = SearchOptions(asks=parse_inputs(session), given=frozenset({"ask"}))
+    way = find_way(session, "p2.delivered != {}", options)
+    assert way.answer == "impossible" and "no healing" in tell(way)[0]
+
+
+def test_a_node_in_the_condition_does_not_reach_it_by_turning_traitor():
+    condition = "l1.decision == ATTACK and l2.decision == RETREAT"
+    assert ask(start("om"), condition).answer == "impossible"
+
+
+def test_only_a_typed_time_limit_cuts_the_work(ticker, monkeypatch):
+    late = SearchOptions().with_bounds(seconds=1000)
+    monkeypatch.setattr(stopwatch.Stopwatch, "elapsed", property(lambda watch: next(clock)))
+    clock = iter(range(0, 10**9, 300))
+    assert find_way(ticker(), "t.is_odd == true", late).answer == "impossible"
+    clock = iter(range(0, 10**9, 300))
+    way = find_way(ticker(), "t.is_odd == true", replace(late, given=frozenset({"time"})))
+    assert way.answer == "unknown" and "--time 1000 stopped it" in tell(way)[1]
+
+
+def test_the_no_op_is_named_if_it_decides():
+    session = start("raft", LOGS, "crash p2")
+    way = ask(session, "p3.log == 1 1 2", False, timers=1)
+    assert way.answer == "impossible" and "if a new leader appends a no-op" in tell(way)[0]
+    assert way.report()["depends_on"]["settings"] == {"noop": "false"}
+    way = ask(session, "p3.log == 1 1 2", False)
+    assert way.answer == "unknown" and "no-op" in tell(way)[0]
+    way = ask(session, "p1.commit_index == 4", False)
+    assert tell(way)[0].startswith("Possible if a new leader appends a no-op: ")
+
+
+@pytest.mark.parametrize(
+    ("setup", "condition"),
+    [
+        (LOGS, "p1.state == leader"),
+        (LOGS, "p3.state == leader"),
+        (LOGS | {"noop": True}, "p3.log == 1 1 2"),
+    ],
+)
+def test_a_default_that_was_chosen_or_does_not_decide_is_not_named(setup, condition):
+    assert ask(start("raft", setup), condition, False, timers=1).dependence is None
+
+
+def test_the_acknowledgements_of_a_given_leader_are_named_if_they_decide():
+    crashes = ["crash p2", "crash p4", "cut {p5} | {p1,p3}", "fire p1 Beat"]
+    way = ask(start("raft", LEADER, *crashes), "p1.commit_index == 2", False, timers=0)
+    assert "if p1 has received no acknowledgements yet" in tell(way)[0]
+    stated = LEADER | way.report()["depends_on"]["settings"]
+    again = ask(start("raft", stated, *crashes), "p1.commit_index == 2", False, timers=0)
+    assert again.answer == "possible"
+
+
+def test_any_variable_that_was_filled_in_is_named_if_it_decides():
+    session = start("paxos", {"a1.accepted": "7.1 X", "a2.accepted": "7.1 X"})
+    way = ask(session, "a3.promised == none", timers=0)
+    assert "if a3.promised is 7.1" in tell(way)[0]
+
+
+def test_a_majority_of_acknowledgements_has_committed():
+    setup = LEADER | {"p3.log": "1 2", "p1.match_index": "{p2: 2, p3: 2}"}
+    assert start("raft", setup).world.nodes["p1"].commit_index == 2
+
+
+@pytest.mark.parametrize(
+    ("more", "reason"),
+    [
+        ({"p1.match_index": "{p3: 2}"}, "give it that entry"),
+        ({"p1.match_index": "{p2: 3}"}, "give it that entry"),
+        ({"p1.match_index": "{p1: 2}"}, "not a follower"),
+        ({"p2.match_index": "{p1: 2}"}, "only a leader"),
+        ({"n": 3, "p1.match_index": "{p2: 2}", "p1.commit_index": 0}, "has committed"),
+    ],
+)
+def test_a_match_index_must_fit_the_logs(more, reason):
+    with pytest.raises(BadInput, match=reason):
+        start("raft", LEADER | more)
+
+
+def answer_on_screen(session, line, has_script=True):
+    request = read(session, line)
+    script = list_replayed_commands(session, request) if has_script else ()
+    restored, asks = SessionSnapshot.of(session).restore(session.protocol)
+    return answer_request(restored, request, asks, script=script)
+
+
+def test_the_screen_raises_its_bounds_too():
+    report = answer_on_screen(start("paxos"), "way a1.learned == A")
+    assert report.head == "Possible with a proposal: a1.learned == A."
+    assert report.lines[0] == "ask p1 Propose value=A"
+
+
+def test_the_screen_names_a_default_only_if_it_can_replay_its_past():
+    session = start("raft", LOGS, "fire p1 ElectionTimeout")
+    line = "way p3.log == 1 1 2 timers=0 crashes=0"
+    assert "no-op" in answer_on_screen(session, line).head
+    assert "no-op" not in answer_on_screen(session, line, has_script=False).head
